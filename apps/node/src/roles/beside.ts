@@ -67,7 +67,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('channels') && new ChannelsService(shared),
     has('channels') && new AlarmPolicyService(shared),
     files,
-    has('audit') && new AuditLog(core, shared.standing),
+    has('audit') && new AuditLog(shared),
     has('devices') && devicesPart(shared),
     pagersPart(shared),
     web,

@@ -130,7 +130,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new Timekeeper(core),
     machinePart(shared),
     indexPart(core),
-    new AuditLog(core, shared.standing),
+    new AuditLog(shared),
     new AuditForwarding(shared),
     core.disk,
     presencePart(shared),

@@ -122,7 +122,7 @@ export function single({
     new Timekeeper(core),
     machinePart(shared),
     indexPart(core),
-    new AuditLog(core, shared.standing),
+    new AuditLog(shared),
     new AuditForwarding(shared),
     core.disk,
     presencePart(shared),

@@ -59,6 +59,7 @@ export class Job {
   #failures = 0
   #failingSince: number | null = null
   #isRetryRequested = false
+  #wasWokenEarly = false
   #error: string | null = null
   #lastSuccessAt: number | null = null
 
@@ -76,7 +77,7 @@ export class Job {
   start(context: JobContext): void {
     this.#context = context
     this.#abort = new AbortController()
-    this.#schedule(this.#spec.runsAtStart ? 0 : this.#spec.everyMs)
+    this.#schedule(this.#spec.runsAtStart || this.#wasWokenEarly ? 0 : this.#spec.everyMs)
   }
 
   /** Resolves when the current run has ended. */
@@ -89,8 +90,9 @@ export class Job {
     await this.#running
   }
 
-  /** Requests a run within `delayMs`, or after the current run. A failing job keeps its backoff. */
+  /** Requests a run within `delayMs`, or after the start or the current run. A failing job keeps its backoff. */
   wake(delayMs = 0): void {
+    this.#wasWokenEarly = this.#context === null
     if (this.#failures === 0 || this.#running !== null) this.#schedule(delayMs)
   }
 
@@ -101,7 +103,7 @@ export class Job {
     this.#schedule(0)
   }
 
-  /** The next failure counts as the first, for example because a run has made progress. */
+  /** The next failure counts as the first, for example after a run has made progress. */
   resetBackoff(): void {
     this.#failures = 0
   }

@@ -2,6 +2,7 @@ import type { Authority } from '../../data/authority.ts'
 import type { Listeners } from '../../data/changes.ts'
 import type { Part } from '../../data/part.ts'
 import type { Standing } from '../../data/standing.ts'
+import type { JobRunner } from '../../platform/jobs/job-runner.ts'
 import { systemActor } from '../../state/commands.ts'
 import { AuditService } from './audit.ts'
 import { AuditFiles } from './audit-files.ts'
@@ -25,7 +26,7 @@ export class AuditLog implements Part {
   readonly #reader: AuditReader
   readonly #checkpoints: AuditCheckpoints
 
-  constructor(core: Authority, standing: Standing) {
+  constructor({ core, standing, jobRunner }: { core: Authority; standing: Standing; jobRunner: JobRunner }) {
     const { folder, db, directory, proposer, alerts, clock, logger } = core
     this.#core = core
     this.#reader = new AuditReader(folder.clusterFile, logger)
@@ -38,6 +39,7 @@ export class AuditLog implements Part {
       reader: this.#reader,
       tree: new AuditTree(db),
       proposer,
+      jobRunner,
       isLeader: standing.leads,
       alerts,
       clock,

@@ -46,11 +46,11 @@ test('a checkpoint is made after so many events or so much time, and only when t
   cluster.events(5)
   await cluster.settle()
   expect(newestSize(cluster)).toBe(first)
-  cluster.clock.advance(checkpointLimits.newsMs)
-  await expect.poll(() => newestSize(cluster) === first + 5).toBe(true)
+  await cluster.advance(checkpointLimits.newsMs)
+  await cluster.advance(checkpointLimits.tickMs)
+  expect(newestSize(cluster) === first + 5).toBe(true)
   await cluster.settle()
-  cluster.clock.advance(10 * checkpointLimits.newsMs)
-  await new Promise((resolve) => setTimeout(resolve, 50))
+  await cluster.advance(10 * checkpointLimits.newsMs)
   await cluster.settle()
   expect(newestSize(cluster)).toBe(first + 5)
   cluster.events(20)
@@ -88,7 +88,8 @@ test('what the log could not take is proposed again', async () => {
   await cluster.start()
   expect(newestSize(cluster)).toBe(0)
   for (const node of cluster.nodes) node.failure = null
-  await expect.poll(() => newestSize(cluster) > 0 && signers(cluster).length === 2).toBe(true)
+  await cluster.advance(checkpointLimits.tickMs)
+  expect(newestSize(cluster) > 0 && signers(cluster).length === 2).toBe(true)
 })
 
 test('regression: a word on a checkpoint that the log could not take is said when it can', async () => {
@@ -100,11 +101,13 @@ test('regression: a word on a checkpoint that the log could not take is said whe
   await cluster.settle()
   expect(signers(cluster)).toEqual(['n_1'])
   cluster.node(1).failure = null
-  await expect.poll(() => signers(cluster).length === 2).toBe(true)
+  await cluster.advance(checkpointLimits.tickMs)
+  expect(signers(cluster).length === 2).toBe(true)
   cluster.node(1).failure = away
   await cluster.node(1).restart((db) => rewriteHistory(db, 1, (event) => ({ ...event, remote: '10.6.6.6' })))
   cluster.node(1).failure = null
-  await expect.poll(() => cluster.node(0).state().disputes().length > 0).toBe(true)
+  await cluster.advance(checkpointLimits.tickMs)
+  expect(cluster.node(0).state().disputes().length > 0).toBe(true)
   const first = cluster.node(0).machine.db.prepare('SELECT min(size) FROM checkpoint').pluck().get()
   expect(cluster.node(0).state().disputes()).toMatchObject([{ node: 'n_2', size: first }])
 })

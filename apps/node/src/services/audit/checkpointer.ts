@@ -8,11 +8,14 @@
  * 4. Each start repeats this from the first event on, so that a history that was rewritten meanwhile is found.
  * 5. A node whose events are not those that it signed before signs nothing any more.
  */
+
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Listeners } from '../../data/changes.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
+import { Job } from '../../platform/jobs/job.ts'
+import type { JobRunner } from '../../platform/jobs/job-runner.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { disputesSetting } from '../../state/apply/audit.ts'
 import {
@@ -61,6 +64,7 @@ export interface CheckpointerOptions {
   alerts: Pick<Alerts, 'raise' | 'clear'>
   clock: Clock
   logger: Pick<Logger, 'info' | 'warn' | 'error'>
+  jobRunner: Pick<JobRunner, 'start' | 'stop'>
   limits?: Partial<Record<keyof typeof checkpointLimits, number>>
 }
 
@@ -81,12 +85,7 @@ export class Checkpointer {
   /** A checkpoint that this node signed and that its events do not have: it signs no more. */
   #rewritten: number | null = null
   #published = false
-  #timer: NodeJS.Timeout | null = null
-  #retry: NodeJS.Timeout | null = null
-  /** Whether the last attempt failed, so that a lasting problem is logged once. */
-  #failing = false
-  #pump: Promise<void> | null = null
-  #again = false
+  readonly #job: Job
   #stopped = true
   /** The end of what uses the tree, one after the other. */
   #last: Promise<unknown> = Promise.resolve()
@@ -96,6 +95,15 @@ export class Checkpointer {
   constructor(options: CheckpointerOptions) {
     this.#options = options
     this.#limits = { ...checkpointLimits, ...options.limits }
+    const { tickMs: everyMs, retryMs } = this.#limits
+    this.#job = new Job({
+      name: 'audit-checkpoints',
+      everyMs,
+      backoff: { firstMs: retryMs, maxMs: everyMs },
+      // The first run hashes the whole audit log.
+      stalledAfterMs: Infinity,
+      run: () => this.#exclusive(() => this.#step()),
+    })
   }
 
   start(): void {
@@ -103,19 +111,14 @@ export class Checkpointer {
     this.#stop = Promise.withResolvers()
     this.#stop.promise.catch(() => {})
     void this.reset()
-    this.#timer = setInterval(() => this.#wake(), this.#limits.tickMs)
-    this.#timer.unref()
+    this.#options.jobRunner.start([this.#job])
   }
 
   /** Cancels the current work; nothing more is proposed. */
   async stop(): Promise<void> {
     this.#stopped = true
-    if (this.#timer !== null) clearInterval(this.#timer)
-    if (this.#retry !== null) clearTimeout(this.#retry)
-    this.#timer = null
-    this.#retry = null
+    void this.#options.jobRunner.stop([this.#job])
     this.#stop.reject(new HoldfastError('shutting-down', 'This node is shutting down.'))
-    await this.#pump
     await this.#last
   }
 
@@ -131,7 +134,7 @@ export class Checkpointer {
       for (const code of checkpointAlertCodes) this.#options.alerts.clear(code)
       this.#showDisputes()
     })
-    this.#wake()
+    this.#job.wake()
   }
 
   /** Called for each commit. */
@@ -139,13 +142,13 @@ export class Checkpointer {
     audit: (events: readonly { seq: number; event: string }[]) => {
       for (const { seq, event } of events) this.#follow(seq, event)
       const isMuch = this.#head - this.#tree.size >= this.#limits.newsEvents && this.#options.isLeader()
-      if (isMuch) this.#wake()
+      if (isMuch) this.#job.wake()
     },
     setting: (ids: readonly string[]) => {
       if (ids.includes(disputesSetting)) this.#showDisputes()
     },
-    checkpoint: () => this.#wake(),
-    node: () => this.#wake(),
+    checkpoint: () => this.#job.wake(),
+    node: () => this.#job.wake(),
   } satisfies Listeners
 
   /**
@@ -185,43 +188,11 @@ export class Checkpointer {
     if (seq === next && this.#recent.length < this.#limits.recentLeaves) this.#recent.push(leafHash(event))
   }
 
-  #wake(): void {
-    this.#again = true
-    if (this.#pump !== null || this.#stopped) return
-    this.#pump = this.#run().finally(() => {
-      this.#pump = null
-    })
-  }
-
   /** Only one task uses the tree at a time. */
   #exclusive<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work)
     this.#last = result.catch(() => {})
     return result
-  }
-
-  async #run(): Promise<void> {
-    while (this.#again && !this.#stopped) {
-      this.#again = false
-      try {
-        await this.#exclusive(() => this.#step())
-        this.#failing = false
-      } catch (error) {
-        this.#failed(error)
-        return
-      }
-    }
-  }
-
-  #failed(error: unknown): void {
-    if (this.#stopped) return
-    if (!this.#failing) this.#options.logger.warn({ err: error }, 'audit: checkpointing failed; retrying')
-    this.#failing = true
-    this.#retry ??= setTimeout(() => {
-      this.#retry = null
-      this.#wake()
-    }, this.#limits.retryMs)
-    this.#retry.unref()
   }
 
   async #step(): Promise<void> {

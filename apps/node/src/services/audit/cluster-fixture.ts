@@ -5,7 +5,7 @@ import type Database from 'better-sqlite3'
 import { Parts } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { Alerts } from '../../platform/alerts.ts'
-import { startJobs } from '../../platform/jobs/jobs-fixture.ts'
+import { JobClock, startJobs } from '../../platform/jobs/jobs-fixture.ts'
 import { genesisHash, nextHash } from '../../state/audit/chain.ts'
 import { leafHash } from '../../state/audit/merkle.ts'
 import type { Signer } from '../../state/audit/signed-note.ts'
@@ -13,7 +13,6 @@ import { testSigner } from '../../state/audit/signer-fixture.ts'
 import { commandTypes, systemActor } from '../../state/commands.ts'
 import type { Effect } from '../../state/effects.ts'
 import { TestMachine } from '../../state/machine-fixture.ts'
-import { TestClock } from '../../trust/clock-fixture.ts'
 import { checkpointState } from './checkpoint-state.ts'
 import { Checkpointer, type CheckpointerOptions } from './checkpointer.ts'
 import { QuietLogger } from './log-fixture.ts'
@@ -23,7 +22,7 @@ export const testFingerprint = 'ab'.repeat(32)
 const settleTurns = 200
 
 export class TestCluster implements AsyncDisposable {
-  readonly clock = new TestClock()
+  readonly clock = new JobClock()
   readonly nodes: ClusterNode[]
   leader = 0
   #applied = 0
@@ -65,10 +64,16 @@ export class TestCluster implements AsyncDisposable {
   /** Until nothing is proposed any more. */
   async settle(): Promise<void> {
     for (let quiet = 0, before = this.#applied; quiet < settleTurns; quiet++) {
+      await this.clock.advance(0, { awaitRuns: false })
       await new Promise((resolve) => setImmediate(resolve))
       if (this.#applied !== before) quiet = 0
       before = this.#applied
     }
+  }
+
+  async advance(ms: number): Promise<void> {
+    await this.clock.advance(ms, { awaitRuns: false })
+    await this.settle()
   }
 
   async start(): Promise<this> {
@@ -141,7 +146,8 @@ export class ClusterNode {
       alerts: this.alerts,
       clock: cluster.clock,
       logger: new QuietLogger() as unknown as CheckpointerOptions['logger'],
-      limits: { newsEvents: 20, recentLeaves: 64, pageLeaves: 5, tickMs: 5, retryMs: 5 },
+      jobRunner: startJobs({}, { clock: cluster.clock, alerts: this.alerts }).runner,
+      limits: { newsEvents: 20, recentLeaves: 64, pageLeaves: 5 },
     }
     return new Checkpointer(options)
   }

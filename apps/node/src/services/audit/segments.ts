@@ -5,6 +5,7 @@
  * follow them. Where the files end is read from the files themselves at start, so a crash can leave neither a gap nor
  * an event twice. Whatever goes wrong here is reported as an alert and tried again; it never stops the node.
  */
+
 import { open } from 'node:fs/promises'
 import type { Alert } from '@holdfast/api/contract/overview'
 import { AuditDamageError } from '../../data/audit-files/errors.ts'
@@ -12,6 +13,7 @@ import { type AuditRow, segmentBytes } from '../../data/audit-files/segment-form
 import { SegmentTail } from '../../data/audit-files/segment-tail.ts'
 import { type Clock, systemClock } from '../../platform/clock.ts'
 import { ensureDir } from '../../platform/files.ts'
+import { backoffMs } from '../../platform/jobs/backoff.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { nextHash } from '../../state/audit/chain.ts'
 
@@ -83,13 +85,12 @@ export class AuditSegments {
   #pump: Promise<void> | null = null
   /** Ends a wait for more events at once. */
   #hurry: (() => void) | null = null
-  #retryMs: number
+  #failures = 0
   #retryTimer: NodeJS.Timeout | null = null
 
   constructor(options: AuditSegmentsOptions) {
     this.#options = options
     this.#clock = options.clock ?? systemClock
-    this.#retryMs = options.retryMinMs ?? segmentLimits.retryMinMs
     this.#tail = new SegmentTail({
       folder: options.folder,
       segmentBytes: options.segmentBytes ?? segmentBytes,
@@ -296,12 +297,12 @@ export class AuditSegments {
     const message = error instanceof Error ? error.message : String(error)
     this.#fallBehind()
     if (this.#state !== 'closed') {
+      const firstMs = this.#options.retryMinMs ?? segmentLimits.retryMinMs
+      const delayMs = backoffMs({ firstMs, maxMs: segmentLimits.retryMaxMs }, ++this.#failures)
       this.#retryTimer = setTimeout(() => {
         this.#retryTimer = null
         this.#wake()
-      }, this.#retryMs)
-      this.#retryTimer.unref()
-      this.#retryMs = Math.min(this.#retryMs * 2, segmentLimits.retryMaxMs)
+      }, delayMs).unref()
     }
     if (this.#state === 'following' || this.#state === 'ahead') {
       this.#options.logger.error({ err: error }, 'audit: events cannot be written to the files; retrying')
@@ -322,7 +323,7 @@ export class AuditSegments {
     if (this.#state === 'closed') return
     if (state === 'following') {
       if (this.#state !== 'following') this.#options.logger.info('audit: writing to the files has resumed')
-      this.#retryMs = this.#options.retryMinMs ?? segmentLimits.retryMinMs
+      this.#failures = 0
     }
     const changed = state !== this.#state
     const before = this.#alert

@@ -1,4 +1,5 @@
 import type { DropReason } from '@holdfast/api/contract/node-config'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
 import type { Activity } from './activity.ts'
@@ -43,7 +44,9 @@ export class Drops {
   readonly #logger: Logger
   readonly #activity: Pick<Activity, 'refused'>
   readonly #lines = new Map<string, Line>()
-  #timer: NodeJS.Timeout | undefined
+  readonly jobs = [
+    new Job({ name: 'input-drop-log', everyMs: logLimits.intervalMs, run: () => this.flush() }),
+  ]
 
   constructor(
     { metrics, logger }: { metrics: Pick<Metrics, 'alarmsDropped'>; logger: Logger },
@@ -70,7 +73,6 @@ export class Drops {
     const line = { address, protocol, reason, detail, count: (earlier?.count ?? 0) + 1 }
     this.#lines.set(keyOf(address), line)
     if (earlier === undefined) this.#log(line)
-    this.#timer ??= setInterval(() => this.flush(), logLimits.intervalMs).unref()
   }
 
   /** Logs the outstanding counts, and forgets senders that had none. */
@@ -79,11 +81,6 @@ export class Drops {
       if (line.count === 0) this.#lines.delete(key)
       else this.#log(line)
     }
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
-    this.flush()
   }
 
   #log(line: Line): void {

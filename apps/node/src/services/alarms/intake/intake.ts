@@ -5,6 +5,7 @@ import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import type { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
 import { Networks } from '../../../platform/networks.ts'
@@ -62,6 +63,7 @@ export class Intake implements Part {
     person: () => this.#forget(),
     session: () => this.#forget(),
   }
+  readonly jobs: readonly Job[]
   readonly ports: InputPorts
   readonly activity: Activity
   readonly #o: IntakeOptions
@@ -75,6 +77,7 @@ export class Intake implements Part {
     this.#o = options
     this.activity = new Activity(options.clock)
     this.#drops = new Drops(options, this.activity)
+    this.jobs = this.#drops.jobs
     this.ports = new InputPorts(options, async (key, host, port) => {
       const listen = await protocols[key]()
       const intake = this.forProtocol(inputKinds[key].protocol)
@@ -96,7 +99,7 @@ export class Intake implements Part {
       sleep(drainMs, null, { ref: false }),
     ])
     for (const queue of queues) queue.abandon()
-    this.#drops.stop()
+    this.#drops.flush()
   }
 
   forProtocol(protocol: ProtocolName): ProtocolIntake {

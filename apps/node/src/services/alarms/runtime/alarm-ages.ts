@@ -3,8 +3,6 @@ import type { NodeValues } from '../../../data/node-values.ts'
 import type { Clock } from '../../../platform/clock.ts'
 
 const storageKey = 'alarmAges'
-/** A crash loses at most this much of an age, which delays a deadline by as much. */
-const saveEveryMs = 5000
 const savedSchema = z.record(z.string(), z.array(z.tuple([z.number(), z.number()])))
 
 export type AgeStore = Pick<NodeValues, 'read' | 'note'>
@@ -18,13 +16,11 @@ export class AlarmAges {
   readonly #store: AgeStore
   /** Monotonic start times by alarm ID and step. */
   readonly #starts = new Map<string, Map<number, number>>()
-  #savedAt: number
   #isStoreEmpty = true
 
   constructor(clock: Pick<Clock, 'monotonic'>, store: AgeStore) {
     this.#clock = clock
     this.#store = store
-    this.#savedAt = clock.monotonic()
   }
 
   load(): void {
@@ -55,13 +51,8 @@ export class AlarmAges {
     for (const id of this.#starts.keys()) if (!isOpen(id)) this.#starts.delete(id)
   }
 
-  saveIfDue(): void {
-    if (this.#clock.monotonic() - this.#savedAt >= saveEveryMs) this.save()
-  }
-
   save(): void {
     const now = this.#clock.monotonic()
-    this.#savedAt = now
     if (this.#isStoreEmpty && this.#starts.size === 0) return
     const saved = [...this.#starts].map(([id, starts]) => [
       id,

@@ -2,6 +2,7 @@ import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import type { AlarmBoard, BoardListener } from './alarm-board.ts'
 import { AlarmRepeats, type AlarmRepeatsOptions } from './alarm-repeats.ts'
@@ -10,6 +11,9 @@ import { Escalator, type EscalatorOptions } from './escalator.ts'
 
 /** The resolution of deadlines, repeats and reminders. */
 const tickMs = 250
+/** A crash loses at most this much of an age, which delays a deadline by as much. */
+const saveAgesEveryMs = 5000
+const critical = { everyMs: tickMs, alertAfterMs: 10_000, alertLevel: 'alert' } as const
 
 /** Sends alarms to the connected clients. */
 interface AlarmOutput extends BoardListener {
@@ -36,16 +40,21 @@ export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = fals
   const { liveAlarms: board, alarmAges: ages, alarmFeed: ringer, alarmFrames: frames, standing } = options
   const listeners = [frames, new AlarmRepeats({ ...options, board, ringer })]
   const escalator = isWorker || standing.isGateway ? null : new Escalator({ ...options, board, ages })
-  let timer: NodeJS.Timeout | undefined
-  const tick = () => {
+  const repeat = () => {
     board.replayIfDue()
-    escalator?.check()
     ringer.ringDue()
     frames.sendCountsIfDue()
-    if (!isWorker) ages.saveIfDue()
   }
+  const escalate = () => {
+    board.replayIfDue()
+    escalator?.check()
+  }
+  const jobs = [new Job({ name: 'alarm-repeats', ...critical, run: repeat })]
+  if (escalator !== null) jobs.push(new Job({ name: 'alarm-escalation', ...critical, run: escalate }))
+  if (!isWorker) jobs.push(new Job({ name: 'alarm-ages', everyMs: saveAgesEveryMs, run: () => ages.save() }))
   return {
     name: 'alarm-runtime',
+    jobs,
     committed: board.committed,
     async start() {
       ages.load()
@@ -58,10 +67,8 @@ export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = fals
           for (const listener of listeners) listener.acknowledged(current, personNo)
         },
       })
-      timer = setInterval(tick, tickMs)
     },
     stop() {
-      clearInterval(timer)
       board.stop()
       if (!isWorker) ages.save()
     },

@@ -52,7 +52,7 @@ test.each([year, -year])('ages survive a crash, after which the clocks differ by
   clock.advance(10 * minute)
   advanceSteps(alarm, steps, ages)
   clock.advance(minute)
-  ages.saveIfDue()
+  ages.save()
   const restarted = start(new TestClock(clock.now() + offsetMs))
   expect([restarted.ages.ageMs('a'), restarted.ages.ageMs('a', 1)]).toEqual([11 * minute, minute])
   restarted.ages.forget('a')

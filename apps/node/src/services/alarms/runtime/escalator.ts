@@ -42,7 +42,13 @@ interface Escalation {
   step: number
   /** ID of the target channel. */
   target: string
-  clientId: string
+}
+
+interface Attempt {
+  /** Monotonic. Infinity: in flight or posted. */
+  retryAt: number
+  /** The last failure, until the step is posted. */
+  error: HoldfastError | null
 }
 
 /** Equal on every node, so that the unique index on sender and client ID stores each step once per target. */
@@ -52,53 +58,68 @@ export const escalationClientId = (original: string, step: number, target: strin
 /** Posts the escalation steps that are due, and expires alarms. */
 export class Escalator {
   readonly #o: EscalatorOptions
-  /** By alarm ID, then by step and target: the monotonic time of the next attempt. Infinity: in flight or posted. */
-  readonly #attempts = new Map<string, Map<string, number>>()
+  /** By alarm ID, then by step and target. */
+  readonly #attempts = new Map<string, Map<string, Attempt>>()
   #expireAt = Number.NEGATIVE_INFINITY
 
   constructor(options: EscalatorOptions) {
     this.#o = options
   }
 
+  /** @throws HoldfastError after checking every alarm, while a step cannot be posted */
   check(): void {
     const { board, ages, directory, standing } = this.#o
     for (const id of this.#attempts.keys()) if (!board.open.has(id)) this.#attempts.delete(id)
     const isWritable = standing.readOnly() === null && standing.unfit() === null
     const expired: string[] = []
+    const errors: HoldfastError[] = []
     for (const { alarm, ref } of board.open.values()) {
       const policy = alarmPolicyOf(directory, ref.channel)
       const due = advanceSteps(alarm, policy.steps, ages)
       if (!isWritable) continue
-      for (let step = 1; step <= due; step++) this.#postMissing(alarm.id, step, policy)
+      for (let step = 1; step <= due; step++) errors.push(...this.#postMissing(alarm.id, step, policy))
       if (hasExpired(alarm, policy.steps, ages)) expired.push(alarm.id)
     }
     if (expired.length > 0 && standing.leads()) this.#expire(expired)
+    if (errors.length > 0) throw errors[0]
   }
 
   /** Checks every target of a step, because the node that began it may have failed, or be a site that lacks some channels. */
-  #postMissing(original: string, step: number, policy: StoredAlarmPolicy): void {
-    const { board, ages, directory, standing, clock } = this.#o
-    if (standing.home?.state.isLive && ages.ageMs(original, step) < escalationLimits.siteGraceMs) return
-    const attempts = this.#attempts.get(original) ?? new Map<string, number>()
+  #postMissing(original: string, step: number, policy: StoredAlarmPolicy): HoldfastError[] {
+    const { ages, directory, standing, clock } = this.#o
+    if (standing.home?.state.isLive && ages.ageMs(original, step) < escalationLimits.siteGraceMs) return []
+    const errors: HoldfastError[] = []
+    const attempts = this.#attempts.get(original) ?? new Map<string, Attempt>()
     this.#attempts.set(original, attempts)
     for (const target of policy.steps[step - 1]?.targets ?? []) {
       const key = `${step} ${target}`
-      if (!directory.channels.has(target) || (attempts.get(key) ?? -Infinity) > clock.monotonic()) continue
-      attempts.set(key, Infinity)
-      const clientId = escalationClientId(original, step, target)
-      if (board.overlay.get(alarmId({ from: policy.senderId ?? '', id: clientId })) !== undefined) continue
-      this.#post({ original, step, target, clientId }, policy).catch((error: unknown) => {
-        const isRejected = error instanceof HoldfastError && !isTransient(error.code)
-        const { retryMs, rejectedRetryMs } = escalationLimits
-        attempts.set(key, clock.monotonic() + (isRejected ? rejectedRetryMs : retryMs))
-        const facts = { err: error, alarm: original, step, channel: target }
-        this.#o.logger[isRejected ? 'warn' : 'debug'](facts, 'an escalation step could not be posted')
-      })
+      const channel = directory.channels.get(target)
+      const attempt = attempts.get(key) ?? { retryAt: -Infinity, error: null }
+      if (channel === undefined) continue
+      if (attempt.error !== null) errors.push(attempt.error)
+      if (attempt.retryAt > clock.monotonic()) continue
+      attempts.set(key, attempt)
+      attempt.retryAt = Infinity
+      this.#post({ original, step, target }, policy).then(
+        () => {
+          attempt.error = null
+        },
+        (cause: Error) => {
+          const code = cause instanceof HoldfastError ? cause.code : 'busy'
+          const { retryMs, rejectedRetryMs } = escalationLimits
+          const message = `Escalation step ${step} cannot be posted to #${channel.name}. ${cause.message}`
+          attempt.retryAt = clock.monotonic() + (isTransient(code) ? retryMs : rejectedRetryMs)
+          attempt.error = new HoldfastError(code, message, { cause })
+        },
+      )
     }
+    return errors
   }
 
-  async #post({ original, step, target, clientId }: Escalation, policy: StoredAlarmPolicy): Promise<void> {
+  async #post({ original, step, target }: Escalation, policy: StoredAlarmPolicy): Promise<void> {
     const { board, directory, conversations, log, standing } = this.#o
+    const clientId = escalationClientId(original, step, target)
+    if (board.overlay.get(alarmId({ from: policy.senderId ?? '', id: clientId })) !== undefined) return
     // A member that is catching up may not have applied the acknowledgement yet.
     if (standing.home === null) await log.readIndex()
     const current = board.open.get(original)

@@ -32,6 +32,24 @@ test('a single node keeps an alarm over a restart, repeats it, and posts each st
   expect((await chief.api.alarms.list.query()).alarms).toEqual([])
 })
 
+test('a step that cannot be posted raises an alert, and the next step is still posted', async () => {
+  await using node = await startNode()
+  const { chief, channel, targets } = await escalatingChannel(node)
+  const { api } = node.owner
+  await api.channels.archive.mutate({ id: targets[0] ?? '' })
+  await api.messages.post.mutate({ channel, text: 'Pump 2 stopped', ack: { withinMs: 1000, from: 'any' } })
+  const alert = async () =>
+    (await api.alerts.list.query()).alerts.find(({ code }) => code === 'job-failing:alarm-escalation')
+  await expect.poll(alert).toMatchObject({
+    level: 'alert',
+    message: expect.stringMatching(/step 1 cannot be posted to #.*archived/),
+  })
+  expect(await messageCounts(node, chief, targets)).toEqual([0, 1])
+  const atChief = await node.connect(chief)
+  perform(atChief, 'acknowledge', await nextRing(atChief))
+  await expect.poll(alert).toBeUndefined()
+})
+
 test('a storm of 100 alarms a second is grouped, and acknowledgements cause a linear number of frames', async () => {
   await using node = await startNode()
   const people = await Promise.all(Array.from({ length: 8 }, (_, i) => node.newPerson({ name: `user${i}` })))

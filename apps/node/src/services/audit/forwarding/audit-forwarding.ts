@@ -1,5 +1,4 @@
 import { X509Certificate } from 'node:crypto'
-import { setTimeout as sleep } from 'node:timers/promises'
 import {
   type AuditForwardingApi,
   type AuditForwardingStatus,
@@ -14,6 +13,7 @@ import { nodeCall } from '../../../data/calls/definition.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
+import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import { forwardingConfigOf, forwardingProgressOf } from '../../../state/audit/forwarding.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import { auditHead } from '../audit-head.ts'
@@ -22,7 +22,7 @@ import { Forwarder } from './forwarder.ts'
 import { syslogFrame } from './syslog-frame.ts'
 
 const stepMs = 250
-const pauseAfterErrorMs = 5000
+const stalledAfterMs = 10 * 60_000
 const settleMs = 1000
 const sendTimeoutMs = 30_000
 const testTimeoutMs = 5000
@@ -30,7 +30,7 @@ const testTimeoutMs = 5000
 const chunkEvents = 100
 
 export interface AuditForwardingOptions
-  extends Pick<Authority, 'alerts' | 'clock' | 'db' | 'directory' | 'folder' | 'logger' | 'proposer'> {
+  extends Pick<Authority, 'alerts' | 'clock' | 'db' | 'directory' | 'folder' | 'proposer'> {
   nodeCalls: Pick<NodeCalls, 'handle'>
   standing: Pick<Standing, 'leads' | 'leader'>
 }
@@ -41,6 +41,9 @@ const testCall = nodeCall('auditForwarding.test', logServer, logServerTestSchema
 export class AuditForwarding implements Part {
   readonly name = 'audit forwarding'
   readonly api: { auditForwarding: AuditForwardingApi }
+  readonly jobs = [
+    new Job({ name: 'audit-forwarding', everyMs: stepMs, stalledAfterMs, run: () => this.#step() }),
+  ]
   readonly #o: AuditForwardingOptions
   readonly #head: () => number
   readonly #forwarder: Forwarder
@@ -84,28 +87,15 @@ export class AuditForwarding implements Part {
     }
   }
 
-  start(): void {
-    void this.#loop()
-  }
-
   /** The next leader, or this node after its restart, repeats an interrupted batch. */
   stop(): void {
     this.#stopping.abort()
   }
 
-  async #loop(): Promise<void> {
-    const { signal } = this.#stopping
-    while (!signal.aborted) {
-      let pauseMs = stepMs
-      try {
-        await this.#forwarder.step()
-      } catch (error) {
-        if (!signal.aborted)
-          this.#o.logger.warn({ err: error }, 'audit forwarding failed and will be retried')
-        pauseMs = pauseAfterErrorMs
-      }
-      await sleep(pauseMs, undefined, { signal }).catch(() => {})
-    }
+  async #step(): Promise<void> {
+    await this.#forwarder.step()
+    const { failure } = this.#status()
+    if (failure !== null && this.#o.standing.leads()) throw new ReportedError(failure.message)
   }
 
   *#chunks(fromSeq: number, toSeq: number): Generator<string> {

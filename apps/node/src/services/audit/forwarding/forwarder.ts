@@ -6,13 +6,13 @@ import {
 } from '@holdfast/api/contract/audit-forwarding'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { backoffMs } from '../../../platform/jobs/backoff.ts'
 import type { ForwardingConfig, ForwardingProgress } from '../../../state/audit/forwarding.ts'
 
 export const forwardingLimits = {
   /** Events per connection, and so the most that one failure repeats. */
   batchEvents: 10_000,
-  firstRetryMs: 1000,
-  maxRetryMs: 30_000,
+  retry: { firstMs: 1000, maxMs: 30_000 },
   alertAfterMs: 5 * 60_000,
 } as const
 
@@ -35,7 +35,7 @@ interface Run {
   version: number
   server: LogServer
   progress: ForwardingProgress
-  retryMs: number
+  failures: number
   retryAtMs: number
 }
 
@@ -66,7 +66,7 @@ export class Forwarder {
     if (!this.#o.leads()) return null
     const saved = this.#o.saved()
     if (previous?.version === version && previous.progress.position >= saved.position) this.#run = previous
-    else if (server !== null) this.#run = { version, server, progress: saved, retryMs: 0, retryAtMs: 0 }
+    else if (server !== null) this.#run = { version, server, progress: saved, failures: 0, retryAtMs: 0 }
     // One attempt to tell the previous server who removed or replaced it.
     if (
       previous !== null &&
@@ -80,17 +80,16 @@ export class Forwarder {
 
   async #sendBatch(run: Run): Promise<void> {
     const { clock } = this.#o
-    const { batchEvents, firstRetryMs, maxRetryMs } = forwardingLimits
+    const { batchEvents, retry } = forwardingLimits
     const { position, failure } = run.progress
     const toSeq = Math.min(this.#o.head(), position + batchEvents)
     const problem = await this.#o.send(run.server, position + 1, toSeq)
     if (problem === null) {
       run.progress = { position: toSeq, deliveredAt: clock.now(), failure: null }
-      run.retryMs = 0
+      run.failures = 0
       return
     }
-    run.retryMs = Math.min(Math.max(2 * run.retryMs, firstRetryMs), maxRetryMs)
-    run.retryAtMs = clock.monotonic() + run.retryMs
+    run.retryAtMs = clock.monotonic() + backoffMs(retry, ++run.failures)
     // Compared by code: some messages contain the time, and would be saved again at every attempt.
     if (problem.code !== failure?.code)
       run.progress = { ...run.progress, failure: { ...problem, since: failure?.since ?? clock.now() } }

@@ -1,14 +1,12 @@
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { Alerts } from '../../../platform/alerts.ts'
+import { expect, onTestFinished, test } from 'vitest'
+import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
-import { TestClock } from '../../../trust/clock-fixture.ts'
 import { maxRejections, Outgoing, type OutgoingOptions, pollMs } from './outgoing.ts'
 import { skippedAlertMs, stuckAfterMs } from './webhook-alerts.ts'
 
 /** A webhook with 2 waiting messages. Its receiver gives `answers` in order (0: no connection), and then 200. */
 function webhook(answers: number[], { leads = true, imported = '' } = {}) {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] })
   const machine = new TestMachine().setUp().populate()
   const [id, channel] = [idOf('p', 9), idOf('c', 1)]
   machine.control('token.create', {
@@ -24,8 +22,7 @@ function webhook(answers: number[], { leads = true, imported = '' } = {}) {
     data: { imported: body === imported },
   }))
   machine.apply(entries.map(({ body }) => [0, 1, 1, body, body, 0, null]))
-  const clock = new TestClock()
-  const alerts = new Alerts(clock)
+  const { clock, alerts, runner: jobRunner } = startJobs({}, { leads: () => state.leads })
   const state = { leads, delivered: start, taken: [] as string[] }
   const page = async (_person: number, _channel: string, { after = 0 }) => ({
     ...{ channel, floor: 1, head: start + 2, more: false },
@@ -33,7 +30,7 @@ function webhook(answers: number[], { leads = true, imported = '' } = {}) {
   })
   const outgoing = new Outgoing(
     {
-      ...{ directory, clock, alerts, conversations: { page }, leads: () => state.leads },
+      ...{ directory, clock, alerts, jobRunner, conversations: { page }, leads: () => state.leads },
       marks: { mark: (_channel, _person, delivered) => void Object.assign(state, { delivered }) },
       views: { mark: () => ({ delivered: state.delivered, read: 0 }) },
       folder: { trust: { authority: { certificate: '' } } } as OutgoingOptions['folder'],
@@ -51,20 +48,14 @@ function webhook(answers: number[], { leads = true, imported = '' } = {}) {
   )
   onTestFinished(() => {
     outgoing.stop()
-    vi.useRealTimers()
     machine[Symbol.dispose]()
   })
   outgoing.start()
-  const pass = async (ms: number) => {
-    for (let passed = 0; passed < ms; passed += 10_000) {
-      clock.advance(10_000)
-      await vi.advanceTimersByTimeAsync(10_000)
-    }
-  }
+  jobRunner.start(outgoing.jobs)
   return {
     state,
-    pass,
-    clock,
+    pass: (ms: number) => clock.advance(ms),
+    jobRunner,
     machine,
     id,
     alerts: () => alerts.list().map(({ code, message }) => `${code}: ${message}`),
@@ -84,6 +75,15 @@ test.each([0, 302, 401, 403, 404, 408, 429, 500, 503])(
   },
 )
 
+test('a webhook is listed as a job, and each delivery resets its backoff', async () => {
+  const { state, pass, jobRunner } = webhook([503, 503, 503, 200, 429])
+  const job = () => jobRunner.list().find(({ name }) => name === 'webhook:pager')
+  await pass(1000 + 2000 + 4000)
+  expect([state.taken, job()?.error]).toEqual([['one'], 'pager.internal answered 429'])
+  await pass(1000)
+  expect([state.taken, job()?.error]).toEqual([['one', 'two'], null])
+})
+
 test('an imported message is not sent', async () => {
   const { state, pass } = webhook([], { imported: 'one' })
   await pass(pollMs)
@@ -91,12 +91,11 @@ test('an imported message is not sent', async () => {
 })
 
 test('a message that is rejected again and again is skipped, with an alert', async () => {
-  const { state, pass, alerts, clock } = webhook(times(maxRejections + 1, 422))
+  const { state, pass, alerts } = webhook(times(maxRejections + 1, 422))
   await pass(hourMs)
   expect(state.taken).toEqual(['two'])
   expect(alerts()).toEqual([expect.stringMatching(/^webhook-skipped: .*pager, message \d+ .* answered 422/)])
-  clock.advance(skippedAlertMs)
-  await pass(pollMs)
+  await pass(skippedAlertMs)
   expect(alerts()).toEqual([])
 })
 
@@ -119,7 +118,7 @@ test('a follower reports the stall, and sends the backlog after a failover witho
   expect(state.taken).toEqual([])
   expect(alerts()).toEqual([expect.stringContaining('pager (2 waiting)')])
   state.leads = true
-  await pass(pollMs)
+  await pass(2 * pollMs)
   expect(state.taken).toEqual(['one', 'two'])
   expect(alerts()).toEqual([])
 })

@@ -10,6 +10,8 @@ import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job, ReportedError } from '../../../platform/jobs/job.ts'
+import type { JobRunner } from '../../../platform/jobs/job-runner.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
@@ -21,8 +23,7 @@ import { type Backlog, WebhookAlerts } from './webhook-alerts.ts'
 import { WebhookClient } from './webhook-client.ts'
 import { idempotencyKeyOf, webhookBody } from './webhook-message.ts'
 
-/** The wait after a failure doubles from the first to the longest. */
-const waitMs = { first: 1000, longest: 60_000 }
+const backoff = { firstMs: 1000, maxMs: 60_000 }
 /** A message is skipped after this many consecutive rejections. */
 export const maxRejections = 8
 /** Client errors that concern the receiver, its proxy or the credentials. They would hit every message, so they count as an outage. */
@@ -43,6 +44,7 @@ export interface OutgoingOptions {
   clock: Clock
   alerts: Pick<Alerts, 'raise' | 'clear'>
   logger: Logger
+  jobRunner: Pick<JobRunner, 'start' | 'stop'>
 }
 
 interface Line {
@@ -51,35 +53,26 @@ interface Line {
   client: Pick<WebhookClient, 'post' | 'close'>
   /** The webhook's own CA at the last attempt. */
   pushCa: string | null
-  /** Consecutive failures of any kind; they set the backoff. */
-  failures: number
-  /** The last failure; null after a delivery. */
-  error: string | null
+  job: Job
   /** Consecutive rejections of the message with this idempotency key. */
   rejected: { key: string; count: number } | null
-  isBusy: boolean
-  /** Something came while it was busy. */
-  isCalled: boolean
-  timer?: NodeJS.Timeout
 }
 
 export class Outgoing implements Part {
   readonly name = 'outgoing'
   readonly committed: Listeners = {
-    entries: () => this.#wake(),
-    person: () => {
-      this.#programs = null
-      this.#wake()
+    entries: () => {
+      for (const { job } of this.#lines.values()) job.wake()
     },
+    person: () => this.#follow(),
   }
+  readonly jobs = [new Job({ name: 'webhook-backlogs', everyMs: pollMs, run: () => this.#updateAlerts() })]
   readonly #o: OutgoingOptions
-  /** Ids of those whose messages are sent elsewhere. */
-  #programs: string[] | null = null
+  /** By the ID of the program. */
   readonly #lines = new Map<string, Line>()
   readonly #alerts: WebhookAlerts
   readonly #newClient: () => Line['client']
-  #poller: NodeJS.Timeout | undefined
-  #isStopped = false
+  #isStopped = true
 
   constructor(options: OutgoingOptions, newClient: () => Line['client'] = () => new WebhookClient()) {
     this.#o = options
@@ -88,28 +81,25 @@ export class Outgoing implements Part {
   }
 
   start(): void {
-    this.#wake()
-    this.#poller = setInterval(() => {
-      this.#wake()
-      this.#alerts.update((this.#programs ?? []).flatMap((id) => this.#backlog(id) ?? []))
-    }, pollMs).unref()
+    this.#isStopped = false
+    this.#follow()
   }
 
   stop(): void {
     this.#isStopped = true
-    clearInterval(this.#poller)
-    for (const { timer, client } of this.#lines.values()) {
-      clearTimeout(timer)
-      client.close()
-    }
+    this.#follow()
+  }
+
+  #updateAlerts(): void {
+    this.#alerts.update([...this.#lines.keys()].flatMap((id) => this.#backlog(id) ?? []))
   }
 
   /** Null for a webhook that was turned off by suspending its program or revoking its tokens. */
   #backlog(id: string): Backlog | null {
-    const { directory, views, clock, leads } = this.#o
+    const { directory, views, clock } = this.#o
     const program = directory.people.get(id)
     if (program?.status !== 'active') return null
-    const error = leads() ? (this.#lines.get(id)?.error ?? null) : null
+    const error = this.#lines.get(id)?.job.status().error ?? null
     const backlog = { name: program.name, waiting: 0, delivered: 0, error }
     for (const { no, head } of directory.channelsOf(program.no)) {
       const delivered = views.mark(no, program.no)?.delivered ?? 0
@@ -119,68 +109,46 @@ export class Outgoing implements Part {
     return backlog.waiting > 0 && newestToken(directory.sessions, id, clock.now()) ? backlog : null
   }
 
-  #wake(): void {
-    this.#programs ??= [...this.#o.directory.people.values()].flatMap(({ id, pushTo }) =>
-      pushTo === null ? [] : [id],
-    )
-    for (const id of this.#programs) this.#call(id)
-  }
-
-  #call(id: string): void {
-    let line = this.#lines.get(id)
-    if (line === undefined) {
-      line = {
-        sent: new Map(),
-        client: this.#newClient(),
-        pushCa: null,
-        failures: 0,
-        error: null,
-        rejected: null,
-        isBusy: false,
-        isCalled: false,
-      }
-      this.#lines.set(id, line)
+  /** Keeps 1 job for each webhook, so that a slow receiver delays no other. */
+  #follow(): void {
+    const { directory, jobRunner } = this.#o
+    for (const [id, { job, client }] of this.#lines) {
+      if (!this.#isStopped && directory.people.get(id)?.pushTo) continue
+      this.#lines.delete(id)
+      void jobRunner.stop([job])
+      client.close()
     }
-    const pushCa = this.#o.directory.people.get(id)?.pushCa ?? null
-    if (pushCa !== line.pushCa) {
-      // A new CA is tried without waiting for the backoff.
-      clearTimeout(line.timer)
-      delete line.timer
-      line.pushCa = pushCa
-      line.failures = 0
-    }
-    line.isCalled = true
-    if (!line.isBusy && line.timer === undefined) void this.#run(id, line)
-  }
-
-  async #run(id: string, line: Line): Promise<void> {
-    line.isBusy = true
-    try {
-      while (line.isCalled) {
-        line.isCalled = false
-        await this.#sendAll(id, line)
-      }
-    } catch (error) {
-      if (this.#isStopped) return
-      line.error = error instanceof Error ? error.message : String(error)
-      const ms = Math.min(waitMs.longest, waitMs.first * 2 ** line.failures)
-      line.failures += 1
-      const program = this.#o.directory.people.get(id)?.name
-      this.#o.logger.warn(
-        { err: error, program, retryInMs: ms },
-        'an outgoing webhook could not deliver a message',
-      )
-      line.timer = setTimeout(() => {
-        delete line.timer
-        void this.#run(id, line)
-      }, ms).unref()
-      line.isCalled = true
-    } finally {
-      line.isBusy = false
+    for (const program of directory.people.values()) {
+      if (this.#isStopped || program.pushTo === null) continue
+      const line = this.#lines.get(program.id) ?? this.#open(program)
+      if (program.pushCa === line.pushCa) line.job.wake()
+      else line.job.retry()
+      line.pushCa = program.pushCa
     }
   }
 
-  async #sendAll(id: string, line: Line): Promise<void> {
+  #open({ id, name, pushCa }: PersonRecord): Line {
+    const run = (signal: AbortSignal) =>
+      this.#sendAll(id, line, signal).catch((error: Error) => {
+        signal.throwIfAborted()
+        this.#o.logger.warn({ err: error, program: name }, 'an outgoing webhook could not deliver a message')
+        throw new ReportedError(error.message)
+      })
+    const job = new Job({
+      name: `webhook:${name}`,
+      everyMs: pollMs,
+      leaderOnly: true,
+      backoff,
+      stalledAfterMs: Infinity,
+      run,
+    })
+    const line: Line = { sent: new Map(), client: this.#newClient(), pushCa, job, rejected: null }
+    this.#lines.set(id, line)
+    this.#o.jobRunner.start([job])
+    return line
+  }
+
+  async #sendAll(id: string, line: Line, signal: AbortSignal): Promise<void> {
     const { directory, views, conversations, marks } = this.#o
     for (const { no, id: channelId } of [...directory.channelsOf(directory.people.get(id)?.no ?? 0)])
       for (;;) {
@@ -195,6 +163,7 @@ export class Outgoing implements Part {
         const { text, head } = await conversations.page(program.no, channelId, { after, limit: pageEntries })
         const entries = JSON.parse(`[${text}]`) as Entry[]
         for (const entry of entries) {
+          signal.throwIfAborted()
           // It may have lost the right to it while the other server took the one before.
           if (this.#active(id) === null || !mayRead(directory.channels.get(channelId), program.no)) break
           if (entry.kind === 'text' && !entry.deleted && !entry.data?.imported)
@@ -243,14 +212,13 @@ export class Outgoing implements Part {
       )
       this.#alerts.skipped(`${program.name}, message ${seq} of ${channel.name}; ${answer}`)
     }
-    line.failures = 0
-    line.error = null
+    line.job.resetBackoff()
   }
 
   /** The hash of the program's newest token, which the other server makes from the token. */
   #keyOf(id: string): Buffer {
     const newest = newestToken(this.#o.directory.sessions, id, this.#o.clock.now())
-    if (newest === undefined) throw new Error('the program no longer has a token')
+    if (newest === undefined) throw new Error('The program has no valid token.')
     return Buffer.from(newest.tokenHash, 'hex')
   }
 }

@@ -5,6 +5,7 @@ import type { Authority } from '../../../data/authority.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { within } from '../../../platform/within.ts'
 import { alertConfigOf, alertConfigVersion, mutesOf, notifiedOf } from '../../../state/alert-settings.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
@@ -29,7 +30,7 @@ export interface AlertsOptions
   isReachable: (nodeId: string) => boolean
 }
 
-/** The facility's alert inbox, and the timer that drives its notification rules. */
+/** The facility's alert inbox, and the job that drives its notification rules. */
 export class AlertsService implements Part {
   readonly name = 'alerts'
   readonly api: { alerts: AlertsApi }
@@ -39,7 +40,7 @@ export class AlertsService implements Part {
   readonly #delivery: Delivery
   readonly #notifiers = new Map<string, { target: string; notifier: RuleNotifier }>()
   #configVersion = 0
-  #timer: NodeJS.Timeout | null = null
+  readonly jobs = [new Job({ name: 'alert-rules', everyMs: stepMs, run: () => this.#step() })]
 
   constructor(options: AlertsOptions) {
     const { folder, directory, clock, alerts, edges, isReachable, proposer } = options
@@ -73,18 +74,7 @@ export class AlertsService implements Part {
     }
   }
 
-  start(): void {
-    this.#timer = setInterval(() => {
-      try {
-        this.#step()
-      } catch (error) {
-        this.#o.logger.error({ err: error }, 'alerts could not be evaluated')
-      }
-    }, stepMs)
-  }
-
   async stop(): Promise<void> {
-    if (this.#timer !== null) clearInterval(this.#timer)
     await within(
       stopWaitMs,
       Promise.all([...this.#notifiers.values()].map(({ notifier }) => notifier.settle())),

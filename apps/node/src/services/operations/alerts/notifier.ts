@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { type AlertRule, alertKey, deliveryAlertCode, severity } from '@holdfast/api/contract/alerts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { backoffMs } from '../../../platform/jobs/backoff.ts'
 import {
   maxNotifiedPerRule,
   type Notified,
@@ -17,8 +18,7 @@ export const notifierLimits = {
   /** The all-clear delay doubles with each recurrence within this time, up to `maxClearDelayMs`. */
   flapWindowMs: 3_600_000,
   maxClearDelayMs: 3_600_000,
-  firstRetryMs: 5000,
-  maxRetryMs: 5 * 60_000,
+  retry: { firstMs: 5000, maxMs: 5 * 60_000 },
   /** With 500 characters each, they fit into one message. */
   eventsPerNotification: 10,
   /** Entries that alerts with a suffix, of which there may be hundreds, leave to the others. */
@@ -147,10 +147,8 @@ export class RuleNotifier {
   }
 
   #clearDelayMs(key: string, delayMs: number): number {
-    return Math.min(
-      delayMs * 2 ** Math.min(this.#flaps.get(key)?.count ?? 0, 12),
-      notifierLimits.maxClearDelayMs,
-    )
+    const backoff = { firstMs: delayMs, maxMs: notifierLimits.maxClearDelayMs }
+    return backoffMs(backoff, 1 + (this.#flaps.get(key)?.count ?? 0))
   }
 
   async #send(rule: AlertRule, events: AlertEvent[]): Promise<void> {
@@ -168,8 +166,7 @@ export class RuleNotifier {
       for (const { alert } of events)
         if (notified[alertKey(alert)] === undefined)
           this.#unrecorded[alertKey(alert)] = { ...alert, isSent: false }
-      const { firstRetryMs, maxRetryMs } = notifierLimits
-      this.#retryAt = clock.monotonic() + Math.min(firstRetryMs * 2 ** this.#failures++, maxRetryMs)
+      this.#retryAt = clock.monotonic() + backoffMs(notifierLimits.retry, ++this.#failures)
       const message = `The notification rule "${rule.name}" cannot deliver, and keeps retrying. ${(error as Error).message}`
       alerts.raise('warning', deliveryAlertCode(rule.id), message)
       return

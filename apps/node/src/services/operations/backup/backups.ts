@@ -1,4 +1,5 @@
 /** Makes this node's backups: when asked, and by the facility's schedule. */
+
 import { join } from 'node:path'
 import {
   type BackupCopy,
@@ -29,6 +30,7 @@ import { appliancePaths } from '../../../machine/paths.ts'
 import type { SnapshotSource } from '../../../peer/snapshot-sender.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import {
   backupSettingKeys,
@@ -89,7 +91,7 @@ export class Backups implements BackupsApi {
   private readonly disk: BackupDisk
   private readonly sticks: StickCopies
   private readonly abort = new AbortController()
-  private timer: NodeJS.Timeout | null = null
+  readonly job = new Job({ name: 'backup', everyMs: tickMs, runsAtStart: true, run: () => this.tick() })
   private running: BackupProgress | null = null
   private work: Promise<void> | null = null
   private failure: BackupStatus['failure'] = null
@@ -128,14 +130,11 @@ export class Backups implements BackupsApi {
     sweepTemporary(this.folder, this.o.folder.identity.nodeId).catch((error: Error) =>
       logger.warn({ err: error }, 'the backup folder could not be cleaned up'),
     )
-    this.timer = setInterval(() => this.tick(), tickMs)
-    this.tick()
   }
 
   async stop(): Promise<void> {
-    if (this.timer) clearInterval(this.timer)
     this.abort.abort()
-    await Promise.all([this.work, this.copies.stop()])
+    await Promise.all([this.work, this.copies.job.stop()])
   }
 
   settings(): BackupSettings {
@@ -242,6 +241,7 @@ export class Backups implements BackupsApi {
     this.work = this.make(recipient, { actor, scheduled }).finally(() => {
       this.running = null
       this.work = null
+      if (this.failure !== null) this.job.wake()
     })
     return running
   }
@@ -327,12 +327,9 @@ export class Backups implements BackupsApi {
     this.copies.poll()
     this.updateAlerts()
     const nextAt = this.nextAt()
-    if (nextAt === null || nextAt > this.o.clock.now() || this.running !== null) return
-    try {
+    if (nextAt !== null && nextAt <= this.o.clock.now() && this.running === null)
       this.begin(systemActor, true)
-    } catch (error) {
-      this.o.logger.warn({ err: error }, 'a scheduled backup could not start')
-    }
+    if (this.failure !== null) throw new ReportedError(this.failure.message)
   }
 
   /** When this node makes the next one by itself. */
@@ -417,6 +414,7 @@ const noKey = () =>
 export const backupsPart = (backups: Backups): Part => ({
   name: 'backups',
   api: { backups, backupTarget: backups.copies },
+  jobs: [backups.job, backups.copies.job],
   start: () => backups.start(),
   stop: () => backups.stop(),
 })

@@ -1,4 +1,5 @@
 /** Copies this node's newest backup to the backup target, and retries until it is there. */
+
 import {
   type BackupTarget,
   type BackupTargetApi,
@@ -12,14 +13,15 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { NodeValues } from '../../../../data/node-values.ts'
 import type { Clock } from '../../../../platform/clock.ts'
+import { backoffMs } from '../../../../platform/jobs/backoff.ts'
+import { Job, ReportedError } from '../../../../platform/jobs/job.ts'
 import type { Logger } from '../../../../platform/logger.ts'
 import { callerActor, systemActor } from '../../../../state/commands.ts'
 import type { KeptBackups } from '../kept-backups.ts'
 import { copyBackup } from './remote-folder.ts'
 import type { TargetSettings } from './target-settings.ts'
 
-/** The delay doubles after each failure. */
-const retryMs = { first: 60_000, longest: 60 * 60_000 }
+const backoff = { firstMs: 60_000, maxMs: 60 * 60_000 }
 /** Row of node_setting: the target's version and the backup of the last finished copy. */
 const copiedKey = 'backupCopied'
 /** Row of node_setting: the backups that this node has tried to copy, the newest first. */
@@ -40,9 +42,15 @@ interface TargetCopiesOptions {
 
 export class TargetCopies implements BackupTargetApi {
   readonly #o: TargetCopiesOptions
-  #running: { file: string; version: number; abort: AbortController; done: Promise<void> } | null = null
-  #failure: (NonNullable<BackupTargetStatus['failure']> & { job: string; attempts: number }) | null = null
-  #isStopped = false
+  readonly job = new Job({
+    name: 'backup-copy',
+    everyMs: backoff.firstMs,
+    backoff,
+    stalledAfterMs: Infinity,
+    run: (signal) => this.#run(signal),
+  })
+  #running: { file: string; version: number; abort: AbortController } | null = null
+  #failure: (NonNullable<BackupTargetStatus['failure']> & { key: string }) | null = null
 
   constructor(options: TargetCopiesOptions) {
     this.#o = options
@@ -78,8 +86,7 @@ export class TargetCopies implements BackupTargetApi {
   }
 
   retry(): BackupTargetStatus {
-    if (this.#failure !== null) this.#failure.retryAt = this.#o.clock.now()
-    this.poll()
+    if (this.#running === null) void this.job.runNow()
     return this.status()
   }
 
@@ -87,52 +94,48 @@ export class TargetCopies implements BackupTargetApi {
     return { publicKey: await this.#o.settings.sshKey(callerActor(caller)) }
   }
 
-  /** Starts a copy if one is due. */
+  /** Follows a new backup or target at once, without waiting for the backoff. */
   poll(): void {
-    const { settings, values, newest, clock, onChange } = this.#o
-    if (this.#isStopped) return
-    const { target, version } = settings.stored()
+    const { version } = this.#o.settings.stored()
     if (this.#running !== null) {
       if (this.#running.version !== version) this.#running.abort.abort()
-      return
+    } else if (this.#due()?.key !== this.#failure?.key || this.#failure === null) {
+      this.job.resetBackoff()
+      void this.job.runNow()
     }
-    const file = newest()
-    const job = `${version}:${file}`
-    if (target === null || file === null || values.read(copiedKey)?.value === job) {
-      this.#failure = null
-      return
-    }
-    if (this.#failure?.job === job && this.#failure.retryAt > clock.now()) return
-    const abort = new AbortController()
-    const done = this.#attempt(target, { file, job }, abort.signal).then(() => {
-      this.#running = null
-      this.poll()
-      onChange()
-    })
-    this.#running = { file, version, abort, done }
   }
 
-  async stop(): Promise<void> {
-    this.#isStopped = true
-    this.#running?.abort.abort()
-    await this.#running?.done
+  #due(): { target: BackupTarget; version: number; file: string; key: string } | null {
+    const { target, version } = this.#o.settings.stored()
+    const file = this.#o.newest()
+    const key = `${version}:${file}`
+    const isDone = target === null || file === null || this.#o.values.read(copiedKey)?.value === key
+    return isDone ? null : { target, version, file, key }
   }
 
-  async #attempt(target: BackupTarget, { file, job }: { file: string; job: string }, signal: AbortSignal) {
-    const { values, clock, logger } = this.#o
-    try {
-      await this.#copy(target, file, signal)
-      values.note(copiedKey, job)
-      this.#failure = null
-    } catch (error) {
-      if (signal.aborted) return
-      const { message } = error as Error
-      const attempts = this.#failure?.job === job ? this.#failure.attempts + 1 : 1
-      const at = clock.now()
-      const retryAt = at + Math.min(retryMs.first * 2 ** (attempts - 1), retryMs.longest)
-      this.#failure = { at, message, retryAt, job, attempts }
-      logger.warn({ file, target: targetLocation(target), reason: message }, 'a backup was not copied')
+  async #run(stopping: AbortSignal): Promise<void> {
+    const { values, clock, logger, onChange } = this.#o
+    for (let due = this.#due(); due !== null; due = this.#due()) {
+      const { target, version, file, key } = due
+      const abort = new AbortController()
+      this.#running = { file, version, abort }
+      try {
+        await this.#copy(target, file, AbortSignal.any([stopping, abort.signal]))
+        values.note(copiedKey, key)
+        this.#failure = null
+      } catch (error) {
+        stopping.throwIfAborted()
+        if (this.#due()?.key !== key) continue
+        const [{ message }, at] = [error as Error, clock.now()]
+        this.#failure = { at, message, retryAt: at + backoffMs(backoff, this.job.status().failures + 1), key }
+        logger.warn({ file, target: targetLocation(target), reason: message }, 'a backup was not copied')
+        throw new ReportedError(message)
+      } finally {
+        this.#running = null
+        onChange()
+      }
     }
+    this.#failure = null
   }
 
   #addToHistory(file: string): string[] {
