@@ -22,7 +22,7 @@ export const presencePart = ({ presence }: { presence: Presence }): Part => ({
   isEverywhere: true,
   api: { presence },
   frames: presenceFrames(presence),
-  start: () => presence.start(),
+  jobs: presence.jobs,
   stop: () => presence.stop(),
   status: () => ({ peopleOnline: presence.onlineCount }),
 })

@@ -11,6 +11,7 @@ import type { Config } from '../../config/config.ts'
 import type { Authority } from '../../data/authority.ts'
 import type { Listeners } from '../../data/changes.ts'
 import type { Part } from '../../data/part.ts'
+import { Job } from '../../platform/jobs/job.ts'
 import { newId } from '../../platform/random.ts'
 import { recoveryRecipient } from '../../state/apply/backup.ts'
 import { unusedMs } from '../../state/apply/files.ts'
@@ -81,7 +82,13 @@ export class Files implements Part, FilesApi {
   readonly #scanner: Scanner
   readonly #leftovers = new Leftovers(unusedMs)
   readonly #repairs = new Map<string, Promise<boolean>>()
-  #timer: NodeJS.Timeout | null = null
+  readonly #cleanup = new Job({
+    name: 'file-cleanup',
+    everyMs: sweepEveryMs,
+    stalledAfterMs: sweepEveryMs,
+    run: () => this.sweep(),
+  })
+  readonly jobs: readonly Job[]
 
   constructor(options: FilesOptions) {
     this.#o = options
@@ -169,13 +176,13 @@ export class Files implements Part, FilesApi {
       isSound: async ({ id, size, digest }) => (await store.ask('check', { id, size, digest })) === 'sound',
       repair: (file) => this.#repair(file),
     })
+    this.jobs = [this.#cleanup, ...this.#scrub.jobs, ...this.#scanner.jobs]
   }
 
   async start(): Promise<void> {
     await this.#records.load()
     // Its thread puts back the files that a power cut took.
-    if (this.#records.all().length > 0 || hasFiles(this.#logFolder)) void this.sweep()
-    this.#timer = setInterval(() => void this.sweep(), sweepEveryMs)
+    if (this.#records.all().length > 0 || hasFiles(this.#logFolder)) this.#cleanup.wake()
     this.#scrub.start()
     void this.keys.rewrap()
     this.#scanner.start()
@@ -183,9 +190,6 @@ export class Files implements Part, FilesApi {
 
   async stop(): Promise<void> {
     this.keys.stop()
-    if (this.#timer) clearInterval(this.#timer)
-    this.#scrub.stop()
-    this.#scanner.stop()
     this.#fetches.write()
     await this.store.stop()
   }
@@ -212,23 +216,19 @@ export class Files implements Part, FilesApi {
 
   /** Gives up uploads that nobody continues, content that no row knows, and files that were never sent. */
   async sweep(): Promise<void> {
-    const { clock, db, logger, proposer } = this.#o.core
-    try {
-      await this.uploads.sweep()
-      const { files, uploads } = await this.store.ask('list', null)
-      const unknown = [...files, ...uploads].filter((id) => !this.readable.row(id) && !this.#records.get(id))
-      await this.store.ask('remove', { ids: this.#leftovers.due(unknown) })
-      // Not awaited: copying the files that backups link to can take hours.
-      void this.keys.retry()
-      if (!this.#o.leads()) return
-      const unused = db
-        .prepare('SELECT id FROM file WHERE at <= ? AND id NOT IN (SELECT fileId FROM file_use) LIMIT ?')
-        .pluck()
-        .all(clock.now() - unusedMs, forgetFiles) as string[]
-      if (unused.length > 0) await proposer.propose('file.forget', systemActor, { ids: unused })
-    } catch (error) {
-      logger.warn({ err: error }, 'file clean-up failed; retrying')
-    }
+    const { clock, db, proposer } = this.#o.core
+    await this.uploads.sweep()
+    const { files, uploads } = await this.store.ask('list', null)
+    const unknown = [...files, ...uploads].filter((id) => !this.readable.row(id) && !this.#records.get(id))
+    await this.store.ask('remove', { ids: this.#leftovers.due(unknown) })
+    // Not awaited: copying the files that backups link to can take hours.
+    void this.keys.retry()
+    if (!this.#o.leads()) return
+    const unused = db
+      .prepare('SELECT id FROM file WHERE at <= ? AND id NOT IN (SELECT fileId FROM file_use) LIMIT ?')
+      .pluck()
+      .all(clock.now() - unusedMs, forgetFiles) as string[]
+    if (unused.length > 0) await proposer.propose('file.forget', systemActor, { ids: unused })
   }
 
   /** Where a file grows that comes from another node. */

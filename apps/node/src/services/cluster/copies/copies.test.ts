@@ -10,6 +10,7 @@ import type { Authority } from '../../../data/authority.ts'
 import { copyHold, Holds, keptHolds } from '../../../data/holds.ts'
 import { NodeValues } from '../../../data/node-values.ts'
 import { Alerts } from '../../../platform/alerts.ts'
+import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { createKeyPair } from '../../../trust/ca.ts'
 import { Copies } from './copies.ts'
@@ -108,6 +109,7 @@ class Lan {
     runningMs = upMs
     this.#nodes.set(port, copies)
     copies.start()
+    startJobs(copies)
     onTestFinished(async () => {
       await copies.stop()
       db.close()
@@ -199,6 +201,7 @@ test('a node that meets itself, another node, or nobody suspects nothing', async
     node.copies.suspect('10.0.0.9', port)
     await node.copies.stop()
     node.copies.start()
+    await startJobs(node.copies).clock.advance(0)
   }
   expect(node.copies.get()).toBeNull()
   await expect(node.copies.keep(caller)).rejects.toThrow('No other copy of this node has been detected')

@@ -6,6 +6,7 @@ import * as z from 'zod'
 import type { Authority } from '../../../data/authority.ts'
 import { copyHold as code } from '../../../data/holds.ts'
 import type { Part } from '../../../data/part.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import { sealingKeyOf } from '../../../trust/sealed.ts'
@@ -61,8 +62,15 @@ export class Copies implements CopiesApi, Part {
   readonly #startedMs: number
   #lot = randomToken(12)
   #known: Known | null
-  #timer: NodeJS.Timeout | null = null
-  #checking: Promise<void> | null = null
+  readonly #job = new Job({
+    name: 'clone-detection',
+    everyMs: checkEveryMs,
+    runsAtStart: true,
+    run: () => this.#look(),
+  })
+  readonly jobs = [this.#job]
+  /** The address of the current or next check. */
+  #suspected: { address: string; port: number } | null = null
   #hintMs = Number.NEGATIVE_INFINITY
   /** From the decision for a new identity to the restart: what it finds out under its old id would be held against the new one. */
   #isRenewed = false
@@ -76,23 +84,20 @@ export class Copies implements CopiesApi, Part {
 
   start(): void {
     if (this.#held) this.#o.announce(false)
-    this.#timer = setInterval(() => this.#look(), checkEveryMs)
-    const place = this.#known ?? this.#o.place?.() ?? null
-    if (place !== null) this.#check(place)
+    this.#suspected = this.#known ?? this.#o.place?.() ?? null
   }
 
   async stop(): Promise<void> {
-    if (this.#timer !== null) clearInterval(this.#timer)
-    this.#timer = null
-    await this.#checking
+    await this.#job.stop()
   }
 
   /** Somebody there may be a copy of this node. */
   suspect(address: string, port: number): void {
     const now = this.#o.core.clock.monotonic()
-    if (this.#timer === null || this.#checking !== null || now - this.#hintMs < hintEveryMs) return
+    if (this.#suspected !== null || now - this.#hintMs < hintEveryMs) return
     this.#hintMs = now
-    this.#check({ address, port })
+    this.#suspected = { address, port }
+    void this.#job.runNow()
   }
 
   facts({ ask, port, claim, nodeId }: CopyFactsInput, { remote }: Origin): CopyFacts {
@@ -124,7 +129,7 @@ export class Copies implements CopiesApi, Part {
       'this copy of the node was kept as the active node',
     )
     await core.proposer.propose('copy.noted', callerActor(caller), { action: 'kept', address: known.address })
-    this.#look()
+    void this.#job.runNow()
   }
 
   /** Until it restarts it stays what it was, for clients and for the other copy: one that gave way still takes no changes. */
@@ -194,18 +199,13 @@ export class Copies implements CopiesApi, Part {
     this.#o.core.values.note(code, known)
   }
 
-  #look(): void {
-    if (this.#known !== null && this.#checking === null) this.#check(this.#known)
-  }
-
-  #check(where: { address: string; port: number }): void {
-    this.#checking = this.#ask(where)
-      .catch((error: unknown) =>
-        this.#o.core.logger.warn({ err: error }, 'a suspected copy of this node could not be checked'),
-      )
-      .finally(() => {
-        this.#checking = null
-      })
+  async #look(): Promise<void> {
+    this.#suspected ??= this.#known
+    try {
+      if (this.#suspected !== null) await this.#ask(this.#suspected)
+    } finally {
+      this.#suspected = null
+    }
   }
 
   async #ask({ address, port }: { address: string; port: number }): Promise<void> {

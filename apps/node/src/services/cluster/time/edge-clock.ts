@@ -1,12 +1,12 @@
 import type { Host } from '../../../data/host.ts'
 import type { Part } from '../../../data/part.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { utc } from './clock-alert.ts'
 
 const lookEveryMs = 5000
 
 /** An edge node goes by the time of home. Its own clock still counts after a start without a line, and for home's certificate. */
 export function edgeClock({ clock, alerts, logger }: Pick<Host, 'clock' | 'alerts' | 'logger'>): Part {
-  let timer: NodeJS.Timeout | undefined
   let isOff = false
   const look = () => {
     const wasOff = isOff
@@ -17,11 +17,5 @@ export function edgeClock({ clock, alerts, logger }: Pick<Host, 'clock' | 'alert
     // While the line is there, people are shown the alerts of home.
     if (!wasOff) logger.warn(message)
   }
-  return {
-    name: 'time',
-    start: () => {
-      timer = setInterval(look, lookEveryMs)
-    },
-    stop: () => clearInterval(timer),
-  }
+  return { name: 'time', jobs: [new Job({ name: 'clock', everyMs: lookEveryMs, run: look })] }
 }

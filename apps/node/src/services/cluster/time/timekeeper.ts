@@ -8,8 +8,10 @@ import { clockSetAtMachine, requestClock, timeServerState } from '../../../machi
 import { type AppliancePaths, appliancePaths } from '../../../machine/paths.ts'
 import { installs } from '../../../machine/release.ts'
 import { type RunTool, runTool } from '../../../machine/tools.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { confirmedSetting, type ToldTimes, timeSetting } from '../../../state/agreed-time.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import { clockAlert, utc } from './clock-alert.ts'
 
@@ -22,7 +24,7 @@ const setClockMs = 15_000
 
 export type TimekeeperOptions = Pick<
   Authority,
-  'folder' | 'values' | 'directory' | 'proposer' | 'clock' | 'machineClock' | 'alerts' | 'logger'
+  'folder' | 'values' | 'directory' | 'proposer' | 'clock' | 'machineClock' | 'alerts'
 >
 
 /**
@@ -36,8 +38,16 @@ export class Timekeeper implements TimeApi {
   readonly #o: TimekeeperOptions
   readonly #paths: AppliancePaths
   readonly #run: RunTool
-  #timers: NodeJS.Timeout[] = []
-  #isTelling = false
+  readonly #clockJob = new Job({ name: 'clock', everyMs: lookEveryMs, run: () => this.look() })
+  readonly jobs = [
+    this.#clockJob,
+    new Job({
+      name: 'time-server',
+      everyMs: askServerEveryMs,
+      runsAtStart: true,
+      run: () => this.#askServer(),
+    }),
+  ]
   /** What somebody at the machine set the clock to, when it was taken. */
   #heeded: number | null = null
   #server: TimeView['timeServer'] = 'none'
@@ -48,16 +58,7 @@ export class Timekeeper implements TimeApi {
     this.#run = machine.run
   }
 
-  start(): void {
-    this.#timers = [
-      setInterval(() => void this.look(), lookEveryMs),
-      setInterval(() => void this.#askServer(), askServerEveryMs),
-    ]
-    void this.#askServer().then(() => this.look())
-  }
-
   stop(): void {
-    for (const timer of this.#timers) clearInterval(timer)
     this.#keep()
   }
 
@@ -75,6 +76,7 @@ export class Timekeeper implements TimeApi {
     })
     if (alert === null) alerts.clear('clock')
     else alerts.raise(alert.level, 'clock', alert.message)
+    if (!coreSupports(directory, 'facilityTime')) return
     await this.#heedMachine()
     await this.#tell()
   }
@@ -133,47 +135,35 @@ export class Timekeeper implements TimeApi {
 
   /** Somebody at the machine has set its clock: that person is believed like one in the browser. */
   async #heedMachine(): Promise<void> {
-    const { clock, proposer, logger } = this.#o
+    const { clock, proposer } = this.#o
     const at = clockSetAtMachine(this.#paths)
     if (at === null || at === this.#heeded) return
-    this.#heeded = at
-    if (Math.abs(clock.read - at) > sameTimeMs) return
-    try {
+    if (Math.abs(clock.read - at) <= sameTimeMs)
       await proposer.propose(
         'time.confirm',
         { ...systemActor, name: 'console' },
         { at: Math.round(clock.read) },
       )
-    } catch (error) {
-      this.#heeded = null
-      logger.debug({ err: error }, 'the time set on the console could not be confirmed yet')
-    }
+    this.#heeded = at
   }
 
   async #askServer(): Promise<void> {
     const { clock, machineClock } = this.#o
     this.#server = await timeServerState(this.#run, machineClock.now())
     clock.hasServer = this.#server === 'reached'
+    this.#clockJob.wake()
   }
 
   async #tell(): Promise<void> {
-    const { directory, folder, clock, proposer, logger } = this.#o
+    const { directory, folder, clock, proposer } = this.#o
     const node = folder.identity.nodeId
-    if (this.#isTelling || !directory.nodes.has(node)) return
+    if (!directory.nodes.has(node)) return
     const told = directory.setting<ToldTimes>(timeSetting, {})[node]
     const [now, certain] = [clock.now(), clock.certain()]
     const isNew = (value: number, before = 0) => value < before || value - before >= tellEveryMs
     if (!isNew(now, told?.now) && !isNew(certain, told?.certain)) return
-    this.#isTelling = true
-    try {
-      this.#keep()
-      await proposer.propose('time.tell', systemActor, { node, now, certain })
-    } catch (error) {
-      // It is told again at the next look: a node that cannot write now, or a member with an older version.
-      logger.debug({ err: error }, 'the time could not be recorded')
-    } finally {
-      this.#isTelling = false
-    }
+    this.#keep()
+    await proposer.propose('time.tell', systemActor, { node, now, certain })
   }
 
   #keep(): void {

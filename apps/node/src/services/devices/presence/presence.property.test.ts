@@ -76,7 +76,7 @@ class Network {
     this.each((from, to) => {
       if (from === no || to === no) this.cut(from, to)
     })
-    this.nodes[no]?.presence.stop()
+    this.nodes[no]?.stop()
     new SimulatedNode(this, no)
   }
 
@@ -94,6 +94,7 @@ class SimulatedNode {
   readonly id: string
   readonly presence: Presence
   readonly connections: Connection[] = []
+  readonly #storeTimer: NodeJS.Timeout
   stale: (nodeId: string) => void = () => {}
   gone: (nodeId: string) => void = () => {}
   hear: (kind: string, payload: unknown, from: string) => void = () => {}
@@ -115,7 +116,13 @@ class SimulatedNode {
     this.presence = new Presence({ directory, log, clock, site: 'main' })
     network.nodes[no] = this
     if (!alone) this.presence.join(this.peers(network, no), { nodeName: `node${no}` })
-    this.presence.start()
+    // The history runs synchronously, so the test calls the job's work itself.
+    this.#storeTimer = setInterval(() => this.presence.store(), 60_000)
+  }
+
+  stop(): void {
+    clearInterval(this.#storeTimer)
+    this.presence.stop()
   }
 
   connect(person: number, device: number): void {
@@ -264,7 +271,7 @@ describe('presence of a cluster', () => {
         expect(told?.sort()).toEqual(truth.sort())
         const online = new Set(network.nodes.flatMap((node) => node.connections.map((c) => c.personId)))
         expect(first?.presence.onlineCount).toBe(online.size)
-        for (const node of network.nodes) node.presence.stop()
+        for (const node of network.nodes) node.stop()
       }),
       { numRuns: 300 },
     )
@@ -290,7 +297,7 @@ describe('presence of a cluster', () => {
     expect(second?.presence.of(personId(1))).toBe('online')
     expect(second?.presence.ofDevice({ id: 'd_49', personId: personId(1) })).toBe('online')
     expect(second?.presence.onlineCount).toBe(2)
-    for (const node of network.nodes) node.presence.stop()
+    for (const node of network.nodes) node.stop()
   })
 
   it('takes the people of a lost node offline after a while, as of when it was last heard', () => {
@@ -319,7 +326,7 @@ describe('presence of a cluster', () => {
     network.deliver(0, 1, 10)
     vi.advanceTimersByTime(remoteGraceMs * 2)
     expect(second?.of(personId(1))).toBe('online')
-    for (const node of network.nodes) node.presence.stop()
+    for (const node of network.nodes) node.stop()
   })
 
   it('believes a node that is back about when its people were last seen', () => {
@@ -335,7 +342,7 @@ describe('presence of a cluster', () => {
     expect(second?.presence.list()[1]?.lastSeenAt).toBe(seenAt + 2000)
     network.settle()
     expect(second?.presence.list()[1]?.lastSeenAt).toBe(seenAt)
-    for (const node of network.nodes) node.presence.stop()
+    for (const node of network.nodes) node.stop()
   })
 
   it('survives messages that are none, and parts without the rest', () => {
@@ -350,7 +357,7 @@ describe('presence of a cluster', () => {
     second?.hear('presence', { people: [person], whole: { round: 9, part: 1, last: true } }, 'n_0')
     second?.hear('presence', { people: [person] }, 'n_7')
     expect(second?.presence.onlineCount).toBe(0)
-    for (const node of network.nodes) node.presence.stop()
+    for (const node of network.nodes) node.stop()
   })
 
   it('counts an open page of the browser on every node, as long as it lasts', async () => {
@@ -371,7 +378,7 @@ describe('presence of a cluster', () => {
     expect(first?.presence.of(personId(1))).toBe('offline')
     expect(second?.presence.of(personId(1))).toBe('offline')
     expect(second?.presence.list()[1]?.lastSeenAt).not.toBeNull()
-    for (const node of network.nodes) node.presence.stop()
+    for (const node of network.nodes) node.stop()
   })
 
   it('says nothing of nodes on a single node', () => {
@@ -379,7 +386,7 @@ describe('presence of a cluster', () => {
     node.connect(1, 1)
     expect(Object.keys(node.presence.list()[1]?.devices[0] ?? {})).not.toContain('node')
     expect(node.presence.onlineCount).toBe(1)
-    node.presence.stop()
+    node.stop()
   })
 })
 

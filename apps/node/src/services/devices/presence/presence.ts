@@ -3,6 +3,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import type { PresenceState } from '@holdfast/api/contract/frames'
 import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { version } from '../../../platform/version.ts'
 import { commandTypes, type SeenCommand } from '../../../state/commands.ts'
 import type { Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
@@ -80,7 +81,7 @@ export class Presence {
    */
   private readonly edges = new Map<string, ((payload: PresenceMessage) => void) | null>()
   private teller: NodeJS.Timeout | null = null
-  private storer: NodeJS.Timeout | null = null
+  readonly jobs = [new Job({ name: 'last-seen', everyMs: storeMs, run: () => this.store() })]
 
   constructor(options: PresenceOptions) {
     this.directory = options.directory
@@ -132,12 +133,7 @@ export class Presence {
     this.remote.gone(edgeId)
   }
 
-  start(): void {
-    this.storer = setInterval(() => this.store(), storeMs)
-  }
-
   stop(): void {
-    if (this.storer) clearInterval(this.storer)
     if (this.teller) clearTimeout(this.teller)
     this.remote.stop()
     this.store()
@@ -441,7 +437,7 @@ export class Presence {
   }
 
   /** Stores last signs of life of those who changed and of those who are here. */
-  private store(): void {
+  store(): void {
     const now = this.clock.now()
     for (const [id, here] of this.here) {
       for (const { deviceId, pager } of here) {

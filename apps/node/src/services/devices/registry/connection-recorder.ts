@@ -2,7 +2,7 @@ import type { DeviceConnection } from '@holdfast/api/contract/devices'
 import type { Database, Statement } from 'better-sqlite3'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
-import type { Logger } from '../../../platform/logger.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { ConnectionsPayload } from '../../../state/apply/device-connections.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -30,7 +30,6 @@ interface ConnectionRecorderOptions {
   presence: Presence
   proposer: Pick<Proposer, 'propose'>
   clock: Clock
-  logger: Pick<Logger, 'debug'>
   folder: { identity: { nodeName: string } }
   leads: () => boolean
 }
@@ -48,8 +47,7 @@ export class ConnectionRecorder {
   /** Comparisons of all connections since this node became leader: one at once, and one after the grace period. */
   #compared: 'none' | 'connected' | 'all' = 'none'
   #startedAt = 0
-  #isWriting = false
-  #timer: NodeJS.Timeout | null = null
+  readonly jobs = [new Job({ name: 'device-connections', everyMs: batchMs, run: () => this.#write() })]
 
   constructor(options: ConnectionRecorderOptions) {
     this.#o = options
@@ -70,13 +68,11 @@ export class ConnectionRecorder {
 
   start(): void {
     this.#startedAt = this.#o.clock.monotonic()
-    this.#timer = setInterval(() => void this.#write(), batchMs)
   }
 
   stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
     // Not awaited, because a shutdown must not wait for a quorum.
-    void this.#write()
+    this.#write().catch(() => {})
   }
 
   #note(personId: string, ended: readonly Ended[] = []): void {
@@ -85,13 +81,12 @@ export class ConnectionRecorder {
   }
 
   async #write(): Promise<void> {
-    const { directory, presence, proposer, clock, logger, leads } = this.#o
+    const { directory, presence, proposer, clock, leads } = this.#o
     if (!leads() || !coreSupports(directory, 'deviceMonitoring')) {
       this.#due.clear()
       this.#compared = 'none'
       return
     }
-    if (this.#isWriting) return
     const isSettled = clock.monotonic() - this.#startedAt >= startupGraceMs
     if (this.#compared === 'none') for (const personId of presence.connectedPeople()) this.#note(personId)
     if (this.#compared !== 'all' && isSettled)
@@ -107,14 +102,11 @@ export class ConnectionRecorder {
       this.#collect(batch, personId, ended, isSettled)
     }
     if (batch.connections.length === 0 && batch.sites.length === 0) return
-    this.#isWriting = true
     try {
       await proposer.propose('device.recordConnections', systemActor, batch)
     } catch (error) {
-      logger.debug({ err: error }, 'device connections could not be stored; retrying later')
       for (const [personId, ended] of taken) this.#note(personId, ended)
-    } finally {
-      this.#isWriting = false
+      throw error
     }
   }
 

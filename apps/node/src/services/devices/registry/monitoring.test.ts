@@ -1,9 +1,12 @@
 /** Connection history and offline alerts, over the real state machine and presence. */
+
 import { connectionsKept, devicesQuery } from '@holdfast/api/contract/devices'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { Log } from '../../../log/log.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { Alerts } from '../../../platform/alerts.ts'
+import { JobRunner } from '../../../platform/jobs/job-runner.ts'
+import { createLogger } from '../../../platform/logger.ts'
 import { Directory, type EdgeRecord } from '../../../state/directory.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { lastSiteReader } from '../presence/last-sites.ts'
@@ -57,8 +60,14 @@ function startNode() {
   const alerts = new Alerts(clock)
   const shared = { db, directory, presence, alerts, clock, leads: () => state.leads }
   const folder = { identity: { nodeName: 'alpha' } }
-  new ConnectionRecorder({ ...shared, folder, proposer: { propose }, logger: { debug: () => {} } }).start()
-  new OfflineAlerts(shared).start()
+  const runner = new JobRunner({ ...shared, logger: createLogger({ level: 'silent' }) })
+  for (const part of [
+    new ConnectionRecorder({ ...shared, folder, proposer: { propose } }),
+    new OfflineAlerts(shared),
+  ]) {
+    part.start()
+    runner.start(part.jobs)
+  }
   const queries = new DeviceQueries(db, presence)
   return {
     ...shared,

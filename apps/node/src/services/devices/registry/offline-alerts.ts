@@ -1,6 +1,7 @@
 import type { Database, Statement } from 'better-sqlite3'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Presence } from '../presence/presence.ts'
 import { startupGraceMs } from './connection-recorder.ts'
 
@@ -32,7 +33,7 @@ export class OfflineAlerts {
   readonly #watched: Statement<[], Watched>
   #raised = new Set<string>()
   #startedAt = 0
-  #timer: NodeJS.Timeout | null = null
+  readonly jobs = [new Job({ name: 'offline-devices', everyMs: checkMs, run: () => this.#check() })]
 
   constructor(options: OfflineAlertsOptions) {
     this.#o = options
@@ -44,11 +45,6 @@ export class OfflineAlerts {
 
   start(): void {
     this.#startedAt = this.#o.clock.monotonic()
-    this.#timer = setInterval(() => this.#check(), checkMs)
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
   }
 
   #check(): void {

@@ -4,6 +4,7 @@
  * been opened · 3 before a message with files is proposed, as many voters must have them as have to confirm the message ·
  * 4 who asks a node for a file that it still lacks gets the content from another one.
  */
+
 import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -15,6 +16,7 @@ import type { ClusterNode } from '../../../cluster/cluster-node.ts'
 import type { Authority } from '../../../data/authority.ts'
 import { memberCall } from '../../../data/calls/definition.ts'
 import type { Part } from '../../../data/part.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Files } from '../files.ts'
 import { sizeOnDisk } from '../store/age-format.ts'
 import { type AskNodes, aboutCall, stateCall } from '../stored-files.ts'
@@ -62,7 +64,9 @@ export class MemberFiles implements Part, FileCopies {
   readonly #missing = new Map<string, string | null>()
   readonly #pulls = new Map<string, Promise<void>>()
   readonly #stopping = new AbortController()
-  #timer: NodeJS.Timeout | null = null
+  readonly jobs = [
+    new Job({ name: 'file-replication', everyMs: lookEveryMs, runsAtStart: true, run: () => this.#look() }),
+  ]
 
   constructor(core: Authority, cluster: ClusterNode, files: Files) {
     this.#core = core
@@ -86,13 +90,7 @@ export class MemberFiles implements Part, FileCopies {
     }
   }
 
-  start(): void {
-    this.#timer = setInterval(() => void this.#look(), lookEveryMs)
-    void this.#look()
-  }
-
   async stop(): Promise<void> {
-    if (this.#timer) clearInterval(this.#timer)
     this.#stopping.abort()
     await Promise.allSettled(this.#pulls.values())
   }
@@ -190,14 +188,9 @@ export class MemberFiles implements Part, FileCopies {
 
   /** Finds what is missing, also after a restart or a repair. */
   async #look(): Promise<void> {
-    try {
-      const here = new Set((await this.#files.store.ask('list', null)).files)
-      const ids = this.#core.db.prepare('SELECT id FROM file ORDER BY at').pluck().all() as string[]
-      this.added(ids.filter((id) => !here.has(id)))
-    } catch (error) {
-      if (!this.#stopping.signal.aborted)
-        this.#core.logger.warn({ err: error }, 'the check for missing files failed; retrying')
-    }
+    const here = new Set((await this.#files.store.ask('list', null)).files)
+    const ids = this.#core.db.prepare('SELECT id FROM file ORDER BY at').pluck().all() as string[]
+    this.added(ids.filter((id) => !here.has(id)))
   }
 
   async #pullNext(): Promise<void> {

@@ -145,7 +145,6 @@ test('regression: a node that restarts while its scanner is down still waits for
   const afterRestart = (socketPath: string | null) => {
     const scanner = new Scanner({ ...options, socketPath })
     scanner.start()
-    scanner.stop()
     return scanner.reasonToHold(small)
   }
   await expect(afterRestart(options.socketPath)).rejects.toMatchObject({ code: 'busy' })

@@ -2,6 +2,7 @@
  * Looks for malware in files that are whole, before the log hears of them, where Debian's clamd runs beside the node. The node that takes an
  * upload scans it, and its finding goes into the log with the file, so that all nodes hold back the same files.
  */
+
 import { existsSync } from 'node:fs'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
@@ -9,6 +10,7 @@ import type { ScannerState } from '@holdfast/api/contract/stored-files'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { clamdVersion, scan } from './clamd.ts'
 
@@ -33,7 +35,9 @@ export interface ScannerOptions {
 
 export class Scanner {
   readonly #o: ScannerOptions
-  #timer: NodeJS.Timeout | null = null
+  readonly jobs = [
+    new Job({ name: 'malware-scanner', everyMs: lookEveryMs, runsAtStart: true, run: () => this.look() }),
+  ]
   #wasThere = false
   /** Why the last scan failed; null: it did not. A daemon that cannot scan may still report its version. */
   #failure: string | null = null
@@ -47,12 +51,6 @@ export class Scanner {
     const seen = values?.read(seenKey) ?? null
     if (seen !== null && seen.value === socketPath) this.#wasThere = true
     else if (seen !== null) values?.forget(seenKey)
-    this.#timer = setInterval(() => void this.look(), lookEveryMs)
-    void this.look()
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
   }
 
   /**

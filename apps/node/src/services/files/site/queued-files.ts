@@ -6,11 +6,13 @@
  * 3. The message follows. If the core refused the file, the message carries the reason and becomes an undelivered message.
  * 4. When the core has answered the message, the file is no longer pinned.
  */
+
 import type { FileView } from '@holdfast/api/contract/files'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Authority } from '../../../data/authority.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
 import type { Attachments, Readiness } from '../../../edge/outbox/attachments.ts'
+import { backoffMs } from '../../../platform/jobs/backoff.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
 import { encodeOperation, isUrgent, type Operation } from '../../../state/operations/codec.ts'
@@ -19,7 +21,7 @@ import type { CoreClient } from './core-client.ts'
 import type { FileCache } from './file-cache.ts'
 import type { ReplicaFiles } from './replica-files.ts'
 
-const retryMs = { first: 2000, longest: 5 * 60_000 }
+const backoff = { firstMs: 2000, maxMs: 5 * 60_000 }
 
 /** The upload of one message's files on the current link. */
 interface Transfer {
@@ -175,9 +177,7 @@ export class QueuedFiles implements Attachments {
       transfer.state = 'done'
     } catch (error) {
       core.logger.warn({ reason: (error as Error).message }, 'a queued file did not reach the core; retrying')
-      transfer.retryAt =
-        core.clock.monotonic() + Math.min(retryMs.longest, retryMs.first * 2 ** transfer.attempts)
-      transfer.attempts += 1
+      transfer.retryAt = core.clock.monotonic() + backoffMs(backoff, ++transfer.attempts)
       transfer.state = 'failed'
     }
     void log.replay()

@@ -1,4 +1,5 @@
 /** Files at an edge node: the cache, who may read from it, and its upkeep. See ../DESIGN.md. */
+
 import { join } from 'node:path'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -8,6 +9,7 @@ import type { Authority } from '../../../data/authority.ts'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Part } from '../../../data/part.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { unusedMs } from '../../../state/apply/files.ts'
 import { demandShownDevice } from '../../identity/auth/device-policy.ts'
 import { Fetches } from '../fetches.ts'
@@ -20,8 +22,8 @@ import { ReplicaFiles } from './replica-files.ts'
 import { SiteUploads } from './site-uploads.ts'
 
 const tickMs = 2000
-/** Every so many ticks, upkeep runs even if nothing has changed. */
-const fullTicks = 30
+/** At this interval, upkeep runs even if nothing has changed. */
+const upkeepMs = 60_000
 
 export class SiteFiles implements Part {
   readonly name = 'site-files'
@@ -63,11 +65,20 @@ export class SiteFiles implements Part {
   readonly #fetches: Fetches
   /** Files that could not be prefetched on this link. */
   readonly #unavailable = new Set<string>()
-  #timer: NodeJS.Timeout | null = null
-  #ticks = 0
+  readonly jobs = [
+    new Job({ name: 'file-cache', everyMs: tickMs, runsAtStart: true, run: () => this.#tick() }),
+    new Job({ name: 'file-cleanup', everyMs: upkeepMs, run: () => this.#upkeep() }),
+    new Job({
+      name: 'file-prefetch',
+      everyMs: tickMs,
+      runsAtStart: true,
+      stalledAfterMs: Infinity,
+      run: (signal) => this.#sync(signal),
+    }),
+  ]
+  #hasStarted = false
   #isSweepDue = true
   #isPrefetchDue = true
-  #isSyncing = false
 
   constructor({ core, config }: { core: Authority; config: Pick<Config, 'fileCacheMb'> }, log: EdgeLog) {
     this.#core = core
@@ -96,18 +107,18 @@ export class SiteFiles implements Part {
     await this.cache.recover()
     if (this.cache.index.files.size > 0)
       for (const entry of await this.#log.pending(Number.MAX_SAFE_INTEGER)) this.queue.queued(entry)
-    this.#timer = setInterval(() => this.#tick(), tickMs)
-    this.#tick()
+    this.#hasStarted = true
   }
 
   async stop(): Promise<void> {
-    const hasStarted = this.#timer !== null
-    if (this.#timer) clearInterval(this.#timer)
-    this.#timer = null
     await this.cache.store.stop()
     this.#fetches.write()
     // After a failed start the queue is unknown, so its files would look unused.
-    if (hasStarted) this.#sweep()
+    try {
+      if (this.#hasStarted) this.#sweep()
+    } catch (error) {
+      this.#core.logger.warn({ err: error }, 'the file cache could not be cleaned up at shutdown')
+    }
     this.cache.index.close()
   }
 
@@ -178,17 +189,15 @@ export class SiteFiles implements Part {
   }
 
   #tick(): void {
-    this.#ticks += 1
-    if (this.#ticks % fullTicks === 0) {
-      this.#isSweepDue = true
-      this.#isPrefetchDue = true
-      this.uploads.sweep().catch(() => {})
-    }
-    if (this.#isSweepDue) this.#sweep()
-    if (!this.isLinkUp) return
     // A retry may be due, or a channel may have waited long enough.
-    if (this.queue.isBusy) void this.#log.replay()
-    else if (!this.#isSyncing) void this.#sync()
+    if (this.isLinkUp && this.queue.isBusy) void this.#log.replay()
+    if (this.#isSweepDue) this.#sweep()
+  }
+
+  async #upkeep(): Promise<void> {
+    this.#isSweepDue = true
+    this.#isPrefetchDue = true
+    await this.uploads.sweep()
   }
 
   #markSent(): void {
@@ -199,35 +208,26 @@ export class SiteFiles implements Part {
 
   /** Removes files that were deleted, have expired, or were never sent. */
   #sweep(): void {
-    const { clock, logger } = this.#core
+    const { clock } = this.#core
+    this.#markSent()
+    const carried = this.queue.carried()
+    const isGone = ({ id, state, usedAt }: CachedFile) =>
+      state === 'sent' ? !this.#replica.has(id) : !carried.has(id) && usedAt < clock.now() - unusedMs
+    this.cache.remove([...this.cache.index.files.values()].filter(isGone).map(({ id }) => id))
+    this.cache.dropIdleCopies()
+    this.cache.index.save()
     this.#isSweepDue = false
-    try {
-      this.#markSent()
-      const carried = this.queue.carried()
-      const isGone = ({ id, state, usedAt }: CachedFile) =>
-        state === 'sent' ? !this.#replica.has(id) : !carried.has(id) && usedAt < clock.now() - unusedMs
-      this.cache.remove([...this.cache.index.files.values()].filter(isGone).map(({ id }) => id))
-      this.cache.dropIdleCopies()
-      this.cache.index.save()
-    } catch (error) {
-      logger.warn({ err: error }, 'file cache clean-up failed; retrying')
-    }
   }
 
-  async #sync(): Promise<void> {
-    this.#isSyncing = true
-    try {
-      await this.#client.report(this.#fetches)
-      if (this.#isPrefetchDue && this.cache.maxBytes > 0 && this.#client.isSupported) await this.#prefetch()
-    } catch (error) {
-      this.#core.logger.debug({ err: error }, 'the file cache will be synchronized later')
-    } finally {
-      this.#isSyncing = false
-    }
+  async #sync(signal: AbortSignal): Promise<void> {
+    if (!this.isLinkUp || this.queue.isBusy) return
+    await this.#client.report(this.#fetches)
+    if (this.#isPrefetchDue && this.cache.maxBytes > 0 && this.#client.isSupported)
+      await this.#prefetch(signal)
   }
 
   /** A prefetched file counts as last used when it was sent, and evicts only older files, so no file is fetched again and again. */
-  async #prefetch(): Promise<void> {
+  async #prefetch(signal: AbortSignal): Promise<void> {
     const { cache } = this
     this.#isPrefetchDue = false
     for (const { id, preview, size, at } of this.#replica.recent(
@@ -236,7 +236,7 @@ export class SiteFiles implements Part {
       for (const each of preview === undefined ? [id] : [preview, id]) {
         if (cache.get(each) || cache.copies.has(each) || this.#unavailable.has(each)) continue
         if (each === id && size > limits.prefetchFileBytes) continue
-        if (this.#timer === null || this.queue.isBusy) return
+        if (signal.aborted || this.queue.isBusy) return
         const [file, room] = [this.describe(each, at), cache.roomFor(at)]
         if (file === null || room <= 0 || (each === id && size > room)) continue
         const refusal = await this.#client.get(file, room)

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { Scrub, type ScrubbedFile } from './scrub.ts'
 
@@ -66,10 +67,10 @@ test('a file that was being read when the process died is read again', async () 
 
 test('a pass that was cut off goes on behind the file that was read last', async () => {
   const { start, seen } = nodeWith({ broken: [], elsewhere: [] })
-  const first = start()
-  const running = first.run()
+  const first = startJobs(start())
+  const running = first.clock.advance(60_000)
   while (seen.length < 2) await new Promise((resolve) => setImmediate(resolve))
-  first.stop()
+  await first.stop()
   await running
   expect(seen.length).toBeLessThan(names.length)
   await start().run()

@@ -2,11 +2,13 @@
  * Reads every file about once a month: a disk loses bytes without a word, and another node has them only for as long as it has not
  * lost them too. Where it has come is kept over a restart.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 
 const valueKey = 'files.scrub'
@@ -58,9 +60,14 @@ export interface ScrubOptions {
 
 export class Scrub {
   readonly #o: ScrubOptions
-  readonly #stopping = new AbortController()
-  #timer: NodeJS.Timeout | null = null
-  #isRunning = false
+  readonly jobs = [
+    new Job({
+      name: 'file-integrity',
+      everyMs: lookEveryMs,
+      stalledAfterMs: Infinity,
+      run: (signal) => this.run(signal),
+    }),
+  ]
   /** What `changeOf` said of lost files when they were looked at last. */
   readonly #changes = new Map<string, number | null>()
 
@@ -69,13 +76,7 @@ export class Scrub {
   }
 
   start(): void {
-    this.#timer = setInterval(() => void this.run(), lookEveryMs)
     this.#tell(this.report)
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
-    this.#stopping.abort()
   }
 
   /** Of the newest pass; null: there was none yet. */
@@ -84,28 +85,19 @@ export class Scrub {
   }
 
   /** Goes on with a pass, or begins one when it is due. */
-  async run(): Promise<void> {
-    const { values, clock, logger } = this.#o
-    if (this.#isRunning) return
-    this.#isRunning = true
-    try {
-      let report = this.report
-      if (report?.finishedAt != null && clock.now() - report.startedAt < everyMs)
-        return await this.#lookAgain(report)
-      if (report?.finishedAt !== null) report = this.#begin()
-      for (let file = this.#o.next(report.after); file !== undefined; file = this.#o.next(report.after)) {
-        await this.#look(file, report)
-        values.write(valueKey, report)
-        await sleep((file.size / bytesPerSecond) * 1000, null, { signal: this.#stopping.signal })
-      }
-      values.write(valueKey, { ...report, finishedAt: clock.now() })
-      this.#tell(report)
-    } catch (error) {
-      if (!this.#stopping.signal.aborted)
-        logger.warn({ err: error }, 'the file integrity check was interrupted; resuming later')
-    } finally {
-      this.#isRunning = false
+  async run(signal?: AbortSignal): Promise<void> {
+    const { values, clock } = this.#o
+    let report = this.report
+    if (report?.finishedAt != null && clock.now() - report.startedAt < everyMs)
+      return await this.#lookAgain(report)
+    if (report?.finishedAt !== null) report = this.#begin()
+    for (let file = this.#o.next(report.after); file !== undefined; file = this.#o.next(report.after)) {
+      await this.#look(file, report)
+      values.write(valueKey, report)
+      await sleep((file.size / bytesPerSecond) * 1000, null, { signal })
     }
+    values.write(valueKey, { ...report, finishedAt: clock.now() })
+    this.#tell(report)
   }
 
   #begin(): ScrubReport {

@@ -1,18 +1,20 @@
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { wasShownOn } from '../../../state/apply/places.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory, SessionRecord } from '../../../state/directory.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { isToken } from '../../../state/session-life.ts'
 import type { UntrackedSessions } from './untracked-sessions.ts'
 
 /** How often the use of sessions is written down, and how exactly: they end after days without any. */
 const writeEveryMs = 10 * 60_000
 const exactToMs = 3600_000
-/** Retry interval for untracked sessions while the cluster has no quorum or has a node with 0.1.0. */
-const trackAgainMs = 5_000
+/** Interval while the cluster has a node with 0.1.0. */
+const updatePollMs = 5000
 /** Sessions in one command. */
 const maxSessions = 1000
 
@@ -31,33 +33,15 @@ export interface SessionUseOptions {
 export class SessionUse implements Part {
   readonly name = 'session-use'
   readonly #o: SessionUseOptions
-  readonly #used = new Set<string>()
+  #used = new Set<string>()
   /** What was told the log a short while ago: SESSION DEVICE, or a token alone. */
   readonly #told = new Set<string>()
-  #timer: NodeJS.Timeout | null = null
-  #trackTimer: NodeJS.Timeout | undefined
+  readonly jobs = [
+    new Job({ name: 'session-activity', everyMs: writeEveryMs, runsAtStart: true, run: () => this.write() }),
+  ]
 
   constructor(options: SessionUseOptions) {
     this.#o = options
-  }
-
-  start(): void {
-    this.#timer = setInterval(() => void this.write(), writeEveryMs)
-    void this.track()
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
-    this.#timer = null
-    clearTimeout(this.#trackTimer)
-  }
-
-  /** Starts the idle time of the sessions from 0.1.0, and retries until the log has it. */
-  async track(): Promise<void> {
-    const ids = this.#o.untracked?.ids() ?? []
-    if (ids.length === 0) return
-    await this.#record(ids)
-    if (this.#timer !== null) this.#trackTimer = setTimeout(() => void this.track(), trackAgainMs)
   }
 
   /** The first use of a token is written down at once, so that who made it sees that it works. */
@@ -86,26 +70,21 @@ export class SessionUse implements Part {
   }
 
   async write(): Promise<void> {
-    const { directory, clock, open } = this.#o
+    const { directory, clock, open, proposer, untracked } = this.#o
     for (const id of open()) this.#used.add(id)
     const before = clock.now() - exactToMs
     const ids = [...this.#used].filter((id) => {
       const session = directory.sessions.get(id)
       return session !== undefined && Math.max(session.createdAt, session.usedAt) < before
     })
-    this.#used.clear()
+    this.#used = new Set(ids)
     this.#told.clear()
-    // A clock that was ahead at the migration makes later sessions look untracked, too.
-    await this.#record([...new Set([...ids, ...(this.#o.untracked?.ids() ?? [])])])
-  }
-
-  async #record(ids: string[]): Promise<void> {
-    const { proposer } = this.#o
-    for (let i = 0; i < ids.length; i += maxSessions)
-      await this.#propose(
-        proposer.propose('session.used', systemActor, { ids: ids.slice(i, i + maxSessions) }),
-        'session activity',
-      )
+    // This also starts the idle time of sessions from 0.1.0. A clock that was ahead at the migration makes later ones look so, too.
+    const due = [...new Set([...ids, ...(untracked?.ids() ?? [])])]
+    if (due.length > 0 && !coreSupports(directory, 'sessionTracking')) return this.jobs[0]?.wake(updatePollMs)
+    for (let i = 0; i < due.length; i += maxSessions)
+      await proposer.propose('session.used', systemActor, { ids: due.slice(i, i + maxSessions) })
+    for (const id of ids) this.#used.delete(id)
   }
 
   /** Without a majority, or while a node is older, it is written down the next time. */

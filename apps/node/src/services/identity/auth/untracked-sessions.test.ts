@@ -47,10 +47,10 @@ async function updatedNode() {
 test('a session from 0.1.0 survives the update, and its idle timeout counts from then', async () => {
   const { use, after } = await updatedNode()
   expect(await after(0)).toEqual(['old'])
-  await use.track()
+  await use.write()
   expect(await after(6)).toEqual(['old'])
   // A restart does not renew it.
-  await use.track()
+  await use.write()
   expect(await after(2)).toEqual([])
 })
 
@@ -58,7 +58,7 @@ test('a session opened after the update gets no extra time', async () => {
   const { use, signIn, after } = await updatedNode()
   await signIn('new')
   await after(6)
-  await use.track()
+  await use.write()
   expect(await after(2)).toEqual(['old'])
 })
 

@@ -1,20 +1,13 @@
 import type { Part } from '../../../data/part.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { type LdapSourceOptions, ldapSource } from '../ldap/ldap-source.ts'
 import { LdapSync, type LdapSyncOptions } from './ldap-sync.ts'
 
 const tickMs = 5000
+const stalledAfterMs = 30 * 60_000
 
 export function ldapSyncPart(options: Omit<LdapSyncOptions, 'source'> & LdapSourceOptions): Part {
   const sync = new LdapSync({ ...options, source: ldapSource(options) })
-  const tick = () =>
-    sync.tick().catch((error) => options.logger.warn({ err: error }, 'the scheduled directory sync failed'))
-  let timer: NodeJS.Timeout | undefined
-  return {
-    name: 'ldap-sync',
-    api: { ldapSync: sync },
-    start() {
-      timer = setInterval(tick, tickMs).unref()
-    },
-    stop: () => clearInterval(timer),
-  }
+  const job = new Job({ name: 'directory-sync', everyMs: tickMs, stalledAfterMs, run: () => sync.tick() })
+  return { name: 'ldap-sync', api: { ldapSync: sync }, jobs: [job] }
 }

@@ -2,6 +2,7 @@
  * Syncs accounts with the directory. The leader runs the schedule; a requested sync runs on the node that receives the call. Every
  * change is checked again when it is applied, so overlapping syncs on 2 nodes duplicate nothing.
  */
+
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { LdapConfig, LdapDraft } from '@holdfast/api/contract/ldap'
@@ -15,6 +16,7 @@ import type {
 } from '@holdfast/api/contract/ldap-sync'
 import type { Authority } from '../../../data/authority.ts'
 import type { Standing } from '../../../data/standing.ts'
+import { ReportedError } from '../../../platform/jobs/job.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
 import { ldapConfigOf, ldapConfigVersion, ldapSettingKey } from '../../../state/identities/ldap-settings.ts'
 import {
@@ -30,7 +32,7 @@ import { activeSubjects, planSync, type SyncPlan } from './sync-plan.ts'
 import { reportOf } from './sync-report.ts'
 import { isDue, nextSyncAt, type Schedule, updateAlerts } from './sync-schedule.ts'
 
-export interface LdapSyncOptions extends ProvisionOptions, Pick<Authority, 'alerts' | 'clock'> {
+export interface LdapSyncOptions extends ProvisionOptions, Pick<Authority, 'alerts' | 'clock' | 'logger'> {
   source: Pick<LdapSource, 'snapshot'>
   standing: Pick<Standing, 'leads'>
 }
@@ -42,6 +44,8 @@ export class LdapSync implements LdapSyncApi {
   #running: Promise<unknown> | null = null
   /** Monotonic time at which this node last began a scheduled sync. */
   #scheduledAt = Number.NEGATIVE_INFINITY
+  /** A failure of the last scheduled sync that the replicated state does not show. */
+  #unrecordedError: unknown = null
 
   constructor(options: LdapSyncOptions) {
     this.#o = options
@@ -69,15 +73,26 @@ export class LdapSync implements LdapSyncApi {
     return this.#runAlone(callerActor(caller), confirm)
   }
 
-  /** Runs the scheduled sync if this node is the leader and the sync is due. */
+  /**
+   * Runs the scheduled sync if this node is the leader and the sync is due.
+   * @throws on the leader, from a failed sync until a successful one
+   */
   async tick(): Promise<void> {
     const { clock, standing } = this.#o
     this.#updateAlerts()
     const schedule = standing.leads() && this.#running === null ? this.#schedule() : null
     const time = { now: clock.now(), sinceOwnAttemptMs: clock.monotonic() - this.#scheduledAt }
-    if (schedule === null || !isDue(this.#state(), schedule, time)) return
-    this.#scheduledAt = clock.monotonic()
-    await this.#runAlone(systemActor)
+    if (schedule === null) return
+    if (isDue(this.#state(), schedule, time)) {
+      this.#scheduledAt = clock.monotonic()
+      await this.#runAlone(systemActor).catch((error: unknown) => {
+        this.#o.logger.warn({ err: error }, 'the scheduled directory sync failed')
+        this.#unrecordedError = error instanceof LdapError ? null : error
+      })
+    }
+    if (this.#unrecordedError !== null) throw this.#unrecordedError
+    const { failure } = this.#state()
+    if (failure !== null) throw new ReportedError(failure.message)
   }
 
   #updateAlerts(): void {
@@ -91,7 +106,9 @@ export class LdapSync implements LdapSyncApi {
       this.#updateAlerts()
     })
     this.#running = result.catch(() => {})
-    return await result
+    const report = await result
+    this.#unrecordedError = null
+    return report
   }
 
   async #sync(actor: Actor, confirm: string | undefined): Promise<LdapSyncReport> {

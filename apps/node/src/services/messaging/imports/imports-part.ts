@@ -73,5 +73,11 @@ export function importsPart(options: ImportsOptions): Part {
     report: async (input) => await on.report(nodeOf(input), input),
     cancel: async (input, caller) => await on.cancel(nodeOf(input), { ...input, actor: callerActor(caller) }),
   }
-  return { name: 'imports', api: { imports }, start: () => local.load(), stop: () => local.stop() }
+  return {
+    name: 'imports',
+    api: { imports },
+    jobs: local.jobs,
+    start: () => local.load(),
+    stop: () => local.stop(),
+  }
 }

@@ -1,4 +1,5 @@
 /** The imports whose uploads this node holds, and the one job that it runs at a time. */
+
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -12,6 +13,7 @@ import {
   isImportRunning,
 } from '@holdfast/api/contract/imports'
 import type { Authority } from '../../../data/authority.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { newId } from '../../../platform/random.ts'
 import { type Actor, systemActor } from '../../../state/commands.ts'
 import { demandRoom } from '../../files/upload/room.ts'
@@ -31,7 +33,9 @@ export class NodeImports {
   #job: { folder: ImportFolder; stop: AbortController; ended: Promise<void> } | null = null
   /** Calls that change a record run one after another. */
   #queue: Promise<unknown> = Promise.resolve()
-  #timer: NodeJS.Timeout | undefined
+  readonly jobs = [
+    new Job({ name: 'import-cleanup', everyMs: sweepEveryMs, run: () => this.#inTurn(() => this.#sweep()) }),
+  ]
 
   constructor(options: NodeImportsOptions) {
     this.#o = options
@@ -46,14 +50,10 @@ export class NodeImports {
     }
     const interrupted = [...this.#folders.values()].find(({ record }) => isImportRunning(record.view.state))
     if (interrupted !== undefined) this.#launch(interrupted)
-    this.#timer = setInterval(() => {
-      this.#inTurn(() => this.#sweep()).catch((err) => this.#o.logger.warn({ err }, 'import clean-up failed'))
-    }, sweepEveryMs)
   }
 
   /** The record stays as it is, so the next start resumes the job. */
   async stop(): Promise<void> {
-    clearInterval(this.#timer)
     this.#job?.stop.abort()
     await this.#job?.ended
   }

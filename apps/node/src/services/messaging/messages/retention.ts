@@ -1,6 +1,6 @@
 import type Database from 'better-sqlite3'
 import type { Proposer } from '../../../log/proposer.ts'
-import type { Logger } from '../../../platform/logger.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { certainTime, keptFrom } from '../../../state/agreed-time.ts'
 import { retentionRows, timeAtSql } from '../../../state/apply/messages.ts'
 import { systemActor } from '../../../state/commands.ts'
@@ -21,26 +21,29 @@ export class Retention {
   readonly name = 'retention'
   private readonly directory: Directory
   private readonly proposer: Proposer
-  private readonly logger: Logger
   private readonly timeAt: Database.Statement
   private readonly oldestWithFiles: Database.Statement
   private readonly untracked: UntrackedSessions
-  private readonly leads: () => boolean
-  private timer: NodeJS.Timeout | null = null
-  private sweeping = false
+  readonly jobs = [
+    new Job({
+      name: 'retention',
+      everyMs: sweepEveryMs,
+      leaderOnly: true,
+      stalledAfterMs: Infinity,
+      run: () => this.sweep(),
+    }),
+    new Job({
+      name: 'erased-names',
+      everyMs: sweepEveryMs,
+      leaderOnly: true,
+      runsAtStart: true,
+      run: () => this.scrubErased(),
+    }),
+  ]
 
-  constructor(options: {
-    directory: Directory
-    proposer: Proposer
-    db: Database.Database
-    logger: Logger
-    /** Whether this node does what one node does for all. */
-    leads?: () => boolean
-  }) {
-    this.leads = options.leads ?? (() => true)
+  constructor(options: { directory: Directory; proposer: Proposer; db: Database.Database }) {
     this.directory = options.directory
     this.proposer = options.proposer
-    this.logger = options.logger
     this.untracked = new UntrackedSessions(options)
     this.timeAt = options.db.prepare(timeAtSql).pluck()
     this.oldestWithFiles = options.db
@@ -48,48 +51,21 @@ export class Retention {
       .pluck()
   }
 
-  start(): void {
-    this.timer = setInterval(() => void this.scrubErased().then(() => this.sweep()), sweepEveryMs)
-    void this.scrubErased()
-  }
-
   /** Removes the remaining names of people whom an older version erased. */
   async scrubErased(): Promise<void> {
-    try {
-      if (
-        this.leads() &&
-        coreSupports(this.directory, 'nameScrubbing') &&
-        unscrubbedPeople(this.directory).length > 0
-      )
-        await this.proposer.propose('person.scrubErased', systemActor, {})
-    } catch (error) {
-      this.logger.warn(
-        { err: error },
-        'removing the names of erased people failed and is retried at the next sweep',
-      )
-    }
+    if (coreSupports(this.directory, 'nameScrubbing') && unscrubbedPeople(this.directory).length > 0)
+      await this.proposer.propose('person.scrubErased', systemActor, {})
   }
 
-  stop(): void {
-    if (this.timer) clearInterval(this.timer)
-  }
-
-  /** Expires what is due in every channel; one sweep at a time. */
+  /** Expires what is due in every channel. */
   async sweep(): Promise<void> {
     const certain = certainTime(this.directory)
-    if (this.sweeping || !this.leads() || certain === null) return
-    this.sweeping = true
-    try {
-      for (const { id } of [...this.directory.channels.values()]) {
-        await this.expire(id, certain)
-        await this.expireFiles(id)
-      }
-      await this.sweepSessions(certain)
-    } catch (error) {
-      this.logger.warn({ err: error }, 'retention stopped early and continues at the next sweep')
-    } finally {
-      this.sweeping = false
+    if (certain === null) return
+    for (const { id } of [...this.directory.channels.values()]) {
+      await this.expire(id, certain)
+      await this.expireFiles(id)
     }
+    await this.sweepSessions(certain)
   }
 
   private async expire(id: string, certain: number): Promise<void> {

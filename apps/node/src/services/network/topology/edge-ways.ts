@@ -2,6 +2,7 @@ import type { Part } from '../../../data/part.ts'
 import type { LinkPeers } from '../../../log/link-peers.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import type { Job } from '../../../platform/jobs/job.ts'
 import { type Addressed, PathTests, type Way, waysToMembers } from './path-tests.ts'
 import { type Said, saidSchema, topologyKind } from './reports.ts'
 
@@ -24,6 +25,7 @@ export interface EdgeWaysOptions {
 export class EdgeWays implements Part {
   readonly name = 'ways'
   readonly committed = { node: () => this.membersChanged() }
+  readonly jobs: readonly Job[]
   readonly #o: EdgeWaysOptions
   readonly #tests: PathTests
 
@@ -40,6 +42,7 @@ export class EdgeWays implements Part {
       tell: () => this.#tell(),
       clock,
     })
+    this.jobs = [this.#tests.job]
   }
 
   start(): void {
@@ -49,11 +52,6 @@ export class EdgeWays implements Part {
       if (said?.t === 'ask') void this.#tests.test(said.round)
     })
     peers.onStale(() => this.#tell())
-    this.#tests.start()
-  }
-
-  stop(): void {
-    this.#tests.stop()
   }
 
   membersChanged(): void {

@@ -1,6 +1,7 @@
 import { type NodeKind, needs, type PortName } from '@holdfast/api/contract/topology'
 import { lanAddresses } from '../../../platform/addresses.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { type Door, tryPort } from '../../../platform/try-port.ts'
 import type { NodeRecord } from '../../../state/directory.ts'
 import { ownNetworks } from './networks.ts'
@@ -44,8 +45,12 @@ export interface PathTestsOptions {
 /** Tries the ways of this node at the start, now and then, and when somebody asks. */
 export class PathTests {
   readonly #o: PathTestsOptions
-  #timer: NodeJS.Timeout | null = null
-  #running: Promise<void> | null = null
+  readonly job = new Job({
+    name: 'path-tests',
+    everyMs,
+    runsAtStart: true,
+    run: () => this.#test(this.#round),
+  })
   #round = 0
   /** The newest; null: none was made yet. */
   latest: Report | null = null
@@ -54,28 +59,10 @@ export class PathTests {
     this.#o = options
   }
 
-  start(): void {
-    void this.test()
-    this.#timer = setInterval(() => void this.test(), everyMs)
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
-  }
-
   /** @param round the question that is answered */
   test(round = this.#round): Promise<void> {
     this.#round = Math.max(this.#round, round)
-    this.#running ??= this.#testUntilCurrent().finally(() => {
-      this.#running = null
-    })
-    return this.#running
-  }
-
-  /** A test that began before a request does not answer it: the nodes and their ports may have changed since. */
-  async #testUntilCurrent(): Promise<void> {
-    do await this.#test(this.#round)
-    while (this.latest?.round !== this.#round)
+    return this.job.runNow()
   }
 
   async #test(round: number): Promise<void> {

@@ -6,6 +6,7 @@
  * 2. Every member keeps the newest report of each node, and makes the view of them.
  * 3. When somebody asks for a test, the question goes the same ways, and the answer waits until those that are there have told.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { EdgeView } from '@holdfast/api/contract/edges'
@@ -27,6 +28,7 @@ import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { PeerMaterial } from '../../../peer/peer-tls.ts'
 import { lanAddresses } from '../../../platform/addresses.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { version } from '../../../platform/version.ts'
 import { caChangeOf } from '../../../state/ca-change.ts'
 import { callerActor } from '../../../state/commands.ts'
@@ -74,7 +76,7 @@ export class Topology implements Part, TopologyApi {
   readonly #lines = new Map<string, Line>()
   /** Who did not answer a test, and has not told since: a line whose cable was pulled counts as open for a while. */
   readonly #silent = new Set<string>()
-  #timer: NodeJS.Timeout | null = null
+  readonly jobs: readonly Job[]
   #testing: Promise<void> | null = null
 
   constructor(options: TopologyOptions) {
@@ -92,19 +94,16 @@ export class Topology implements Part, TopologyApi {
       tell: (report) => this.#told(own, report),
       clock: view.clock,
     })
+    this.jobs = [
+      this.#tests.job,
+      new Job({ name: 'link-reports', everyMs: linesMs, run: () => this.#tellLines() }),
+    ]
   }
 
   start(): void {
     const { peers } = this.#o.standing
     peers?.on(topologyKind, (payload) => this.#heard(payload))
     peers?.onStale((nodeId) => this.#tellAll(nodeId))
-    this.#tests.start()
-    this.#timer = setInterval(() => this.#tellLines(), linesMs)
-  }
-
-  stop(): void {
-    this.#tests.stop()
-    if (this.#timer) clearInterval(this.#timer)
   }
 
   /** An edge node follows this node. */

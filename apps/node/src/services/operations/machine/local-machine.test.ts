@@ -23,7 +23,6 @@ beforeEach(() => {
   })
 })
 afterEach(() => {
-  local.stop()
   machine[Symbol.dispose]()
 })
 

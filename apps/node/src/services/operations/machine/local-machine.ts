@@ -38,6 +38,7 @@ import type { RunTool } from '../../../machine/tools.ts'
 import { isBeingInstalled } from '../../../machine/update/update-request.ts'
 import { lanAddresses } from '../../../platform/addresses.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 
 /** Below the 30 s of a node call. */
 const defaultAnswerTimeoutMs = 20_000
@@ -66,14 +67,12 @@ export class LocalMachine {
   readonly #o: LocalMachineOptions
   #isSubmitting = false
   #timeRequest: { id: string; deadlineMs: number } | null = null
-  #addressWatch: NodeJS.Timeout | undefined
+  #watchUntilMs = 0
+  #addresses = lanAddresses().join()
+  readonly jobs = [new Job({ name: 'addresses', everyMs: addressPollMs, run: () => this.#watchAddresses() })]
 
   constructor(options: LocalMachineOptions) {
     this.#o = options
-  }
-
-  stop(): void {
-    clearInterval(this.#addressWatch)
   }
 
   platform(): MachinePlatform {
@@ -194,7 +193,7 @@ export class LocalMachine {
       await requestMachine(this.#o.paths, request)
       if (request.do === 'time')
         this.#timeRequest = { id: request.id, deadlineMs: monotonicMs() + lastAnswerMs }
-      if (request.do === 'network') this.#watchAddresses()
+      if (request.do === 'network') this.#watchUntilMs = monotonicMs() + 2 * confirmWithinMs
       else if (request.do !== 'revert') await this.#result(request)
     } finally {
       this.#isSubmitting = false
@@ -235,14 +234,9 @@ export class LocalMachine {
 
   /** The regular certificate check runs once a minute, which is too slow for a confirmation at the new address. */
   #watchAddresses(): void {
-    this.stop()
-    const untilMs = monotonicMs() + 2 * confirmWithinMs
-    let known = lanAddresses().join()
-    this.#addressWatch = setInterval(() => {
-      const current = lanAddresses().join()
-      if (current !== known) this.#o.onNewAddresses()
-      known = current
-      if (monotonicMs() > untilMs) this.stop()
-    }, addressPollMs)
+    if (monotonicMs() > this.#watchUntilMs) return
+    const previous = this.#addresses
+    this.#addresses = lanAddresses().join()
+    if (this.#addresses !== previous) this.#o.onNewAddresses()
   }
 }

@@ -52,7 +52,7 @@ function machineOperations({ folder, directory, machineClock, nodeCalls, parts }
     onNewAddresses: () => void parts.tell('addresses'),
   })
   return {
-    stop: () => local.stop(),
+    jobs: local.jobs,
     platform: nodeCalls.handle(platformCall, () => local.platform()),
     network: nodeCalls.handle(networkCall, () => local.network()),
     timeServers: nodeCalls.handle(timeServersCall, () => local.timeServers()),
@@ -78,7 +78,7 @@ function auditDetail(request: MachineRequest): Record<string, unknown> {
 
 /** An edge node only runs the operations; its core answers the API. */
 export function edgeMachinePart(options: MachineOptions): Part {
-  return { name: 'machine', stop: machineOperations(options).stop }
+  return { name: 'machine', jobs: machineOperations(options).jobs }
 }
 
 /** Network, time servers and power of any node's machine. */
@@ -160,5 +160,5 @@ export function machinePart(options: MachineOptions): Part {
     power: ({ node, action }, caller) =>
       submit(node, { do: 'power', id: randomToken(idBytes), action }, caller),
   }
-  return { name: 'machine', api: { machine }, stop: operations.stop }
+  return { name: 'machine', api: { machine }, jobs: operations.jobs }
 }

@@ -15,6 +15,7 @@ import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Host } from '../../../data/host.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Overview } from '../overview/overview.ts'
 import { ChartStore } from './chart-store.ts'
 import { readDiskHealth } from './disk-health.ts'
@@ -42,8 +43,9 @@ export class NodeStatus implements Part {
   readonly #usage: DiskUsageCache
   readonly #stopping = new AbortController()
   #testWrite: Pick<DiskHealth, 'flushMs' | 'writeError'> = { flushMs: null, writeError: null }
-  #timer: NodeJS.Timeout | null = null
-  #saving: Promise<void> | null = null
+  readonly #job = new Job({ name: 'charts', everyMs: saveMs, runsAtStart: true, run: () => this.#save() })
+  readonly jobs = [this.#job]
+  #isLoaded = false
 
   constructor(options: NodeStatusOptions) {
     this.#o = options
@@ -62,16 +64,13 @@ export class NodeStatus implements Part {
   async start(): Promise<void> {
     await this.#store.load()
     void this.#record()
-    void this.#save()
-    this.#timer = setInterval(() => void this.#save(), saveMs)
+    this.#isLoaded = true
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort()
-    if (this.#timer === null) return
-    clearInterval(this.#timer)
-    await this.#saving
-    await this.#save()
+    await this.#job.stop()
+    if (this.#isLoaded) await this.#save().catch(() => {})
   }
 
   async view(): Promise<NodeStatusView> {
@@ -108,22 +107,12 @@ export class NodeStatus implements Part {
     }
   }
 
-  #save(): Promise<void> {
-    this.#saving ??= this.#store
-      .save()
-      .then(
-        (flushMs) => {
-          this.#testWrite = { flushMs, writeError: null }
-        },
-        ({ code = 'unknown' }: NodeJS.ErrnoException) => {
-          if (code !== this.#testWrite.writeError)
-            this.#o.logger.warn({ code }, 'the charts could not be saved')
-          this.#testWrite = { flushMs: null, writeError: code }
-        },
-      )
-      .finally(() => {
-        this.#saving = null
-      })
-    return this.#saving
+  async #save(): Promise<void> {
+    try {
+      this.#testWrite = { flushMs: await this.#store.save(), writeError: null }
+    } catch (error) {
+      this.#testWrite = { flushMs: null, writeError: (error as NodeJS.ErrnoException).code ?? 'unknown' }
+      throw error
+    }
   }
 }

@@ -1,8 +1,10 @@
 /** Clients that gateways and other processes serve for a node: these tell it, and its overview counts them. */
+
 import * as z from 'zod'
 import type { Part } from '../../../data/part.ts'
 import type { LinkPeers } from '../../../log/link-peers.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 
 export const loadKind = 'load'
 const tellMs = 1000
@@ -15,7 +17,6 @@ type Load = z.output<typeof loadSchema>
 
 /** Tells while there is something to tell. @param totals with the counts since the start */
 export function loadTeller(node: Pick<LinkPeers, 'send'>, totals: () => Load): Part {
-  let timer: NodeJS.Timeout | undefined
   let last: Load = { connections: 0, deliveries: 0, messages: 0 }
   const tell = () => {
     const now = totals()
@@ -27,13 +28,7 @@ export function loadTeller(node: Pick<LinkPeers, 'send'>, totals: () => Load): P
     last = now
     if (Object.values(load).some((count) => count > 0)) node.send(loadKind, load)
   }
-  return {
-    name: 'load',
-    start: () => {
-      timer = setInterval(tell, tellMs)
-    },
-    stop: () => clearInterval(timer),
-  }
+  return { name: 'load', jobs: [new Job({ name: 'load-report', everyMs: tellMs, run: tell })] }
 }
 
 export class Loads {

@@ -14,6 +14,7 @@ import type { Log } from '../../../log/log.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
 import { version } from '../../../platform/version.ts'
 import type { Reader } from '../../../reader/reader.ts'
@@ -55,7 +56,7 @@ export class Overview {
   private readonly history: LiveSample[] = []
   private readonly listeners = new Set<() => void>()
   private readonly loop = monitorEventLoopDelay({ resolution: 20 })
-  private timer: NodeJS.Timeout | null = null
+  readonly jobs = [new Job({ name: 'load-samples', everyMs: sampleMs, run: () => this.record() })]
   private last = { messages: 0, commands: 0, deliveries: 0, cpu: process.cpuUsage(), at: performance.now() }
 
   constructor(options: OverviewOptions) {
@@ -69,16 +70,16 @@ export class Overview {
   start(): void {
     this.loop.enable()
     this.history.push(this.sample())
-    this.timer = setInterval(() => {
-      this.pace.look()
-      this.history.push(this.sample())
-      if (this.history.length > historySamples) this.history.shift()
-      for (const listener of this.listeners) listener()
-    }, sampleMs)
+  }
+
+  private record(): void {
+    this.pace.look()
+    this.history.push(this.sample())
+    if (this.history.length > historySamples) this.history.shift()
+    for (const listener of this.listeners) listener()
   }
 
   stop(): void {
-    if (this.timer) clearInterval(this.timer)
     this.loop.disable()
     for (const listener of this.listeners) listener()
   }
@@ -143,7 +144,7 @@ export class Overview {
     this.listeners.add(listener)
     signal.addEventListener('abort', listener)
     try {
-      while (!signal.aborted && this.timer !== null) {
+      while (!signal.aborted) {
         yield { ...this.latest, alerts: this.o.alerts.list() }
         await new Promise<void>((resolve) => {
           wake = resolve
@@ -192,6 +193,7 @@ export class Overview {
 export const overviewPart = ({ overview, db }: { overview: Overview } & Pick<Authority, 'db'>): Part => ({
   name: 'overview',
   api: { overview },
+  jobs: overview.jobs,
   status: auditHead(db),
   start: () => overview.start(),
   stop: () => overview.stop(),

@@ -2,6 +2,7 @@ import type { ClusterNode } from '../../../cluster/cluster-node.ts'
 import { Members } from '../../../cluster/membership/members.ts'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part } from '../../../data/part.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { isUnderWay, rolloutOf } from '../../../state/rollout.ts'
 import type { MachineUpdates } from './machine-updates.ts'
 import type { MemberMachines } from './member-machines.ts'
@@ -14,10 +15,8 @@ const tidyEveryMs = 10_000
 /** A member's part in updating the whole cluster: it installs the update when asked, and asks the others when it leads. */
 export class ClusterRollout implements Part {
   readonly name = 'rollout'
-  readonly #core: Authority
   readonly #member: RolloutMember
-  readonly #duty: RolloutLeader
-  #tidier: NodeJS.Timeout | null = null
+  readonly jobs: readonly Job[]
 
   constructor(options: {
     core: Authority
@@ -28,10 +27,9 @@ export class ClusterRollout implements Part {
     const { core, cluster, machines, updates } = options
     const { folder, proposer, logger, directory, clock, nodeCalls } = core
     const { paths, store } = updates
-    this.#core = core
     this.#member = new RolloutMember({ paths, store, nodeCalls, isOpen: () => updates.closed === null })
     const members = new Members(core, cluster)
-    this.#duty = new RolloutLeader({
+    const leader = new RolloutLeader({
       nodeId: folder.identity.nodeId,
       directory,
       proposer,
@@ -47,20 +45,11 @@ export class ClusterRollout implements Part {
       monotonic: () => clock.monotonic(),
       logger,
     })
-  }
-
-  start(): void {
-    this.#duty.start()
-    this.#tidier = setInterval(
-      () => this.#member.tidy(isUnderWay(rolloutOf(this.#core.directory))),
-      tidyEveryMs,
-    )
-    this.#tidier.unref()
+    const tidy = () => this.#member.tidy(isUnderWay(rolloutOf(directory)))
+    this.jobs = [...leader.jobs, new Job({ name: 'update-cleanup', everyMs: tidyEveryMs, run: tidy })]
   }
 
   stop(): void {
-    this.#duty.stop()
     this.#member.stop()
-    if (this.#tidier) clearInterval(this.#tidier)
   }
 }

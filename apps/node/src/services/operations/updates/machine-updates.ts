@@ -5,6 +5,7 @@ import type { Part, Status } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { type AppliancePaths, appliancePaths } from '../../../machine/paths.ts'
 import { noteVersion } from '../../../machine/update/container.ts'
+import type { Job } from '../../../platform/jobs/job.ts'
 import { BundleStore } from './bundle-store.ts'
 import type { AskedMember } from './rollout-preflight.ts'
 import type { Trial } from './trial.ts'
@@ -27,16 +28,16 @@ export class MachineUpdates implements Part {
   readonly paths: AppliancePaths
   readonly store: BundleStore
   readonly #core: Authority
-  readonly #audit: UpdateAudit
+  readonly jobs: readonly Job[]
   readonly #trial: Trial
 
   constructor({ core, standing, setup, trial, others = async () => [] }: MachineUpdatesOptions) {
-    const { folder, proposer, logger, directory } = core
+    const { folder, proposer, directory } = core
     const machine = appliancePaths(readEnvironment().machineRoot)
     this.#core = core
     this.paths = { ...machine, node: folder.path, uploads: join(folder.path, 'updates') }
     this.store = new BundleStore(this.paths, standing.voters)
-    this.#audit = new UpdateAudit(this.paths, { proposer, logger, isSetUp: () => setup.setUp })
+    this.jobs = new UpdateAudit(this.paths, { proposer, isSetUp: () => setup.setUp }).jobs
     this.#trial = trial
     const updates = new Updates({
       paths: this.paths,
@@ -55,11 +56,6 @@ export class MachineUpdates implements Part {
     noteVersion(this.paths, this.paths.uploads).catch((error: Error) =>
       this.#core.logger.warn({ err: error }, 'the container version could not be recorded'),
     )
-    this.#audit.start()
-  }
-
-  stop(): void {
-    this.#audit.stop()
   }
 
   /** Why no client may come in; null: they may. */

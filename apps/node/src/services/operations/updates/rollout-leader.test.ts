@@ -179,7 +179,7 @@ class Cluster implements AsyncDisposable {
   }
 
   async tick(): Promise<void> {
-    for (const name of names) await this.#duties[name].tick()
+    for (const name of names) await this.#duties[name].tick().catch(() => {})
     for (const name of names) this.machines[name].tick()
     // A leader that is away is replaced.
     if (this.machines[this.leader].down > 0) this.moveLeader()

@@ -6,9 +6,11 @@
  *
  * Each step is in the log before it is taken, and asking twice does nothing twice: another leader goes on from there.
  */
+
 import { rolloutPatienceMinutes } from '@holdfast/api/contract/updates'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Proposer } from '../../../log/proposer.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -49,8 +51,14 @@ export interface RolloutLeaderOptions {
 
 export class RolloutLeader {
   readonly #o: RolloutLeaderOptions
-  #timer: NodeJS.Timeout | null = null
-  #busy = false
+  readonly jobs = [
+    new Job({
+      name: 'cluster-update',
+      everyMs: tickMs,
+      stalledAfterMs: nodePatienceMs,
+      run: () => this.tick(),
+    }),
+  ]
   /** Since when this node, as the leader, has waited for what it waits for now. */
   #waiting: { what: string; since: number } | null = null
   /** When a member last reported that it was fetching or verifying the bundle. */
@@ -60,33 +68,16 @@ export class RolloutLeader {
     this.#o = options
   }
 
-  start(): void {
-    this.#timer = setInterval(() => void this.tick(), tickMs)
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
-    this.#timer = null
-  }
-
-  /** Never rejects: what could not be done is done by the next tick, or by another leader. */
+  /** A failed step is repeated by the next tick, or by another leader. */
   async tick(): Promise<void> {
     const rollout = rolloutOf(this.#o.directory)
-    if (this.#busy) return
     if (!this.#o.leads() || !isUnderWay(rollout)) {
       this.#waiting = null
       return
     }
-    this.#busy = true
-    try {
-      const asked = rollout.nodes.find(({ state }) => state === 'asked')
-      if (asked !== undefined) await this.#look(rollout, asked)
-      else await this.#next(rollout)
-    } catch (error) {
-      this.#o.logger.debug({ err: error }, 'a cluster update step failed; retrying')
-    } finally {
-      this.#busy = false
-    }
+    const asked = rollout.nodes.find(({ state }) => state === 'asked')
+    if (asked !== undefined) await this.#look(rollout, asked)
+    else await this.#next(rollout)
   }
 
   /** 3 */

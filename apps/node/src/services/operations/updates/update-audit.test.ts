@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { TestLog } from '../../../log/log-fixture.ts'
 import { UpdateJournal } from '../../../machine/update/update-state.ts'
+import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { UpdateAudit } from './update-audit.ts'
 
 const state = {
@@ -41,7 +42,7 @@ test('every entry of the history becomes one event, also over restarts and a clo
     expect(events()).toEqual(['update.installed'])
     await journal.enter({ ...state, phase: 'confirmed' }, 1_000)
     const next = audit()
-    await Promise.all([next.look(), next.look()])
+    await startJobs(next).clock.advance(20_000)
     expect(events()).toEqual(['update.installed', 'update.trial', 'update.confirmed'])
   } finally {
     await rm(folder, { recursive: true, force: true })

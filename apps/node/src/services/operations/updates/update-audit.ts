@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Proposer } from '../../../log/proposer.ts'
 import { UpdateJournal, type UpdateState } from '../../../machine/update/update-state.ts'
 import { atomicWriteFile } from '../../../platform/files.ts'
-import type { Logger } from '../../../platform/logger.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { systemActor } from '../../../state/commands.ts'
 
 /** Updates are made while the node is away, or by root beside it; it looks for them at this interval. */
@@ -17,47 +17,30 @@ const markFile = 'updates-audited'
 export class UpdateAudit {
   readonly #journal: UpdateJournal
   readonly #mark: string
-  readonly #options: { proposer: Proposer; logger: Logger; isSetUp: () => boolean }
-  #timer: NodeJS.Timeout | null = null
-  #looking = false
+  readonly #options: { proposer: Proposer; isSetUp: () => boolean }
+  readonly jobs = [
+    new Job({ name: 'update-audit', everyMs: lookEveryMs, runsAtStart: true, run: () => this.look() }),
+  ]
 
   /** @param folders.update folder of the history; @param folders.node the node's data folder */
   constructor(
     folders: { update: string; node: string },
-    options: { proposer: Proposer; logger: Logger; isSetUp: () => boolean },
+    options: { proposer: Proposer; isSetUp: () => boolean },
   ) {
     this.#journal = new UpdateJournal(folders.update)
     this.#mark = join(folders.node, markFile)
     this.#options = options
   }
 
-  start(): void {
-    this.#timer = setInterval(() => void this.look(), lookEveryMs)
-    this.#timer.unref()
-    void this.look()
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
-    this.#timer = null
-  }
-
-  /** Audits what is new. Never rejects: an update that cannot be audited now is audited later. */
+  /** Audits what is new. */
   async look(): Promise<void> {
-    if (this.#looking || !this.#options.isSetUp()) return
-    this.#looking = true
-    try {
-      // What a version on trial writes is lost when it is rolled back; the history keeps it until that is known.
-      if (this.#journal.current()?.phase === 'trial') return
-      const after = existsSync(this.#mark) ? Number(readFileSync(this.#mark, 'utf8')) : 0
-      for (const state of this.#journal.history().filter((each) => each.at > after)) {
-        await this.#audit(state)
-        await atomicWriteFile(this.#mark, `${state.at}\n`)
-      }
-    } catch (error) {
-      this.#options.logger.warn({ err: error }, 'an update could not be recorded in the audit log; retrying')
-    } finally {
-      this.#looking = false
+    if (!this.#options.isSetUp()) return
+    // What a version on trial writes is lost when it is rolled back; the history keeps it until that is known.
+    if (this.#journal.current()?.phase === 'trial') return
+    const after = existsSync(this.#mark) ? Number(readFileSync(this.#mark, 'utf8')) : 0
+    for (const state of this.#journal.history().filter((each) => each.at > after)) {
+      await this.#audit(state)
+      await atomicWriteFile(this.#mark, `${state.at}\n`)
     }
   }
 
