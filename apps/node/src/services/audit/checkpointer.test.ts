@@ -42,14 +42,13 @@ test('every other node confirms what the leader signs', async () => {
 
 test('a checkpoint is made after so many events or so much time, and only when there is news', async () => {
   await using cluster = await new TestCluster(2).start()
-  const first = newestSize(cluster)
+  const { size: first } = await cluster.node(0).checkpointer.take()
   cluster.events(5)
   await cluster.settle()
   expect(newestSize(cluster)).toBe(first)
   await cluster.advance(checkpointLimits.newsMs)
   await cluster.advance(checkpointLimits.tickMs)
-  expect(newestSize(cluster) === first + 5).toBe(true)
-  await cluster.settle()
+  expect(newestSize(cluster)).toBe(first + 5)
   await cluster.advance(10 * checkpointLimits.newsMs)
   await cluster.settle()
   expect(newestSize(cluster)).toBe(first + 5)
