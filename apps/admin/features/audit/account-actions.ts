@@ -210,6 +210,14 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Message edited`,
     meaning: t`The details contain hashes of the previous and the new text, but not the text itself.`,
   },
+  'message.resent': {
+    title: t`Undelivered messages resent`,
+    meaning: t`Staff resent undelivered messages in a program's name.`,
+  },
+  'message.discarded': {
+    title: t`Undelivered messages discarded`,
+    meaning: t`Staff discarded a program's undelivered messages.`,
+  },
   'message.set-aside': {
     title: t`Messages undelivered`,
     meaning: t`A node accepted messages that the facility did not store. The senders are asked to post them again or discard them.`,

@@ -111,6 +111,8 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
         if (state === 'live' && client.home?.isConnected) onLinkUp()
       }),
       client.on('pending', ({ refused, from }) => {
+        if (refused === true)
+          void queryClient.invalidateQueries(trpc.messages.undeliveredOfPrograms.pathFilter())
         if (refused === true && from === client.person?.id)
           void queryClient.invalidateQueries(trpc.messages.setAside.pathFilter())
       }),

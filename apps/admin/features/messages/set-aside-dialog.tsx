@@ -1,5 +1,5 @@
 'use client'
-import type { SetAsideView } from '@holdfast/api/contract/messages'
+import type { MessageSettle, SetAsideView } from '@holdfast/api/contract/messages'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -20,7 +20,7 @@ import { useState } from 'react'
 import { BusyButton } from '../../components/busy-button.tsx'
 import { useOverlay } from '../../components/overlays.ts'
 import { useToasts } from '../../components/toasts.tsx'
-import { trpc } from '../../lib/api.ts'
+import { api, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { formatDateTime } from '../../lib/format.ts'
 import css from './messages.module.css'
@@ -29,33 +29,40 @@ const lostReason = t`A node accepted this message, but the facility continued wi
 
 export function SetAsideDialog({
   messages,
+  program,
   onClose,
 }: {
   messages: readonly SetAsideView[]
+  /** The sender's name; undefined for the user's own messages. */
+  program: string | undefined
   onClose: () => void
 }) {
   const toasts = useToasts()
   const queries = useQueryClient()
   const [left, setLeft] = useState<ReadonlySet<string>>(new Set())
   const chosen = messages.filter(({ id }) => !left.has(id)).map(({ id }) => id)
-  const settle = useMutation(
-    trpc.messages.settle.mutationOptions({
-      onSuccess: async ({ refused }, { post }) => {
-        for (const { reason } of refused)
-          toasts.failure({ code: 'conflict', title: t`Not posted again`, text: reason, retryAfterMs: null })
-        const done = chosen.length - refused.length
-        if (done > 0)
-          toasts.success(
-            post
-              ? plural(done, { one: '# message posted again', other: '# messages posted again' })
-              : plural(done, { one: '# message discarded', other: '# messages discarded' }),
-          )
-        await queries.invalidateQueries({ queryKey: trpc.messages.setAside.queryKey() })
-        if (done === messages.length) onClose()
-      },
-      onError: (error) => toasts.failure(failureOf(error)),
-    }),
-  )
+  const settle = useMutation({
+    mutationFn: (value: MessageSettle) =>
+      program
+        ? api.messages.settleForProgram.mutate({ ...value, program })
+        : api.messages.settle.mutate(value),
+    onSuccess: async ({ refused }, { post }) => {
+      for (const { reason } of refused)
+        toasts.failure({ code: 'conflict', title: t`Not posted again`, text: reason, retryAfterMs: null })
+      const done = chosen.length - refused.length
+      if (done > 0)
+        toasts.success(
+          post
+            ? plural(done, { one: '# message posted again', other: '# messages posted again' })
+            : plural(done, { one: '# message discarded', other: '# messages discarded' }),
+        )
+      await queries.invalidateQueries(
+        trpc.messages[program ? 'undeliveredOfPrograms' : 'setAside'].pathFilter(),
+      )
+      if (done === messages.length) onClose()
+    },
+    onError: (error) => toasts.failure(failureOf(error)),
+  })
   const toggle = (id: string) =>
     setLeft((before) => {
       const next = new Set(before)
@@ -69,7 +76,11 @@ export function SetAsideDialog({
       <ModalHeader
         title={t`Undelivered messages`}
         labelId="set-aside-title"
-        description={t`No one else can see these messages until you post them again.`}
+        description={
+          program
+            ? t`These messages are posted in the name of ${program}. Alarms ring again.`
+            : t`No one else can see these messages until you post them again.`
+        }
       />
       <ModalBody>
         <DataList aria-label={t`Undelivered messages`} isCompact>
@@ -85,7 +96,7 @@ export function SetAsideDialog({
                   dataListCells={[
                     <DataListCell key="text">
                       <div id={`aside-${message.id}`} className={css.asideText}>
-                        {message.body}
+                        {message.body || message.id}
                       </div>
                       <small>
                         {message.channelTitle ?? t`A channel that you are not in`} ·{' '}

@@ -10,8 +10,9 @@ import { OpenError, openDatabase } from '@holdfast/db'
 import Database from 'better-sqlite3'
 import { appendUnreturned, type UnreturnedLine } from '../edge/outbox/undelivered-file.ts'
 import type { FileSteps } from '../peer/file-steps.ts'
-import type { LeftMessage } from '../state/apply/set-aside.ts'
+import { type LeftMessage, undeliveredContent } from '../state/apply/set-aside.ts'
 import { messageKey } from '../state/keys.ts'
+import { filesOf, type RolledBackRow, rolledBackOperation } from '../state/operations/rolled-back.ts'
 
 interface ChannelRow {
   id: string
@@ -100,37 +101,22 @@ export function leftBy(before: string, after: string, keep: Keep): Left {
   }
 }
 
-interface LeftRow extends Omit<LeftMessage, 'channel'> {
-  key: number
-  kind: number
-  target: number | null
+interface LeftRow extends RolledBackRow {
+  from: string
   senderName: string
-  files?: string | null
-  data?: string | null
 }
 
-const formatOf = ({ data }: Pick<LeftRow, 'data'>): Pick<LeftMessage, 'format'> =>
-  data && JSON.parse(data).format === 'markdown' ? { format: 'markdown' } : {}
-
-/** @param files as the row of a message has them */
-const lostWith = (files: string): string =>
-  `The facility continued without it. Only its text is kept; send its files again: ${fileNames(JSON.parse(files))}`
-
-const lostEdit = (target: number): string =>
-  `It was to replace message ${target}. The facility continued without it; edit that message again.`
+const rolledBack = 'The facility continued without it.'
 
 function compare(old: Database.Database, fresh: Database.Database, keep: Keep): Left {
   const channelOf = fresh.prepare('SELECT id, no, head, floor, retentionDays FROM channel WHERE id = ?')
   const newestAt = fresh.prepare('SELECT at FROM applied').pluck().get() as number
   // All columns: a database of 0.1 has none for files.
-  const later = old.prepare(
-    `SELECT message.*, person.id AS "from", person.name AS senderName, message.clientId AS id
-     FROM message JOIN person ON person.no = message.sender
-     WHERE message.key > ? AND message.key < ? AND message.at >= ? ORDER BY message.key`,
-  )
-  const revised = old.prepare<number[], Pick<LeftRow, 'body' | 'data'>>(
-    'SELECT * FROM message WHERE key = ? AND revision = ?',
-  )
+  const rowsSql = `SELECT message.*, person.id AS "from", person.name AS senderName
+     FROM message JOIN person ON person.no = message.sender`
+  const later = old.prepare(`${rowsSql} WHERE key > ? AND key < ? AND message.at >= ? ORDER BY key`)
+  const rowAt = old.prepare<[number], LeftRow>(`${rowsSql} WHERE key = ?`)
+  const hasFile = (id: string) => fresh.prepare('SELECT 1 FROM file WHERE id = ?').get(id) !== undefined
   const stored = fresh.prepare(
     'SELECT 1 FROM message JOIN person ON person.no = message.sender WHERE person.id = ? AND message.clientId = ?',
   )
@@ -148,24 +134,37 @@ function compare(old: Database.Database, fresh: Database.Database, keep: Keep): 
     const keyOf = (seq: number) => messageKey(channel.no, seq)
     const { retentionDays } = other ?? channel
     const oldest = retentionDays === null ? 0 : newestAt - retentionDays * dayMs
-    /** A message has its newest text in its own row, so only the newest edit of one that both states have is left by itself. */
-    const textOf = (row: LeftRow): Pick<LeftMessage, 'body' | 'reason' | 'format'> => {
-      const { key, kind, target, body, files } = row
-      if (kind === 0) return { body, ...formatOf(row), ...(files && { reason: lostWith(files) }) }
-      if (target === null || target > shared) return { body: '' }
-      const edited = revised.get(keyOf(target), key - keyOf(0))
-      return { body: edited?.body ?? '', ...formatOf(edited ?? {}), reason: lostEdit(target) }
+    const contentOf = (row: LeftRow) => {
+      const operation = rolledBackOperation(row, shared, (key) => rowAt.get(key))
+      if (operation === null) return null
+      const { name, target } = operation
+      if (name === 'edit')
+        return {
+          ...undeliveredContent(operation),
+          reason: `It was to replace message ${target}. ${rolledBack}`,
+        }
+      if (target !== null && (target > shared || target > (other?.head ?? 0))) {
+        // The target's sequence is reused, but the target keeps its client ID when it is resent.
+        const parent = rowAt.get(keyOf(target))
+        operation.target = null
+        operation.queued = parent && { from: parent.from, id: parent.clientId }
+      }
+      const lost = filesOf(row).filter(({ id }) => !hasFile(id))
+      if (lost.length === 0) return undeliveredContent(operation)
+      const reason = `${rolledBack} Attachments were lost; send its files again: ${fileNames(lost)}`
+      return { ...undeliveredContent({ ...operation, files: operation.files?.filter(hasFile) }), reason }
     }
     const rows = later.iterate(keyOf(shared), messageKey(channel.no + 1, 0), oldest) as Iterable<LeftRow>
     for (const row of rows) {
-      const { from, id, priority, at } = row
+      const { from, clientId: id, at } = row
       if (stored.get(from, id) !== undefined) continue
       entries[channel.id] = [Math.max(shared, 0) + 1, channel.head]
-      const text = textOf(row)
-      if (text.body === '') continue
+      const content = contentOf(row)
+      if (content === null) continue
+      const { body: text, operation } = content
       if (left.length < keptMessages && known.get(from) !== undefined)
-        left.push({ from, id, priority, at, channel: channel.id, ...text })
-      else lines.push({ at, from: row.senderName, channel: channel.name, id, text: text.body })
+        left.push({ ...content, from, at, channel: channel.id })
+      else lines.push({ at, from: row.senderName, channel: channel.name, id, text, operation })
       if (lines.length === linesAtOnce) keep(lines.splice(0))
     }
   }

@@ -14,6 +14,7 @@ const alarmRule = fc.constant({ ack: { withinMs: 60_000, from: 'any' }, minPrior
 /** Payloads of the commands about tokens and copies; their programs, sessions and channels are those of the other commands. */
 export const tokenPayloads = {
   'message.export': fc.record({ channel: pick('c', 4), from: fc.constant(null), to: fc.constant(null) }),
+  'message.settleForProgram': fc.record({ program, ids: fc.subarray(['t1', 't2']), post: fc.boolean() }),
   'token.create': fc.record({
     id: program,
     name: fc.constantFrom('eva', 'pump', 'gate', 'lift'),

@@ -139,6 +139,27 @@ export const messageSettle = z.object({
 })
 export type MessageSettle = z.infer<typeof messageSettle>
 
+export const programSettle = messageSettle.extend({
+  /** By id or name. */
+  program: reference,
+})
+export type ProgramSettle = z.infer<typeof programSettle>
+
+/** Without `program`: all programs. */
+export const programFilter = programSettle.pick({ program: true }).partial()
+export type ProgramFilter = z.infer<typeof programFilter>
+
+export interface SettleResult {
+  /** These messages stay undelivered. */
+  refused: { id: string; reason: string }[]
+}
+
+/** `body` is empty unless the caller may read the channel. */
+export interface ProgramUndeliveredView extends SetAsideView {
+  /** The program's name. */
+  program: string
+}
+
 /** A message of the caller that a node had acknowledged and that the facility does not have. */
 export interface SetAsideView {
   /** The sender's own id for it. */
@@ -190,6 +211,9 @@ export interface MessagesApi {
   pin(value: MessagePin, caller: Caller): Promise<void>
   setQuietHours(value: QuietHoursInput, caller: Caller): Promise<void>
   setAside(caller: Caller): Promise<SetAsideView[]>
-  /** @returns why some could not be posted, by their ids; those stay */
-  settle(value: MessageSettle, caller: Caller): Promise<{ refused: { id: string; reason: string }[] }>
+  settle(value: MessageSettle, caller: Caller): Promise<SettleResult>
+  /** The undelivered messages of programs, oldest first. */
+  undeliveredOfPrograms(value: ProgramFilter, caller: Caller): Promise<ProgramUndeliveredView[]>
+  /** Resends undelivered messages in a program's name, or discards them. */
+  settleForProgram(value: ProgramSettle, caller: Caller): Promise<SettleResult>
 }

@@ -168,6 +168,9 @@ export const policy = {
   'messages.export': { who: ['owner', 'security'], result: 'talks' },
   'messages.setAside': { who: talkers, result: 'own' },
   'messages.settle': { who: talkers, result: 'own' },
+  'messages.undeliveredOfPrograms': { who: staff, result: 'shows' },
+  // Operators and the helpdesk: only in channels where they may post.
+  'messages.settleForProgram': { who: staff, result: 'runs' },
   'messages.setQuietHours': { who: talkers, result: 'own' },
   'files.list': { who: talkers, result: 'talks' },
   // Only what the caller sent, or may delete as a message.
@@ -386,6 +389,7 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'messages.sent',
   'files.list',
   'messages.setAside',
+  'messages.undeliveredOfPrograms',
   'devices.mine',
   'pagers.mine',
   'pagers.test',

@@ -9,6 +9,8 @@ import {
   messagesPage,
   messagesSearch,
   messagesThread,
+  programFilter,
+  programSettle,
   quietHoursInput,
 } from '../contract/messages.ts'
 import { procedure, router } from './trpc.ts'
@@ -44,4 +46,10 @@ export const messages = router({
   settle: procedure
     .input(messageSettle)
     .mutation(({ ctx, input }) => ctx.services.messages.settle(input, ctx.caller)),
+  undeliveredOfPrograms: procedure
+    .input(programFilter)
+    .query(({ ctx, input }) => ctx.services.messages.undeliveredOfPrograms(input, ctx.caller)),
+  settleForProgram: procedure
+    .input(programSettle)
+    .mutation(({ ctx, input }) => ctx.services.messages.settleForProgram(input, ctx.caller)),
 })

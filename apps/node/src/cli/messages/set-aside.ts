@@ -4,6 +4,7 @@ import { dateTime, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 
 interface Flags extends RemoteFlags {
+  program?: string
   post?: true
   discard?: true
 }
@@ -11,6 +12,7 @@ interface Flags extends RemoteFlags {
 export function setAsideCommand(): Command {
   return remoteCommand('set-aside')
     .argument('[id...]', 'message ids; default: all')
+    .option('--program <name>', "for staff: this program's messages instead of your own")
     .addOption(new Option('--post', 'resend the messages').conflicts('discard'))
     .option('--discard', 'discard the messages')
     .action(setAside)
@@ -19,10 +21,14 @@ export function setAsideCommand(): Command {
 async function setAside(ids: string[], flags: Flags): Promise<void> {
   await using remote = await openRemote(flags)
   const { messages } = remote.api
-  const all = await messages.setAside.query()
+  const { program } = flags
+  const senderHas = program === undefined ? 'You have' : `${program} has`
+  const all = await (program === undefined
+    ? messages.setAside.query()
+    : messages.undeliveredOfPrograms.query({ program }))
   const unknown = ids.filter((wanted) => !all.some(({ id }) => id === wanted))
   if (unknown.length > 0)
-    throw new CommandError(`You have no undelivered message with the id ${unknown.join(', ')}.`)
+    throw new CommandError(`${senderHas} no undelivered message with the id ${unknown.join(', ')}.`)
   const waiting = ids.length === 0 ? all : all.filter(({ id }) => ids.includes(id))
   if (flags.post !== true && flags.discard !== true) {
     printRows(waiting, {
@@ -35,12 +41,16 @@ async function setAside(ids: string[], flags: Flags): Promise<void> {
         { title: 'reason', value: ({ reason }) => reason ?? 'the facility continued without this node' },
         { title: 'text', value: ({ body }) => body },
       ],
-      empty: 'You have no undelivered messages.',
+      empty: `${senderHas} no undelivered messages.`,
     })
     return
   }
   const decided = { ids: waiting.map(({ id }) => id), post: flags.post === true }
-  const { refused } = waiting.length === 0 ? { refused: [] } : await messages.settle.mutate(decided)
+  const settle = () =>
+    program === undefined
+      ? messages.settle.mutate(decided)
+      : messages.settleForProgram.mutate({ ...decided, program })
+  const { refused } = waiting.length === 0 ? { refused: [] } : await settle()
   const done = waiting.length - refused.length
   if (flags.json) printJson({ done, refused })
   else {

@@ -5,7 +5,7 @@
 import { appendFileSync, closeSync, fsyncSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import type { RowReader } from '../../state/authors.ts'
-import { parseOperation } from '../../state/operations/codec.ts'
+import { frameFieldsOf, parseOperation } from '../../state/operations/codec.ts'
 import { unreturnedFile } from '../link/protocol.ts'
 import type { NewEntry } from './outbox.ts'
 
@@ -24,10 +24,10 @@ export function keepUnreturned(dataFolder: string, state: RowReader, entries: re
   const nameOf = (table: string, no: number) =>
     state.all<{ name: string | null }>(`SELECT name FROM ${table} WHERE no = ?`, no)[0]?.name ?? null
   const lines = entries.flatMap(({ personNo, channelNo, clientId: id, command, at }) => {
-    const text = parseOperation(command).body
-    if (text === '') return []
+    const operation = parseOperation(command)
+    if (operation.body === '') return []
     const [from, channel] = [nameOf('person', personNo), nameOf('channel', channelNo)]
-    return [{ at, from, channel, id, text }]
+    return [{ at, from, channel, id, text: operation.body, operation: frameFieldsOf(operation) }]
   })
   appendUnreturned(dataFolder, lines)
 }
@@ -40,6 +40,8 @@ export interface UnreturnedLine {
   channel: string | null
   id: string
   text: string
+  /** The other fields of its frame. */
+  operation: Record<string, unknown> | undefined
 }
 
 /** Ends when they are on the disk. @throws the system's error */

@@ -5,6 +5,7 @@ import type { RowReader } from '../../state/authors.ts'
 import { directKeyOf, isPairKey, peerIdOf } from '../../state/direct-pairs.ts'
 import { messageKey } from '../../state/keys.ts'
 import { operationText, parseOperation } from '../../state/operations/codec.ts'
+import { type RolledBackRow, rolledBackOperation } from '../../state/operations/rolled-back.ts'
 import { entryNameSql, type Place, type StateFrame, type Writer } from '../link/protocol.ts'
 import type { NewEntry, QueuedWrite } from './outbox.ts'
 
@@ -64,49 +65,28 @@ export function asShown(state: RowReader, entry: QueuedWrite): QueuedWrite {
   return { ...entry, command: operationText({ ...parseOperation(entry.command), ...numbers }) }
 }
 
-/** What a command has of the files in a message's row. */
-const idsOf = (files: string | null): string[] | undefined =>
-  files === null ? undefined : (JSON.parse(files) as { id: string }[]).map(({ id }) => id)
-
 /** Messages, and last edits of older ones, that were written here and that home has lost: they go home again, to be set aside for their senders. */
 export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame): NewEntry[] {
+  const rowAt = (key: number) => state.all<RolledBackRow>('SELECT * FROM message WHERE key = ?', key)[0]
+  const sql = 'SELECT * FROM message WHERE key > ? AND key < ? AND edge = ? ORDER BY key'
   return back.flatMap(([channelNo, head]) =>
     state
-      .all<{
-        personNo: number
-        clientId: string
-        body: string
-        priority: number
-        files: string | null
-        format: string | null
-        at: number
-      }>(
-        `SELECT m.sender AS personNo, m.clientId, t.body, t.priority, t.files, t.data ->> 'format' AS format,
-           coalesce(m.writtenAt, m.at) AS at
-         FROM message m JOIN message t ON t.key = iif(m.kind = 0, m.key, @base + m.target)
-         WHERE m.key > @base + @head AND m.key < @end AND m.edge = @edgeNo AND t.body <> ''
-           AND (m.kind = 0 OR (m.kind = 1 AND m.target <= @head AND t.revision = m.key - @base))
-         ORDER BY m.key`,
-        { base: messageKey(channelNo, 0), end: messageKey(channelNo + 1, 0), head, edgeNo },
-      )
-      .map(({ personNo, clientId, body, priority, files, format, at }) => ({
-        personNo,
-        channelNo,
-        clientId,
-        at,
-        isUrgent: false,
-        command: operationText({
-          name: 'send',
+      .all<RolledBackRow>(sql, messageKey(channelNo, head), messageKey(channelNo + 1, 0), edgeNo)
+      .flatMap((row) => {
+        const operation = rolledBackOperation(row, head, rowAt)
+        if (operation === null) return []
+        const entry = {
+          personNo: row.sender,
           channelNo,
-          personNo,
-          clientId,
-          target: null,
-          body,
-          priority,
-          files: idsOf(files),
-          data: format === null ? undefined : { format },
-        }),
-        writer: writerOf(state, { personNo, channelNo }, null),
-      })),
+          clientId: row.clientId,
+          command: operationText(operation),
+        }
+        return {
+          ...entry,
+          at: row.writtenAt ?? row.at,
+          isUrgent: false,
+          writer: writerOf(state, entry, null),
+        }
+      }),
   )
 }

@@ -15,6 +15,7 @@ import { Job } from '../../platform/jobs/job.ts'
 import { newId } from '../../platform/random.ts'
 import { recoveryRecipient } from '../../state/apply/backup.ts'
 import { unusedMs } from '../../state/apply/files.ts'
+import { undeliveredFilesSql } from '../../state/apply/set-aside.ts'
 import { callerActor, systemActor } from '../../state/commands.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
 import { demandDevice } from '../identity/auth/device-policy.ts'
@@ -225,7 +226,8 @@ export class Files implements Part, FilesApi {
     void this.keys.retry()
     if (!this.#o.leads()) return
     const unused = db
-      .prepare('SELECT id FROM file WHERE at <= ? AND id NOT IN (SELECT fileId FROM file_use) LIMIT ?')
+      .prepare(`SELECT id FROM file WHERE at <= ? AND id NOT IN (SELECT fileId FROM file_use)
+         AND id NOT IN (${undeliveredFilesSql}) LIMIT ?`)
       .pluck()
       .all(clock.now() - unusedMs, forgetFiles) as string[]
     if (unused.length > 0) await proposer.propose('file.forget', systemActor, { ids: unused })

@@ -125,7 +125,8 @@ function scrubUndelivered(
   const withoutFiles = (list: string) => replaceItems(list, files, erasedFileName)
   for (const row of applying.all<{ personId: string; clientId: string; body: string; reason: string | null }>(
     `SELECT personId, clientId, body, reason FROM set_aside
-     WHERE ${addedNoticeSql} OR instr(reason, 'send its files again') > 0 ORDER BY personId, clientId`,
+     WHERE ${addedNoticeSql} OR instr(reason, 'send its files again') > 0 OR operation -> 'files' IS NOT NULL
+     ORDER BY personId, clientId`,
   )) {
     const { personId, clientId } = row
     const body =

@@ -4,6 +4,8 @@
  * here until their sender posts them again, under the same id, or discards them.
  */
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import { coreSupports } from '../feature-gates.ts'
+import { frameFieldsOf, type Operation } from '../operations/codec.ts'
 import { idSql } from '../record-key.ts'
 
 export interface LeftMessage {
@@ -19,7 +21,22 @@ export interface LeftMessage {
   /** Why the facility refused it, or which files are lost with it; absent: it was stored once, and is whole. */
   reason?: string
   format?: 'markdown'
+  /** From `frameFieldsOf`. Nodes before 0.4.0 ignore it, and store only `priority` and `format`. */
+  operation?: Record<string, unknown>
 }
+
+/** The text has its own column, so that erasure finds it. */
+export const undeliveredContent = (operation: Operation): Omit<LeftMessage, 'from' | 'channel' | 'at'> => ({
+  id: operation.clientId,
+  body: operation.body,
+  priority: operation.priority,
+  ...(operation.data?.format === 'markdown' && { format: 'markdown' }),
+  operation: frameFieldsOf(operation),
+})
+
+/** The IDs of the files that undelivered messages carry, and of their previews. */
+export const undeliveredFilesSql = `SELECT kept.id FROM set_aside, json_each(operation, '$.files') attached
+  JOIN file ON file.id = attached.value JOIN file kept ON kept.id IN (file.id, file.preview)`
 
 /** Messages that one command brings, so that a batch stays small. */
 export const setAsideRows = 100
@@ -62,8 +79,9 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
   )
   if (stored !== undefined) return false
   if (applying.get(wasSetAsideSql, { from: sender.id, id: message.id }) !== undefined) return false
+  const isWhole = message.operation !== undefined && coreSupports(applying.directory, 'undeliveredOperations')
   applying.run(
-    'INSERT INTO set_aside (personId, clientId, channelId, body, priority, at, node, reason, format) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)',
+    'INSERT INTO set_aside (personId, clientId, channelId, body, priority, at, node, reason, format, operation) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
     sender.id,
     message.id,
     message.channel,
@@ -73,6 +91,7 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
     node,
     message.reason ?? null,
     message.format ?? null,
+    isWhole ? JSON.stringify(message.operation) : null,
   )
   applying.changed('set_aside', `${sender.id} ${message.id}`)
   return true
@@ -95,6 +114,23 @@ const settle: Handler<{ ids: string[] }> = (applying, { ids }, actor) => {
   return settled
 }
 
+const settleForProgram: Handler<{ program: string; ids: string[]; post: boolean }> = (
+  applying,
+  { program: id, ids, post },
+  actor,
+) => {
+  const program = applying.directory.people.get(id)
+  if (!program?.can) return refuse('not-found', 'There is no such program.')
+  const messages = settle(applying, { ids }, { ...actor, id })
+  if (messages !== 0)
+    applying.audit(actor, {
+      action: post ? 'message.resent' : 'message.discarded',
+      target: id,
+      detail: { name: program.name, messages },
+    })
+  return messages
+}
+
 /** Those of somebody who is erased. */
 export function dropSetAside(applying: Applying, personId: string): void {
   applying.run('DELETE FROM settled_message WHERE personId = ?', personId)
@@ -105,4 +141,5 @@ export function dropSetAside(applying: Applying, personId: string): void {
 export const setAsideHandlers = {
   'message.setAside': { apply: keep, by: 'node', feature: 'edgeNodes' },
   'message.settle': { apply: settle, by: 'person', feature: 'edgeNodes' },
+  'message.settleForProgram': { apply: settleForProgram, by: 'person', feature: 'undeliveredOperations' },
 } satisfies Handlers

@@ -120,18 +120,31 @@ export function operationOf(frame: OperationFrame, channelNo: number, personNo: 
   }
 }
 
+/** Every field of an operation's frame except `channel`, `id` and `body`. It omits the data that nodes add, such as mentions. */
+export function frameFieldsOf({
+  name,
+  target,
+  queued,
+  priority,
+  files,
+  data,
+}: Operation): Record<string, unknown> {
+  const fields: Record<string, unknown> = {
+    ...data,
+    ...{ t: name, queued, priority: priorities[priority], files, seq: target, reply: target },
+    ...{ channel: null, id: null, body: null },
+  }
+  const names = Object.keys(operations[name].schema.shape).filter((field) => fields[field] != null)
+  return Object.fromEntries(names.map((field) => [field, fields[field]]))
+}
+
 /**
  * The frame that a client would send for an operation, validated against its schema.
  * @throws HoldfastError `bad-request`
  */
 export function frameOf(operation: Operation, channel: string): OperationFrame {
-  const { name, clientId, target, queued, body, priority, files, data } = operation
-  // The schema drops the fields that its kind does not have.
-  const parsed = operations[name].schema.safeParse({
-    ...data,
-    ...{ t: name, channel, id: clientId, queued, body, priority: priorities[priority], files },
-    ...{ seq: target ?? undefined, reply: target ?? undefined },
-  })
+  const { name, clientId: id, body } = operation
+  const parsed = operations[name].schema.safeParse({ ...frameFieldsOf(operation), channel, id, body })
   if (parsed.success) return parsed.data
   throw new HoldfastError('bad-request', `This message cannot be sent: ${parsed.error.issues[0]?.message}`)
 }

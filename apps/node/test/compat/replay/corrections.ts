@@ -113,6 +113,9 @@ export const corrections: Correction[] = [
       '0.output.0': ['Pump 3 is hot', 'Pump 3 is hot', 'Gate 4 is open', 'Pump 3 is hot'],
     },
   }),
+  entry("An outgoing webhook's `Idempotency-Key` has a suffix", ['0.3.0'], 'chat', {
+    'ntfy and outgoing webhooks': { '3.output.0.headers.idempotency-key': '<c_id>-4-<hex>' },
+  }),
   entry('An invalid ntfy topic gets 400', ['0.3.0'], 'chat', {
     'ntfy topic of 65 characters': { '0.output.0.status': 400 },
   }),

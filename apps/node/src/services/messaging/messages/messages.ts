@@ -3,7 +3,6 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { isReversed, reversedRangeText } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
-import { limits } from '@holdfast/api/contract/limits'
 import type {
   ExportView,
   MessagePin,
@@ -15,12 +14,12 @@ import type {
   MessagesSearch,
   MessagesThread,
   PostedView,
+  ProgramFilter,
+  ProgramSettle,
   QuietHoursInput,
   SearchHit,
-  SetAsideView,
   ThreadView,
 } from '@holdfast/api/contract/messages'
-import { priorities } from '@holdfast/api/contract/names'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import type { Home } from '../../../data/standing.ts'
@@ -38,11 +37,11 @@ import type { Directory } from '../../../state/directory.ts'
 import { withPlaceholders } from '../../../state/operations/placeholders.ts'
 import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
-import { addresseesOf, openDirect } from '../channels/direct-channels.ts'
-import type { Conversations, OutgoingMessage } from './conversations.ts'
+import type { Conversations } from './conversations.ts'
 import type { MentionInbox } from './mention-inbox.ts'
 import { type SearchScope, searchScope } from './search-scope.ts'
 import type { Searches } from './searches.ts'
+import { Undelivered } from './undelivered.ts'
 
 interface MessagesOptions {
   clock: Clock
@@ -57,27 +56,18 @@ interface MessagesOptions {
   home: Pick<Home, 'pending' | 'offline'> | null
 }
 
-interface SetAsideRow {
-  clientId: string
-  channelId: string
-  body: string
-  priority: number
-  at: number
-  node: string
-  reason: string | null
-  format: 'markdown' | null
-}
-interface Refused {
-  id: string
-  reason: string
-}
-
 /** Messages outside the client protocol: pages, search, marks, pins, and what was set aside. Only what the caller is a member of. */
 export class MessagesService {
   private readonly options: MessagesOptions
+  private readonly undelivered: Undelivered
 
   constructor(options: MessagesOptions) {
     this.options = options
+    this.undelivered = new Undelivered({
+      ...options,
+      isEdge: options.home !== null,
+      perform: (frame, caller) => this.perform(frame, caller),
+    })
   }
 
   async page(
@@ -196,7 +186,10 @@ export class MessagesService {
     caller: Caller,
   ): Promise<PostedView> {
     const channel = this.channelId(reference)
-    const { seq, at, duplicate, pending } = await this.send({ ...fields, channel, id, body }, caller)
+    const { seq, at, duplicate, pending } = await this.perform(
+      { ...fields, t: 'send', channel, id, body },
+      caller,
+    )
     return { channel, seq, id, at, ...(duplicate && { duplicate }), ...(pending && { pending: true }) }
   }
 
@@ -238,62 +231,20 @@ export class MessagesService {
     await this.options.proposer.propose('preference.setQuietHours', callerActor(caller), value)
   }
 
-  async setAside(caller: Caller): Promise<SetAsideView[]> {
-    this.personNo(caller)
-    const { directory, views } = this.options
-    const addressee = addresseesOf(directory, caller.personId)
-    return this.rowsSetAside(caller).map(({ clientId: id, channelId, body, at, node, reason }) => {
-      const channel = directory.channels.get(channelId)
-      // They wrote into it, even if they are not in it any more.
-      const channelTitle =
-        channel === undefined
-          ? (addressee(channelId)?.displayName ?? null)
-          : views.title(channel, caller.personId)
-      return { id, channelTitle, body, at, node, reason }
-    })
+  async setAside(caller: Caller) {
+    return this.undelivered.own(caller)
   }
 
-  async settle({ ids, post }: MessageSettle, caller: Caller): Promise<{ refused: Refused[] }> {
-    const wanted = new Set(ids)
-    const rows = this.rowsSetAside(caller).filter(({ clientId }) => wanted.has(clientId))
-    const refused: Refused[] = []
-    const settled: string[] = []
-    let problem: HoldfastError | null = null
-    const addressee = addresseesOf(this.options.directory, caller.personId)
-    for (const row of rows) {
-      // A short one must not go before a long one that has to wait.
-      if (post && problem?.code !== 'rate-limited') problem = await this.postAgain(row, caller, addressee)
-      if (problem === null) settled.push(row.clientId)
-      else refused.push({ id: row.clientId, reason: problem.message })
-    }
-    if (settled.length > 0)
-      await this.options.proposer.propose('message.settle', callerActor(caller), { ids: settled })
-    return { refused }
+  settle(value: MessageSettle, caller: Caller) {
+    return this.undelivered.settleOwn(value, caller)
   }
 
-  /** Under its own id, so that it is stored once, however often it is tried; null: it is stored. */
-  private async postAgain(
-    row: SetAsideRow,
-    caller: Caller,
-    addressee: ReturnType<typeof addresseesOf>,
-  ): Promise<HoldfastError | null> {
-    const { clientId: id, channelId, body, priority, format } = row
-    try {
-      const peer = this.options.directory.channels.has(channelId) ? undefined : addressee(channelId)
-      const channel = peer ? await openDirect(this.options, callerActor(caller), peer.id) : channelId
-      await this.send(
-        { channel, id, body, priority: priorities[priority], format: format ?? undefined },
-        caller,
-      )
-      return null
-    } catch (error) {
-      if (error instanceof HoldfastError) return error
-      throw error
-    }
+  async undeliveredOfPrograms({ program }: ProgramFilter, caller: Caller) {
+    return this.undelivered.ofPrograms(program, caller)
   }
 
-  private send(message: OutgoingMessage, caller: Caller): Promise<Stored & { at: number }> {
-    return this.perform({ ...message, t: 'send', files: message.files && [...message.files] }, caller)
+  settleForProgram({ program, ...value }: ProgramSettle, caller: Caller) {
+    return this.undelivered.settleForProgram(program, value, caller)
   }
 
   private perform(frame: OperationFrame, caller: Caller): Promise<Stored & { at: number }> {
@@ -310,16 +261,6 @@ export class MessagesService {
         error === null ? resolve({ ...stored, at }) : reject(error),
       )
     })
-  }
-
-  private rowsSetAside(caller: Caller): SetAsideRow[] {
-    const { db, directory } = this.options
-    const person = directory.people.get(caller.personId)
-    // They are closed with the other older messages, up to the newest password: it may have been set more than once.
-    const closedAt = person?.pastClosedAt == null ? -1 : person.updatedAt
-    return db
-      .prepare('SELECT * FROM set_aside WHERE personId = ? AND at > ? ORDER BY at LIMIT ?')
-      .all(caller.personId, closedAt, limits.listRows) as SetAsideRow[]
   }
 
   /** @param reference id or name */

@@ -5,7 +5,7 @@ import { operations } from '@holdfast/api/contract/operations'
 import { type SessionProof, unknownWriter, type Writer } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
-import type { LeftMessage } from '../../../../state/apply/set-aside.ts'
+import { type LeftMessage, undeliveredContent } from '../../../../state/apply/set-aside.ts'
 import { asCommand } from '../../../../state/command-shape.ts'
 import { mayRead } from '../../../../state/conversation.ts'
 import { directChannelId, findDirect } from '../../../../state/direct-pairs.ts'
@@ -25,6 +25,7 @@ import {
   frameOf,
   isOperationCommand,
   type Operation,
+  operationOf,
 } from '../../../../state/operations/codec.ts'
 import { isPagerSession } from '../../../../state/pager-session.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
@@ -380,7 +381,7 @@ export class ForwardedWrites {
     return name === undefined || name === nameAt?.(channelNo, seq) ? seq : 0
   }
 
-  /** What has waited for the line and is refused is kept for its sender: of an edit its text. */
+  /** What has waited for the line and is refused is kept for its sender, if it has text. */
   async #refuse(
     operation: Operation,
     { writtenAt: at, writer, settled }: WaitedEntry & { settled: Settled },
@@ -388,7 +389,7 @@ export class ForwardedWrites {
   ): Promise<void> {
     const { directory, conversations, has, wasThere, setAside } = this.#o
     const answer = (error: HoldfastError) => settled(error, { seq: 0 }, 0)
-    const { name, channelNo, personNo, clientId: id, target, body, priority, files, data } = operation
+    const { name, channelNo, personNo, clientId: id, target, body, files } = operation
     const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
     if (from === undefined) this.#o.onUnknown?.()
     if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
@@ -409,15 +410,31 @@ export class ForwardedWrites {
     const purpose = operations[name].revises
       ? `It was to replace ${target ? `message ${target}` : 'a queued message'}. `
       : ''
-    const text = { body, priority, reason: purpose + refusal.message + (files ? withoutFiles : '') }
+    const losesFiles = files && !coreSupports(directory, 'undeliveredOperations')
+    const reason = purpose + refusal.message + (losesFiles ? withoutFiles : '')
+    let valid: Operation
     try {
       // Nothing is kept that no client could have sent.
-      frameOf(operation, named?.id ?? writer?.channel ?? '')
+      valid = operationOf(frameOf(operation, named?.id ?? writer?.channel ?? ''), channelNo, personNo)
     } catch {
       return answer(refusal)
     }
-    const format = data?.format === 'markdown' && ({ format: 'markdown' } as const)
-    answer(await setAside({ from: from.id, channel, id, at, ...text, ...format }).then(() => refusal, putOff))
+    const content = undeliveredContent(this.#retarget(valid, named, writer?.about))
+    answer(await setAside({ ...content, from: from.id, channel, at, reason }).then(() => refusal, putOff))
+  }
+
+  /**
+   * After a rollback, the target's sequence may belong to another entry. The target is then named by its sender and client ID,
+   * which it keeps when it is resent.
+   */
+  #retarget(operation: Operation, channel: ChannelRecord | undefined, about?: string): Operation {
+    const { target, queued } = operation
+    if (target === null || queued !== undefined) return operation
+    const exists = channel !== undefined && target >= 1 && target <= channel.head
+    if (exists && (about === undefined || about === this.#o.nameAt?.(channel.no, target))) return operation
+    const [, senderNo, id] = /^(\d+) (.+)$/.exec(about ?? '') ?? []
+    const from = this.#o.directory.peopleByNo.get(Number(senderNo))?.id
+    return from && id ? { ...operation, queued: { from, id } } : { ...operation, name: 'send', target: null }
   }
 }
 

@@ -1,0 +1,27 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { json } from 'node:stream/consumers'
+import type { Entry } from '@holdfast/api/contract/frames'
+import { onTestFinished } from 'vitest'
+import type { TestNode } from './harness.ts'
+
+/** Adds an outgoing webhook to the channels. @returns its requests, which grow until the test ends */
+export async function receiveWebhook(node: TestNode, channels: string[]) {
+  const requests: { key: unknown; entry: Entry }[] = []
+  const server = createServer(async (request, response) => {
+    const { entry } = (await json(request)) as { entry: Entry }
+    requests.push({ key: request.headers['idempotency-key'], entry })
+    response.end()
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => server.close().closeAllConnections())
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  await node.owner.api.tokens.create.mutate({
+    name: `hook${port}`,
+    channels,
+    can: ['read'],
+    pushTo: `http://127.0.0.1:${port}/`,
+  })
+  return requests
+}
