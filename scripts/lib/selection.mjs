@@ -47,6 +47,7 @@ const quickIntegration = [
   // A cluster of three that loses a node, and an edge node.
   'apps/node/test/integration/sdk-cluster.integration.test.ts',
   'apps/node/test/integration/edge-basics.integration.test.ts',
+  'apps/node/test/integration/operation-paths.integration.test.ts',
 ]
 
 /** Files that only the full tier runs, besides the VM tests. A single test is moved there by its tag `full`. */

@@ -1,0 +1,55 @@
+/** Generates operations from their schemas, so that a new operation or field is tested without an edit here. */
+import { type OperationName, operationNames, ruleOf } from '@holdfast/api/contract/operations'
+import fc from 'fast-check'
+import * as z from 'zod'
+import { cases } from './effort.ts'
+
+type Schema = z.core.JSONSchema.JSONSchema
+
+/** A frame without `channel` and `id`. Fields that refer to a message or a file are `true`, for the test to replace. */
+export type OperationCase = { t: OperationName } & Record<string, unknown>
+
+const reference = fc.constant(true)
+const constrained: Record<string, fc.Arbitrary<unknown>> = {
+  ...{ seq: reference, reply: reference, unreadFrom: reference, queued: reference, files: reference },
+  emoji: fc.constantFrom('👍', '🚒'),
+  body: fc.string({ unit: 'grapheme', maxLength: 40 }).map((text) => `**>5 mg** @bo ${text}`),
+  // Few keys, so that messages join and clear alarms.
+  alarmKey: fc.constantFrom('pump 3', 'Tür'),
+}
+
+/** Only a node may set `escalates`; undelivered.integration.test.ts follows it through a site, a resend and a webhook. */
+const omitted = ['channel', 'id', 'escalates']
+
+function valuesOf(schema: Schema): fc.Arbitrary<unknown> {
+  if (schema.const !== undefined) return fc.constant(schema.const)
+  if (schema.enum) return fc.constantFrom(...schema.enum)
+  if (schema.type === 'boolean') return fc.boolean()
+  if (schema.type === 'integer') return fc.integer({ min: schema.minimum ?? 0, max: schema.maximum ?? 1000 })
+  if (schema.type === 'string')
+    return fc.string({ minLength: schema.minLength ?? 0, maxLength: schema.maxLength ?? 20 })
+  if (schema.type === 'object') return recordOf(schema, Object.keys(schema.properties ?? {}))
+  throw new Error(`Add a generator for ${JSON.stringify(schema)}.`)
+}
+
+const recordOf = ({ properties = {} }: Schema, fields: string[]) =>
+  fc.record(
+    Object.fromEntries(
+      fields.map((field) => [field, constrained[field] ?? valuesOf(properties[field] as Schema)]),
+    ),
+  )
+
+/** Each operation with no optional field, with each alone, with random subsets and with all. */
+export const operationCases = fc.tuple(
+  ...operationNames.flatMap((name) => {
+    const schema = z.toJSONSchema(ruleOf(name).schema)
+    const fields = Object.keys(schema.properties ?? {}).filter((field) => !omitted.includes(field))
+    const required = fields.filter((field) => schema.required?.includes(field))
+    const optional = fields.filter((field) => !required.includes(field))
+    return [
+      ...[[], ...optional.map((field) => [field])].map((subset) => fc.constant(subset)),
+      ...Array.from({ length: cases(2 * optional.length, optional.length) }, () => fc.subarray(optional)),
+      fc.constant(optional),
+    ].map((subsets) => subsets.chain((subset) => recordOf(schema, [...required, ...subset])))
+  }),
+) as fc.Arbitrary<OperationCase[]>
