@@ -1,34 +1,32 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 
-/** Lets one at a time through for each key, in the order of their coming, and a bounded number wait. */
+/** A FIFO semaphore for each key, with a limited queue. */
 export class Turns {
-  /** How many are there for each key, and the end of the last one's turn. */
-  readonly #queues = new Map<string, { length: number; last: Promise<void> }>()
+  readonly #queues = new Map<string, { taken: number; waiting: (() => void)[] }>()
   readonly #maxWaiting: number
+  readonly #concurrency: number
 
-  constructor(maxWaiting: number) {
+  constructor(maxWaiting: number, concurrency = 1) {
     this.#maxWaiting = maxWaiting
+    this.#concurrency = concurrency
   }
 
   /**
    * Resolves when it is the caller's turn, which ends with the disposal of what it gets.
    * @throws HoldfastError `busy` when too many wait for the key
    */
-  async take(key: string): Promise<Disposable> {
-    const queue = this.#queues.get(key) ?? { length: 0, last: Promise.resolve() }
-    if (queue.length > this.#maxWaiting)
-      throw new HoldfastError('busy', 'Too many similar requests are pending; try again in a few seconds.')
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const before = queue.last
-    queue.length += 1
-    queue.last = promise
+  async take(key = ''): Promise<Disposable> {
+    const queue = this.#queues.get(key) ?? { taken: 0, waiting: [] }
     this.#queues.set(key, queue)
-    await before
+    if (queue.taken < this.#concurrency) queue.taken += 1
+    else if (queue.waiting.length < this.#maxWaiting)
+      await new Promise<void>((resolve) => queue.waiting.push(resolve))
+    else throw new HoldfastError('busy', 'Too many similar requests are pending; try again in a few seconds.')
     return {
       [Symbol.dispose]: () => {
-        queue.length -= 1
-        if (queue.length === 0) this.#queues.delete(key)
-        resolve()
+        const next = queue.waiting.shift()
+        if (next) next()
+        else if (--queue.taken === 0) this.#queues.delete(key)
       },
     }
   }

@@ -6,7 +6,7 @@ import { rates } from '@holdfast/api/contract/budgets'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Meter } from '../../../edge/link/link-streams.ts'
 import { isLoopback } from '../../../platform/networks.ts'
-import { Places } from '../../../platform/places.ts'
+import { Turns } from '../../../platform/turns.ts'
 import { addressKey } from '../../../trust/rate-limit.ts'
 import { type Budgets, everybody } from './budgets.ts'
 
@@ -42,8 +42,8 @@ export interface LinkQuotaOptions {
 /** A `personId` of null stands for all unauthenticated clients. */
 export class LinkQuota {
   readonly #o: LinkQuotaOptions
-  readonly #perAddress = new Places(maxInFlight.perAddress)
-  readonly #total = new Places(maxInFlight.total)
+  readonly #perAddress = new Turns(Infinity, maxInFlight.perAddress)
+  readonly #total = new Turns(Infinity, maxInFlight.total)
   #previousCapBytes = 0
 
   constructor(options: LinkQuotaOptions) {
