@@ -2,9 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { version } from '../../src/platform/version.ts'
+import { supports } from '../../src/state/feature-gates.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { bodiesAt } from '../edge-harness.ts'
 import { eventually, ownerName } from '../harness.ts'
+import { readNodeViews } from '../node-views.ts'
 import { releasesWithinSkew, runBy, useRelease } from './built-releases.ts'
 
 const messagesPerStep = 10
@@ -51,6 +53,13 @@ describe.each(releasesWithinSkew)('from $version', (release) => {
       for (const [index, node] of nodes.entries()) {
         const { api } = await node.signIn(ownerName)
         people.push((await api.people.add.mutate({ name: `step-${updated}-node-${index}` })).name)
+        // Leader, member and node calls cross the 2 versions in both directions.
+        const { id } = await api.cluster.invite.mutate({})
+        await api.cluster.revokeInvitation.mutate({ id })
+        for (const { node: name, state } of await api.storedFiles.nodes.query()) {
+          expect(state).not.toBeNull()
+          if (updated === 1 && supports(release.version, 'nodeManagement')) await readNodeViews(api, name)
+        }
       }
     }
 

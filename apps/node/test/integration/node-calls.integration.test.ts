@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import { startCluster } from '../cluster-harness.ts'
 import { startEdge } from '../edge-harness.ts'
 import { eventually, ownerName, startNode, type TestNode } from '../harness.ts'
+import { readNodeViews } from '../node-views.ts'
 
 const planOf = (api: Api, node: string) =>
   eventually(`${node} answers`, () => api.nodes.restartPlan.query({ node }).catch(() => null))
@@ -57,6 +58,15 @@ test('members and an edge node reach each other, and an offline node is reported
   const pier = await planOf(atFirst, 'pier')
   expect(pier).toMatchObject({ node: 'pier', warning: null })
   expect(await planOf(atSecond, edge.id)).toEqual(pier)
+  for (const node of [secondName, 'pier']) {
+    await readNodeViews(atFirst, node)
+    expect(await atFirst.nodeConfig.set.mutate({ node, key: 'logLevel', value: 'info' })).toMatchObject({
+      configured: 'info',
+    })
+    await atFirst.nodeConfig.createMetricsToken.mutate({ node })
+    await atFirst.nodeConfig.revokeMetricsToken.mutate({ node })
+  }
+  expect((await atFirst.storedFiles.nodes.query()).map(({ state }) => state?.files)).toEqual([0, 0])
 
   const { api: atEdge } = await edge.node.signIn(ownerName)
   expect(await atEdge.nodes.restartPlan.query({})).toEqual(pier)
