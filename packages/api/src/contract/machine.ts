@@ -62,10 +62,19 @@ const networkCardSchema = z.object({
 })
 export type NetworkCard = z.infer<typeof networkCardSchema>
 
+/** Values from the hardware or a set-up file need not be valid input. */
+const reportedSettings = z.object({
+  ...cardSettingsSchema.shape,
+  mac: z.string(),
+  addresses: z.array(z.string()),
+  gateway: z.string().nullable(),
+  dns: z.array(z.string()),
+})
+
 export const networkViewSchema = z.object({
   platform: machinePlatformSchema,
   /** While a change is pending, `settings` are the pending ones. They are null except on the appliance. */
-  cards: z.array(networkCardSchema.extend({ settings: cardSettingsSchema.nullable() })),
+  cards: z.array(networkCardSchema.extend({ settings: reportedSettings.nullable() })),
   /** Detects concurrent edits. */
   version: z.string(),
   /** One static address applies to every card, as set by 0.1.0, 0.2.0 or a set-up file that names no card. */

@@ -1,7 +1,9 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { MachineApi } from '@holdfast/api/contract/machine'
+import { networkViewSchema } from '@holdfast/api/contract/machine'
 import { expect, test, vi } from 'vitest'
+import { dhcpSettings } from '../../../machine/network/check.ts'
 import { machinePart } from './machine-part.ts'
 
 test('without a quorum, a shutdown is logged and proceeds, and a network change is refused', async () => {
@@ -25,4 +27,11 @@ test('without a quorum, a shutdown is logged and proceeds, and a network change 
   await machine.power({ action: 'shutdown' }, caller)
   expect(submit).toHaveBeenCalledOnce()
   expect(warn).toHaveBeenCalledOnce()
+})
+
+test('another node may report card settings that are not valid input', () => {
+  const settings = { ...dhcpSettings(''), dns: ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4'] }
+  const cards = [{ name: 'wwan0', mac: '', hasLink: true, speed: null, addresses: [], settings }]
+  const view = { platform: 'appliance', cards, version: '', hasSharedAddress: true, change: null }
+  expect(networkViewSchema.parse(view)).toEqual(view)
 })
