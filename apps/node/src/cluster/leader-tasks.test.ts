@@ -1,12 +1,14 @@
 import { expect, test, vi } from 'vitest'
+import { EtcdError } from '../log/etcd/errors.ts'
 import { startJobs } from '../platform/jobs/jobs-fixture.ts'
 import { createLogger } from '../platform/logger.ts'
 import { LeaderTasks } from './leader-tasks.ts'
 
-/** The leader of a cluster whose learner is unreachable. */
-function startLeader() {
+/** The leader of a cluster with a learner, which by default is unreachable. */
+function startLeader(hasState = () => Promise.reject<boolean>(new Error('no connection'))) {
   const client = {
     members: vi.fn(async () => [{ id: '2', name: 'n_2', learner: true, peerUrls: [] }]),
+    promote: vi.fn(),
     compact: vi.fn(async () => {}),
     defragment: vi.fn(async () => {}),
     disarmNoSpace: async () => log.status.errors.pop(),
@@ -22,7 +24,7 @@ function startLeader() {
     log: Object.assign(log, { client }) as never,
     directory: { nodes: new Map([['n_2', { id: 'n_2' }]]) } as never,
     logger: createLogger({ level: 'silent' }),
-    hasState: () => Promise.reject(new Error('no connection')),
+    hasState,
   })
   const { clock, alerts } = startJobs(tasks)
   const laterAlerts = async () => {
@@ -36,6 +38,15 @@ test('regression: an unreachable learner neither stops compaction nor raises an 
   const { client, laterAlerts } = startLeader()
   expect(await laterAlerts()).toEqual([])
   expect(client.compact.mock.calls).toEqual([[7]])
+})
+
+test('a learner that is catching up raises no alert', async () => {
+  const { client, laterAlerts } = startLeader(async () => true)
+  client.promote.mockRejectedValue(
+    new EtcdError(9, 'etcdserver: can only promote a learner member which is in sync with leader'),
+  )
+  expect(await laterAlerts()).toEqual([])
+  expect(client.promote).toHaveBeenCalled()
 })
 
 test('failing etcd calls raise job alerts only while the member has a quorum', async () => {

@@ -57,11 +57,8 @@ export class LeaderTasks {
     // Every member needs the list, not only the leader.
     this.known = await this.log.client.members(false)
     if (!this.log.leads) return
-    await this.promote()
-    await this.dismiss().catch((error) => {
-      // etcd refuses a removal while it would endanger the quorum.
-      if (!(error instanceof EtcdError && error.unhealthy)) throw error
-    })
+    await this.promote().catch(ignoreNotYet)
+    await this.dismiss().catch(ignoreNotYet)
   }
 
   private async promote(): Promise<void> {
@@ -115,4 +112,9 @@ export class LeaderTasks {
     }
     return least
   }
+}
+
+/** etcd refuses a promotion until the learner has caught up, and a removal while it would endanger the quorum. */
+function ignoreNotYet(error: unknown): void {
+  if (!(error instanceof EtcdError && (error.learnerBehind || error.unhealthy))) throw error
 }

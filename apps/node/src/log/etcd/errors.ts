@@ -9,6 +9,7 @@ const grpcStatus = { deadlineExceeded: 4, notFound: 5, unavailable: 14 } as cons
 /** etcd has no code of its own for it (api/v3rpc/rpctypes, ErrGRPCNotLeader). */
 const notLeaderText = 'etcdserver: not leader'
 /** The same, ErrGRPCUnhealthy. */
+const learnerBehindText = 'etcdserver: can only promote a learner member which is in sync with leader'
 const unhealthyText = 'etcdserver: unhealthy cluster'
 
 /** The same, ErrGRPCCompacted. */
@@ -38,6 +39,10 @@ export class EtcdError extends Error {
   /** Whether it changes no members, because it takes voters for away. */
   get unhealthy(): boolean {
     return this.message === unhealthyText
+  }
+
+  get learnerBehind(): boolean {
+    return this.message === learnerBehindText
   }
 
   /** Whether the log no longer contains the requested revision. */
