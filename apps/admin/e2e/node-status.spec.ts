@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { nodeName, startNode } from './node.ts'
@@ -46,6 +47,23 @@ test('the Status tab shows the node, its disk and its charts, and follows change
   await expect.poll(() => count('Messages')).toBeGreaterThan(messages)
   await page.getByRole('button', { name: 'Year' }).click()
   await expect(page.getByRole('img', { name: /^Memory.*used by Holdfast: now \d+(\.\d)? MB/ })).toBeVisible()
+  await expectAccessible(page)
+})
+
+test('the Status tab shows a failing job, and the other jobs on request', async ({ page, context }) => {
+  await using node = await startNode()
+  await signIn(context, node)
+  await page.goto(`${node.url}/nodes?id=${nodeName}`)
+  await expect(page.getByText('No job is failing')).toBeVisible()
+  // The job cannot write the disk reserve over a folder.
+  rmSync(join(node.dataDir, 'ballast'))
+  mkdirSync(join(node.dataDir, 'ballast'))
+  await expect(page.getByText('1 job is failing')).toBeVisible({ timeout: 60_000 })
+  const jobs = page.getByRole('list', { name: 'Background jobs' }).getByRole('listitem')
+  await expect(jobs).toHaveText([/^disk-space.*EISDIR/])
+  await page.getByRole('button', { name: 'Show all jobs' }).click()
+  await expect(jobs.first()).toContainText('disk-space')
+  await expect(jobs.filter({ hasText: 'certificate-renewal' })).toContainText('Last success')
   await expectAccessible(page)
 })
 

@@ -33,6 +33,7 @@ export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
 
 /** The table of all alerts, with the cause and remedy of each. */
 export const alertTable = 'reference/alerts'
+export const jobTable = 'reference/jobs'
 
 /** Alerts whose remedy has a section of its own. */
 export const alertHelp: Readonly<Record<string, string>> = {
@@ -57,6 +58,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'former-keys': 'operating/cluster#remove-a-node',
   generation: 'operating/disaster-recovery#if-the-lost-nodes-come-back',
   'input-port': 'operating/node-settings#inputs',
+  'job-failing': 'operating/node-logs#background-jobs',
   line: 'reference/edge-queue#what-works-during-an-outage',
   'node-unreachable': 'operating/cluster#check-the-status',
   'peer-key': 'operating/cluster#replace-a-node',

@@ -212,7 +212,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./node/discover.ts')).discoverCommand(),
   },
   node: {
-    summary: "show and change a node's settings, read its log, or restart it",
+    summary: "show and change a node's settings, read its log, list its jobs, or restart it",
     load: async () => (await import('./node-admin/node.ts')).nodeCommand(),
   },
   discovery: {

@@ -17,6 +17,7 @@ import type { SetupService } from '../services/identity/auth/setup.ts'
 import type { Budgets } from '../services/messaging/budgets/budgets.ts'
 import type { EdgeLinks } from '../services/network/edges/link/edge-links.ts'
 import { isMetricsToken } from '../services/operations/node-config/metrics-token.ts'
+import type { NodeJobs } from '../services/operations/overview/node-jobs.ts'
 import type { Overview } from '../services/operations/overview/overview.ts'
 import { prometheusText } from '../services/operations/overview/prometheus.ts'
 import { bridgeFor, knownNames } from '../state/ca-change.ts'
@@ -39,6 +40,7 @@ export interface WebOptions {
   setup: SetupService
   presence: Presence
   overview: Overview
+  nodeJobs: NodeJobs
   budgets: Budgets
   slices: TimeSlices
   /** Why no client may come in; null: they may. */
@@ -190,6 +192,7 @@ export class Web implements Part {
           alerts,
           pace: overview.pace.latest,
           exceeded: budgets.exceeded,
+          jobs: this.#o.nodeJobs.list(),
         }),
       metricsToken,
       isGeneratedMetricsToken: (token) => isMetricsToken(this.#o.values, token),

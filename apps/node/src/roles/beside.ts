@@ -27,6 +27,7 @@ import { LostEntries } from '../services/messaging/messages/lost-entries.ts'
 import { TokensService } from '../services/messaging/tokens/tokens.ts'
 import { Announced } from '../services/network/discovery/announced.ts'
 import { loadTeller } from '../services/operations/overview/loads.ts'
+import { jobReporter } from '../services/operations/overview/node-jobs.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 import { Role } from './role.ts'
 import { sharedServices } from './shared-services.ts'
@@ -75,6 +76,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     loadTeller(log.peers, () => ({ ...gateway.status(), messages: core.metrics.messages })),
     // It announces a port, which has to be open by then.
     discovery,
+    jobReporter(log.peers, shared.jobRunner),
     { name: 'requests', start: () => log.ready() },
   ])
   return { role: new Role(core, parts), port: shared.httpsPort, setupCode: async () => null }

@@ -25,6 +25,7 @@ import { Budgets, budgetFactors } from '../services/messaging/budgets/budgets.ts
 import { messageServices } from '../services/messaging/messages/message-services.ts'
 import { SnmpUsers } from '../services/messaging/tokens/snmp-users.ts'
 import { TypingPeers } from '../services/network/edges/link/typing-peers.ts'
+import { NodeJobs } from '../services/operations/overview/node-jobs.ts'
 import { Overview } from '../services/operations/overview/overview.ts'
 import { NodeSettingsFile } from '../services/operations/settings/node-settings.ts'
 import { Trial } from '../services/operations/updates/trial.ts'
@@ -108,6 +109,7 @@ export function sharedServices(
     leads,
     parts,
     jobRunner,
+    nodeJobs: new NodeJobs(jobRunner),
     httpsPort,
     budgets,
     slices,

@@ -394,6 +394,7 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'pagers.mine',
   'pagers.test',
   'overview.status',
+  'nodeJobs.list',
   'nodeStatus.get',
   'nodeStatus.charts',
   'nodeLogs.read',

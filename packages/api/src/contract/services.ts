@@ -22,6 +22,7 @@ import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
 import type { IdentitiesApi } from './identities.ts'
 import type { ImportsApi } from './imports.ts'
+import type { NodeJobsApi } from './jobs.ts'
 import type { LdapApi } from './ldap.ts'
 import type { LdapSyncApi } from './ldap-sync.ts'
 import type { LocalApi } from './local.ts'
@@ -72,6 +73,7 @@ export interface Services {
   notices: NoticesApi
   alerts: AlertsApi
   overview: OverviewApi
+  nodeJobs: NodeJobsApi
   nodeStatus: NodeStatusApi
   nodeLogs: NodeLogsApi
   presence: PresenceApi

@@ -18,6 +18,7 @@ export const systemPolicy = {
   'nodeConfig.createMetricsToken': { who: nodeAdmins, result: 'runs' },
   'nodeConfig.revokeMetricsToken': { who: [...nodeAdmins, 'security'], result: 'runs' },
   // Logs and charts.
+  'nodeJobs.list': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
   'nodeStatus.get': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
   'nodeStatus.charts': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
   'nodeLogs.read': { who: [...nodeAdmins, 'security'], result: 'shows' },

@@ -6,3 +6,7 @@ export const nodeStatus = router({
   get: procedure.input(nodeTarget).query(({ ctx, input }) => ctx.services.nodeStatus.get(input)),
   charts: procedure.input(nodeChartsQuery).query(({ ctx, input }) => ctx.services.nodeStatus.charts(input)),
 })
+
+export const nodeJobs = router({
+  list: procedure.input(nodeTarget).query(({ ctx, input }) => ctx.services.nodeJobs.list(input)),
+})

@@ -26,7 +26,7 @@ import { machine } from './machine.ts'
 import { messages } from './messages.ts'
 import { nodeConfig } from './node-config.ts'
 import { nodeLogs } from './node-logs.ts'
-import { nodeStatus } from './node-status.ts'
+import { nodeJobs, nodeStatus } from './node-status.ts'
 import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { offlineSignIn } from './offline-sign-in.ts'
@@ -56,6 +56,7 @@ export const appRouter = router({
   alerts,
   overview,
   nodeStatus,
+  nodeJobs,
   nodeLogs,
   presence,
   factors,

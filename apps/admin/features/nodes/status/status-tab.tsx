@@ -9,6 +9,7 @@ import { trpc } from '../../../lib/api.ts'
 import { NodeCharts } from './node-charts.tsx'
 import { DiskHealthFacts, DiskUse } from './node-disk.tsx'
 import { NodeFacts, TechnicalFacts } from './node-facts.tsx'
+import { NodeJobs } from './node-jobs.tsx'
 
 const refreshMs = 5000
 
@@ -27,6 +28,9 @@ export function StatusTab({ node }: { node: string }) {
       <FactCard title={t`Disk use`}>
         <DiskUse view={view} />
       </FactCard>
+      <FactCard title={t`Background jobs`} md={12}>
+        <NodeJobs node={node} />
+      </FactCard>
       <GridItem>
         <NodeCharts node={node} />
       </GridItem>
@@ -40,9 +44,9 @@ export function StatusTab({ node }: { node: string }) {
   )
 }
 
-function FactCard({ title, children }: { title: string; children: ReactNode }) {
+function FactCard({ title, md = 6, children }: { title: string; md?: 6 | 12; children: ReactNode }) {
   return (
-    <GridItem md={6}>
+    <GridItem md={md}>
       <Card isCompact isFullHeight>
         <CardTitle component="h2">{title}</CardTitle>
         <CardBody>{children}</CardBody>

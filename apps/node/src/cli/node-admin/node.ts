@@ -1,4 +1,5 @@
 import { Command } from 'commander'
+import { nodeJobsCommand } from './jobs.ts'
 import { nodeLogsCommand, nodeSupportBundleCommand } from './logs.ts'
 import { nodeRestartCommand } from './restart.ts'
 import { nodeSetCommand, nodeSettingsCommand, nodeUnsetCommand } from './settings.ts'
@@ -7,6 +8,7 @@ import { nodeStatusCommand } from './status.ts'
 export function nodeCommand(): Command {
   return new Command('node')
     .addCommand(nodeStatusCommand())
+    .addCommand(nodeJobsCommand())
     .addCommand(nodeSettingsCommand())
     .addCommand(nodeSetCommand())
     .addCommand(nodeUnsetCommand())

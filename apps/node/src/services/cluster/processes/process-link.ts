@@ -1,4 +1,5 @@
 import type { ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { jobStatusSchema } from '@holdfast/api/contract/jobs'
 import type { WebSocket } from 'ws'
 import type { Service } from '../../../config/config.ts'
 import { encode, type FromBeside, type Outcome, type ToBeside } from '../../../log/beside/protocol.ts'
@@ -9,6 +10,7 @@ import type { Presence } from '../../devices/presence/presence.ts'
 import { presenceKind, presenceMessageSchema, typingKind } from '../../devices/presence/presence-peers.ts'
 import type { TypingPeers } from '../../network/edges/link/typing-peers.ts'
 import { type Loads, loadKind } from '../../operations/overview/loads.ts'
+import { jobsKind, type NodeJobs } from '../../operations/overview/node-jobs.ts'
 
 /** Commits that a process has not taken: one that lags by more restarts, and reads the state. */
 const laggingBytes = 64 * 1024 * 1024
@@ -22,6 +24,7 @@ export interface ProcessLinkOptions {
   alerts: Alerts
   typing: TypingPeers
   loads: Loads
+  nodeJobs: Pick<NodeJobs, 'workers'>
   /** Somebody there may be a copy of this node. */
   onCopy: (address: string, port: number) => void
   onReady: () => void
@@ -65,6 +68,8 @@ export class ProcessLink {
       typing.heard(this.#name, typingKind, message.payload)
     else if (message.t === 'tell' && message.kind === loadKind)
       this.#o.loads.heard(this.#name, message.payload)
+    else if (message.t === 'tell' && message.kind === jobsKind)
+      this.#o.nodeJobs.workers.set(this.#name, jobStatusSchema.array().parse(message.payload))
     else if (message.t === 'tell') {
       const told = presenceMessageSchema.safeParse(message.payload).data
       if (told !== undefined) presence.heard(this.#name, told)
@@ -83,6 +88,7 @@ export class ProcessLink {
   closed(): void {
     this.#o.presence.unfollow(this.#name)
     this.#o.typing.edges.delete(this.#name)
+    this.#o.nodeJobs.workers.delete(this.#name)
     for (const code of this.#raised) this.#o.alerts.clear(code)
   }
 

@@ -7,14 +7,18 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { BesideLog, linkToLog } from '../../../log/beside/beside-log.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
 import type { Commit } from '../../../log/log.ts'
-import { Alerts } from '../../../platform/alerts.ts'
 import { systemClock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
+import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
+import { jobReporter, NodeJobs } from '../../operations/overview/node-jobs.ts'
 import { Processes, type ProcessesOptions } from './processes.ts'
 
 /** The process that owns the log, and one that has its discovery. */
 async function start() {
   const dataDir = mkdtempSync(join(tmpdir(), 'holdfast-processes-'))
+  const { alerts, runner } = startJobs({})
+  const nodeJobs = new NodeJobs(runner)
   const onCopy = vi.fn()
   const shared = { version: '1.0.0', logger: createLogger({ level: 'silent' }) }
   const processes = new Processes({
@@ -23,7 +27,8 @@ async function start() {
       ...shared,
       others: ['discovery'],
       clock: systemClock,
-      alerts: new Alerts(systemClock),
+      alerts,
+      nodeJobs,
       onCopy,
     },
     ...({
@@ -42,7 +47,17 @@ async function start() {
   const link = () => linkToLog({ dataDir, ...shared, services: ['discovery'], signal })
   const socket = await link()
   const clock = { begin() {}, heard() {} } as unknown as FacilityTime
-  return { processes, onCopy, socket, log: new BesideLog(socket, { clock, onGone }), onGone, link, clock }
+  return {
+    alerts,
+    nodeJobs,
+    processes,
+    onCopy,
+    socket,
+    log: new BesideLog(socket, { clock, onGone }),
+    onGone,
+    link,
+    clock,
+  }
 }
 
 test('regression: a node whose discovery is a process of its own hears of its copies too', async () => {
@@ -110,4 +125,18 @@ test('regression: a process that talks nonsense is cut off, and does not end the
   expect(onGone).toHaveBeenCalledOnce()
   new BesideLog(await link(), { clock, onGone }).ready()
   expect(await processes.reach('discovery')).toContain('discovery')
+})
+
+test("the main process shows a worker process's jobs and job alerts while it is connected", async () => {
+  const { alerts, nodeJobs, log, socket } = await start()
+  const run = () => Promise.reject(new Error('no route'))
+  const worker = startJobs({ jobs: [new Job({ name: 'probe', everyMs: 1000, run })] })
+  log.tellAlerts(worker.alerts)
+  worker.runner.start(jobReporter(log.peers, worker.runner).jobs)
+  await worker.clock.advance(61_000)
+  await expect.poll(() => alerts.list().map(({ code }) => code)).toContain('job-failing:probe')
+  expect(nodeJobs.list()[0]).toMatchObject({ name: 'probe', error: 'no route', worker: 'discovery' })
+  socket.close()
+  await expect.poll(() => nodeJobs.list()).toEqual([])
+  expect(alerts.list().map(({ code }) => code)).toEqual(['services'])
 })

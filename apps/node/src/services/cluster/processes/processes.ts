@@ -30,7 +30,10 @@ const backWithinMs: Record<number, number> = {
 }
 
 export interface ProcessesOptions
-  extends Pick<ProcessLinkOptions, 'log' | 'clock' | 'presence' | 'typing' | 'alerts' | 'onCopy' | 'loads'> {
+  extends Pick<
+    ProcessLinkOptions,
+    'log' | 'clock' | 'presence' | 'typing' | 'alerts' | 'onCopy' | 'loads' | 'nodeJobs'
+  > {
   dataDir: string
   /** Services that this process leaves to others. */
   others: readonly Service[]

@@ -16,6 +16,7 @@ import { version } from '../../../platform/version.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { NodeConfigPart } from '../node-config/node-config.ts'
 import { NodeStatus, type NodeStatusOptions } from '../node-status/node-status.ts'
+import { type NodeJobs, nodeJobsPart } from '../overview/node-jobs.ts'
 import { readLog } from './read-log.ts'
 
 interface NodeLogsOptions extends Pick<Authority, 'folder' | 'logger' | 'proposer'> {
@@ -28,9 +29,11 @@ const readCall = nodeCall('logs.read', logQuery, logPageSchema)
 const supportReportCall = nodeCall('logs.supportReport', noInput, supportReportSchema)
 
 /** The parts behind the Status and Logs tabs. */
-export function diagnosticsParts(options: NodeStatusOptions & Omit<NodeLogsOptions, 'nodeStatus'>): Part[] {
+export function diagnosticsParts(
+  options: NodeStatusOptions & Omit<NodeLogsOptions, 'nodeStatus'> & { nodeJobs: NodeJobs },
+): Part[] {
   const nodeStatus = new NodeStatus(options)
-  return [nodeStatus, nodeLogsPart({ ...options, nodeStatus })]
+  return [nodeStatus, nodeJobsPart(options), nodeLogsPart({ ...options, nodeStatus })]
 }
 
 /** Serves the log and the support report of any node. */

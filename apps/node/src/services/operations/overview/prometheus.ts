@@ -1,3 +1,4 @@
+import type { NodeJob } from '@holdfast/api/contract/jobs'
 import type { LiveSample, Pace } from '@holdfast/api/contract/overview'
 import type { Status } from '../../../data/part.ts'
 import type { Log } from '../../../log/log.ts'
@@ -12,6 +13,7 @@ export interface PrometheusInput {
   log: Log
   alerts: Alerts
   pace: Pace
+  jobs: readonly NodeJob[]
   /** How often somebody was over a budget, by its name. */
   exceeded: Readonly<Record<string, number>>
 }
@@ -21,7 +23,7 @@ const retiredBudgets = { lineHour: 0, lineMessages: 0, lineUrgent: 0, linePast: 
 
 /** The node's numbers in Prometheus' text exposition format 0.0.4. */
 export function prometheusText(input: PrometheusInput): string {
-  const { metrics, parts, sample, log, alerts, pace, exceeded } = input
+  const { metrics, parts, sample, log, alerts, pace, exceeded, jobs } = input
   const rows: [name: string, type: 'counter' | 'gauge', help: string, value: number][] = [
     ['holdfast_messages_total', 'counter', 'Messages stored and acknowledged.', metrics.messages],
     ['holdfast_deliveries_total', 'counter', 'Entries delivered to client connections.', parts.deliveries],
@@ -73,10 +75,22 @@ export function prometheusText(input: PrometheusInput): string {
       pace,
       'flushMs',
     ),
+    head('holdfast_job_failing', 'gauge', "1 if a background job's last run failed or has stalled."),
+    ...jobs.map((job) => `holdfast_job_failing{${jobLabels(job)}} ${Number(job.error !== null)}\n`),
+    head('holdfast_job_last_success_timestamp_seconds', 'gauge', "Time of a background job's last success."),
+    ...jobs.flatMap((job) =>
+      job.lastSuccessAt === null || job.isStandby
+        ? []
+        : `holdfast_job_last_success_timestamp_seconds{${jobLabels(job)}} ${job.lastSuccessAt / 1000}\n`,
+    ),
   ].join('')
 }
 
 const head = (name: string, type: string, help: string) => `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`
+
+/** Prometheus uses the label `job` for the scrape target. */
+const jobLabels = ({ name, worker }: NodeJob) =>
+  `name="${name}"${worker === null ? '' : `,worker="${worker}"`}`
 
 function byMember(name: string, help: string, { members }: Pace, key: 'answerMs' | 'flushMs'): string[] {
   const known = members.flatMap((member) => {

@@ -1,0 +1,37 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { features } from '@holdfast/api/contract/features'
+import { jobState } from '@holdfast/api/contract/jobs'
+import type { Command } from 'commander'
+import { dateTime, printRows } from '../output.ts'
+import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+
+export function nodeJobsCommand(): Command {
+  return remoteCommand('jobs')
+    .description("List a node's background jobs, failing jobs first.")
+    .option('--node <name>', 'node name or id; default: the node that answers')
+    .action(list)
+}
+
+async function list(flags: RemoteFlags & { node?: string }): Promise<void> {
+  await using remote = await openRemote(flags)
+  const jobs = await remote.api.nodeJobs.list.query({ node: flags.node }).catch(explainOldNode)
+  printRows(jobs, {
+    json: flags.json,
+    empty: 'The node is starting and has no jobs yet.',
+    columns: [
+      { title: 'job', value: ({ name, worker }) => (worker === null ? name : `${name} (${worker})`) },
+      { title: 'state', value: jobState },
+      { title: 'last success', value: ({ lastSuccessAt: at }) => (at === null ? null : dateTime(at)) },
+      { title: 'error', value: ({ error }) => error },
+    ],
+  })
+}
+
+/** An older node answers with the name of the procedure that it lacks. */
+function explainOldNode(error: Error): never {
+  if (!error.message.includes('nodeJobs.list')) throw error
+  throw new HoldfastError(
+    'conflict',
+    `The node that answered cannot list jobs. Update it to ${features.jobListing} or later.`,
+  )
+}
