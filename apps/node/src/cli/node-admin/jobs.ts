@@ -20,7 +20,7 @@ async function list(flags: RemoteFlags & { node?: string }): Promise<void> {
     empty: 'The node is starting and has no jobs yet.',
     columns: [
       { title: 'job', value: ({ name, worker }) => (worker === null ? name : `${name} (${worker})`) },
-      { title: 'state', value: jobState },
+      { title: 'state', value: (job) => jobState(job) },
       { title: 'last success', value: ({ lastSuccessAt: at }) => (at === null ? null : dateTime(at)) },
       { title: 'error', value: ({ error }) => error },
     ],
