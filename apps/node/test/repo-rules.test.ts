@@ -144,7 +144,7 @@ describe('who may import whom', () => {
   })
 
   it('the state machine knows no clock, random, network or service: it is the same on every node', () => {
-    const allowed = ['better-sqlite3', 'node:crypto', '@holdfast/db', '@holdfast/api/']
+    const allowed = ['better-sqlite3', 'node:crypto', 'zod', '@holdfast/db', '@holdfast/api/']
     const outside =
       /\b(Date\.now|new Date\(\)|Math\.random|performance\.|random(Bytes|UUID|Int)|set(Timeout|Interval)|process\.|fetch\()/
     const state = nodeFiles.filter(({ path }) => partOf(path) === 'state')

@@ -1,9 +1,11 @@
 import type { Effect, RecordKind } from '../state/effects.ts'
+import type { SettingKey } from '../state/settings/table.ts'
 
 type EffectOf<E extends Effect['e']> = Extract<Effect, { e: E }>
 
 /** What a commit can change: ids of records by their kind, and everything else by the kind of its effect. */
-export type Changes = Record<RecordKind, string> & {
+export type Changes = Record<Exclude<RecordKind, 'setting'>, string> & {
+  setting: SettingKey
   entries: EffectOf<'entries'>
   marks: EffectOf<'marks'>
   audit: EffectOf<'audit'>

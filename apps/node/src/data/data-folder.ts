@@ -14,7 +14,8 @@ import type Database from 'better-sqlite3'
 import type { Clock } from '../platform/clock.ts'
 import { makeRoomToStart } from '../platform/disk-guard.ts'
 import { newId } from '../platform/random.ts'
-import { type CaChange, caSetting, type KnownNames } from '../state/ca-change.ts'
+import type { KnownNames } from '../state/ca-change.ts'
+import { readSetting } from '../state/settings/settings.ts'
 import { fingerprint } from '../trust/certificates.ts'
 import { TrustFileError } from '../trust/errors.ts'
 import {
@@ -312,14 +313,12 @@ function facilityNames(path: string, nodeName: string, { domain, ca, isOverlap, 
 
 /** What the state in the folder says of its facility, before anybody follows it. */
 function heldFacility(cluster: Database.Database): HeldFacility {
-  const value = cluster.prepare('SELECT value FROM setting WHERE key = ?').pluck()
-  const setting = <T>(key: string) => JSON.parse((value.get(key) as string | undefined) ?? 'null') as T | null
   return {
     isSetUp: cluster.prepare('SELECT 1 FROM person LIMIT 1').get() !== undefined,
-    name: setting<string>('facility'),
+    name: readSetting(cluster, 'facility') || null,
     nodes: cluster.prepare('SELECT id, name FROM node').all() as HeldFacility['nodes'],
-    domain: setting<string>('domain'),
-    ca: setting<CaChange>(caSetting),
+    domain: readSetting(cluster, 'domain'),
+    ca: readSetting(cluster, 'ca'),
   }
 }
 

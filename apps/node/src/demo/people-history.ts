@@ -205,7 +205,7 @@ export function staffSteps(options: {
   }
   on(1.1, (history) =>
     history.control('settings.update', 'tomasz', {
-      version: history.core.directory.settings.get('policy')?.version ?? 0,
+      version: history.core.directory.settings.version('policy'),
       policy: { sessionDays: 14, passwordMinLength: 12 },
       facility: null,
     }),

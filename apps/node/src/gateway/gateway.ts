@@ -163,7 +163,7 @@ export class Gateway implements Part {
     socket.on('pong', function (this: WebSocket) {
       gateway.heard(this)
     })
-    const facility = directory.setting('facility', '')
+    const facility = directory.settings.get('facility')
     connection.send({
       t: 'hello',
       protocol: protocolVersion,

@@ -21,7 +21,7 @@ import type { NodeJobs } from '../services/operations/overview/node-jobs.ts'
 import type { Overview } from '../services/operations/overview/overview.ts'
 import { prometheusText } from '../services/operations/overview/prometheus.ts'
 import { bridgeFor, knownNames } from '../state/ca-change.ts'
-import { facilityDomain, facilitySettings } from '../state/facility-settings.ts'
+import { facilitySettings } from '../state/facility-settings.ts'
 import { embeddedAuthority, type KeyedCertificate } from '../trust/ca.ts'
 import { hostnamesOf } from '../trust/certificates.ts'
 import { builtUi } from './built-ui.ts'
@@ -197,11 +197,11 @@ export class Web implements Part {
       metricsToken,
       isGeneratedMetricsToken: (token) => isMetricsToken(this.#o.values, token),
       scrapes: this.#scrapes,
-      domain: () => facilityDomain(directory),
+      domain: () => directory.settings.get('domain'),
       wellKnown: () => ({
         holdfast: version,
         protocols: [protocolVersion],
-        facility: directory.setting('facility', ''),
+        facility: directory.settings.get('facility'),
         node: { id: folder.identity.nodeId, name: folder.identity.nodeName },
         setUp: setup.setUp,
         caFingerprint: folder.caFingerprint.hex,

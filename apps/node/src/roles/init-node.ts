@@ -57,7 +57,7 @@ export async function initNode(
     if (setup.setUp)
       throw new HoldfastError(
         'already-set-up',
-        `${folder.path} already contains the facility ${directory.setting('facility', '')}: run holdfast serve, or choose an empty folder.`,
+        `${folder.path} already contains the facility ${directory.settings.get('facility')}: run holdfast serve, or choose an empty folder.`,
       )
     const { recoveryCodes } = await setup.create({
       facility,
@@ -71,7 +71,7 @@ export async function initNode(
     })
     return {
       nodeId: folder.identity.nodeId,
-      host: hostOf(nodeName, directory.setting('domain', '')),
+      host: hostOf(nodeName, directory.settings.get('domain') ?? ''),
       caFingerprint: folder.caFingerprint.colons,
       recoveryCodes,
     }

@@ -6,27 +6,11 @@
 import type { ChannelRecord, Directory } from './directory.ts'
 import { messageKey } from './keys.ts'
 
-export const timeSetting = 'time'
-/** When a person last said what time it is; nodes whose clocks say the same are certain of it then. */
-export const confirmedSetting = 'time.confirmed'
-
-/** What each node told last, by its id. */
-export interface ToldTimes {
-  [node: string]: {
-    /** Its time, ms since 1970. */
-    now: number
-    /** The time that has been reached for sure, by what it knows. */
-    certain: number
-  }
-}
-
 /** A batch of a cluster's log may be this far ahead of what the nodes agree about, which they tell more often. */
 export const aheadMs = 20 * 60_000
 const dayMs = 86_400_000
 
-type Known = Pick<Directory, 'setting' | 'nodes'>
-
-const toldTimes = (directory: Known) => directory.setting<ToldTimes | null>(timeSetting, null)
+type Known = Pick<Directory, 'settings' | 'nodes'>
 
 /** The greatest time that a majority has reached. */
 const reached = (times: readonly number[]): number =>
@@ -34,14 +18,14 @@ const reached = (times: readonly number[]): number =>
 
 /** The time by which entries and sessions are deleted; null: the log has none yet. */
 export function certainTime(directory: Known): number | null {
-  const told = toldTimes(directory)
+  const told = directory.settings.get('time')
   // Who has told nothing yet has reached nothing.
   return told && reached([...directory.nodes.keys()].map((id) => told[id]?.certain ?? 0))
 }
 
 /** The latest time that a batch of a cluster's log can have. */
 export function latestTime(directory: Known): number {
-  const told = toldTimes(directory) ?? {}
+  const told = directory.settings.get('time') ?? {}
   const times = [...directory.nodes.keys()].flatMap((id) => told[id]?.now ?? [])
   // A node that is about to join has told nothing, and must not hold up the others.
   return times.length * 2 > directory.nodes.size ? reached(times) + aheadMs : Number.POSITIVE_INFINITY

@@ -1,49 +1,38 @@
-/** Notification rules, mutes and sent notifications are replicated settings. Edge nodes do not receive them. */
-import type { AlertRule, MailRelay } from '@holdfast/api/contract/alerts'
-import type { Alert } from '@holdfast/api/contract/overview'
-import type { Directory } from './directory.ts'
+/** Notification rules, mutes and sent notifications are replicated settings. */
 
-export interface StoredRelay extends MailRelay {
+import { alertRule, mailRelay } from '@holdfast/api/contract/alerts'
+import * as z from 'zod'
+
+const relaySchema = mailRelay.extend({
   /** Encrypted; null without sign-in. */
-  sealedPassword: string | null
-}
+  sealedPassword: z.string().nullable(),
+})
+export type StoredRelay = z.infer<typeof relaySchema>
 
-export interface StoredAlertConfig {
-  rules: AlertRule[]
-  relay: StoredRelay | null
+export const alertConfigSchema = z.object({
+  rules: z.array(alertRule.extend({ id: z.string() })),
+  relay: relaySchema.nullable(),
   /** The program that posts to channels; null until the first such rule. */
-  senderId: string | null
-}
+  senderId: z.string().nullable(),
+})
+export type StoredAlertConfig = z.infer<typeof alertConfigSchema>
 
 /** An alert for which a rule still owes an all-clear. */
-export interface Notified extends Alert {
-  node: string
+export const notifiedSchema = z.object({
+  level: z.enum(['info', 'warning', 'alert']),
+  code: z.string(),
+  message: z.string(),
+  since: z.number(),
+  node: z.string(),
   /** False: the delivery has failed so far. */
-  isSent: boolean
-}
+  isSent: z.boolean(),
+})
+export type Notified = z.infer<typeof notifiedSchema>
 
 /** By `alertKey`; null removes the entry. */
 export type NotifiedChanges = Record<string, Notified | null>
 
 export const maxNotifiedPerRule = 500
-
-export const alertConfigKey = 'alerts.config'
-export const alertMutesKey = 'alerts.mutes'
-export const notifiedKey = (ruleId: string): string => `alerts.notified.${ruleId}`
-
-type Settings = Pick<Directory, 'setting'>
-
-export const alertConfigOf = (directory: Settings): StoredAlertConfig =>
-  directory.setting<StoredAlertConfig>(alertConfigKey, { rules: [], relay: null, senderId: null })
-
-export const alertConfigVersion = ({ settings }: Pick<Directory, 'settings'>): number =>
-  settings.get(alertConfigKey)?.version ?? 0
-
-/** The end of each mute, by `alertKey`. */
-export const mutesOf = (directory: Settings): Record<string, number> => directory.setting(alertMutesKey, {})
-
-export const notifiedOf = (directory: Settings, ruleId: string): Record<string, Notified> =>
-  directory.setting(notifiedKey(ruleId), {})
 
 export const withChanges = (
   notified: Record<string, Notified>,

@@ -3,24 +3,9 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { issuedBy } from '../trust/certificates.ts'
 import { certainTime } from './agreed-time.ts'
 import type { Directory } from './directory.ts'
-import { facilityDomain } from './facility-settings.ts'
+import type { Setting } from './settings/table.ts'
 
-export interface CaChange {
-  /** The CA; PEM. */
-  certificate: string
-  /** The same, vouched for by the CA before: who trusts that one takes the certificates of this one. PEM. */
-  bridge: string
-  /** The CA before; PEM. */
-  former: string
-  formerDomain: string | null
-  /** Until then systems that know only the CA before are served. */
-  endsAt: number
-}
-
-export const caSetting = 'ca'
-
-export const caChangeOf = (directory: Pick<Directory, 'setting'>): CaChange | null =>
-  directory.setting<CaChange | null>(caSetting, null)
+export type CaChange = Setting<'ca'>
 
 export const beingReplaced = () =>
   new HoldfastError(
@@ -40,10 +25,10 @@ export interface KnownNames {
 
 /** @param now only until the facility's time is certain: a clock that is ahead ends nothing */
 export function knownNames(directory: Directory, now: number): KnownNames {
-  const ca = caChangeOf(directory)
+  const ca = directory.settings.get('ca')
   const isOverlap = ca !== null && (certainTime(directory) ?? now) < ca.endsAt
   const relays = [...directory.edges.values()].filter(({ isRelay, key }) => isRelay && key !== null)
-  return { domain: facilityDomain(directory), ca, isOverlap, relays }
+  return { domain: directory.settings.get('domain'), ca, isOverlap, relays }
 }
 
 /** What a node shows behind its certificate, so that systems which know only the CA before take it; PEM, or empty. */

@@ -5,11 +5,13 @@ import type { IdentityProvider } from '@holdfast/api/contract/identities'
 import { exactName, findByName, plainName } from '@holdfast/api/contract/name-text'
 import type { MemberRole } from '@holdfast/api/contract/names'
 import type { Ability, Role } from '@holdfast/api/contract/policy'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { addressesOf } from '../platform/networks.ts'
 import { select } from './directory-queries.ts'
 import type { RecordKind } from './effects.ts'
 import type { IdentityRecord } from './identities/identity.ts'
+import { Settings } from './settings/settings.ts'
 
 export interface PersonRecord {
   id: string
@@ -185,11 +187,7 @@ type PersonRow = Omit<
 }
 type GroupRow = Omit<GroupRecord, 'members'>
 type ChannelRow = Omit<ChannelRecord, 'members'>
-interface SettingRow {
-  key: string
-  value: string
-  version: number
-}
+type SettingRow = Row<'setting', 'key' | 'value' | 'version'>
 
 /**
  * The replicated control plane in memory: people, groups, channels, sessions, devices, settings. The writer thread
@@ -208,7 +206,7 @@ export class Directory {
   readonly sessionsByHash = new Map<string, SessionRecord>()
   readonly devices = new Map<string, DeviceRecord>()
   readonly devicesByThumbprint = new Map<string, DeviceRecord>()
-  readonly settings = new Map<string, { value: unknown; version: number }>()
+  readonly settings = new Settings()
   readonly nodes = new Map<string, NodeRecord>()
   readonly edges = new Map<string, EdgeRecord>()
   readonly edgesByNo = new Map<number, EdgeRecord>()
@@ -251,7 +249,7 @@ export class Directory {
     for (const row of this.all<ChannelRow>(select.channel)) this.putChannel(row)
     for (const row of this.all<SessionRecord>(select.session)) this.putSession(row)
     for (const row of this.all<DeviceRecord>(select.device)) this.putDevice(row)
-    for (const row of this.all<SettingRow>(select.setting)) this.putSetting(row)
+    for (const row of this.all<SettingRow>(select.setting)) this.settings.load(row.key, row)
     for (const row of this.all<NodeRecord>(select.node)) this.nodes.set(row.id, row)
     for (const row of this.all<EdgeRow>(select.edge)) this.putEdge(row)
   }
@@ -263,11 +261,9 @@ export class Directory {
     else if (kind === 'channel') this.refreshChannel(id)
     else if (kind === 'session') this.refreshSession(id)
     else if (kind === 'device') this.refreshDevice(id)
-    else if (kind === 'setting') {
-      const row = this.one<SettingRow>(`${select.setting} WHERE key = ?`, id)
-      if (row) this.putSetting(row)
-      else this.settings.delete(id)
-    } else if (kind === 'node') {
+    else if (kind === 'setting')
+      this.settings.load(id, this.one<SettingRow>(`${select.setting} WHERE key = ?`, id))
+    else if (kind === 'node') {
       const row = this.one<NodeRecord>(`${select.node} WHERE id = ?`, id)
       if (row) this.nodes.set(id, row)
       else this.nodes.delete(id)
@@ -288,10 +284,6 @@ export class Directory {
     const ids: string[] = []
     for (const { id, members } of this.groups.values()) if (members.has(personId)) ids.push(id)
     return ids
-  }
-
-  setting<T>(key: string, fallback: T): T {
-    return (this.settings.get(key)?.value as T | undefined) ?? fallback
   }
 
   /** A channel by id or name. */
@@ -456,10 +448,6 @@ export class Directory {
     }
     this.edges.set(edge.id, edge)
     this.edgesByNo.set(edge.no, edge)
-  }
-
-  private putSetting(row: SettingRow): void {
-    this.settings.set(row.key, { value: JSON.parse(row.value), version: row.version })
   }
 
   private all<T>(sql: string, ...args: unknown[]): T[] {

@@ -27,9 +27,6 @@ export const defaultPolicy = {
   fileRetentionDays: null,
 } satisfies Omit<FacilitySettings, 'facility' | 'version'>
 
-/** The domain that was chosen for the facility, in ASCII; null: an older one that has none. */
-export const facilityDomain = (directory: Directory): string | null => directory.setting('domain', null)
-
 export const offlineLeaseMs = (directory: Directory): number =>
   facilitySettings(directory).offlineSignInHours * 3_600_000
 
@@ -48,12 +45,7 @@ export function facilitySettings({ settings }: Pick<Directory, 'settings'>): Rea
   const facility = settings.get('facility')
   const last = made.get(settings)
   if (last !== undefined && last.policy === policy && last.facility === facility) return last.settings
-  const now = {
-    ...defaultPolicy,
-    ...(policy?.value as Partial<FacilitySettings>),
-    facility: (facility?.value as string | undefined) ?? '',
-    version: policy?.version ?? 0,
-  }
+  const now = { ...defaultPolicy, ...policy, facility, version: settings.version('policy') }
   made.set(settings, { policy, facility, settings: now })
   return now
 }

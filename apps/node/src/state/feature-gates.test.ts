@@ -2,7 +2,8 @@ import { type Feature, features } from '@holdfast/api/contract/features'
 import { expect, test } from 'vitest'
 import { version } from '../platform/version.ts'
 import type { NodeRecord } from './directory.ts'
-import { coreSupports, followedSetting, supports } from './feature-gates.ts'
+import { coreSupports, supports } from './feature-gates.ts'
+import { Settings } from './settings/settings.ts'
 
 const nodesOf = (...versions: string[]) =>
   new Map(versions.map((each, n) => [`n_${n}`, { version: each } as NodeRecord]))
@@ -17,7 +18,8 @@ test.each([
 ])('every gate gives version "%s" a feature of 0.3.0: %s', (other, expected) => {
   expect(supports(other, 'alarms')).toBe(expected)
   expect(coreSupports({ nodes: nodesOf(version, other) }, 'alarms')).toBe(expected)
-  const settings = new Map([[followedSetting, { value: other, version: 1 }]])
+  const settings = new Settings()
+  settings.load('followed', { value: JSON.stringify(other), version: 1 })
   expect(coreSupports({ nodes: nodesOf(''), settings }, 'alarms')).toBe(expected)
 })
 

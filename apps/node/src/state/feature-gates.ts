@@ -3,9 +3,6 @@ import { type Feature, features } from '@holdfast/api/contract/features'
 import { compareVersions, isVersion } from '../platform/versions.ts'
 import type { Directory } from './directory.ts'
 
-/** Exists only in an edge node's replica: the version of the core node that sent all its records. */
-export const followedSetting = 'followed'
-
 /** An unknown version passes, because a single node may have none in its own record. */
 export const supports = (version: string, feature: Feature): boolean =>
   !isVersion(version) || compareVersions(version, features[feature]) >= 0
@@ -19,7 +16,7 @@ export function coreSupports(
   feature: Feature,
 ): boolean {
   // A single core node may have no version in its record, so an edge node also checks the version that it follows.
-  const followed = settings?.get(followedSetting)?.value
+  const followed = settings?.get('followed')
   if (typeof followed === 'string' && !supports(followed, feature)) return false
   for (const { version } of nodes.values()) if (!supports(version, feature)) return false
   return true

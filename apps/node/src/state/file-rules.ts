@@ -99,7 +99,7 @@ export function channelFault(
 
 /** Messages of the channel from before this time lose their files. */
 export function filesKeptFrom(
-  directory: Pick<Directory, 'setting' | 'settings' | 'nodes'>,
+  directory: Pick<Directory, 'settings' | 'nodes'>,
   channel: Pick<ChannelRecord, 'fileRetentionDays'>,
 ): number {
   const { fileRetentionDays: longest } = facilitySettings(directory)

@@ -234,12 +234,13 @@ export function contentOf(directory: Directory): unknown {
   const { people, peopleByNo, peopleByName, groups, channels, channelsByNo } = directory
   const { sessions, sessionsByHash, devices, devicesByThumbprint, settings, edges } = directory
   const maps = { people, peopleByNo, peopleByName, groups, channels, channelsByNo }
-  const more = { sessions, sessionsByHash, devices, devicesByThumbprint, settings, edges }
+  const more = { sessions, sessionsByHash, devices, devicesByThumbprint, edges }
   const channelsOf = [...peopleByNo.keys()]
     .sort((a, b) => a - b)
     .map((no) => [no, [...directory.channelsOf(no)].map((channel) => channel.id).sort()])
   return {
     channelsOf,
+    settings: JSON.stringify(settings, plain),
     ...Object.fromEntries(Object.entries({ ...maps, ...more }).map(([name, map]) => [name, sorted(map)])),
   }
 }

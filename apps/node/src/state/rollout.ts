@@ -6,7 +6,7 @@
  *      │               └──fail──▶ failed, and nothing more is asked
  *      └──confirm (has the version already)──▶ updated
  */
-import type { Directory } from './directory.ts'
+import * as z from 'zod'
 
 const rolloutStates = ['waiting', 'asked', 'updated', 'failed'] as const
 export type RolloutNodeState = (typeof rolloutStates)[number]
@@ -22,43 +22,39 @@ export const rolloutTransitions: Readonly<
   failed: { ask: null, confirm: null, fail: null },
 }
 
-export interface RolloutNode {
-  id: string
-  name: string
-  state: RolloutNodeState
+const rolloutNode = z.object({
+  id: z.string(),
+  name: z.string(),
+  state: z.enum(rolloutStates),
   /** Why it failed. */
-  reason: string | null
-}
+  reason: z.string().nullable(),
+})
+export type RolloutNode = z.infer<typeof rolloutNode>
 
-export interface Rollout {
-  id: string
+export const rolloutSchema = z.object({
+  id: z.string(),
   /** Of the bundle: what its manifest's SHA-256 names, its bytes and its version. */
-  bundle: string
-  bytes: number
-  version: string
+  bundle: z.string(),
+  bytes: z.number(),
+  version: z.string(),
   /** The node that it was uploaded to. */
-  source: string
-  by: string
+  source: z.string(),
+  by: z.string(),
   /** Also if this bundle was rolled back before. */
-  again: boolean
+  again: z.boolean(),
   /** Also when nobody can write while a node restarts: a cluster of two. */
-  allowPause: boolean
-  startedAt: number
+  allowPause: z.boolean(),
+  startedAt: z.number(),
   /** `stopping`: the node that was asked comes to its end, then nothing more is asked. */
-  state: 'running' | 'stopping' | 'done' | 'stopped'
+  state: z.enum(['running', 'stopping', 'done', 'stopped']),
   /** Why it stopped; null: it did not. */
-  reason: string | null
+  reason: z.string().nullable(),
   /** For what it waits before it goes on; null: for nothing. */
-  waits: string | null
+  waits: z.string().nullable(),
   /** In the order in which they are asked. */
-  nodes: RolloutNode[]
-}
-
-export const rolloutSetting = 'rollout'
-
-export function rolloutOf(directory: Pick<Directory, 'setting'>): Rollout | null {
-  return directory.setting<Rollout | null>(rolloutSetting, null)
-}
+  nodes: z.array(rolloutNode),
+})
+export type Rollout = z.infer<typeof rolloutSchema>
 
 export function isUnderWay(rollout: Rollout | null): rollout is Rollout {
   return rollout !== null && (rollout.state === 'running' || rollout.state === 'stopping')

@@ -9,7 +9,7 @@
  * `adopted`: shows a certificate of the new authority, and its etcd still accepts the old one · `asked`: may start its etcd
  * again now · `switched`: its etcd accepts the new one alone · `away`: the others went on without it.
  */
-import type { Directory } from './directory.ts'
+import * as z from 'zod'
 
 export const rotationStates = ['waiting', 'adopted', 'asked', 'switched', 'away'] as const
 export type RotationState = (typeof rotationStates)[number]
@@ -27,24 +27,19 @@ export const rotationTransitions: Readonly<
   away: { adopt: 'adopted', ask: null, switch: 'switched', miss: null },
 }
 
-export interface Rotation {
+export const rotationSchema = z.object({
   /** SHA-256 of the new authority's public key, hex. */
-  id: string
+  id: z.string(),
   /** How many there have been; an authority with a higher one is the newer. */
-  no: number
+  no: z.number(),
   /** Absent nodes are not waited for, and writing may pause while an etcd starts again. */
-  urgent: boolean
-  startedAt: number
-  state: 'running' | 'done'
+  urgent: z.boolean(),
+  startedAt: z.number(),
+  state: z.enum(['running', 'done']),
   /** By node id; who is not in it is `waiting`. */
-  nodes: Record<string, RotationState>
-}
-
-export const rotationSetting = 'interconnect'
-
-export function rotationOf(directory: Pick<Directory, 'setting'>): Rotation | null {
-  return directory.setting<Rotation | null>(rotationSetting, null)
-}
+  nodes: z.record(z.string(), z.enum(rotationStates)),
+})
+export type Rotation = z.infer<typeof rotationSchema>
 
 export const stateIn = ({ nodes }: Pick<Rotation, 'nodes'>, nodeId: string): RotationState =>
   nodes[nodeId] ?? 'waiting'

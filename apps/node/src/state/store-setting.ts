@@ -1,7 +1,12 @@
 import type { Applying } from './applying.ts'
+import type { SettingKey, SettingValue } from './settings/table.ts'
 
 /** Replaces a replicated setting, whose version counts the changes. */
-export function storeSetting(applying: Applying, key: string, value: unknown): void {
+export function storeSetting<Key extends SettingKey>(
+  applying: Applying,
+  key: Key,
+  value: SettingValue<Key>,
+): void {
   applying.run(
     'INSERT INTO setting (key, value, updatedAt) VALUES (?, ?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value, version = version + 1, updatedAt = excluded.updatedAt',
     key,
@@ -9,4 +14,8 @@ export function storeSetting(applying: Applying, key: string, value: unknown): v
     applying.at,
   )
   applying.changed('setting', key)
+}
+
+export function deleteSetting(applying: Applying, key: SettingKey): void {
+  if (applying.run('DELETE FROM setting WHERE key = ?', key).changes > 0) applying.changed('setting', key)
 }

@@ -1,6 +1,9 @@
 /** The cryptography of SNMPv3's user-based security model: RFC 3414 (MD5, SHA-1, DES), RFC 3826 (AES) and RFC 7860 (SHA-2). */
+
 import { createCipheriv, createDecipheriv, createHash, createHmac, randomBytes } from 'node:crypto'
 import type { SnmpAuthProtocol, SnmpPrivProtocol } from '@holdfast/api/contract/snmp-users'
+import { snmpAuthProtocols, snmpPrivProtocols } from '@holdfast/api/contract/snmp-users'
+import * as z from 'zod'
 
 const hashes: Record<SnmpAuthProtocol, { hash: string; macBytes: number }> = {
   md5: { hash: 'md5', macBytes: 12 },
@@ -33,13 +36,18 @@ export interface Engine {
 }
 
 /** A password, or the key that is derived from it (RFC 3414, section A.2) in hex. */
-type Secret = { password: string } | { key: string }
+const secretSchema = z.union([z.object({ password: z.string() }), z.object({ key: z.string() })])
+type Secret = z.infer<typeof secretSchema>
 
-export interface SnmpCredentials {
-  name: string
-  auth: { protocol: SnmpAuthProtocol } & Secret
-  priv?: ({ protocol: SnmpPrivProtocol } & Secret) | undefined
-}
+export const snmpCredentials = z.object({
+  name: z.string(),
+  auth: z.object({ protocol: z.enum(snmpAuthProtocols) }).and(secretSchema),
+  priv: z
+    .object({ protocol: z.enum(snmpPrivProtocols) })
+    .and(secretSchema)
+    .optional(),
+})
+export type SnmpCredentials = z.infer<typeof snmpCredentials>
 
 /** A user's keys. Deriving them hashes 1 MB per password, so callers keep the object. */
 export class SnmpKeys {

@@ -2,7 +2,6 @@
 import { join } from 'node:path'
 import Database from 'better-sqlite3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { alarmPolicyKey, alarmSenderKey } from '../../src/state/alarm-policy.ts'
 import { startEdge } from '../edge-harness.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import { terminal } from '../terminal.ts'
@@ -125,10 +124,10 @@ test('an edge node gets the policies of its channels only, and uses them during 
   using db = disposable(new Database(join(edge.node.dataDir, 'cluster.db'), { readonly: true }))
   const keys = () => db.prepare('SELECT key FROM setting').pluck().all()
   await eventually('the site has both policies', async () =>
-    [pier, later].every((id) => keys().includes(alarmPolicyKey(id))),
+    [pier, later].every((id) => keys().includes(`alarms.policy.${id}`)),
   )
-  expect(keys()).toContain(alarmSenderKey)
-  expect(keys()).not.toContain(alarmPolicyKey(office))
+  expect(keys()).toContain('alarms.sender')
+  expect(keys()).not.toContain(`alarms.policy.${office}`)
 
   edge.line.cut()
   await eventually('the site lists the templates', async () => {

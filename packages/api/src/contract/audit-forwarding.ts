@@ -53,10 +53,11 @@ const logServerProblemSchema = z.object({
 })
 export type LogServerProblem = z.infer<typeof logServerProblemSchema>
 
-export interface ForwardingFailure extends LogServerProblem {
+export const forwardingFailure = logServerProblemSchema.extend({
   /** The first failed attempt since the last delivery. */
-  since: number
-}
+  since: z.number(),
+})
+export type ForwardingFailure = z.infer<typeof forwardingFailure>
 
 export interface AuditForwardingStatus {
   version: number

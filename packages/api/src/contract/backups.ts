@@ -104,32 +104,34 @@ export function contentText(content: BackupContent | null, formatBytes: (bytes: 
   return count === 1 ? `with 1 file, ${size}` : `with ${count} files, ${size}`
 }
 
-export interface BackupMade {
-  node: string
-  nodeName: string
-  at: number
-  file: string
-  bytes: number
-  index: number
-  sha256: string
-}
+export const backupMade = z.object({
+  node: z.string(),
+  nodeName: z.string(),
+  at: z.number(),
+  file: z.string(),
+  bytes: z.number(),
+  index: z.number(),
+  sha256: z.string(),
+})
+export type BackupMade = z.infer<typeof backupMade>
 
 /** The newest backup that is known to be outside the machine that made it. */
-export interface BackupCopy {
+export const backupCopy = z.object({
   /** When it was copied. */
-  at: number
-  file: string
+  at: z.number(),
+  file: z.string(),
   /** The moment that it holds. */
-  createdAt: number
-  index: number
-  sha256: string
+  createdAt: z.number(),
+  index: z.number(),
+  sha256: z.string(),
   /** `download`: somebody saved it by a browser or the command · `stick`: it is on a USB stick · others: the kind of backup target. */
-  to: 'download' | 'stick' | 'smb' | 'sftp' | 'node'
+  to: z.enum(['download', 'stick', 'smb', 'sftp', 'node']),
   /** Label of the stick, or location of the target; empty for a download. */
-  place: string
+  place: z.string(),
   /** Who did it. */
-  by: string
-}
+  by: z.string(),
+})
+export type BackupCopy = z.infer<typeof backupCopy>
 
 /** `copying`: the database is copied · `writing`: the copy is compressed, encrypted and written. */
 export interface BackupProgress {

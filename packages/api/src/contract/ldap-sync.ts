@@ -40,13 +40,14 @@ export interface LdapSyncChange {
 }
 
 /** A sync that waits for an owner's confirmation. */
-export interface LdapSyncHold {
-  suspensions: number
+export const ldapSyncHold = z.object({
+  suspensions: z.number(),
   /** Active directory accounts before the sync. */
-  accounts: number
+  accounts: z.number(),
   /** Identifies the accounts to suspend. Pass it to `run` as `confirm`. */
-  confirmation: string
-}
+  confirmation: z.string(),
+})
+export type LdapSyncHold = z.infer<typeof ldapSyncHold>
 
 export interface LdapSyncPreview {
   /** Users that the directory returned, including disabled ones. */

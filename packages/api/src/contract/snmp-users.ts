@@ -26,9 +26,10 @@ export const snmpUser = z.object({
 })
 export type SnmpUser = z.output<typeof snmpUser>
 
-export interface SnmpUserView {
-  name: string
-  auth: SnmpAuthProtocol
+export const snmpUserView = z.object({
+  name: z.string(),
+  auth: z.enum(snmpAuthProtocols),
   /** Null: messages are not encrypted. */
-  priv: SnmpPrivProtocol | null
-}
+  priv: z.enum(snmpPrivProtocols).nullable(),
+})
+export type SnmpUserView = z.infer<typeof snmpUserView>

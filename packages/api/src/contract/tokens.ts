@@ -36,7 +36,7 @@ export interface DeviceRule {
   minPriority: Priority
 }
 
-const deviceRule = z.object({ ack: ackRequestSchema, minPriority: prioritySchema.default('normal') })
+export const deviceRule = z.object({ ack: ackRequestSchema, minPriority: prioritySchema.default('normal') })
 
 export const tokenCreate = z.object({
   /** Login name of the new program; nobody has had it before. */

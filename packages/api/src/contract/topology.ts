@@ -142,7 +142,7 @@ export const pictureTypes = ['image/webp', 'image/jpeg', 'image/png'] as const
 
 const share = z.number().min(0).max(1)
 
-const drawingSchema = z.object({
+export const drawingSchema = z.object({
   /** Middles of nodes, by their ids, as shares of the drawing's width and height; the others are placed by themselves. */
   places: z
     .record(z.string().max(64), z.tuple([share, share]))

@@ -4,7 +4,6 @@ import type { Authority } from '../../data/authority.ts'
 import { memberCall } from '../../data/calls/definition.ts'
 import type { Part } from '../../data/part.ts'
 import { Job } from '../../platform/jobs/job.ts'
-import { caChangeOf } from '../../state/ca-change.ts'
 import { keyHash } from '../../trust/certificates.ts'
 import { authorityKey, keepAuthority } from '../../trust/files.ts'
 import type { ClusterNode } from '../cluster-node.ts'
@@ -56,7 +55,7 @@ export class FacilityKey implements Part {
   #lacking(): string | null {
     const { folder, directory } = this.#core
     const { certificate, key } = folder.trust.authority
-    const present = caChangeOf(directory)?.certificate ?? certificate
+    const present = directory.settings.get('ca')?.certificate ?? certificate
     return key === null || keyHash(present) !== keyHash(certificate) ? present : null
   }
 

@@ -2,7 +2,7 @@
 import type Database from 'better-sqlite3'
 import { systemActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
-import { rotationOf, stateIn } from '../../state/rotation.ts'
+import { stateIn } from '../../state/rotation.ts'
 
 /** Reason of a removal after which nobody is waited for. */
 export const stolenReason = 'stolen'
@@ -45,7 +45,7 @@ export function acceptFormerKeys({
   db: Database.Database
   directory: Directory
 }): string[] {
-  const rotation = rotationOf(directory)
+  const rotation = directory.settings.get('interconnect')
   const { any } = removalsSince(db)
   if (rotation === null && !any) return []
   const isSafe = (id: string) => rotation !== null && !any && stateIn(rotation, id) === 'switched'

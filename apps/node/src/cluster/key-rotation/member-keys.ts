@@ -2,7 +2,6 @@ import type { DataFolder } from '../../data/data-folder.ts'
 import type { EtcdCredentials } from '../../log/etcd/etcd-client.ts'
 import type { PeerMaterial } from '../../peer/peer-tls.ts'
 import type { Directory } from '../../state/directory.ts'
-import { rotationOf } from '../../state/rotation.ts'
 import { accepted, authorityId, type Interconnect } from '../../trust/interconnect.ts'
 
 /** This node's keys for the other members, as they are at the moment: they are replaced while it runs. */
@@ -31,7 +30,7 @@ export class MemberKeys {
 
   /** The newest authority between the nodes, if this node has it. */
   rotation(directory: Directory | null): { id: string; no: number } | null {
-    const rotation = directory === null ? null : rotationOf(directory)
+    const rotation = directory === null ? null : directory.settings.get('interconnect')
     if (rotation === null || authorityId(this.#own.authority) !== rotation.id) return null
     return { id: rotation.id, no: rotation.no }
   }

@@ -1,8 +1,8 @@
 import type { Authority } from '../../data/authority.ts'
 import { systemActor } from '../../state/commands.ts'
 import { supports } from '../../state/feature-gates.ts'
-import { isUnderWay, rolloutOf } from '../../state/rollout.ts'
-import { rotationOf, stateIn } from '../../state/rotation.ts'
+import { isUnderWay } from '../../state/rollout.ts'
+import { stateIn } from '../../state/rotation.ts'
 import { authorityId, prepareNextAuthority, readNextAuthority } from '../../trust/interconnect.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { removalsSince } from './former-keys.ts'
@@ -34,8 +34,8 @@ export class RotationLeader {
     // A member without a key would be cut off from the peer link as soon as it has missed the change.
     if (!cluster.log.writable || !isUnderstood || nodes.some(({ peerKey }) => peerKey === null)) return
     // An update restarts nodes as well, and one of them at a time is enough.
-    if (isUnderWay(rolloutOf(core.directory))) return
-    const rotation = rotationOf(core.directory)
+    if (isUnderWay(core.directory.settings.get('rollout'))) return
+    const rotation = core.directory.settings.get('interconnect')
     const removals = removalsSince(core.db)
     await this.#do(
       leaderStep({
@@ -58,7 +58,7 @@ export class RotationLeader {
 
   /** Begins now, or no longer waits for anybody. */
   async hurry(): Promise<void> {
-    const rotation = rotationOf(this.#core.directory)
+    const rotation = this.#core.directory.settings.get('interconnect')
     if (rotation?.state === 'running')
       await this.#core.proposer.propose('interconnect.hurry', systemActor, { id: rotation.id })
     else await this.#begin(true)
@@ -77,7 +77,7 @@ export class RotationLeader {
     const { folder, directory, clock, proposer } = this.#core
     if (folder.interconnect === null) return
     const { authority } = folder.interconnect
-    const request = { facility: directory.setting('facility', ''), nowMs: clock.now() }
+    const request = { facility: directory.settings.get('facility'), nowMs: clock.now() }
     // The others do not accept what an authority vouches for that none of them has taken: that one is offered again. A new one's
     // key is on this disk before anybody hears of it.
     const next =

@@ -3,7 +3,7 @@ import * as z from 'zod'
 import type { Authority } from '../../data/authority.ts'
 import { memberCall } from '../../data/calls/definition.ts'
 import { systemActor } from '../../state/commands.ts'
-import { rotationOf, stateIn } from '../../state/rotation.ts'
+import { stateIn } from '../../state/rotation.ts'
 import { publicKeyHash, publicKeyText, readPublicKey } from '../../trust/certificates.ts'
 import {
   adoptInterconnect,
@@ -59,7 +59,7 @@ export class RotationMember {
       await this.#catchUp()
       return
     }
-    const rotation = rotationOf(directory)
+    const rotation = directory.settings.get('interconnect')
     const { authority } = this.#own
     const step = memberStep({
       rotation,
@@ -107,7 +107,7 @@ export class RotationMember {
 
   /** The others may accept no certificate of this node's authority any more; the peer link knows its key. */
   async #catchUp(): Promise<void> {
-    const known = rotationOf(this.#core.directory)?.no ?? 0
+    const known = this.#core.directory.settings.get('interconnect')?.no ?? 0
     const peers = this.#cluster.peers()
     for (let i = 0; i < peers.length; i += 1) {
       this.#tried += 1
@@ -134,7 +134,8 @@ export class RotationMember {
       throw new HoldfastError('forbidden', 'Only a member with a registered key can get the cluster CA.')
     const next = readNextAuthority(this.#core.folder.path)
     // The node that made it gives it away before it has taken it itself.
-    const isWanted = next !== null && authorityId(next) === rotationOf(this.#core.directory)?.id
+    const isWanted =
+      next !== null && authorityId(next) === this.#core.directory.settings.get('interconnect')?.id
     const votes = this.#votes(nodeId)
     return grantTo(
       isWanted ? { ...this.#own, authority: next } : this.#own,

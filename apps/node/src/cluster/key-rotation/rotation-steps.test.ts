@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
 import { TestMachine } from '../../state/machine-fixture.ts'
-import { type Rotation, rotationOf, stateIn } from '../../state/rotation.ts'
+import { type Rotation, stateIn } from '../../state/rotation.ts'
 import { leaderStep, memberStep } from './rotation-steps.ts'
 
 const authority = (digits: string) => digits.repeat(32)
@@ -49,7 +49,7 @@ class Model implements Disposable {
   }
 
   get rotation(): Rotation | null {
-    return rotationOf(this.#machine.machine.directory)
+    return this.#machine.machine.directory.settings.get('interconnect')
   }
 
   connected(a: Node, b: Node): boolean {

@@ -12,7 +12,6 @@ import { compareVersions, isVersion, majorVersion } from '../../platform/version
 import { type Actor, systemActor } from '../../state/commands.ts'
 import type { NodeRecord } from '../../state/directory.ts'
 import { supports } from '../../state/feature-gates.ts'
-import { rotationOf } from '../../state/rotation.ts'
 import { publicKeyHash, readPublicKey } from '../../trust/certificates.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { newSecret, secretHash } from '../join/join-code.ts'
@@ -128,7 +127,7 @@ export class Members {
     const { core, cluster } = this
     const node = this.nodeOf(nodeId)
     // While the keys between the nodes are replaced, their etcds restart one after the other.
-    const isReplacing = () => rotationOf(core.directory)?.state === 'running'
+    const isReplacing = () => core.directory.settings.get('interconnect')?.state === 'running'
     for (let tries = 1; isReplacing() && !this.hasQuorumWithout(node) && tries < memberTries; tries += 1)
       await sleep(memberAgainMs)
     this.assertQuorumWithout(node)
@@ -332,7 +331,7 @@ export class Members {
     const now = core.clock.now()
     return {
       ...this.places(members),
-      facility: directory.setting('facility', ''),
+      facility: directory.settings.get('facility'),
       generation: cluster.generation,
       // Among nodes before 0.2.0, each issues its own certificates.
       authority:

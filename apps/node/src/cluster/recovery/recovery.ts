@@ -53,7 +53,7 @@ export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promi
     ? 'The cluster has a quorum; no recovery is needed.'
     : (cluster.unfitBecause ?? whyNotHere(own, others))
   return {
-    facility: core.directory.setting('facility', ''),
+    facility: core.directory.settings.get('facility'),
     index: log.index,
     survivors: [own, ...others],
     knownLoss,

@@ -8,11 +8,11 @@ import { currentBranch } from '../../state/branches.ts'
 import { noteResentSql } from '../../state/changes.ts'
 import type { Effect, MovedMark } from '../../state/effects.ts'
 import { entryText, lostNodeOf } from '../../state/entry-text.ts'
-import { followedSetting } from '../../state/feature-gates.ts'
 import { maxChannelNo, messageKey, seqOf } from '../../state/keys.ts'
 import type { MarkRow } from '../../state/mark-row.ts'
 import { profilesPlace } from '../../state/profiles.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
+import type { SettingKey } from '../../state/settings/table.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
 import type { Place, StateFrame, WireBranches, WireEntries, WireRecord } from '../link/protocol.ts'
 import {
@@ -29,8 +29,6 @@ import { channelLists } from './channel-lists.ts'
 import { clearGroupSql, fillGroupSql } from './group-members.ts'
 import { StaleEntries } from './stale-entries.ts'
 
-/** A setting of this edge node alone: why the core no longer accepts it. */
-const refusedSetting = 'refused'
 const lostNodeSql = `SELECT ${lostNodeOf('message')} AS name FROM message WHERE key = ?`
 
 /** What the main thread is told of a frame. */
@@ -72,11 +70,11 @@ export class Replica implements RowReader {
 
   /** Why home does not accept this edge any more; null: it does. */
   get refused(): string | null {
-    return this.#ownSetting(refusedSetting)
+    return this.#ownSetting('refused')
   }
 
   set refused(reason: string | null) {
-    this.#setOwn(refusedSetting, reason)
+    this.#setOwn('refused', reason)
   }
 
   /** What a new line goes on from. */
@@ -97,7 +95,7 @@ export class Replica implements RowReader {
       profiles: profilesPlace(this),
       at: this.at,
       index: this.#index,
-      version: this.#ownSetting(followedSetting) ?? '',
+      version: this.#ownSetting('followed') ?? '',
       branch: currentBranch(this.#db),
       heads: this.all<{ no: number; head: number }>(
         'SELECT no, head FROM channel WHERE no <= ?',
@@ -163,7 +161,7 @@ export class Replica implements RowReader {
     const authors = new AuthorsBetween(this)
     const moved = (marks ?? []).flatMap((mark) => this.#storeMark(mark, authors) ?? [])
     if (moved.length > 0) changed.more.push({ e: 'marks', marks: moved })
-    if (all !== undefined) this.#setOwn(followedSetting, all)
+    if (all !== undefined) this.#setOwn('followed', all)
     if (frame.copiedFor !== undefined) this.#setOwn('copiedFor', frame.copiedFor)
     if (index !== undefined) this.#run('UPDATE applied SET "index" = ?, at = ?', index, at)
   }
@@ -380,12 +378,12 @@ export class Replica implements RowReader {
     return { channelNo, personNo, ...after, authors: authors.of(channelNo, from, after.delivered) }
   }
 
-  #ownSetting(key: string): string | null {
+  #ownSetting(key: SettingKey): string | null {
     const [known] = this.all<{ value: string }>('SELECT value FROM setting WHERE key = ?', key)
     return known === undefined ? null : (JSON.parse(known.value) as string | null)
   }
 
-  #setOwn(key: string, value: string | null): void {
+  #setOwn(key: SettingKey, value: string | null): void {
     this.#run(
       'INSERT OR REPLACE INTO setting (key, value, updatedAt) VALUES (?, ?, ?)',
       ...[key, JSON.stringify(value), this.at],

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import Database from 'better-sqlite3'
-import { backupSettingKeys } from '../../state/apply/backup.ts'
+import { readSetting } from '../../state/settings/settings.ts'
 
 /** Migrations that the databases of a data folder have, by database; none when there is no database. */
 export function appliedMigrations(nodeFolder: string): Record<string, string[]> {
@@ -29,12 +29,7 @@ export function newestBackupAt(nodeFolder: string): number | null {
   if (!existsSync(file)) return null
   const database = new Database(file, { readonly: true, fileMustExist: true })
   try {
-    const text = database
-      .prepare('SELECT value FROM setting WHERE key = ?')
-      .pluck()
-      .get(backupSettingKeys.made)
-    if (typeof text !== 'string') return null
-    const times = Object.values(JSON.parse(text) as Record<string, { at: number }>).map(({ at }) => at)
+    const times = Object.values(readSetting(database, 'backup-made')).map(({ at }) => at)
     return times.length === 0 ? null : Math.max(...times)
   } finally {
     database.close()

@@ -20,7 +20,7 @@ export class AuditFiles implements Part {
       readRows: (fromSeq, limit) => rows.all(fromSeq, limit) as AuditRow[],
       logger,
       onRestored,
-      facility: () => directory.setting('facility', ''),
+      facility: () => directory.settings.get('facility'),
       clock,
       onAlert: (alert) => {
         for (const code of segmentAlertCodes) if (code !== alert?.code) alerts.clear(code)

@@ -1,5 +1,5 @@
 import type Database from 'better-sqlite3'
-import { type Dispute, disputesSetting } from '../../state/apply/audit.ts'
+import type { Dispute } from '../../state/apply/audit.ts'
 import type { Directory } from '../../state/directory.ts'
 
 /** A row of the table checkpoint. */
@@ -43,6 +43,6 @@ export function checkpointState(db: Database.Database, directory: Directory): Ch
     after: (size) => atLeast(size + 1),
     covering: atLeast,
     nodes: () => nodes.all() as CheckpointNode[],
-    disputes: () => directory.setting<Dispute[]>(disputesSetting, []),
+    disputes: () => directory.settings.get('audit.disputes'),
   }
 }

@@ -17,7 +17,6 @@ import type { Clock } from '../../platform/clock.ts'
 import { Job } from '../../platform/jobs/job.ts'
 import type { JobRunner } from '../../platform/jobs/job-runner.ts'
 import type { Logger } from '../../platform/logger.ts'
-import { disputesSetting } from '../../state/apply/audit.ts'
 import {
   type Checkpoint,
   cosignCheckpoint,
@@ -32,6 +31,7 @@ import {
 import { Frontier, leafHash } from '../../state/audit/merkle.ts'
 import { encodeKey, isBy, type Note, type Signer } from '../../state/audit/signed-note.ts'
 import { systemActor } from '../../state/commands.ts'
+import type { SettingKey } from '../../state/settings/table.ts'
 import type { CheckpointState, StoredCheckpoint } from './checkpoint-state.ts'
 
 /** Bounds of the checkpointer. */
@@ -144,8 +144,8 @@ export class Checkpointer {
       const isMuch = this.#head - this.#tree.size >= this.#limits.newsEvents && this.#options.isLeader()
       if (isMuch) this.#job.wake()
     },
-    setting: (ids: readonly string[]) => {
-      if (ids.includes(disputesSetting)) this.#showDisputes()
+    setting: (ids: readonly SettingKey[]) => {
+      if (ids.includes('audit.disputes')) this.#showDisputes()
     },
     checkpoint: () => this.#job.wake(),
     node: () => this.#job.wake(),

@@ -1,7 +1,6 @@
 /** Who may act on an alarm. A node checks this before it proposes or queues, and the state machine again. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { OperationName } from '@holdfast/api/contract/operations'
-import { alarmSenderId } from '../alarm-policy.ts'
 import { isManager, type Participant } from '../conversation.ts'
 import { type Directory, type PersonRecord, readsNothing } from '../directory.ts'
 import type { Operation } from '../operations/codec.ts'
@@ -59,6 +58,9 @@ export function admitAlarmOperation(
 
 /** @throws HoldfastError if a message claims to be an escalation step, and its sender is not the alarm program */
 export function admitEscalation(directory: Directory, { data, personNo }: Operation): void {
-  if (data?.escalates !== undefined && directory.peopleByNo.get(personNo)?.id !== alarmSenderId(directory))
+  if (
+    data?.escalates !== undefined &&
+    directory.peopleByNo.get(personNo)?.id !== directory.settings.get('alarms.sender')
+  )
     throw new HoldfastError('forbidden', 'Only the node itself may post an escalation step.')
 }

@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
-import { alarmSenderKey } from '../alarm-policy.ts'
 import { systemActor } from '../commands.ts'
 import { idOf, TestMachine } from '../machine-fixture.ts'
 import { operationOf, operationText } from '../operations/codec.ts'
@@ -20,7 +19,7 @@ const all = { ...any, from: 'all' }
 function facility(): TestMachine {
   const machine = new TestMachine().setUp().populate()
   const sql = 'INSERT INTO setting (key, value, updatedAt) VALUES (?, ?, 0)'
-  machine.db.prepare(sql).run(alarmSenderKey, JSON.stringify(idOf('p', cara)))
+  machine.db.prepare(sql).run('alarms.sender', JSON.stringify(idOf('p', cara)))
   machine.restart()
   return machine
 }

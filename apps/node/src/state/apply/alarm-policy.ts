@@ -1,14 +1,6 @@
 /** Saves a channel's escalation steps and alarm templates, and prepares every target, so that a site can escalate during an outage. */
 import type { AlarmTemplate, EscalationStep } from '@holdfast/api/contract/alarm-policy'
-import {
-  alarmPolicyKey,
-  alarmPolicyOf,
-  alarmPolicyVersion,
-  alarmSenderId,
-  alarmSenderKey,
-  demandPolicyManager,
-  type StoredStep,
-} from '../alarm-policy.ts'
+import { demandPolicyManager, type StoredStep } from '../alarm-policy.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { admit, may } from '../conversation.ts'
@@ -39,7 +31,7 @@ interface Saving {
 
 /** The program has no token and no address, so only nodes post in its name, and it cannot read. */
 function ensureSender(applying: Applying, { id, name }: PolicyPayload['newSender'], actor: Actor) {
-  const known = applying.directory.people.get(alarmSenderId(applying.directory) ?? '')
+  const known = applying.directory.people.get(applying.directory.settings.get('alarms.sender') ?? '')
   if (known?.status === 'suspended')
     refuse('forbidden', `The program ${known.name}, which posts escalations, is suspended. Resume it first.`)
   if (known?.status === 'active') return known
@@ -48,7 +40,7 @@ function ensureSender(applying: Applying, { id, name }: PolicyPayload['newSender
   applying.run("UPDATE person SET can = 'post', networks = '' WHERE id = ?", id)
   applying.changed('person', id)
   applying.audit(actor, { action: 'person.added', target: id, detail: account })
-  storeSetting(applying, alarmSenderKey, id)
+  storeSetting(applying, 'alarms.sender', id)
   return personOf(applying, id)
 }
 
@@ -100,9 +92,9 @@ function prepareStep(saving: Saving, step: EscalationStep, index: number): Store
 const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
   const { directory } = applying
   const channel = demandPolicyManager(directory.channels.get(p.channel), directory.people.get(actor.id))
-  if (p.version !== undefined && p.version !== alarmPolicyVersion(directory, channel.id))
+  if (p.version !== undefined && p.version !== directory.settings.version(`alarms.policy.${channel.id}`))
     refuse('conflict', 'Someone else changed the alarm settings; reload them and try again.')
-  let { senderId, steps, templates } = alarmPolicyOf(directory, channel.id)
+  let { senderId, steps, templates } = directory.settings.get(`alarms.policy.${channel.id}`)
   if (p.steps !== undefined) {
     const kept = new Set(steps.flatMap(({ people, channels }) => [...people, ...channels]))
     const sender = p.steps.length === 0 ? null : ensureSender(applying, p.newSender, actor)
@@ -118,7 +110,7 @@ const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
     const detail = { name: channel.name, templates: templates.map(({ text: _, ...facts }) => facts) }
     applying.audit(actor, { action: 'channel.templates-changed', target: channel.id, detail })
   }
-  storeSetting(applying, alarmPolicyKey(channel.id), { senderId, steps, templates })
+  storeSetting(applying, `alarms.policy.${channel.id}`, { senderId, steps, templates })
 }
 
 export const alarmPolicyHandlers = {

@@ -1,15 +1,8 @@
 /** Notification rules, the mail relay, mutes, and the record of sent notifications. */
 import { type AlertMute, type AlertRule, alertKey, alertLimits } from '@holdfast/api/contract/alerts'
 import {
-  alertConfigKey,
-  alertConfigOf,
-  alertConfigVersion,
-  alertMutesKey,
   maxNotifiedPerRule,
-  mutesOf,
   type NotifiedChanges,
-  notifiedKey,
-  notifiedOf,
   type StoredAlertConfig,
   type StoredRelay,
   withChanges,
@@ -17,7 +10,7 @@ import {
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { admit, may } from '../conversation.ts'
-import { storeSetting } from '../store-setting.ts'
+import { deleteSetting, storeSetting } from '../store-setting.ts'
 import { addMembers, groupLike, setMemberRole } from './channels.ts'
 import { demandManager } from './members.ts'
 import { insertPerson } from './people.ts'
@@ -28,19 +21,13 @@ interface NewSender {
 }
 
 function configAt({ directory }: Applying, version: number): StoredAlertConfig {
-  if (alertConfigVersion(directory) !== version)
+  if (directory.settings.version('alerts.config') !== version)
     refuse('conflict', 'Someone else changed the notification settings; reload them and try again.')
-  return alertConfigOf(directory)
+  return directory.settings.get('alerts.config')
 }
 
 const ruleOf = ({ rules }: StoredAlertConfig, id: string): AlertRule =>
   rules.find((rule) => rule.id === id) ?? refuse('not-found', 'This rule no longer exists.')
-
-function forgetNotified(applying: Applying, ruleId: string): void {
-  if (!applying.directory.settings.has(notifiedKey(ruleId))) return
-  applying.run('DELETE FROM setting WHERE key = ?', notifiedKey(ruleId))
-  applying.changed('setting', notifiedKey(ruleId))
-}
 
 /**
  * Lets the sending program post in a channel in which the actor may post. The program has no token and cannot read.
@@ -51,7 +38,7 @@ function admitSender(applying: Applying, channelId: string, newSender: NewSender
   admit('send', directory.channels.get(channelId), directory.people.get(actor.id))
   const channel = groupLike(applying, channelId)
   demandManager(applying, channel, { actor, byRole: true })
-  const known = directory.people.get(alertConfigOf(directory).senderId ?? '')
+  const known = directory.people.get(directory.settings.get('alerts.config').senderId ?? '')
   const sender = known?.status === 'erased' ? undefined : known
   if (sender !== undefined && may('send', channel, sender)) return sender.id
   if (sender?.status === 'suspended')
@@ -85,17 +72,18 @@ const saveRule: Handler<{ version: number; rule: AlertRule; isNew: boolean; newS
   const senderId =
     target.kind === 'channel' ? admitSender(applying, target.channel, newSender, actor) : config.senderId
   // New recipients get the alerts that are already open.
-  if (JSON.stringify(before?.target) !== JSON.stringify(target)) forgetNotified(applying, id)
+  if (JSON.stringify(before?.target) !== JSON.stringify(target))
+    deleteSetting(applying, `alerts.notified.${id}`)
   const rules = isNew ? [...config.rules, rule] : config.rules.map((each) => (each.id === id ? rule : each))
-  storeSetting(applying, alertConfigKey, { ...config, rules, senderId })
+  storeSetting(applying, 'alerts.config', { ...config, rules, senderId })
   applying.audit(actor, { action: 'alert.rule-saved', target: id, detail: { ...facts, ...target } })
 }
 
 const removeRule: Handler<{ version: number; id: string }> = (applying, { version, id }, actor) => {
   const config = configAt(applying, version)
   const { name } = ruleOf(config, id)
-  forgetNotified(applying, id)
-  storeSetting(applying, alertConfigKey, { ...config, rules: config.rules.filter((rule) => rule.id !== id) })
+  deleteSetting(applying, `alerts.notified.${id}`)
+  storeSetting(applying, 'alerts.config', { ...config, rules: config.rules.filter((rule) => rule.id !== id) })
   applying.audit(actor, { action: 'alert.rule-removed', target: id, detail: { name } })
 }
 
@@ -107,7 +95,7 @@ const setRelay: Handler<{ version: number; relay: StoredRelay | null }> = (
   const config = configAt(applying, version)
   if (relay === null && config.rules.some(({ target }) => target.kind === 'mail'))
     refuse('bad-request', 'Remove the rules that send mail before removing the mail relay.')
-  storeSetting(applying, alertConfigKey, { ...config, relay })
+  storeSetting(applying, 'alerts.config', { ...config, relay })
   const { host = null, port, security, from, user, ca = null } = relay ?? {}
   const detail = host === null ? { host } : { host, port, security, from, user, hasCa: ca !== null }
   applying.audit(actor, { action: 'alert.relay-changed', target: 'facility', detail })
@@ -116,22 +104,26 @@ const setRelay: Handler<{ version: number; relay: StoredRelay | null }> = (
 const mute: Handler<AlertMute> = (applying, { node, code, minutes }, actor) => {
   const key = alertKey({ node, code })
   const until = applying.at + minutes * 60_000
-  const mutes = Object.entries({ ...mutesOf(applying.directory), [key]: until }).filter(
+  const mutes = Object.entries({ ...applying.directory.settings.get('alerts.mutes'), [key]: until }).filter(
     ([, end]) => end > applying.at,
   )
   if (mutes.length > alertLimits.mutes)
     refuse('too-many', `At most ${alertLimits.mutes} alerts can be muted.`)
-  storeSetting(applying, alertMutesKey, Object.fromEntries(mutes))
+  storeSetting(applying, 'alerts.mutes', Object.fromEntries(mutes))
   if (minutes === 0) applying.audit(actor, { action: 'alert.unmuted', target: node, detail: { code } })
   else applying.audit(actor, { action: 'alert.muted', target: node, detail: { code, minutes, until } })
 }
 
 const notified: Handler<{ rule: string; changes: NotifiedChanges }> = (applying, { rule, changes }) => {
   const { directory } = applying
-  if (!alertConfigOf(directory).rules.some(({ id }) => id === rule)) return
-  const entries = Object.entries(withChanges(notifiedOf(directory, rule), changes))
+  if (!directory.settings.get('alerts.config').rules.some(({ id }) => id === rule)) return
+  const entries = Object.entries(withChanges(directory.settings.get(`alerts.notified.${rule}`), changes))
   // Each node keeps to the limit, but nodes without a quorum add entries independently.
-  storeSetting(applying, notifiedKey(rule), Object.fromEntries(entries.slice(-2 * maxNotifiedPerRule)))
+  storeSetting(
+    applying,
+    `alerts.notified.${rule}`,
+    Object.fromEntries(entries.slice(-2 * maxNotifiedPerRule)),
+  )
 }
 
 export const alertHandlers = {

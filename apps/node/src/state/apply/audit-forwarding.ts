@@ -1,13 +1,7 @@
 /** The log server that receives audit events, and the position up to which it has them. */
 import type { ForwardingStart, LogServer } from '@holdfast/api/contract/audit-forwarding'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
-import {
-  type ForwardingProgress,
-  forwardingConfigKey,
-  forwardingConfigOf,
-  forwardingProgressKey,
-  forwardingProgressOf,
-} from '../audit/forwarding.ts'
+import { type ForwardingProgress, forwardingConfigOf } from '../audit/forwarding.ts'
 import { storeSetting } from '../store-setting.ts'
 
 const set: Handler<{
@@ -20,7 +14,7 @@ const set: Handler<{
   if (previous.version !== version)
     refuse('conflict', 'Someone else changed audit forwarding; reload it and try again.')
   const { host, port } = server ?? previous.server ?? refuse('not-found', 'Audit forwarding is not set up.')
-  const progress = { ...forwardingProgressOf(applying.directory), failure: null }
+  const progress = { ...applying.directory.settings.get('audit.forwarding.progress'), failure: null }
   if (start !== null || previous.server === null) {
     progress.position = start === 'beginning' ? 0 : applying.auditSeq
     progress.deliveredAt = null
@@ -30,8 +24,8 @@ const set: Handler<{
     target: 'facility',
     detail: { host, port, ...(server !== null && { caFingerprints, fromSeq: progress.position + 1 }) },
   })
-  storeSetting(applying, forwardingConfigKey, { server, eventSeq: applying.auditSeq })
-  storeSetting(applying, forwardingProgressKey, progress)
+  storeSetting(applying, 'audit.forwarding', { server, eventSeq: applying.auditSeq })
+  storeSetting(applying, 'audit.forwarding.progress', progress)
 }
 
 /** Writes no audit event, because that event would have to be forwarded in turn. */
@@ -42,9 +36,9 @@ const saveProgress: Handler<{ version: number; progress: ForwardingProgress }> =
   const config = forwardingConfigOf(applying.directory)
   // A report about a previous configuration, or a late one from a previous leader.
   if (config.server === null || config.version !== version) return
-  if (progress.position < forwardingProgressOf(applying.directory).position) return
+  if (progress.position < applying.directory.settings.get('audit.forwarding.progress').position) return
   const position = Math.min(progress.position, applying.auditSeq)
-  storeSetting(applying, forwardingProgressKey, { ...progress, position })
+  storeSetting(applying, 'audit.forwarding.progress', { ...progress, position })
 }
 
 export const auditForwardingHandlers = {

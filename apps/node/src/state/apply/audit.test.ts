@@ -12,7 +12,7 @@ import { encodeKey, type Signer } from '../audit/signed-note.ts'
 import { testSigner } from '../audit/signer-fixture.ts'
 import { commandTypes, systemActor } from '../commands.ts'
 import { TestMachine } from '../machine-fixture.ts'
-import { disputesSetting, recentCheckpoints } from './audit.ts'
+import { recentCheckpoints } from './audit.ts'
 
 const origin = originOf('ab'.repeat(32))
 const dayMs = 24 * 3600_000
@@ -193,7 +193,7 @@ describe('a dispute', () => {
   test('is told once for each node and ends when the node confirms again', () => {
     using facility = new Facility()
     const root = rootAt(99).toString('base64')
-    const disputes = () => facility.machine.directory.setting(disputesSetting, [])
+    const disputes = () => facility.machine.directory.settings.get('audit.disputes')
     facility.checkpoint(5)
     expect(facility.control('audit.disputed', { size: 5, node: 'n_2', root }, systemActor)).toEqual(done)
     facility.checkpoint(6)

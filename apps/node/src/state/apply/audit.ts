@@ -26,26 +26,18 @@ import {
   type VerifierKey,
 } from '../audit/signed-note.ts'
 import { type Actor, systemActor } from '../commands.ts'
+import type { Setting } from '../settings/table.ts'
+import { storeSetting } from '../store-setting.ts'
 
 /** Checkpoints that are all kept; of older ones the first of each day stays. */
 export const recentCheckpoints = 1000
 const dayMs = 24 * 3600_000
-/** Setting that holds which nodes disagree. */
-export const disputesSetting = 'audit.disputes'
 export const keyAction = 'audit.key-published'
 const disputedAction = 'audit.disputed'
 const settledAction = 'audit.dispute-settled'
 
 /** A node's history differs from a checkpoint. */
-export interface Dispute {
-  node: string
-  /** The first checkpoint that it could not confirm. */
-  size: number
-  /** The root that it has in its place, base64. */
-  root: string
-  /** Milliseconds since 1970. */
-  at: number
-}
+export type Dispute = Setting<'audit.disputes'>[number]
 
 interface CheckpointRow {
   size: number
@@ -132,9 +124,12 @@ const disputed: Handler<{ size: number; node: string; root: string }> = (applyin
   const root = rootOf(p.root)
   if (root.equals(row.root))
     return refuse('bad-request', `The root hash of the node ${p.node} matches the checkpoint.`)
-  const disputes = disputesOf(applying)
+  const disputes = applying.directory.settings.get('audit.disputes')
   if (disputes.some((each) => each.node === p.node)) return
-  storeDisputes(applying, [...disputes, { node: p.node, size: p.size, root: p.root, at: applying.at }])
+  storeSetting(applying, 'audit.disputes', [
+    ...disputes,
+    { node: p.node, size: p.size, root: p.root, at: applying.at },
+  ])
   applying.audit(actor, {
     action: disputedAction,
     target: p.node,
@@ -145,11 +140,12 @@ const disputed: Handler<{ size: number; node: string; root: string }> = (applyin
 
 /** A node that confirms a checkpoint behind the one it could not confirm has the others' history again. */
 function settle(applying: Applying, p: { size: number; node: string }): void {
-  const disputes = disputesOf(applying)
+  const disputes = applying.directory.settings.get('audit.disputes')
   const settled = disputes.find((each) => each.node === p.node && p.size >= each.size)
   if (settled === undefined) return
-  storeDisputes(
+  storeSetting(
     applying,
+    'audit.disputes',
     disputes.filter((each) => each !== settled),
   )
   applying.audit(systemActor, {
@@ -157,20 +153,6 @@ function settle(applying: Applying, p: { size: number; node: string }): void {
     target: p.node,
     detail: { size: settled.size, confirmed: p.size },
   })
-}
-
-function disputesOf(applying: Applying): Dispute[] {
-  return (applying.directory.settings.get(disputesSetting)?.value ?? []) as Dispute[]
-}
-
-function storeDisputes(applying: Applying, disputes: Dispute[]): void {
-  applying.run(
-    'INSERT INTO setting (key, value, updatedAt) VALUES (?, ?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value, version = version + 1, updatedAt = excluded.updatedAt',
-    disputesSetting,
-    JSON.stringify(disputes),
-    applying.at,
-  )
-  applying.changed('setting', disputesSetting)
 }
 
 function checkpointOf(applying: Applying, size: number): CheckpointRow {

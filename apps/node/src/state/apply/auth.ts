@@ -7,6 +7,7 @@ import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import { sessionLife } from '../session-life.ts'
+import type { Setting, SettingValue } from '../settings/table.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { askForPassword, passwordChosen } from './past.ts'
 import { endSessions, insertPerson, type PersonAddPayload, personOf } from './people.ts'
@@ -275,7 +276,7 @@ export interface FacilityPayload {
   caFingerprint: string
   owner: PersonAddPayload
   recoveryCodeHashes: string[]
-  settings: Record<string, unknown>
+  settings: { policy?: Setting<'policy'>; domain?: SettingValue<'domain'> }
 }
 
 const createFacility: Handler<FacilityPayload> = (applying, p, actor) => {

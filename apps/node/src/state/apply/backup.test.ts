@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { restoredFrom } from '../branches.ts'
 import { idOf, TestMachine } from '../machine-fixture.ts'
-import { backupSettingKeys, keptProofs, type Proofs } from './backup.ts'
+import { keptProofs } from './backup.ts'
 
 const made = {
   node: idOf('n', 1),
@@ -21,7 +21,7 @@ test('two people cannot overwrite each other’s settings unseen', () => {
   expect(set(0, 3)).toEqual({ value: null })
   expect(set(0, 4)).toMatchObject({ refused: ['conflict', expect.any(String)] })
   expect(set(1, 5)).toEqual({ value: null })
-  expect(machine.machine.directory.setting(backupSettingKeys.settings, {})).toEqual({ keep: 5 })
+  expect(machine.machine.directory.settings.get('backup')).toEqual({ keep: 5 })
 })
 
 test('the key that signs backups is neither among the settings nor in the audit log', () => {
@@ -29,8 +29,8 @@ test('the key that signs backups is neither among the settings nor in the audit 
   const key = { recipient: 'age1', signingKey: 'c0ffee'.repeat(10) }
   expect(machine.control('backup.key', { version: 0, ...key })).toEqual({ value: null })
   const { directory } = machine.machine
-  expect(directory.setting(backupSettingKeys.signing, null)).toEqual(key)
-  expect(directory.setting(backupSettingKeys.settings, null)).toEqual({ recipient: 'age1' })
+  expect(directory.settings.get('backup-signing')).toEqual(key)
+  expect(directory.settings.get('backup')).toEqual({ recipient: 'age1' })
   const events = machine.db.prepare('SELECT event FROM audit_event').pluck().all().join()
   expect(events).toContain('backup.key-set')
   expect(events).not.toContain('c0ffee')
@@ -45,7 +45,7 @@ test('proofs are bounded, and the newest stay', () => {
       index: n,
       auditSeq: n,
     })
-  const proofs = machine.machine.directory.setting<Proofs>(backupSettingKeys.proofs, {})
+  const proofs = machine.machine.directory.settings.get('backup-proofs')
   expect(Object.keys(proofs)).toHaveLength(keptProofs)
   expect(proofs[String(keptProofs + 5).padStart(64, '0')]).toBeDefined()
 })
@@ -70,7 +70,7 @@ test('a restored state has one node, no sessions and no open invitation; devices
   expect(directory.sessions.size).toBe(0)
   expect(directory.devices.size).toBe(devices)
   expect(machine.db.prepare('SELECT count(*) FROM invitation').pluck().get()).toBe(0)
-  expect(directory.setting(backupSettingKeys.made, null)).toEqual({})
+  expect(directory.settings.get('backup-made')).toEqual({})
   expect(machine.control('backup.restored', payload)).toMatchObject({
     refused: ['conflict', expect.any(String)],
   })

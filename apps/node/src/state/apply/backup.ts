@@ -4,29 +4,14 @@ import type { BackupCopy, BackupMade, BackupSettingsInput } from '@holdfast/api/
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch } from '../branches.ts'
 import type { Directory } from '../directory.ts'
+import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
 import { forgetUnsent } from './files.ts'
 import { type NewNode, takeOver } from './take-over.ts'
 
-export const backupSettingKeys = {
-  settings: 'backup',
-  signing: 'backup-signing',
-  made: 'backup-made',
-  proofs: 'backup-proofs',
-  outside: 'backup-outside',
-} as const
-
 /** The public half of the recovery key on paper, for which backups and files are encrypted; null: there is none. */
-export const recoveryRecipient = (directory: Pick<Directory, 'setting'>): string | null =>
-  directory.setting<{ recipient?: string | null }>(backupSettingKeys.settings, {}).recipient ?? null
-
-export interface Proof {
-  at: number
-  file: string
-  index: number
-}
-/** By SHA-256 of the file. */
-export type Proofs = Record<string, Proof>
+export const recoveryRecipient = (directory: Pick<Directory, 'settings'>): string | null =>
+  directory.settings.get('backup').recipient ?? null
 
 /** Proofs that are kept: more than a facility keeps backups. */
 export const keptProofs = 200
@@ -34,13 +19,12 @@ export const keptProofs = 200
 type Change = Omit<BackupSettingsInput, 'version'> & { recipient?: string }
 
 const configure: Handler<{ version: number; change: Change }> = (applying, p, actor) => {
-  const current = applying.directory.settings.get(backupSettingKeys.settings)
-  if ((current?.version ?? 0) !== p.version)
+  if (applying.directory.settings.version('backup') !== p.version)
     refuse('conflict', 'Someone else changed the backup settings; reload them and try again.')
-  const before = (current?.value ?? {}) as Record<string, unknown>
+  const before: Record<string, unknown> = applying.directory.settings.get('backup')
   // The schedule counts from here on where no backup was made yet.
   const since = p.change.schedule === undefined ? {} : { scheduledAt: applying.at }
-  storeSetting(applying, backupSettingKeys.settings, { ...before, ...p.change, ...since })
+  storeSetting(applying, 'backup', { ...before, ...p.change, ...since })
   const { recipient } = p.change
   applying.audit(actor, {
     action: recipient === undefined ? 'backup.settings-changed' : 'backup.key-set',
@@ -51,20 +35,14 @@ const configure: Handler<{ version: number; change: Change }> = (applying, p, ac
   })
 }
 
-/** The secret by which backups for a recovery key are signed. */
-export interface SigningKey {
-  recipient: string
-  signingKey: string
-}
-
 /** A new recovery key. Its signing key stands apart from the settings, which are shown and audited. */
-const key: Handler<SigningKey & { version: number }> = (
+const key: Handler<Setting<'backup-signing'> & { version: number }> = (
   applying,
   { version, recipient, signingKey },
   actor,
 ) => {
   configure(applying, { version, change: { recipient } }, actor)
-  storeSetting(applying, backupSettingKeys.signing, { recipient, signingKey })
+  storeSetting(applying, 'backup-signing', { recipient, signingKey })
 }
 
 /** A node made a backup. */
@@ -73,10 +51,10 @@ const made: Handler<Omit<BackupMade, 'at'> & { caughtUp: boolean; scheduled: boo
   { caughtUp, scheduled, ...p },
   actor,
 ) => {
-  const known = applying.directory.setting<Record<string, BackupMade>>(backupSettingKeys.made, {})
+  const known = applying.directory.settings.get('backup-made')
   const { nodes } = applying.directory
   const members = Object.entries(known).filter(([id]) => nodes.has(id))
-  storeSetting(applying, backupSettingKeys.made, {
+  storeSetting(applying, 'backup-made', {
     ...Object.fromEntries(members),
     [p.node]: { ...p, at: applying.at },
   })
@@ -100,10 +78,10 @@ const proven: Handler<{ file: string; sha256: string; index: number; auditSeq: n
   p,
   actor,
 ) => {
-  const known = applying.directory.setting<Proofs>(backupSettingKeys.proofs, {})
+  const known = applying.directory.settings.get('backup-proofs')
   const all = Object.entries({ ...known, [p.sha256]: { at: applying.at, file: p.file, index: p.index } })
   const newest = all.toSorted(([, a], [, b]) => b.at - a.at).slice(0, keptProofs)
-  storeSetting(applying, backupSettingKeys.proofs, Object.fromEntries(newest))
+  storeSetting(applying, 'backup-proofs', Object.fromEntries(newest))
   applying.audit(actor, {
     action: 'backup.proven',
     target: p.sha256.slice(0, 16),
@@ -113,10 +91,10 @@ const proven: Handler<{ file: string; sha256: string; index: number; auditSeq: n
 
 /** A backup is outside the machine that made it; the newest such one is kept. */
 const copied: Handler<Omit<BackupCopy, 'at' | 'by'>> = (applying, p, actor) => {
-  const known = applying.directory.setting<BackupCopy | null>(backupSettingKeys.outside, null)
+  const known = applying.directory.settings.get('backup-outside')
   // One that is dated ahead would hide how old all later ones are.
   if (known === null || known.createdAt <= p.createdAt || known.createdAt > applying.at)
-    storeSetting(applying, backupSettingKeys.outside, { ...p, at: applying.at, by: actor.name })
+    storeSetting(applying, 'backup-outside', { ...p, at: applying.at, by: actor.name })
   applying.audit(actor, {
     action: 'backup.copied',
     target: p.sha256.slice(0, 16),
@@ -151,7 +129,7 @@ const restored: Handler<RestoredPayload> = (applying, p, actor) => {
   if (applying.directory.nodes.has(p.node.id))
     refuse('conflict', 'A backup must be restored under a new node id.')
   const { removed, sessions } = takeOver(applying, p.node)
-  storeSetting(applying, backupSettingKeys.made, {})
+  storeSetting(applying, 'backup-made', {})
   beginBranch(applying.db, { id: p.node.id, at: applying.at })
   applying.changed('branch', p.node.id)
   forgetUnsent(applying)

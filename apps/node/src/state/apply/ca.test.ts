@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { caChangeOf, knownNames } from '../ca-change.ts'
+import { knownNames } from '../ca-change.ts'
 import { commandTypes } from '../commands.ts'
 import { owner, TestMachine } from '../machine-fixture.ts'
 
@@ -25,12 +25,12 @@ test('one CA at a time takes the place of another, with the domain', () => {
     refused: ['conflict', expect.any(String)],
   })
   expect(machine.control('ca.end', { lifeMs: 0 })).toEqual({ value: null })
-  expect(knownNames(directory, caChangeOf(directory)?.endsAt ?? 0)).toMatchObject({ isOverlap: false })
+  expect(knownNames(directory, directory.settings.get('ca')?.endsAt ?? 0)).toMatchObject({ isOverlap: false })
   expect(machine.control('ca.end', { lifeMs: 1000 })).toMatchObject({
     refused: ['conflict', expect.any(String)],
   })
   expect(machine.control('ca.replace', { ...change, former: 'new', lifeMs: 1000 })).toEqual({ value: null })
-  expect(caChangeOf(directory)).toMatchObject({ former: 'new', formerDomain: 'new.internal' })
+  expect(directory.settings.get('ca')).toMatchObject({ former: 'new', formerDomain: 'new.internal' })
 })
 
 test('regression: the overlap of a node that was off for long does not end when its clock is confirmed', () => {
@@ -56,5 +56,5 @@ test.each([{ certificate: '' }, { domain: 7 }, { lifeMs: -1 }, { lifeMs: 'x' }])
   expect(machine.control('ca.replace', { ...change, lifeMs: 1000, ...wrong })).toMatchObject({
     refused: ['bad-request', expect.any(String)],
   })
-  expect(caChangeOf(machine.machine.directory)).toBeNull()
+  expect(machine.machine.directory.settings.get('ca')).toBeNull()
 })

@@ -1,6 +1,6 @@
 import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
-import { beingReplaced, type CaChange, caChangeOf, caSetting } from '../ca-change.ts'
+import { beingReplaced, type CaChange } from '../ca-change.ts'
 import { storeSetting } from '../store-setting.ts'
 
 const maxPemCharacters = 8000
@@ -25,10 +25,10 @@ const replace: Handler<ReplacePayload> = (applying, p, actor) => {
   if (![certificate, bridge, former, domain].every(isText) || !isLife(p.lifeMs))
     refuse('bad-request', 'A new CA needs its certificates, a domain and an overlap in ms.')
   const now = nowOf(applying)
-  if ((caChangeOf(applying.directory)?.endsAt ?? 0) > now) throw beingReplaced()
-  const formerDomain = applying.directory.setting<string | null>('domain', null)
+  if ((applying.directory.settings.get('ca')?.endsAt ?? 0) > now) throw beingReplaced()
+  const formerDomain = applying.directory.settings.get('domain')
   const endsAt = endOf(applying, p.lifeMs)
-  storeSetting(applying, caSetting, { certificate, bridge, former, formerDomain, endsAt } satisfies CaChange)
+  storeSetting(applying, 'ca', { certificate, bridge, former, formerDomain, endsAt })
   storeSetting(applying, 'domain', domain)
   applying.audit(actor, {
     action: 'facility.ca-replaced',
@@ -38,12 +38,12 @@ const replace: Handler<ReplacePayload> = (applying, p, actor) => {
 }
 
 const end: Handler<{ lifeMs: number }> = (applying, p, actor) => {
-  const current = caChangeOf(applying.directory)
+  const current = applying.directory.settings.get('ca')
   const now = nowOf(applying)
   if (current === null || current.endsAt <= now) return refuse('conflict', 'No CA is being replaced.')
   if (!isLife(p.lifeMs)) refuse('bad-request', 'The overlap must be a duration in ms.')
   const endsAt = endOf(applying, p.lifeMs)
-  storeSetting(applying, caSetting, { ...current, endsAt } satisfies CaChange)
+  storeSetting(applying, 'ca', { ...current, endsAt })
   applying.audit(actor, {
     action: 'facility.ca-overlap-changed',
     target: 'ca',

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { commandTypes } from '../commands.ts'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
-import { rotationOf } from '../rotation.ts'
 
 const hash = 'ab'.repeat(32)
 const node = {
@@ -70,7 +69,7 @@ test('a node that founds another cluster forgets the keys of the one before', ()
   using machine = new TestMachine().setUp()
   const { directory } = machine.machine
   machine.control('interconnect.begin', { id: hash, urgent: false })
-  expect(rotationOf(directory)).toMatchObject({ id: hash, no: 1 })
+  expect(directory.settings.get('interconnect')).toMatchObject({ id: hash, no: 1 })
   machine.control('cluster.created', { generation: '1-aa', node: 'n_1' })
-  expect(rotationOf(directory)).toBeNull()
+  expect(directory.settings.get('interconnect')).toBeNull()
 })

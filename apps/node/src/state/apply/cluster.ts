@@ -3,7 +3,6 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import { beginBranch, beginForkedBranch } from '../branches.ts'
 import type { NodeRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
-import { rotationOf, rotationSetting } from '../rotation.ts'
 import { storeSetting } from '../store-setting.ts'
 import { grantOf } from './grant-of.ts'
 
@@ -211,7 +210,7 @@ const revokeInvitation: Handler<{ id: string }> = (applying, p, actor) => {
 
 /** A single node has become the first member of a cluster. It may have been in another one, whose keys are over. */
 const created: Handler<{ generation: string; node: string }> = (applying, p, actor) => {
-  if (rotationOf(applying.directory) !== null) storeSetting(applying, rotationSetting, null)
+  if (applying.directory.settings.get('interconnect') !== null) storeSetting(applying, 'interconnect', null)
   applying.audit(actor, {
     action: 'cluster.created',
     target: p.node,

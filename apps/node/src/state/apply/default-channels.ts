@@ -1,7 +1,7 @@
 /** Default channels: new people join them. */
 import { limits } from '@holdfast/api/contract/limits'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
-import { defaultChannelIds, defaultChannelsSetting, joinsDefaultChannels } from '../default-channels.ts'
+import { joinsDefaultChannels } from '../default-channels.ts'
 import { storeSetting } from '../store-setting.ts'
 import { changeMembers, readFrom } from './members.ts'
 
@@ -24,7 +24,7 @@ export function joinDefaultChannels(applying: Applying, personId: string, deferr
   const { directory } = applying
   const person = directory.people.get(personId)
   if (person === undefined || !joinsDefaultChannels(person)) return []
-  return defaultChannelIds(directory).flatMap((channelId) => {
+  return directory.settings.get('defaultChannels').flatMap((channelId) => {
     const channel = directory.channels.get(channelId)
     if (channel === undefined || channel.archivedAt !== null) return []
     insertMember(applying, channelId, personId)
@@ -44,7 +44,7 @@ const setDefault: Handler<{ id: string; isDefault: boolean; addEveryone: boolean
   const channel = directory.channels.get(p.id)
   if (channel === undefined || channel.kind === 'direct')
     return refuse('not-found', 'There is no such channel.')
-  const others = defaultChannelIds(directory).filter((id) => id !== p.id)
+  const others = directory.settings.get('defaultChannels').filter((id) => id !== p.id)
   if (p.isDefault) {
     if (channel.kind === 'group')
       refuse(
@@ -55,7 +55,7 @@ const setDefault: Handler<{ id: string; isDefault: boolean; addEveryone: boolean
     if (others.length >= limits.defaultChannels)
       refuse('too-many', `A facility can have at most ${limits.defaultChannels} default channels.`)
   }
-  storeSetting(applying, defaultChannelsSetting, p.isDefault ? [...others, p.id] : others)
+  storeSetting(applying, 'defaultChannels', p.isDefault ? [...others, p.id] : others)
   // The order of the directory differs between nodes.
   const added = (p.isDefault && p.addEveryone ? [...directory.people.values()] : [])
     .filter((each) => each.status === 'active' && joinsDefaultChannels(each) && !channel.members.has(each.no))

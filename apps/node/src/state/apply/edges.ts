@@ -2,7 +2,8 @@
 import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { EdgeRecord } from '../directory.ts'
-import { storeSetting } from '../store-setting.ts'
+import type { Setting } from '../settings/table.ts'
+import { deleteSetting, storeSetting } from '../store-setting.ts'
 import { grantOf } from './grant-of.ts'
 import { awayMs, endSessionsThrough, formerEdge, markSince, nextEdgeNo, rememberEdge } from './lost-edges.ts'
 import { noteShown } from './places.ts'
@@ -141,11 +142,9 @@ export function noteShownAtEdge(applying: Applying, sessionId: string, edgeId: s
   )
 }
 
-export const offlineUsersSetting = (edgeId: string): string => `offline-users:${edgeId}`
-
 /** The edge node's latest report on who can sign in there during an outage. */
-const offlineUsers: Handler<{ id: string; report: object }> = (applying, p) => {
-  storeSetting(applying, offlineUsersSetting(edgeOf(applying, p.id).id), p.report)
+const offlineUsers: Handler<{ id: string; report: Setting<'offline-users:'> }> = (applying, p) => {
+  storeSetting(applying, `offline-users:${edgeOf(applying, p.id).id}`, p.report)
 }
 
 /** What its line carries. */
@@ -204,8 +203,7 @@ const remove: Handler<RemovePayload> = (applying, p, actor) => {
 function forget(applying: Applying, id: string): void {
   applying.run('DELETE FROM edge WHERE id = ?', id)
   applying.changed('edge', id)
-  if (applying.run('DELETE FROM setting WHERE key = ?', offlineUsersSetting(id)).changes > 0)
-    applying.changed('setting', offlineUsersSetting(id))
+  deleteSetting(applying, `offline-users:${id}`)
 }
 
 /** @param by name of who made them; absent: all */

@@ -4,10 +4,8 @@
  */
 import type { Applying, Handler, Handlers } from '../applying.ts'
 import type { PersonRecord } from '../directory.ts'
-import { erasedFileName, erasedPersonName, scrubbedSetting, unscrubbedPeople } from '../erased.ts'
-import { rolloutSetting } from '../rollout.ts'
+import { erasedFileName, erasedPersonName, unscrubbedPeople } from '../erased.ts'
 import { storeSetting } from '../store-setting.ts'
-import { backupSettingKeys } from './backup.ts'
 import { scrubExpiredFiles } from './erased-files.ts'
 import { addedNoticeSql, parseAddedNotice } from './members.ts'
 
@@ -38,8 +36,8 @@ export function scrubNames(
   scrubChannelNotices(applying, erased)
   scrubUndelivered(applying, erased, [...fileNames, ...scrubExpiredFiles(applying, nos)])
   for (const login of erased.flatMap(({ logins }) => logins)) scrubLogin(applying, login)
-  const before = applying.directory.setting<number[]>(scrubbedSetting, [])
-  storeSetting(applying, scrubbedSetting, [...before, ...nos])
+  const before = applying.directory.settings.get('scrubbed-people')
+  storeSetting(applying, 'scrubbed-people', [...before, ...nos])
 }
 
 function formerNames(applying: Applying, person: PersonRecord): FormerNames {
@@ -151,8 +149,8 @@ function scrubLogin(applying: Applying, login: string): void {
     const sql = `UPDATE ${kind} SET ${column} = ? WHERE ${column} = ? RETURNING id`
     for (const { id } of applying.all<{ id: string }>(sql, ...names)) applying.changed(kind, id)
   }
-  for (const key of [backupSettingKeys.outside, rolloutSetting]) {
-    const value = applying.directory.setting<{ by?: string } | null>(key, null)
+  for (const key of ['backup-outside', 'rollout'] as const) {
+    const value = applying.directory.settings.get(key)
     if (value?.by === login) storeSetting(applying, key, { ...value, by: erasedPersonName })
   }
 }

@@ -27,7 +27,7 @@ function add(machine: TestMachine, kind: FactorKind, actor = annaActor): string 
 const personIn = (machine: TestMachine, id = anna) => machine.machine.directory.people.get(id)!
 
 function setRules(machine: TestMachine, factorRules: object, at?: number): void {
-  const version = machine.machine.directory.settings.get('policy')?.version ?? 0
+  const version = machine.machine.directory.settings.version('policy')
   const payload = { version, policy: { factorRules }, facility: null }
   const { outcomes } = machine.apply([[commandTypes.control, 'settings.update', owner, payload]], at)
   expect(outcomes).toEqual([{ value: null }])

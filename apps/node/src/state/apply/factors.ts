@@ -19,8 +19,6 @@ export const codeWindow = 2
 const maxSpent = 64
 /** Factors of one person. */
 const maxFactors = 10
-/** The key that seals secrets of factors, itself sealed for the nodes. */
-export const factorKeySetting = 'factors.key'
 
 export interface FactorRow {
   id: string
@@ -285,8 +283,7 @@ const ask: Handler<{ people: string[] }> = (applying, { people }, actor) => {
 
 /** The first one stays: several nodes may offer one at the same time. */
 const keepKey: Handler<{ sealed: string; before: string | null }> = (applying, { sealed, before }) => {
-  if (applying.directory.setting(factorKeySetting, null) === before)
-    storeSetting(applying, factorKeySetting, sealed)
+  if (applying.directory.settings.get('factors.key') === before) storeSetting(applying, 'factors.key', sealed)
 }
 
 export const factorHandlers = {

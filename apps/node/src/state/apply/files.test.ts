@@ -311,7 +311,7 @@ test('nobody gets more room than the rules give, however many uploads were begun
   using machine = new TestMachine().setUp().populate()
   const rules = { largestFileMb: 2048, personFilesGb: 1, channelFilesGb: 0, facilityFilesGb: 0 }
   const setRules = (policy: object) => {
-    const version = machine.machine.directory.settings.get('policy')?.version ?? 0
+    const version = machine.machine.directory.settings.version('policy')
     expect(machine.control('settings.update', { version, policy, facility: null })).not.toHaveProperty(
       'refused',
     )

@@ -26,7 +26,7 @@ const person = (n: number, role: string, kind = 'person') => ({
 })
 
 function settings(machine: TestMachine, policy: object, facility: string | null = null) {
-  return { version: machine.machine.directory.settings.get('policy')?.version, policy, facility }
+  return { version: machine.machine.directory.settings.version('policy'), policy, facility }
 }
 
 test('a settings grant changes only the settings that it names', () => {

@@ -7,13 +7,7 @@ import { directKeyOf, groupKeyOf } from '../direct-pairs.ts'
 import type { ChannelRecord } from '../directory.ts'
 import { facilitySettings } from '../facility-settings.ts'
 import { type ImportedEntry, storeEntries } from '../imports/import-entries.ts'
-import {
-  importMatches,
-  isUnfinishedImport,
-  matchesSetting,
-  notImportedSql,
-  unfinishedArchivedAt,
-} from '../imports/imported.ts'
+import { isUnfinishedImport, notImportedSql, unfinishedArchivedAt } from '../imports/imported.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import { storeSetting } from '../store-setting.ts'
 import { demandDirectSize, findOrCreateDirect, insertChannel, insertMember, nameFree } from './channels.ts'
@@ -102,14 +96,14 @@ const addPeople: Handler<{ importId: string; people: ImportedPerson[] }> = (appl
 /** Remembered, so that a later import gives the user's messages to the same person and does not double them. */
 const matchPeople: Handler<{ importId: string; matches: ImportMatch[] }> = (applying, p, actor) => {
   demandImporter(applying, actor)
-  const matches = { ...importMatches(applying.directory) }
+  const matches = { ...applying.directory.settings.get('import.matches') }
   for (const { id, personId } of p.matches) {
     if (Object.hasOwn(matches, id)) continue
     const detail = { name: personOf(applying, personId).name, import: p.importId }
     matches[id] = personId
     applying.audit(actor, { action: 'import.person-matched', target: personId, detail })
   }
-  storeSetting(applying, matchesSetting, matches)
+  storeSetting(applying, 'import.matches', matches)
 }
 
 export type ImportedChannel =

@@ -1,21 +1,15 @@
 /** Records the outcome of a directory sync. The changes to accounts are separate commands with their own audit events. */
 import type { AuditFields, Handler, Handlers } from '../applying.ts'
 import { systemActor } from '../commands.ts'
-import {
-  afterAttempt,
-  type LdapSyncAttempt,
-  type LdapSyncState,
-  ldapSyncKey,
-  ldapSyncStateOf,
-} from '../identities/ldap-sync-state.ts'
+import { afterAttempt, type LdapSyncAttempt, type LdapSyncState } from '../identities/ldap-sync-state.ts'
 import { storeSetting } from '../store-setting.ts'
 
 const record: Handler<LdapSyncAttempt> = (applying, attempt, actor) => {
-  const previous = ldapSyncStateOf(applying.directory)
+  const previous = applying.directory.settings.get('ldap.sync')
   // A scheduled sync without news would fill the audit log.
   if (actor.id !== systemActor.id || isNews(previous, attempt))
     applying.audit(actor, { target: 'facility', ...eventOf(attempt) })
-  storeSetting(applying, ldapSyncKey, afterAttempt(previous, attempt, applying.at))
+  storeSetting(applying, 'ldap.sync', afterAttempt(previous, attempt, applying.at))
 }
 
 function isNews({ hold, failure }: LdapSyncState, attempt: LdapSyncAttempt): boolean {

@@ -1,13 +1,9 @@
 /** The connection to the site's LDAP directory. */
 import type { LdapConfig } from '@holdfast/api/contract/ldap'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
-import {
-  ldapConfigOf,
-  ldapConfigVersion,
-  ldapSettingKey,
-  type StoredLdap,
-} from '../identities/ldap-settings.ts'
-import { ldapSyncKey, neverSynced } from '../identities/ldap-sync-state.ts'
+import { ldapConfigOf } from '../identities/ldap-settings.ts'
+import { neverSynced } from '../identities/ldap-sync-state.ts'
+import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
 
 type Mapping = LdapConfig['mappings'][number]
@@ -16,7 +12,7 @@ type Mapping = LdapConfig['mappings'][number]
 const maxAuditedMappings = 20
 
 function checkVersion({ directory }: Applying, version: number): void {
-  if (ldapConfigVersion(directory) !== version)
+  if (directory.settings.version('ldap.config') !== version)
     refuse('conflict', 'Someone else changed the directory settings; reload them and try again.')
 }
 
@@ -32,7 +28,7 @@ const difference = (mappings: readonly Mapping[], others: readonly Mapping[]): M
 
 const set: Handler<{
   version: number
-  stored: StoredLdap
+  stored: Setting<'ldap.config'>
   caFingerprints: string[]
   hasNewPassword: boolean
 }> = (applying, { version, stored, caFingerprints, hasNewPassword }, actor) => {
@@ -49,7 +45,7 @@ const set: Handler<{
       const targets = [group && `group ${groups.get(group)?.name ?? group}`, role && `role ${role}`]
       return `${external.slice(0, 256)}: ${targets.filter(Boolean).join(', ')}`
     })
-  storeSetting(applying, ldapSettingKey, stored)
+  storeSetting(applying, 'ldap.config', stored)
   if (settings.offlineHours === 0) dropCachedPasswords(applying)
   applying.audit(actor, {
     action: 'directory.configured',
@@ -69,8 +65,8 @@ const set: Handler<{
 const remove: Handler<{ version: number }> = (applying, { version }, actor) => {
   checkVersion(applying, version)
   const { urls } = ldapConfigOf(applying.directory) ?? refuse('not-found', 'No directory is connected.')
-  storeSetting(applying, ldapSettingKey, null)
-  storeSetting(applying, ldapSyncKey, neverSynced)
+  storeSetting(applying, 'ldap.config', null)
+  storeSetting(applying, 'ldap.sync', neverSynced)
   dropCachedPasswords(applying)
   applying.audit(actor, { action: 'directory.removed', target: 'facility', detail: { urls } })
 }

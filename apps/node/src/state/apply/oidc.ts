@@ -1,6 +1,6 @@
 /** The configuration of single sign-on, and the audit events of refused sign-ins. */
 import { type Handler, type Handlers, refuse } from '../applying.ts'
-import { type OidcSetting, oidcSettingKey, oidcSettingOf } from '../identities/oidc.ts'
+import { type OidcSetting, oidcSettingOf } from '../identities/oidc.ts'
 import { storeSetting } from '../store-setting.ts'
 
 const set: Handler<OidcSetting & { caFingerprints: string[] }> = (
@@ -33,7 +33,7 @@ const set: Handler<OidcSetting & { caFingerprints: string[] }> = (
       }),
     },
   })
-  storeSetting(applying, oidcSettingKey, { config, sealedSecret })
+  storeSetting(applying, 'oidc', { config, sealedSecret })
 }
 
 /** The provider authenticated a user whom the facility did not admit. */

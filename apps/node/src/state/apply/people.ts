@@ -15,7 +15,7 @@ import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import { dropProfile } from '../profiles.ts'
-import { dropSnmpUser } from '../snmp-user.ts'
+import { deleteSetting } from '../store-setting.ts'
 import { closeCompleteAlarms } from './alarms.ts'
 import { joinDefaultChannels } from './default-channels.ts'
 import { dropConnectionRecords } from './device-connections.ts'
@@ -251,7 +251,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   dropGivenPowers(applying, person)
   dropSetAside(applying, id)
   dropPreferences(applying, id)
-  dropSnmpUser(applying, id)
+  deleteSetting(applying, `snmp.user.${id}`)
   dropProfile(applying, id)
   applying.run('DELETE FROM identity WHERE personId = ?', id)
   applying.run('DELETE FROM factor WHERE personId = ?', id)

@@ -1,13 +1,6 @@
 /** What the state knows of the rotation of the authority between the nodes. */
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
-import {
-  type Rotation,
-  type RotationEvent,
-  rotationOf,
-  rotationSetting,
-  rotationTransitions,
-  stateIn,
-} from '../rotation.ts'
+import { type Rotation, type RotationEvent, rotationTransitions, stateIn } from '../rotation.ts'
 import { storeSetting } from '../store-setting.ts'
 
 const idPattern = /^[\da-f]{64}$/
@@ -19,18 +12,18 @@ const memberStates = ({ directory }: Applying, rotation: Pick<Rotation, 'nodes'>
 const begin: Handler<{ id: string; urgent: boolean }> = (applying, p, actor) => {
   if (typeof p.id !== 'string' || !idPattern.test(p.id))
     refuse('bad-request', 'A CA id must be the SHA-256 of its key in hex.')
-  const current = rotationOf(applying.directory)
+  const current = applying.directory.settings.get('interconnect')
   // Its key may be lost with the node that made it; once somebody has it, it goes on.
   if (current?.state === 'running' && memberStates(applying, current).some((state) => state !== 'waiting'))
     refuse('conflict', 'The cluster CA is already being rotated.')
-  storeSetting(applying, rotationSetting, {
+  storeSetting(applying, 'interconnect', {
     id: p.id,
     no: (current?.no ?? 0) + 1,
     urgent: p.urgent === true,
     startedAt: applying.at,
     state: 'running',
     nodes: {},
-  } satisfies Rotation)
+  })
   applying.audit(actor, {
     action: 'cluster.authority-begun',
     target: 'nodes',
@@ -51,15 +44,15 @@ const step: Handler<{ id: string; node: string; event: RotationEvent }> = (apply
     memberStates(applying, rotation).some((each) => each === 'waiting' || each === 'asked')
   )
     refuse('conflict', 'Another node must complete its rotation step first.')
-  storeSetting(applying, rotationSetting, {
+  storeSetting(applying, 'interconnect', {
     ...rotation,
     nodes: { ...rotation.nodes, [p.node]: state },
-  } satisfies Rotation)
+  })
 }
 
 /** Absent nodes are not waited for any more. */
 const hurry: Handler<{ id: string }> = (applying, p) => {
-  storeSetting(applying, rotationSetting, { ...current(applying, p.id), urgent: true } satisfies Rotation)
+  storeSetting(applying, 'interconnect', { ...current(applying, p.id), urgent: true })
 }
 
 const end: Handler<{ id: string }> = (applying, p, actor) => {
@@ -67,7 +60,7 @@ const end: Handler<{ id: string }> = (applying, p, actor) => {
   if (rotation.state === 'done') return
   const open = memberStates(applying, rotation).some((state) => state !== 'switched' && state !== 'away')
   if (open) refuse('conflict', 'Not every node has the new cluster CA yet.')
-  storeSetting(applying, rotationSetting, { ...rotation, state: 'done' } satisfies Rotation)
+  storeSetting(applying, 'interconnect', { ...rotation, state: 'done' })
   const { nodes } = applying.directory
   const away = [...nodes.values()].filter(({ id }) => stateIn(rotation, id) === 'away')
   applying.audit(actor, {
@@ -78,7 +71,7 @@ const end: Handler<{ id: string }> = (applying, p, actor) => {
 }
 
 function current(applying: Applying, id: string): Rotation {
-  const rotation = rotationOf(applying.directory)
+  const rotation = applying.directory.settings.get('interconnect')
   if (rotation === null || rotation.id !== id)
     return refuse('conflict', 'This cluster CA has since been replaced.')
   return rotation

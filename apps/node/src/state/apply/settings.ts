@@ -1,9 +1,10 @@
 import { type Handler, type Handlers, refuse } from '../applying.ts'
+import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
 import { demandSettingsScope } from './grant-scope.ts'
 
 /** Facility-wide policy is one versioned document, so that two administrators cannot overwrite each other unseen. */
-const update: Handler<{ version: number; policy: Record<string, unknown>; facility: string | null }> = (
+const update: Handler<{ version: number; policy: Setting<'policy'>; facility: string | null }> = (
   applying,
   p,
   actor,
@@ -12,22 +13,15 @@ const update: Handler<{ version: number; policy: Record<string, unknown>; facili
     ...Object.keys(p.policy),
     ...(p.facility === null ? [] : ['facility']),
   ])
-  const current = applying.directory.settings.get('policy')
-  if (current !== undefined && current.version !== p.version)
+  const { settings } = applying.directory
+  if (settings.has('policy') && settings.version('policy') !== p.version)
     refuse('conflict', 'Someone else changed the settings; reload them and try again.')
-  const before = (current?.value ?? {}) as Record<string, unknown>
+  const before: Record<string, unknown> = settings.get('policy')
   const after = { ...before, ...p.policy }
   storeSetting(applying, 'policy', after)
-  if (p.facility !== null) {
-    applying.run(
-      "UPDATE setting SET value = ?, version = version + 1, updatedAt = ? WHERE key = 'facility'",
-      JSON.stringify(p.facility),
-      applying.at,
-    )
-    applying.changed('setting', 'facility')
-  }
+  if (p.facility !== null && settings.has('facility')) storeSetting(applying, 'facility', p.facility)
   const changed = Object.fromEntries(
-    Object.keys(p.policy).map((key) => [key, { before: before[key] ?? null, after: p.policy[key] }]),
+    Object.entries(p.policy).map(([key, value]) => [key, { before: before[key] ?? null, after: value }]),
   )
   applying.audit(actor, {
     action: 'settings.changed',

@@ -1,5 +1,3 @@
-/** The facility's time: what each node says, and a person's word. */
-import { confirmedSetting, type ToldTimes, timeSetting } from '../agreed-time.ts'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { restamp } from '../restamp.ts'
 import { storeSetting } from '../store-setting.ts'
@@ -17,9 +15,9 @@ const tell: Handler<{ node: string; now: number; certain: number }> = (applying,
   const { directory } = applying
   if (!directory.nodes.has(p.node)) refuse('not-found', 'This node is not a member of the cluster.')
   mustBeTime(p.now, p.certain)
-  const told = Object.entries(directory.setting<ToldTimes>(timeSetting, {}))
+  const told = Object.entries(directory.settings.get('time') ?? {})
   const members = Object.fromEntries(told.filter(([id]) => directory.nodes.has(id)))
-  storeSetting(applying, timeSetting, { ...members, [p.node]: { now: p.now, certain: p.certain } })
+  storeSetting(applying, 'time', { ...members, [p.node]: { now: p.now, certain: p.certain } })
 }
 
 /** A person says that it is `at`. What was stamped later, because a clock was ahead, goes back to it. */
@@ -31,8 +29,8 @@ const confirm: Handler<{ at: number }> = (applying, p, actor) => {
   const told = Object.fromEntries(
     [...applying.directory.nodes.keys()].map((id) => [id, { now: p.at, certain: p.at }]),
   )
-  storeSetting(applying, timeSetting, told)
-  storeSetting(applying, confirmedSetting, { at: p.at })
+  storeSetting(applying, 'time', told)
+  storeSetting(applying, 'time.confirmed', { at: p.at })
   applying.audit(actor, {
     action: entries === null ? 'time.confirmed' : 'time.set-back',
     target: 'time',

@@ -6,11 +6,10 @@ import { type Ability, maySpeakForServices } from '@holdfast/api/contract/policy
 import { type DeviceRule, maxTokens } from '@holdfast/api/contract/tokens'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import { deviceRuleKey } from '../device-rule.ts'
 import type { PersonRecord } from '../directory.ts'
 import { endless } from '../session-life.ts'
-import { dropSnmpUser, type StoredSnmpUser, snmpUserOf, storeSnmpUser } from '../snmp-user.ts'
-import { storeSetting } from '../store-setting.ts'
+import { type StoredSnmpUser, snmpUserOf } from '../snmp-user.ts'
+import { deleteSetting, storeSetting } from '../store-setting.ts'
 import { addMembers, groupLike, setMemberRole } from './channels.ts'
 import { demandManager } from './members.ts'
 import { closePast } from './past.ts'
@@ -178,8 +177,8 @@ const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (
     )
   const user =
     p.user ?? snmpUserOf(applying.directory, id) ?? refuse('not-found', `${name} has no SNMPv3 user.`)
-  if (p.user === null) dropSnmpUser(applying, id)
-  else storeSnmpUser(applying, id, user)
+  if (p.user === null) deleteSetting(applying, `snmp.user.${id}`)
+  else storeSetting(applying, `snmp.user.${id}`, user)
   applying.audit(actor, {
     action: p.user === null ? 'token.snmp-user-removed' : 'token.snmp-user-set',
     target: id,
@@ -200,7 +199,7 @@ const setAlarmRule: Handler<{ program: string; alarmRule: DeviceRule | null }> =
   const program = programOf(applying, p.program)
   demandDevice(program)
   const { alarmRule: rule } = p
-  storeSetting(applying, deviceRuleKey(program.id), rule)
+  storeSetting(applying, `alarms.rule.${program.id}`, rule)
   applying.audit(actor, {
     action: rule === null ? 'token.alarm-rule-removed' : 'token.alarm-rule-set',
     target: program.id,

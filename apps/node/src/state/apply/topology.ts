@@ -3,21 +3,19 @@ import { createHash } from 'node:crypto'
 import { type Drawing, maxPlaces, pictureBytes, type TopologyPicture } from '@holdfast/api/contract/topology'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
-import { drawingSetting, pictureSetting } from '../topology-settings.ts'
 
 const isShare = (value: unknown): boolean => typeof value === 'number' && value >= 0 && value <= 1
 const action = 'settings.topology-changed'
 
 const arrange: Handler<Drawing & { version: number }> = (applying, p, actor) => {
-  const current = applying.directory.settings.get(drawingSetting)
-  if ((current?.version ?? 0) !== p.version)
+  if (applying.directory.settings.version('topology') !== p.version)
     refuse('conflict', 'Someone else changed the diagram; reload it and try again.')
   const places = Object.entries(p.places)
   if (places.length > maxPlaces || Object.keys(p.networks).length > maxPlaces)
     refuse('too-many', `A diagram can have at most ${maxPlaces} positions and network names.`)
   if (!places.flatMap(([, place]) => place).every(isShare))
     refuse('bad-request', 'A position must be 2 numbers from 0 to 1.')
-  storeSetting(applying, drawingSetting, { places: p.places, networks: p.networks })
+  storeSetting(applying, 'topology', { places: p.places, networks: p.networks })
   applying.audit(actor, {
     action,
     target: 'facility',
@@ -29,7 +27,7 @@ const setPicture: Handler<{ picture: TopologyPicture | null }> = (applying, { pi
   const bytes = picture === null ? null : Buffer.from(picture.data, 'base64')
   if (bytes !== null && bytes.length > pictureBytes)
     refuse('too-large', `The image must not exceed ${pictureBytes / 1024} KB.`)
-  storeSetting(applying, pictureSetting, picture)
+  storeSetting(applying, 'topologyPicture', picture)
   const detail =
     bytes === null
       ? { picture: null }

@@ -1,13 +1,6 @@
 /** What the state knows of an update of the whole cluster. */
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
-import {
-  isUnderWay,
-  type Rollout,
-  type RolloutEvent,
-  rolloutOf,
-  rolloutSetting,
-  rolloutTransitions,
-} from '../rollout.ts'
+import { isUnderWay, type Rollout, type RolloutEvent, rolloutTransitions } from '../rollout.ts'
 import { storeSetting } from '../store-setting.ts'
 
 type Begin = Pick<
@@ -21,21 +14,22 @@ const maxReasonChars = 500
 
 const begin: Handler<Begin> = (applying, p, actor) => {
   const { directory } = applying
-  if (isUnderWay(rolloutOf(directory))) refuse('conflict', 'A rolling update is already in progress.')
+  if (isUnderWay(directory.settings.get('rollout')))
+    refuse('conflict', 'A rolling update is already in progress.')
   const nodes = p.nodes.map((id) => {
     const node = directory.nodes.get(id) ?? refuse('conflict', 'A node has since left the cluster.')
     return { id, name: node.name, state: 'waiting' as const, reason: null }
   })
   if (new Set(p.nodes).size !== directory.nodes.size)
     refuse('conflict', "The cluster's members have changed; start the update again.")
-  storeSetting(applying, rolloutSetting, {
+  storeSetting(applying, 'rollout', {
     ...p,
     nodes,
     startedAt: applying.at,
     state: 'running',
     reason: null,
     waits: null,
-  } satisfies Rollout)
+  })
   applying.audit(actor, {
     action: 'update.rollout-begun',
     target: p.version,
@@ -70,7 +64,7 @@ const step: Handler<Step> = (applying, p, actor) => {
   const changed = { ...node, state, reason }
   const nodes = rollout.nodes.map((each) => (each.id === p.node ? changed : each))
   const next = outcome({ ...rollout, nodes, waits: null }, changed)
-  storeSetting(applying, rolloutSetting, next)
+  storeSetting(applying, 'rollout', next)
   const actions = {
     ask: 'update.rollout-asked',
     confirm: 'update.rollout-updated',
@@ -90,17 +84,17 @@ const stop: Handler<{ id: string; reason: string }> = (applying, p, actor) => {
   const isAsked = rollout.nodes.some(({ state }) => state === 'asked')
   const reason = p.reason.slice(0, maxReasonChars)
   const next: Rollout = { ...rollout, state: isAsked ? 'stopping' : 'stopped', reason, waits: null }
-  storeSetting(applying, rolloutSetting, next)
+  storeSetting(applying, 'rollout', next)
   if (!isAsked) ended(applying, next, actor)
 }
 
 const wait: Handler<{ id: string; waits: string | null }> = (applying, p) => {
   const rollout = current(applying, p.id)
-  storeSetting(applying, rolloutSetting, { ...rollout, waits: p.waits?.slice(0, maxReasonChars) ?? null })
+  storeSetting(applying, 'rollout', { ...rollout, waits: p.waits?.slice(0, maxReasonChars) ?? null })
 }
 
 function current(applying: Applying, id: string): Rollout {
-  const rollout = rolloutOf(applying.directory)
+  const rollout = applying.directory.settings.get('rollout')
   if (!isUnderWay(rollout) || rollout.id !== id)
     return refuse('conflict', 'This rolling update is no longer in progress.')
   return rollout

@@ -1,13 +1,23 @@
 /** The outcome of the directory sync is a replicated setting, so that a new leader keeps the schedule and the alerts. */
-import type { LdapSyncCounts, LdapSyncHold, LdapSyncStatus } from '@holdfast/api/contract/ldap-sync'
-import type { Directory } from '../directory.ts'
 
-export const ldapSyncKey = 'ldap.sync'
+import {
+  type LdapSyncCounts,
+  type LdapSyncHold,
+  ldapSyncChangeKinds,
+  ldapSyncHold,
+} from '@holdfast/api/contract/ldap-sync'
+import * as z from 'zod'
 
-export interface LdapSyncState extends Pick<LdapSyncStatus, 'last' | 'hold' | 'failure'> {
+const counts = z.record(z.enum(ldapSyncChangeKinds), z.int())
+
+export const ldapSyncSchema = z.object({
   /** The end of the last attempt, whatever its outcome. */
-  attemptedAt: number | null
-}
+  attemptedAt: z.number().nullable(),
+  last: z.object({ at: z.number(), durationMs: z.number(), directoryUsers: z.int(), counts }).nullable(),
+  hold: ldapSyncHold.extend({ since: z.number() }).nullable(),
+  failure: z.object({ message: z.string(), since: z.number(), count: z.int() }).nullable(),
+})
+export type LdapSyncState = z.infer<typeof ldapSyncSchema>
 
 export type LdapSyncAttempt =
   | {
@@ -22,9 +32,6 @@ export type LdapSyncAttempt =
   | { outcome: 'failed'; message: string }
 
 export const neverSynced: LdapSyncState = { attemptedAt: null, last: null, hold: null, failure: null }
-
-export const ldapSyncStateOf = (directory: Pick<Directory, 'setting'>): LdapSyncState =>
-  directory.setting<LdapSyncState>(ldapSyncKey, neverSynced)
 
 export function afterAttempt(state: LdapSyncState, attempt: LdapSyncAttempt, at: number): LdapSyncState {
   switch (attempt.outcome) {

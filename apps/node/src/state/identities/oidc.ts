@@ -1,17 +1,9 @@
-/** The OpenID provider is a replicated setting. Edge nodes do not receive it. */
-import type { OidcConfig } from '@holdfast/api/contract/oidc'
 import type { Directory } from '../directory.ts'
+import type { Setting } from '../settings/table.ts'
 
-export const oidcSettingKey = 'oidc'
+export type OidcSetting = Setting<'oidc'> & { version: number }
 
-export interface OidcSetting {
-  version: number
-  config: OidcConfig | null
-  /** Null for a public client. */
-  sealedSecret: string | null
-}
-
-export const oidcSettingOf = (directory: Pick<Directory, 'setting' | 'settings'>): OidcSetting => ({
-  ...directory.setting<Omit<OidcSetting, 'version'>>(oidcSettingKey, { config: null, sealedSecret: null }),
-  version: directory.settings.get(oidcSettingKey)?.version ?? 0,
+export const oidcSettingOf = ({ settings }: Pick<Directory, 'settings'>): OidcSetting => ({
+  ...settings.get('oidc'),
+  version: settings.version('oidc'),
 })

@@ -1,5 +1,5 @@
 /** How the state marks imported content. */
-import type { ChannelRecord, Directory } from '../directory.ts'
+import type { ChannelRecord } from '../directory.ts'
 
 /**
  * `archivedAt` of a channel whose history is still being imported. It has no members and nobody can join it, so no client,
@@ -12,9 +12,3 @@ export const isUnfinishedImport = ({ archivedAt }: Pick<ChannelRecord, 'archived
 
 /** SQL condition for a row of `message` that was not imported. Quotes within a value are escaped, so only the field matches. */
 export const notImportedSql = `(data IS NULL OR instr(data, '"imported":true') = 0)`
-
-export const matchesSetting = 'import.matches'
-
-/** The existing people that users of an export were matched with, by the id that the import would have given them. */
-export const importMatches = (directory: Pick<Directory, 'setting'>): Record<string, string> =>
-  directory.setting(matchesSetting, {})

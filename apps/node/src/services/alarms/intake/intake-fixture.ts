@@ -4,6 +4,7 @@ import Database from 'better-sqlite3'
 import { createLogger } from '../../../platform/logger.ts'
 import { Metrics } from '../../../platform/metrics.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
+import { Settings } from '../../../state/settings/settings.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { Budgets } from '../../messaging/budgets/budgets.ts'
 import type { Alarm, ProtocolName } from './alarm.ts'
@@ -67,7 +68,7 @@ export class TestFacility {
       directory: {
         ...{ sessions, nodes: this.nodes, people: new Map([['p_1', this.#program]]) },
         channelsOf: () => this.channels,
-        setting: (_key: string, fallback: unknown) => fallback,
+        settings: new Settings(),
       },
       use: { used: ({ id }: { id: string }) => used.push(id) },
       sleep: (ms: number) => nextTurn().then(() => clock.advance(ms)),

@@ -10,7 +10,6 @@ import type { Logger } from '../../../platform/logger.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
 import { Networks } from '../../../platform/networks.ts'
 import { bridgeFor, knownNames } from '../../../state/ca-change.ts'
-import { deviceRuleOf } from '../../../state/device-rule.ts'
 import type { Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
 import { newestToken } from '../../../state/newest-token.ts'
 import type { Trust } from '../../../trust/files.ts'
@@ -117,7 +116,7 @@ export class Intake implements Part {
       const { program, token } = entry
       this.#o.use.used(token)
       const receivedAt = this.#o.clock.monotonic()
-      const rule = deviceRuleOf(this.#o.directory, program.id)
+      const rule = this.#o.directory.settings.get(`alarms.rule.${program.id}`)
       const received = receive(alarm, { address: plain(address), protocol, program, receivedAt }, rule)
       this.activity.received(received, program.name)
       if (received.text !== '') return await this.#queueOf(program).add(received)

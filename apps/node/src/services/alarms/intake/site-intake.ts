@@ -1,12 +1,15 @@
 import type { Part } from '../../../data/part.ts'
-import { snmpUserKey } from '../../../state/snmp-user.ts'
-import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
 import { Intake, type IntakeOptions } from './intake.ts'
 
 /** The parts with which an edge node receives alarms from devices and programs. */
 export function siteIntake(options: Omit<IntakeOptions, 'uploads' | 'snmpUsers'>) {
   const { directory, logger } = options
-  const snmpUsers = { of: (id: string) => directory.setting<SnmpCredentials | null>(snmpUserKey(id), null) }
+  const snmpUsers = {
+    of(id: string) {
+      const user = directory.settings.get(`snmp.user.${id}`)
+      return user && 'auth' in user ? user : null
+    },
+  }
   const intake = new Intake({ ...options, isEdge: true, uploads: null, snmpUsers })
   /** A program has had its acknowledgement and cannot be told. */
   const rejections: Part = {

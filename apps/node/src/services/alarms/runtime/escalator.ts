@@ -6,10 +6,10 @@ import type { Log } from '../../../log/log.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Logger } from '../../../platform/logger.ts'
-import { alarmPolicyOf, type StoredAlarmPolicy } from '../../../state/alarm-policy.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
+import type { Setting } from '../../../state/settings/table.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import type { AlarmBoard, BoardAlarm } from './alarm-board.ts'
@@ -74,7 +74,7 @@ export class Escalator {
     const expired: string[] = []
     const errors: HoldfastError[] = []
     for (const { alarm, ref } of board.open.values()) {
-      const policy = alarmPolicyOf(directory, ref.channel)
+      const policy = directory.settings.get(`alarms.policy.${ref.channel}`)
       const due = advanceSteps(alarm, policy.steps, ages)
       if (!isWritable) continue
       for (let step = 1; step <= due; step++) errors.push(...this.#postMissing(alarm.id, step, policy))
@@ -85,7 +85,7 @@ export class Escalator {
   }
 
   /** Checks every target of a step, because the node that began it may have failed, or be a site that lacks some channels. */
-  #postMissing(original: string, step: number, policy: StoredAlarmPolicy): HoldfastError[] {
+  #postMissing(original: string, step: number, policy: Setting<'alarms.policy.'>): HoldfastError[] {
     const { ages, directory, standing, clock } = this.#o
     if (standing.home?.state.isLive && ages.ageMs(original, step) < escalationLimits.siteGraceMs) return []
     const errors: HoldfastError[] = []
@@ -116,7 +116,7 @@ export class Escalator {
     return errors
   }
 
-  async #post({ original, step, target }: Escalation, policy: StoredAlarmPolicy): Promise<void> {
+  async #post({ original, step, target }: Escalation, policy: Setting<'alarms.policy.'>): Promise<void> {
     const { board, directory, conversations, log, standing } = this.#o
     const clientId = escalationClientId(original, step, target)
     if (board.overlay.get(alarmId({ from: policy.senderId ?? '', id: clientId })) !== undefined) return

@@ -14,7 +14,7 @@ import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { Job, ReportedError } from '../../../platform/jobs/job.ts'
-import { forwardingConfigOf, forwardingProgressOf } from '../../../state/audit/forwarding.ts'
+import { forwardingConfigOf } from '../../../state/audit/forwarding.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import { auditHead } from '../audit-head.ts'
 import { deliver } from './deliver.ts'
@@ -61,7 +61,7 @@ export class AuditForwarding implements Part {
       leads: () => standing.leads(),
       config: () => forwardingConfigOf(directory),
       head: this.#head,
-      saved: () => forwardingProgressOf(directory),
+      saved: () => directory.settings.get('audit.forwarding.progress'),
       save: (version, progress) =>
         proposer.propose('audit.saveForwardingProgress', systemActor, { version, progress }),
       send: (server, fromSeq, toSeq) =>
@@ -112,7 +112,7 @@ export class AuditForwarding implements Part {
   #status(): AuditForwardingStatus {
     const { version, server } = forwardingConfigOf(this.#o.directory)
     if (server === null) return { version, server, position: 0, backlog: 0, deliveredAt: null, failure: null }
-    const progress = forwardingProgressOf(this.#o.directory)
+    const progress = this.#o.directory.settings.get('audit.forwarding.progress')
     return { version, server, ...progress, backlog: Math.max(0, this.#head() - progress.position) }
   }
 }

@@ -134,7 +134,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     try {
       const sealed = await sealCode(this.joinCode(secret), value.setupCode, fingerprint(ca).hex)
       const { proof } = await stranger.cluster.offer.mutate({
-        facility: core.directory.setting('facility', ''),
+        facility: core.directory.settings.get('facility'),
         nodeName: value.nodeName,
         nonce: sealed.nonce,
         sealedCode: sealed.sealedCode,
@@ -211,7 +211,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     const { core, cluster, config, restart } = this.o
     const plan = await recoveryPlan(core, cluster)
     if (!plan.possible) throw new HoldfastError('conflict', plan.reason)
-    if (value.confirm !== core.directory.setting('facility', ''))
+    if (value.confirm !== core.directory.settings.get('facility'))
       throw new HoldfastError('bad-request', 'The facility name does not match. Nothing was changed.')
     if (value.index !== plan.index)
       throw new HoldfastError('conflict', 'The state of this node has changed. Review the plan again.')

@@ -55,7 +55,7 @@ export class SingleCluster extends Newcomer<SingleClusterOptions> implements Clu
     const generation = nextGeneration(null)
     const { nodeId } = folder.identity
     await createInterconnect(folder.path, {
-      facility: directory.setting('facility', ''),
+      facility: directory.settings.get('facility'),
       nodeName: nodeId,
       ...folder.names(),
       nowMs: clock.now(),

@@ -9,10 +9,10 @@ import { type AppliancePaths, appliancePaths } from '../../../machine/paths.ts'
 import { installs } from '../../../machine/release.ts'
 import { type RunTool, runTool } from '../../../machine/tools.ts'
 import { Job } from '../../../platform/jobs/job.ts'
-import { confirmedSetting, type ToldTimes, timeSetting } from '../../../state/agreed-time.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
+import type { SettingKey } from '../../../state/settings/table.ts'
 import { clockAlert, utc } from './clock-alert.ts'
 
 const lookEveryMs = 5000
@@ -126,10 +126,10 @@ export class Timekeeper implements TimeApi {
   }
 
   /** A person has confirmed the time, here or at another node. */
-  #changed(keys: readonly string[]): void {
-    if (!keys.includes(confirmedSetting)) return
+  #changed(keys: readonly SettingKey[]): void {
+    if (!keys.includes('time.confirmed')) return
     const { clock, directory } = this.#o
-    const { at } = directory.setting(confirmedSetting, { at: 0 })
+    const { at } = directory.settings.get('time.confirmed')
     if (Math.abs(clock.read - at) <= sameTimeMs) clock.confirm()
   }
 
@@ -158,7 +158,7 @@ export class Timekeeper implements TimeApi {
     const { directory, folder, clock, proposer } = this.#o
     const node = folder.identity.nodeId
     if (!directory.nodes.has(node)) return
-    const told = directory.setting<ToldTimes>(timeSetting, {})[node]
+    const told = directory.settings.get('time')?.[node]
     const [now, certain] = [clock.now(), clock.certain()]
     const isNew = (value: number, before = 0) => value < before || value - before >= tellEveryMs
     if (!isNew(now, told?.now) && !isNew(certain, told?.certain)) return

@@ -5,7 +5,6 @@ import { factorRequired } from '@holdfast/api/contract/factors'
 import type { Home } from '../../../data/standing.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
 import { addressesOf, Networks } from '../../../platform/networks.ts'
-import { alarmSenderId } from '../../../state/alarm-policy.ts'
 import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
 import { offlineLeaseMs } from '../../../state/facility-settings.ts'
 import { factorDue } from '../../../state/factor-demand.ts'
@@ -135,7 +134,7 @@ export class SessionGuard {
 
   /** Whether an edge node may post a device's alarms, or escalations, as this program. Neither has a secret that it could present. */
   admitsAlarms({ id, can, status }: PersonRecord): boolean {
-    if (id === alarmSenderId(this.directory)) return status === 'active'
+    if (id === this.directory.settings.get('alarms.sender')) return status === 'active'
     if (status !== 'active' || !can?.includes('device')) return false
     const token = newestToken(this.directory.sessions, id, this.clock.now())
     if (token !== undefined) this.use?.used(token)

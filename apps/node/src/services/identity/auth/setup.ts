@@ -10,7 +10,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { newId } from '../../../platform/random.ts'
 import { type Actor, systemActor } from '../../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
-import { defaultPolicy, facilityDomain, facilitySettings } from '../../../state/facility-settings.ts'
+import { defaultPolicy, facilitySettings } from '../../../state/facility-settings.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
 import { checkPassword } from '../../../trust/password-rules.ts'
 import type { Passwords } from '../../../trust/passwords.ts'
@@ -58,12 +58,12 @@ export class SetupService {
 
   state(): ReturnType<Services['setup']['state']> {
     const { folder, directory, version, clock } = this.o
-    const domain = facilityDomain(directory)
+    const domain = directory.settings.get('domain')
     return {
       setUp: this.setUp,
       nodeName: folder.identity.nodeName,
       // A node that joins a cluster knows its facility before it has the state.
-      facility: this.setUp ? directory.setting('facility', '') : folder.identity.facility || null,
+      facility: this.setUp ? directory.settings.get('facility') : folder.identity.facility || null,
       caFingerprint: folder.caFingerprint.colons,
       host: domain && hostOf(folder.identity.nodeName, domain),
       checkHost: domain && checkHost(domain),
@@ -112,7 +112,7 @@ export class SetupService {
       caFingerprint: this.o.folder.caFingerprint.colons,
       facility,
       nodeName,
-      host: hostOf(nodeName, this.o.directory.setting('domain', '')),
+      host: hostOf(nodeName, this.o.directory.settings.get('domain') ?? ''),
     }
   }
 

@@ -59,7 +59,7 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
   const passkeys = new Passkeys({
     clock,
     names: (remote) => passkeyNames(core, remote),
-    facility: () => directory.setting('facility', ''),
+    facility: () => directory.settings.get('facility'),
   })
   const factors = new FactorsService({
     directory,

@@ -5,7 +5,6 @@
  */
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Proposer } from '../../../log/proposer.ts'
-import { factorKeySetting } from '../../../state/apply/factors.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { KeyedCertificate } from '../../../trust/ca.ts'
@@ -31,7 +30,7 @@ export class FactorKey {
   }
 
   async seal(secret: string, place: string): Promise<string> {
-    if (!this.#o.directory.settings.has(factorKeySetting)) await this.#make()
+    if (!this.#o.directory.settings.has('factors.key')) await this.#make()
     return seal(this.#key(), secret, place)
   }
 
@@ -42,12 +41,12 @@ export class FactorKey {
   /** Seals the key again when another authority has taken the place of the one that it was sealed for. */
   async follow(): Promise<void> {
     if (!this.needsFormer()) return
-    await this.#keep(this.#key().toString('base64url'), this.#o.directory.setting(factorKeySetting, ''))
+    await this.#keep(this.#key().toString('base64url'), this.#o.directory.settings.get('factors.key') ?? '')
   }
 
   /** Whether the present authority does not open it yet. */
   needsFormer(): boolean {
-    const sealed = this.#o.directory.setting(factorKeySetting, '')
+    const sealed = this.#o.directory.settings.get('factors.key') ?? ''
     const [present] = this.#outerKeys()
     return sealed !== '' && present !== undefined && opened(present, sealed) === null
   }
@@ -60,7 +59,7 @@ export class FactorKey {
   async #keep(key: string, before: string | null): Promise<void> {
     const [outer] = this.#outerKeys()
     if (outer === undefined) return
-    const sealed = seal(outer, key, factorKeySetting)
+    const sealed = seal(outer, key, 'factors.key')
     await this.#o.proposer.propose('factor.keepKey', systemActor, { sealed, before })
   }
 
@@ -69,7 +68,7 @@ export class FactorKey {
   }
 
   #key(): Buffer {
-    const sealed = this.#o.directory.setting(factorKeySetting, '')
+    const sealed = this.#o.directory.settings.get('factors.key') ?? ''
     if (this.#opened?.sealed !== sealed) this.#opened = { sealed, key: this.#open(sealed) }
     return this.#opened.key
   }
@@ -88,7 +87,7 @@ export class FactorKey {
 
 function opened(outer: Uint8Array, sealed: string): string | null {
   try {
-    return unseal(outer, sealed, factorKeySetting)
+    return unseal(outer, sealed, 'factors.key')
   } catch {
     return null
   }

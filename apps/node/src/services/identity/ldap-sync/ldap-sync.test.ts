@@ -6,7 +6,6 @@ import type { Log } from '../../../log/log.ts'
 import { Proposer } from '../../../log/proposer.ts'
 import { settleOne } from '../../../log/settle.ts'
 import { Alerts } from '../../../platform/alerts.ts'
-import { ldapConfigVersion } from '../../../state/identities/ldap-settings.ts'
 import { owner, TestMachine } from '../../../state/machine-fixture.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { provision } from '../identities/provision.ts'
@@ -60,7 +59,7 @@ async function facility(users: LdapUser[], settings: Partial<LdapConfig> = {}) {
   })
   const configure = () =>
     core.proposer.propose('ldap.set', owner, {
-      version: ldapConfigVersion(directory),
+      version: directory.settings.version('ldap.config'),
       stored: { config, sealedPassword: '' },
       caFingerprints: [],
       hasNewPassword: true,

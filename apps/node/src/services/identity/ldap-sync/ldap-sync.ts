@@ -18,13 +18,13 @@ import type { Authority } from '../../../data/authority.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { ReportedError } from '../../../platform/jobs/job.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
-import { ldapConfigOf, ldapConfigVersion, ldapSettingKey } from '../../../state/identities/ldap-settings.ts'
+import { ldapConfigOf } from '../../../state/identities/ldap-settings.ts'
 import {
   type LdapSyncAttempt,
   type LdapSyncState,
-  ldapSyncStateOf,
   neverSynced,
 } from '../../../state/identities/ldap-sync-state.ts'
+import { settingUpdatedAt } from '../../../state/settings/settings.ts'
 import { applyAccountChanges, type ProvisionOptions } from '../identities/provision.ts'
 import { LdapError } from '../ldap/ldap-error.ts'
 import type { LdapSource } from '../ldap/ldap-source.ts'
@@ -116,8 +116,8 @@ export class LdapSync implements LdapSyncApi {
     const startedAt = clock.monotonic()
     const elapsedMs = () => Math.round(clock.monotonic() - startedAt)
     const record = (attempt: LdapSyncAttempt) => proposer.propose('ldap.recordSync', actor, attempt)
-    const version = ldapConfigVersion(directory)
-    const isCurrent = () => ldapConfigVersion(directory) === version
+    const version = directory.settings.version('ldap.config')
+    const isCurrent = () => directory.settings.version('ldap.config') === version
     const plan = await this.#plan({ config: this.#config() }).catch(async (error: unknown) => {
       if (error instanceof LdapError && isCurrent())
         await record({ outcome: 'failed', message: error.message.slice(0, maxFailureLength) })
@@ -156,16 +156,13 @@ export class LdapSync implements LdapSyncApi {
 
   #state(): LdapSyncState {
     const { directory } = this.#o
-    return ldapConfigOf(directory) === null ? neverSynced : ldapSyncStateOf(directory)
+    return ldapConfigOf(directory) === null ? neverSynced : directory.settings.get('ldap.sync')
   }
 
   #schedule(): Schedule | null {
     const config = ldapConfigOf(this.#o.directory)
     if (config === null) return null
-    const savedAt = this.#o.db
-      .prepare('SELECT updatedAt FROM setting WHERE key = ?')
-      .pluck()
-      .get(ldapSettingKey)
+    const savedAt = settingUpdatedAt(this.#o.db, 'ldap.config')
     return { syncMinutes: config.syncMinutes, configuredAt: Number(savedAt) }
   }
 }

@@ -3,7 +3,6 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { keepsBindPassword, type LdapDraft } from '@holdfast/api/contract/ldap'
 import type { Authority } from '../../../data/authority.ts'
 import { randomToken } from '../../../platform/random.ts'
-import { ldapSettingKey, storedLdapOf } from '../../../state/identities/ldap-settings.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { FactorKey } from '../factors/factor-key.ts'
 import { ldapError } from './ldap-error.ts'
@@ -22,7 +21,7 @@ export class BindPassword {
   }
 
   seal(password: string): Promise<string> {
-    return this.#key.seal(password, ldapSettingKey)
+    return this.#key.seal(password, 'ldap.config')
   }
 
   /**
@@ -30,7 +29,7 @@ export class BindPassword {
    * @throws HoldfastError if nothing is saved, or the saved password is for another server or account
    */
   credentials(draft: { [Key in keyof LdapDraft]?: LdapDraft[Key] | undefined } = {}): LdapCredentials {
-    const stored = storedLdapOf(this.#directory)
+    const stored = this.#directory.settings.get('ldap.config')
     const config = draft.config ?? stored?.config
     if (config === undefined) throw new HoldfastError('not-found', 'No directory is connected.')
     if (draft.bindPassword !== undefined) return { config, bindPassword: draft.bindPassword }
@@ -40,7 +39,7 @@ export class BindPassword {
         'bindPassword: enter the password for these servers, CA and bind DN',
       )
     try {
-      return { config, bindPassword: this.#key.unseal(stored.sealedPassword, ldapSettingKey) }
+      return { config, bindPassword: this.#key.unseal(stored.sealedPassword, 'ldap.config') }
     } catch {
       throw ldapError('bind', 'This node cannot decrypt the saved bind password. Enter it again.')
     }

@@ -2,7 +2,7 @@
 import type { LdapApi, LdapConfig, LdapSettings } from '@holdfast/api/contract/ldap'
 import type { Part } from '../../../data/part.ts'
 import { callerActor } from '../../../state/commands.ts'
-import { ldapConfigOf, ldapConfigVersion } from '../../../state/identities/ldap-settings.ts'
+import { ldapConfigOf } from '../../../state/identities/ldap-settings.ts'
 import { caFingerprints } from '../../../trust/certificate-problem.ts'
 import { BindPassword } from './bind-password.ts'
 import type { LdapSourceOptions } from './ldap-source.ts'
@@ -12,7 +12,10 @@ export function ldapPart(options: LdapSourceOptions): Part {
   const { clock, directory, folder, proposer } = options
   const password = new BindPassword(options)
   const servers = new LdapServers()
-  const get = (): LdapSettings => ({ version: ldapConfigVersion(directory), config: ldapConfigOf(directory) })
+  const get = (): LdapSettings => ({
+    version: directory.settings.version('ldap.config'),
+    config: ldapConfigOf(directory),
+  })
   const checked = async (draft: Parameters<BindPassword['credentials']>[0]) => {
     const credentials = password.credentials(draft)
     await checkSyntax(credentials.config)

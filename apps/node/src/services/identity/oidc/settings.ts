@@ -11,7 +11,7 @@ import {
 } from '@holdfast/api/contract/oidc'
 import type { Authority } from '../../../data/authority.ts'
 import { callerActor } from '../../../state/commands.ts'
-import { type OidcSetting, oidcSettingKey, oidcSettingOf } from '../../../state/identities/oidc.ts'
+import { type OidcSetting, oidcSettingOf } from '../../../state/identities/oidc.ts'
 import { caFingerprints } from '../../../trust/certificate-problem.ts'
 import type { FactorKey } from '../factors/factor-key.ts'
 import { redirectUriOf, redirectUris } from './redirect-uris.ts'
@@ -55,7 +55,7 @@ export class OidcSettings {
     const sealedSecret =
       clientSecret === undefined
         ? this.#storedSecretFor(config)
-        : clientSecret && (await this.#o.key.seal(clientSecret, oidcSettingKey))
+        : clientSecret && (await this.#o.key.seal(clientSecret, 'oidc'))
     await this.#store({ version, config, sealedSecret }, caller)
     return this.get(origin)
   }
@@ -108,7 +108,7 @@ export class OidcSettings {
     if (draft.clientSecret !== undefined) return { config, clock, clientSecret: draft.clientSecret }
     const sealed = this.#storedSecretFor(config)
     try {
-      return { config, clock, clientSecret: sealed && key.unseal(sealed, oidcSettingKey) }
+      return { config, clock, clientSecret: sealed && key.unseal(sealed, 'oidc') }
     } catch (error) {
       if (error instanceof HoldfastError && error.code === 'busy') throw error
       throw new HoldfastError(

@@ -6,7 +6,6 @@ import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import { currentBranch, isWhole, sharedWith } from '../../../state/branches.ts'
 import { firstReadable, may, mayRead } from '../../../state/conversation.ts'
-import { defaultChannelIds } from '../../../state/default-channels.ts'
 import { isDirectGroup, peerIdOf, peopleIn } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { notImportedSql } from '../../../state/imports/imported.ts'
@@ -125,7 +124,7 @@ export class ChannelViews {
       fileRetentionDays,
       memberCount: members.size,
       joined: members.has(person.no),
-      ...(defaultChannelIds(this.directory).includes(channel.id) && { isDefault: true }),
+      ...(this.directory.settings.get('defaultChannels').includes(channel.id) && { isDefault: true }),
       createdAt,
     }
   }

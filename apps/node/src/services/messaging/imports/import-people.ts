@@ -4,7 +4,6 @@ import { allowed } from '@holdfast/api/contract/policy'
 import type { ImportedPerson, ImportMatch } from '../../../state/apply/imports.ts'
 import { demandUnusedName } from '../../../state/apply/people.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
-import { importMatches } from '../../../state/imports/imported.ts'
 import { FreeNames, importedId } from './import-names.ts'
 import { type ImportRun, inChunks } from './import-run.ts'
 import type { StagedPerson } from './staged-export.ts'
@@ -22,7 +21,7 @@ export async function importPeople(run: ImportRun): Promise<PlannedPeople> {
     staged.people.map(({ name }) => name),
     (name, look) => isRetired(db, { name, look }),
   )
-  const earlierMatches = importMatches(directory)
+  const earlierMatches = directory.settings.get('import.matches')
   const users = staged.people.map((user) => {
     const id = importedId('p', run.source, user.key)
     return { user, id, earlier: directory.people.get(earlierMatches[id] ?? id) }

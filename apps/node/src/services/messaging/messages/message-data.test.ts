@@ -1,7 +1,6 @@
 import { forwardBody } from '@holdfast/api/contract/forwarding'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
-import { followedSetting } from '../../../state/feature-gates.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { type Operation, operationText } from '../../../state/operations/codec.ts'
 import { withMessageData } from './message-data.ts'
@@ -14,7 +13,7 @@ const send = (body: string, data?: Operation['data']): Operation => ({
 test('while the core runs 0.2.0, a message is sent as plain text in the command that it knows', () => {
   using core = new TestMachine().setUp().populate()
   const { directory } = core.machine
-  directory.settings.set(followedSetting, { value: '0.2.0', version: 1 })
+  directory.settings.load('followed', { value: JSON.stringify('0.2.0'), version: 1 })
   const sent = withMessageData(directory, send('*@channel*', { format: 'markdown' }))
   expect(operationText(sent)).toBe('[0,1,2,"x","*@channel*",0,null]')
 })

@@ -64,7 +64,7 @@ test('files go before their messages, by the shorter time of channel and facilit
   expect(files()).toEqual(['f_2a', 'f_2b'])
   const view = { id: 'f_1b', name: 'pump.jpg', size: 9, type: 'image/jpeg', expired: true }
   expect(carried().map((text) => JSON.parse(text))).toMatchObject([[view], [{ id: 'f_2b', preview: 'f_2a' }]])
-  const version = log.directory.settings.get('policy')?.version ?? 0
+  const version = log.directory.settings.version('policy')
   await log.control('settings.update', { version, policy: { fileRetentionDays: 1 }, facility: null })
   log.clock.advance(2 * dayMs)
   await log.look()

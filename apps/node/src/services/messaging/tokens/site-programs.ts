@@ -2,9 +2,9 @@
 
 import type { WireRecord } from '../../../edge/link/protocol.ts'
 import { columnsOf } from '../../../edge/link/replicated-tables.ts'
-import { deviceRuleKey, deviceRuleOf, programOfDeviceRule } from '../../../state/device-rule.ts'
 import type { ChannelRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
-import { programOfSnmpUser, snmpUserKey, snmpUserOf } from '../../../state/snmp-user.ts'
+import { scopeOf } from '../../../state/settings/table.ts'
+import { snmpUserOf } from '../../../state/snmp-user.ts'
 import { verifierOf } from '../../../trust/tokens.ts'
 import type { SnmpUsers } from './snmp-users.ts'
 
@@ -41,11 +41,13 @@ export class SitePrograms {
     for (const id of added) this.#sent.add(id)
     const tokens = [...directory.sessions.values()].filter(({ personId }) => added.has(personId))
     const withUser = [...added].filter((id) => snmpUserOf(directory, id) !== null)
-    const rules = [...added].map(deviceRuleKey).filter((key) => directory.settings.has(key))
+    const rules = [...added]
+      .map((id) => `alarms.rule.${id}` as const)
+      .filter((key) => directory.settings.has(key))
     return [
       ...rules.map((id) => ({ kind: 'setting' as const, id })),
       ...tokens.map(({ id }) => ({ kind: 'session' as const, id })),
-      ...withUser.map((id) => ({ kind: 'setting' as const, id: snmpUserKey(id) })),
+      ...withUser.map((id) => ({ kind: 'setting' as const, id: `snmp.user.${id}` })),
     ]
   }
 
@@ -60,12 +62,13 @@ export class SitePrograms {
   /** A device's alarm rule, or the keys of its SNMPv3 user; null: this is another setting. */
   setting(key: string): WireRecord[] | null {
     const { directory, snmpUsers } = this.#o
-    const ruled = programOfDeviceRule(key)
-    const program = ruled ?? programOfSnmpUser(key)
+    const program = scopeOf(key, 'program')
     if (program === null) return null
     const value =
       this.#postsAtSite(program) &&
-      (ruled === null ? snmpUsers?.forEdge(program) : deviceRuleOf(directory, program))
+      (key === `snmp.user.${program}`
+        ? snmpUsers?.forEdge(program)
+        : directory.settings.get(`alarms.rule.${program}`))
     if (!value) return [['gone', 'setting', key]]
     const row = { key, value: JSON.stringify(value), version: 1, updatedAt: 0 }
     return [['setting', columnsOf('setting').map((name) => row[name])]]

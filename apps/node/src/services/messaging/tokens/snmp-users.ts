@@ -3,7 +3,7 @@ import type { Proposer } from '../../../log/proposer.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { randomToken } from '../../../platform/random.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { type StoredSnmpUser, snmpUserKey, snmpUserOf } from '../../../state/snmp-user.ts'
+import { type StoredSnmpUser, snmpUserOf } from '../../../state/snmp-user.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { type SnmpCredentials, SnmpKeys } from '../../../trust/snmp-keys.ts'
 import { FactorKey } from '../../identity/factors/factor-key.ts'
@@ -34,7 +34,7 @@ export class SnmpUsers {
   async seal(programId: string, user: SnmpUser): Promise<StoredSnmpUser> {
     return {
       view: { name: user.name, auth: user.auth.protocol, priv: user.priv?.protocol ?? null },
-      sealed: await this.#key.seal(JSON.stringify(user), snmpUserKey(programId)),
+      sealed: await this.#key.seal(JSON.stringify(user), `snmp.user.${programId}`),
     }
   }
 
@@ -50,7 +50,7 @@ export class SnmpUsers {
     if (stored === null) return null
     try {
       const user: SnmpUser =
-        this.#opened.get(stored) ?? JSON.parse(this.#key.unseal(stored.sealed, snmpUserKey(programId)))
+        this.#opened.get(stored) ?? JSON.parse(this.#key.unseal(stored.sealed, `snmp.user.${programId}`))
       this.#opened.set(stored, user)
       return user
     } catch (error) {

@@ -15,7 +15,6 @@ import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { newId } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
-import { deviceRuleOf } from '../../../state/device-rule.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
 import { endless } from '../../../state/session-life.ts'
 import { snmpUserOf } from '../../../state/snmp-user.ts'
@@ -182,7 +181,7 @@ export class TokensService implements Part, TokensApi {
       pushCa,
       waiting,
       snmpUser,
-      alarmRule: deviceRuleOf(this.#directory, id),
+      alarmRule: this.#directory.settings.get(`alarms.rule.${id}`),
       tokens,
     }
   }

@@ -8,7 +8,7 @@ import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Turns } from '../../../platform/turns.ts'
-import { beingReplaced, caChangeOf, knownNames } from '../../../state/ca-change.ts'
+import { beingReplaced, knownNames } from '../../../state/ca-change.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import type { Directory, SessionRecord } from '../../../state/directory.ts'
 import { fingerprint, keyHash } from '../../../trust/certificates.ts'
@@ -61,7 +61,7 @@ export class CaService implements CaApi {
     const asked = [domain, ...publicNames]
     const present = permittedNames(folder.trust.authority.certificate)
     const prepared = await prepareAuthority(folder.path, {
-      facility: directory.setting('facility', ''),
+      facility: directory.settings.get('facility'),
       publicNames: [...asked, ...keptNames(present, asked, this.usedNames())],
       nowMs: clock.now(),
     })
@@ -98,7 +98,7 @@ export class CaService implements CaApi {
   async confirm({ code }: { code: string }): Promise<void> {
     const { directory, proposer } = this.o
     const session = directory.sessions.get(code.split('.')[0] ?? '')
-    const ca = caChangeOf(directory)
+    const ca = directory.settings.get('ca')
     if (session === undefined || ca === null || !isEqual(code, codeOf(session)))
       throw new HoldfastError('wrong-code', 'This check has expired. Start it again from the previous page.')
     const id = keyHash(ca.certificate)

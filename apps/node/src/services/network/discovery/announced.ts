@@ -98,7 +98,7 @@ export class Announced implements Part {
       identity: {
         nodeId: folder.identity.nodeId,
         nodeName: folder.identity.nodeName,
-        facility: directory.setting('facility', ''),
+        facility: directory.settings.get('facility'),
         siteName,
         httpsPort: config.publicPort || httpsPort(),
         version,
@@ -135,7 +135,7 @@ export class Announced implements Part {
         nodeName: name,
         siteName,
         version: runs || version,
-        facility: directory.setting('facility', ''),
+        facility: directory.settings.get('facility'),
         httpsPort: Number(port || 443),
         caFingerprint: folder.caFingerprint.hex,
       }

@@ -12,7 +12,7 @@ async function recordsOf(domain: string | null, nodes: Place[]): Promise<string[
   if (known === undefined) throw new Error('The state has no node.')
   directory.nodes.clear()
   for (const node of nodes) directory.nodes.set(node.name, { ...known, ...node, id: node.name })
-  if (domain !== null) directory.settings.set('domain', { value: domain, version: 1 })
+  if (domain !== null) directory.settings.load('domain', { value: JSON.stringify(domain), version: 1 })
   const view = dnsRecords(directory, ['192.168.7.7', 'fd00::7'])
   expect(view.domain).toBe(domain)
   return view.records.map(({ name, type, value }) => `${name} ${type} ${value}`)

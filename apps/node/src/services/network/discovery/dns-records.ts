@@ -3,14 +3,13 @@ import type { DnsRecord, DnsView } from '@holdfast/api/contract/dns'
 import { checkHost, hostOf } from '@holdfast/api/contract/domain'
 import { lanAddresses } from '../../../platform/addresses.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { facilityDomain } from '../../../state/facility-settings.ts'
 
 /**
  * The nodes' names: each by its own, and all of them by the domain itself.
  * @param ownAddresses of this node's machine, best first, for one that no other node has asked for its address
  */
 export function dnsRecords(directory: Directory, ownAddresses = lanAddresses()): DnsView {
-  const domain = facilityDomain(directory)
+  const domain = directory.settings.get('domain')
   if (domain === null) return { domain, records: [] }
   const nodes = [...directory.nodes.values()].flatMap(({ name, address }) => {
     const at = address ?? ownAddresses[0]

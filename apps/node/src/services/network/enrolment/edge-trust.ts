@@ -4,7 +4,7 @@ import { type EdgeCertify, edgeNames } from '@holdfast/api/contract/edges'
 import type { Authority } from '../../../data/authority.ts'
 import type { HomePlace } from '../../../data/home-place.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
-import { caChangeOf, knownNames } from '../../../state/ca-change.ts'
+import { knownNames } from '../../../state/ca-change.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { createKeyPair } from '../../../trust/ca.ts'
 import { keyHash, publicKeyText, renewalDue } from '../../../trust/certificates.ts'
@@ -43,7 +43,7 @@ export class EdgeTrust {
   /** PEM of the authorities that home's certificate may be of: two while the CA is replaced. */
   authorities(): string {
     const { folder, directory } = this.#core
-    return folder.trust.authority.certificate + (caChangeOf(directory)?.certificate ?? '')
+    return folder.trust.authority.certificate + (directory.settings.get('ca')?.certificate ?? '')
   }
 
   /** @returns whether there is another certificate */

@@ -30,10 +30,9 @@ import type { PeerMaterial } from '../../../peer/peer-tls.ts'
 import { lanAddresses } from '../../../platform/addresses.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { version } from '../../../platform/version.ts'
-import { caChangeOf } from '../../../state/ca-change.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { NodeRecord } from '../../../state/directory.ts'
-import { drawingOf, pictureSetting } from '../../../state/topology-settings.ts'
+import { drawingOf } from '../../../state/topology-settings.ts'
 import { nftablesOf, passagesOf, type Reached } from './passages.ts'
 import { PathTests, type Way, waysToMembers } from './path-tests.ts'
 import { isPicture } from './picture.ts'
@@ -147,8 +146,8 @@ export class Topology implements Part, TopologyApi {
   }
 
   picture({ version }: { version: number }): TopologyPicture | null {
-    const kept = this.#o.view.directory.settings.get(pictureSetting)
-    return kept?.version === version ? (kept.value as TopologyPicture | null) : null
+    const { settings } = this.#o.view.directory
+    return settings.version('topologyPicture') === version ? settings.get('topologyPicture') : null
   }
 
   async setPicture(value: TopologySetPicture, caller: Caller): Promise<void> {
@@ -225,7 +224,9 @@ export class Topology implements Part, TopologyApi {
     const { folder, directory } = this.#o.view
     const material = this.#o.cluster?.material()
     if (port === 'https' || material === undefined)
-      return { authorities: folder.trust.authority.certificate + (caChangeOf(directory)?.certificate ?? '') }
+      return {
+        authorities: folder.trust.authority.certificate + (directory.settings.get('ca')?.certificate ?? ''),
+      }
     const { authority: authorities, certificate, key } = material
     return { authorities, own: { certificate, key }, name: to }
   }

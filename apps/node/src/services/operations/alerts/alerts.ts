@@ -7,7 +7,6 @@ import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { within } from '../../../platform/within.ts'
-import { alertConfigOf, alertConfigVersion, mutesOf, notifiedOf } from '../../../state/alert-settings.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import { pendingApprovals } from './approvals.ts'
 import { AlertCollector, type OpenAlert } from './collector.ts'
@@ -94,13 +93,13 @@ export class AlertsService implements Part {
   }
 
   #mutedUntil(alert: OpenAlert): number | null {
-    const until = mutesOf(this.#o.directory)[alertKey(alert)] ?? 0
+    const until = this.#o.directory.settings.get('alerts.mutes')[alertKey(alert)] ?? 0
     return until > this.#o.clock.now() ? until : null
   }
 
   #step(): void {
     const { directory, standing } = this.#o
-    const { rules } = alertConfigOf(directory)
+    const { rules } = directory.settings.get('alerts.config')
     const duty: Duty = standing.leads() ? 'all' : standing.readOnly() === null ? 'none' : 'own'
     if (rules.length > 0 && duty === 'all') void this.#collector.refresh()
     const collected = this.#collector.current()
@@ -111,8 +110,8 @@ export class AlertsService implements Part {
 
   #followConfig(rules: readonly AlertRule[]): void {
     const { directory, proposer, clock, alerts, logger } = this.#o
-    if (this.#configVersion === alertConfigVersion(directory)) return
-    this.#configVersion = alertConfigVersion(directory)
+    if (this.#configVersion === directory.settings.version('alerts.config')) return
+    this.#configVersion = directory.settings.version('alerts.config')
     const targets = new Map(rules.map(({ id, target }) => [id, JSON.stringify(target)]))
     for (const [id, { target, notifier }] of this.#notifiers) {
       // The change may have fixed the cause of a failure.
@@ -126,7 +125,7 @@ export class AlertsService implements Part {
       const notifier = new RuleNotifier({
         clock,
         alerts,
-        recorded: () => notifiedOf(directory, id),
+        recorded: () => directory.settings.get(`alerts.notified.${id}`),
         record: (changes) => proposer.propose('alert.notified', systemActor, { rule: id, changes }),
         isMuted: (alert) => this.#mutedUntil(alert) !== null,
         deliver: async (rule, notification) => {

@@ -4,7 +4,6 @@ import type { MessagesApi } from '@holdfast/api/contract/messages'
 import { oneLine } from '@holdfast/api/contract/printable'
 import type { Authority } from '../../../data/authority.ts'
 import { randomToken } from '../../../platform/random.ts'
-import { alertConfigKey, alertConfigOf } from '../../../state/alert-settings.ts'
 import { may } from '../../../state/conversation.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { FactorKey } from '../../identity/factors/factor-key.ts'
@@ -29,7 +28,7 @@ export class Delivery {
   }
 
   sealPassword(password: string): Promise<string> {
-    return this.#key.seal(password, alertConfigKey)
+    return this.#key.seal(password, 'alerts.config')
   }
 
   /** @returns mail recipients that the relay rejected while it accepted others */
@@ -41,10 +40,10 @@ export class Delivery {
 
   #mail(to: string[], { subject, text }: Notification): Promise<string[]> {
     const { directory, folder } = this.#o
-    const { relay } = alertConfigOf(directory)
+    const { relay } = directory.settings.get('alerts.config')
     if (relay === null) throw new HoldfastError('not-found', 'No mail relay is set up.')
-    const password = relay.sealedPassword && this.#key.unseal(relay.sealedPassword, alertConfigKey)
-    const facility = oneLine(directory.setting('facility', 'Holdfast'))
+    const password = relay.sealedPassword && this.#key.unseal(relay.sealedPassword, 'alerts.config')
+    const facility = oneLine(directory.settings.get('facility') || 'Holdfast')
     return sendMail(
       { relay, password, facilityCa: folder.trust.authority.certificate },
       {
@@ -57,7 +56,7 @@ export class Delivery {
 
   async #post(channelId: string, { id, text, isSevere }: Notification): Promise<void> {
     const { directory, messages } = this.#o
-    const sender = directory.people.get(alertConfigOf(directory).senderId ?? '')
+    const sender = directory.people.get(directory.settings.get('alerts.config').senderId ?? '')
     const channel = directory.channels.get(channelId)
     if (sender === undefined || channel === undefined || !may('send', channel, sender))
       throw new HoldfastError(

@@ -9,7 +9,6 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Authority } from '../../../data/authority.ts'
 import { newId } from '../../../platform/random.ts'
-import { alertConfigOf, alertConfigVersion } from '../../../state/alert-settings.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { admit, may } from '../../../state/conversation.ts'
 import { caFingerprints } from '../../../trust/certificate-problem.ts'
@@ -34,12 +33,12 @@ export class AlertRules {
 
   config(caller: Caller): AlertConfig {
     const { directory } = this.#o
-    const { rules, relay } = alertConfigOf(directory)
+    const { rules, relay } = directory.settings.get('alerts.config')
     const person = directory.people.get(caller.personId)
     const joined = [...directory.channelsOf(person?.no ?? 0)].filter(({ kind }) => kind !== 'direct')
     const view = ({ id, name }: (typeof joined)[number]) => ({ id, name: name ?? id })
     return {
-      version: alertConfigVersion(directory),
+      version: directory.settings.version('alerts.config'),
       rules: rules.map(({ target, ...rule }) => {
         if (target.kind === 'mail') return { ...rule, target }
         const channel = joined.find(({ id }) => id === target.channel)
@@ -58,7 +57,8 @@ export class AlertRules {
     const senderId = newId('p')
     // The name of an erased program cannot be used again.
     const isTaken =
-      alertConfigOf(directory).senderId !== null || directory.personNamed(senderName) !== undefined
+      directory.settings.get('alerts.config').senderId !== null ||
+      directory.personNamed(senderName) !== undefined
     await proposer.propose('alert.saveRule', callerActor(caller), {
       version,
       rule: { ...rule, id: id ?? newId('ar') },
@@ -82,7 +82,7 @@ export class AlertRules {
 
   async test({ id }: { id: string }, caller: Caller): Promise<void> {
     const { directory } = this.#o
-    const rule = alertConfigOf(directory).rules.find((each) => each.id === id)
+    const rule = directory.settings.get('alerts.config').rules.find((each) => each.id === id)
     if (rule === undefined) throw new HoldfastError('not-found', 'This rule no longer exists.')
     if (rule.target.kind === 'channel')
       admit('send', directory.channels.get(rule.target.channel), directory.people.get(caller.personId))
@@ -114,7 +114,7 @@ export class AlertRules {
         'security: choose STARTTLS or TLS to sign in, so that the password is encrypted',
       )
     if (password !== undefined) return await this.#delivery.sealPassword(password)
-    const before = alertConfigOf(this.#o.directory).relay
+    const before = this.#o.directory.settings.get('alerts.config').relay
     if (before?.sealedPassword && passwordScope.every((key) => before[key] === relay[key]))
       return before.sealedPassword
     throw new HoldfastError('bad-request', 'password: enter the password for this server and user')

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { BackupList } from '@holdfast/api/contract/backups'
 import { syncFolder } from '../../../platform/files.ts'
 import { removeGently } from '../../../platform/gentle-removal.ts'
-import type { Proofs } from '../../../state/apply/backup.ts'
+import type { Setting } from '../../../state/settings/table.ts'
 import { contentOf, filesFolder } from './backup-files.ts'
 import { type About, backupBounds, backupSuffix, isNodeCopy, laterFirst } from './format.ts'
 import { readHead } from './read-backup.ts'
@@ -44,7 +44,10 @@ export async function publish(folder: string, temporary: string, name: string): 
 }
 
 /** What the folder holds, the newest first. Files that cannot be read are listed with the reason. */
-export async function listBackups(folder: string, proofs: Proofs = {}): Promise<BackupList> {
+export async function listBackups(
+  folder: string,
+  proofs: Setting<'backup-proofs'> = {},
+): Promise<BackupList> {
   const names = (await namesIn(folder)).filter((name) => name.endsWith(backupSuffix) && !name.startsWith('.'))
   const looked = names.toSorted().toReversed().slice(0, backupBounds.listFiles)
   const files = await Promise.all(looked.map((name) => describe(folder, name, proofs)))
@@ -52,7 +55,11 @@ export async function listBackups(folder: string, proofs: Proofs = {}): Promise<
   return { folder, files, leftOut: names.length - looked.length }
 }
 
-async function describe(folder: string, file: string, proofs: Proofs): Promise<BackupList['files'][number]> {
+async function describe(
+  folder: string,
+  file: string,
+  proofs: Setting<'backup-proofs'>,
+): Promise<BackupList['files'][number]> {
   try {
     const path = join(folder, file)
     const head = await readHead(path)

@@ -32,14 +32,10 @@ import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
-import {
-  backupSettingKeys,
-  type Proofs,
-  recoveryRecipient,
-  type SigningKey,
-} from '../../../state/apply/backup.ts'
+import { recoveryRecipient } from '../../../state/apply/backup.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { settingUpdatedAt } from '../../../state/settings/settings.ts'
 import { issuerOf, trustPaths } from '../../../trust/files.ts'
 import { BackupDisk } from './backup-disk.ts'
 import { listBackups, sweepTemporary } from './backup-folder.ts'
@@ -75,8 +71,6 @@ export interface BackupsOptions {
   clock: Clock
   logger: Logger
 }
-
-type Stored = Partial<BackupSettings> & { scheduledAt?: number }
 
 export class Backups implements BackupsApi {
   readonly copies: TargetCopies
@@ -138,7 +132,7 @@ export class Backups implements BackupsApi {
   }
 
   settings(): BackupSettings {
-    const { schedule, nodes, keep, stick, files } = this.stored()
+    const { schedule, nodes, keep, stick, files } = this.o.directory.settings.get('backup')
     const recipient = recoveryRecipient(this.o.directory)
     return {
       recipient,
@@ -148,14 +142,14 @@ export class Backups implements BackupsApi {
       keep: keep ?? backupKeep.usual,
       stick: stick ?? false,
       files: files ?? true,
-      version: this.o.directory.settings.get(backupSettingKeys.settings)?.version ?? 0,
+      version: this.o.directory.settings.version('backup'),
     }
   }
 
   status(): BackupStatus {
     const { directory } = this.o
-    const proofs = Object.values(directory.setting<Proofs>(backupSettingKeys.proofs, {}))
-    const outside = directory.setting<BackupCopy | null>(backupSettingKeys.outside, null)
+    const proofs = Object.values(directory.settings.get('backup-proofs'))
+    const outside = directory.settings.get('backup-outside')
     return {
       settings: this.settings(),
       folder: this.folder,
@@ -171,7 +165,7 @@ export class Backups implements BackupsApi {
   }
 
   async list(): Promise<BackupList> {
-    const proofs = this.o.directory.setting<Proofs>(backupSettingKeys.proofs, {})
+    const proofs = this.o.directory.settings.get('backup-proofs')
     return this.rekeyed.correct(await listBackups(this.folder, proofs))
   }
 
@@ -257,7 +251,7 @@ export class Backups implements BackupsApi {
         clusterFile: folder.clusterFile,
         authorityFile: trustPaths(folder.path).authority,
         about: {
-          facility: directory.setting('facility', ''),
+          facility: directory.settings.get('facility'),
           node: { id: nodeId, name: nodeName },
           version,
           createdAt: clock.now(),
@@ -341,19 +335,21 @@ export class Backups implements BackupsApi {
     const counted = nodes === 'leader' ? made : made.filter((each) => each.node === nodeId)
     // What a wrong clock dated ahead says nothing about when the next one is due.
     const now = this.o.clock.now()
-    const times = [this.stored().scheduledAt ?? 0, ...counted.map((each) => each.at)]
+    const times = [
+      this.o.directory.settings.get('backup').scheduledAt ?? 0,
+      ...counted.map((each) => each.at),
+    ]
     const doneAt = Math.max(0, ...times.filter((at) => at <= now))
-    const due = this.stored().schedule ? dueAt(schedule, doneAt) : defaultDueAt(doneAt, this.readyAt(now))
+    const due = this.o.directory.settings.get('backup').schedule
+      ? dueAt(schedule, doneAt)
+      : defaultDueAt(doneAt, this.readyAt(now))
     if (due === null || this.failure === null) return due
     return Math.max(due, this.failure.at + retryMs)
   }
 
   /** The later of this node's start and the last change of the key or the settings. */
   private readyAt(now: number): number {
-    const changedAt = this.o.db
-      .prepare('SELECT updatedAt FROM setting WHERE key = ?')
-      .pluck()
-      .get(backupSettingKeys.settings) as number
+    const changedAt = settingUpdatedAt(this.o.db, 'backup') ?? 0
     return Math.max(0, ...[this.startedAt, changedAt].filter((at) => at <= now))
   }
 
@@ -371,7 +367,7 @@ export class Backups implements BackupsApi {
     const { alerts, clock, directory, leads } = this.o
     const { recipient, schedule } = this.settings()
     const { target, setAt } = this.target.stored()
-    const outside = directory.setting<BackupCopy | null>(backupSettingKeys.outside, null)
+    const outside = directory.settings.get('backup-outside')
     updateProtectionAlerts(alerts, {
       now: clock.now(),
       leads: leads(),
@@ -385,18 +381,16 @@ export class Backups implements BackupsApi {
     })
   }
 
-  private stored(): Stored {
-    return this.o.directory.setting<Stored>(backupSettingKeys.settings, {})
-  }
-
   /** Null: the present recovery key came without one. */
   private signingKey(): string | null {
-    const known = this.o.directory.setting<SigningKey | null>(backupSettingKeys.signing, null)
-    return known !== null && known.recipient === this.stored().recipient ? known.signingKey : null
+    const known = this.o.directory.settings.get('backup-signing')
+    return known !== null && known.recipient === this.o.directory.settings.get('backup').recipient
+      ? known.signingKey
+      : null
   }
 
   private made(): Record<string, BackupMade> {
-    return this.o.directory.setting<Record<string, BackupMade>>(backupSettingKeys.made, {})
+    return this.o.directory.settings.get('backup-made')
   }
 }
 

@@ -92,7 +92,7 @@ export class Overview {
   private urls(): string[] {
     const { folder, config, directory } = this.o
     const port = config.publicPort || this.o.httpsPort()
-    const domain = directory.setting<string | null>('domain', null)
+    const domain = directory.settings.get('domain')
     const named = domain === null ? [] : [httpsUrl(hostOf(folder.identity.nodeName, domain), port)]
     return [...named, ...ownUrls(config.publicNames, port)]
   }
@@ -104,7 +104,7 @@ export class Overview {
     const { disk, audit } = this.o.parts.status()
     const wal = await stat(join(folder.path, 'cluster.db-wal')).catch(() => null)
     return {
-      facility: directory.setting('facility', ''),
+      facility: directory.settings.get('facility'),
       nodeId: folder.identity.nodeId,
       nodeName: folder.identity.nodeName,
       version,

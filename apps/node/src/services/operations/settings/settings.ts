@@ -7,9 +7,11 @@ import type {
   NodeSettingsView,
   SettingsUpdate,
 } from '@holdfast/api/contract/settings'
+import type { Listeners } from '../../../data/changes.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
+import type { Alerts } from '../../../platform/alerts.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
@@ -24,21 +26,38 @@ export interface NodeSettingsStore {
 export class SettingsService implements Part {
   readonly name = 'settings'
   readonly api = { settings: this }
+  readonly committed: Listeners = { setting: (keys) => this.validate(keys) }
+  private readonly alerts: Alerts
   private readonly directory: Directory
   private readonly proposer: Proposer
   private readonly nodeId: string
   private readonly store: NodeSettingsStore
 
   constructor(options: {
+    alerts: Alerts
     directory: Directory
     proposer: Proposer
     folder: Pick<DataFolder, 'identity'>
     nodeSettings: NodeSettingsStore
   }) {
+    this.alerts = options.alerts
     this.directory = options.directory
     this.proposer = options.proposer
     this.nodeId = options.folder.identity.nodeId
     this.store = options.nodeSettings
+  }
+
+  start(): void {
+    this.validate(this.directory.settings.keys())
+  }
+
+  private validate(keys: Iterable<string>): void {
+    for (const key of keys) {
+      const code = `setting-invalid:${key}`
+      const message = `The stored setting ${key} is not valid for this version, and is used unchanged. Update this node, or save the setting again.`
+      if (this.directory.settings.isInvalid(key)) this.alerts.raise('warning', code, message)
+      else this.alerts.clear(code)
+    }
   }
 
   get(): FacilitySettings {

@@ -3,7 +3,7 @@ import { Members } from '../../../cluster/membership/members.ts'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part } from '../../../data/part.ts'
 import { Job } from '../../../platform/jobs/job.ts'
-import { isUnderWay, rolloutOf } from '../../../state/rollout.ts'
+import { isUnderWay } from '../../../state/rollout.ts'
 import type { MachineUpdates } from './machine-updates.ts'
 import type { MemberMachines } from './member-machines.ts'
 import { RolloutLeader } from './rollout-leader.ts'
@@ -45,7 +45,7 @@ export class ClusterRollout implements Part {
       monotonic: () => clock.monotonic(),
       logger,
     })
-    const tidy = () => this.#member.tidy(isUnderWay(rolloutOf(directory)))
+    const tidy = () => this.#member.tidy(isUnderWay(directory.settings.get('rollout')))
     this.jobs = [...leader.jobs, new Job({ name: 'update-cleanup', everyMs: tidyEveryMs, run: tidy })]
   }
 

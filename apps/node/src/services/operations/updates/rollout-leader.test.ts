@@ -6,7 +6,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { TestLog } from '../../../log/log-fixture.ts'
-import { type Rollout, rolloutOf, rolloutTransitions } from '../../../state/rollout.ts'
+import { type Rollout, rolloutTransitions } from '../../../state/rollout.ts'
 import { RolloutLeader } from './rollout-leader.ts'
 import type { MemberState } from './rollout-member.ts'
 
@@ -156,7 +156,7 @@ class Cluster implements AsyncDisposable {
   }
 
   get rollout(): Rollout {
-    const rollout = rolloutOf(this.log.directory)
+    const rollout = this.log.directory.settings.get('rollout')
     if (rollout === null) throw new Error('no update of the cluster was begun')
     return rollout
   }

@@ -14,13 +14,7 @@ import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
-import {
-  isUnderWay,
-  type Rollout,
-  type RolloutEvent,
-  type RolloutNode,
-  rolloutOf,
-} from '../../../state/rollout.ts'
+import { isUnderWay, type Rollout, type RolloutEvent, type RolloutNode } from '../../../state/rollout.ts'
 import { askCall, fetchCall, type MemberState, stateCall } from './rollout-member.ts'
 
 const tickMs = 1_000
@@ -36,7 +30,7 @@ const noMember = 'it is not a member of the cluster any more'
 
 export interface RolloutLeaderOptions {
   nodeId: string
-  directory: Pick<Directory, 'setting' | 'nodes'>
+  directory: Pick<Directory, 'settings' | 'nodes'>
   proposer: Pick<Proposer, 'propose'>
   leads: () => boolean
   /** Makes another node the leader. */
@@ -70,7 +64,7 @@ export class RolloutLeader {
 
   /** A failed step is repeated by the next tick, or by another leader. */
   async tick(): Promise<void> {
-    const rollout = rolloutOf(this.#o.directory)
+    const rollout = this.#o.directory.settings.get('rollout')
     if (!this.#o.leads() || !isUnderWay(rollout)) {
       this.#waiting = null
       return

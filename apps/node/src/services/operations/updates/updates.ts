@@ -20,7 +20,7 @@ import { UpdateJournal } from '../../../machine/update/update-state.ts'
 import { newId } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { isUnderWay, rolloutOf } from '../../../state/rollout.ts'
+import { isUnderWay } from '../../../state/rollout.ts'
 import type { BundleStore } from './bundle-store.ts'
 import { LongWork } from './long-work.ts'
 import { type AskedMember, memberFindings } from './rollout-preflight.ts'
@@ -140,7 +140,7 @@ export class Updates implements UpdatesApi {
 
   /** The node that is being updated comes to its end. @throws HoldfastError `conflict` when none is under way */
   async stopRollout(caller: Caller): Promise<void> {
-    const rollout = rolloutOf(this.#o.directory)
+    const rollout = this.#o.directory.settings.get('rollout')
     if (!isUnderWay(rollout)) throw new HoldfastError('conflict', 'No cluster update is in progress.')
     await this.#o.proposer.propose('rollout.stop', callerActor(caller), {
       id: rollout.id,
@@ -164,7 +164,7 @@ export class Updates implements UpdatesApi {
   }
 
   #rollout(): RolloutView | null {
-    const rollout = rolloutOf(this.#o.directory)
+    const rollout = this.#o.directory.settings.get('rollout')
     if (rollout === null) return null
     const { id, version, by, startedAt, state, reason, waits, nodes } = rollout
     return {
@@ -191,7 +191,7 @@ export class Updates implements UpdatesApi {
         'conflict',
         'Only the appliance and the Debian package can install bundles. Update this node with the method used to install it.',
       )
-    if (isUnderWay(rolloutOf(directory)))
+    if (isUnderWay(directory.settings.get('rollout')))
       throw new HoldfastError(
         'conflict',
         'A cluster update is in progress. Wait until it has finished, or stop it.',

@@ -12,12 +12,7 @@ import { allowed } from '@holdfast/api/contract/policy'
 import type { Part } from '../../../../data/part.ts'
 import type { Proposer } from '../../../../log/proposer.ts'
 import { newId } from '../../../../platform/random.ts'
-import {
-  alarmPolicyOf,
-  alarmPolicyVersion,
-  alarmSenderId,
-  demandPolicyManager,
-} from '../../../../state/alarm-policy.ts'
+import { demandPolicyManager } from '../../../../state/alarm-policy.ts'
 import { callerActor } from '../../../../state/commands.ts'
 import { may, mayRead } from '../../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
@@ -41,11 +36,11 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
     const directory = this.#directory
     const me = this.#person(caller)
     const { id } = demandPolicyManager(directory.findChannel(channel), me)
-    const { senderId, steps, templates } = alarmPolicyOf(directory, id)
+    const { senderId, steps, templates } = directory.settings.get(`alarms.policy.${id}`)
     const sender = directory.people.get(senderId ?? '')
     return {
       channel: id,
-      version: alarmPolicyVersion(directory, id),
+      version: directory.settings.version(`alarms.policy.${id}`),
       steps: steps.map(({ afterMs, people, channels }) => ({
         afterMs,
         targets: [
@@ -62,14 +57,15 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
     const directory = this.#directory
     const me = this.#person(caller)
     const { id: channel } = demandPolicyManager(directory.findChannel(value.channel), me)
-    const kept = alarmPolicyOf(directory, channel).steps.flatMap(({ channels }) => channels)
+    const kept = directory.settings.get(`alarms.policy.${channel}`).steps.flatMap(({ channels }) => channels)
     const steps = value.steps?.map(({ afterMs, people, channels }) => ({
       afterMs,
       people: people.map((person) => this.#personId(person)),
       channels: channels.map((target) => (kept.includes(target) ? target : this.#ownChannelId(target, me))),
     }))
     const id = newId('p')
-    const isTaken = alarmSenderId(directory) !== null || directory.personNamed(senderName) !== undefined
+    const isTaken =
+      directory.settings.get('alarms.sender') !== null || directory.personNamed(senderName) !== undefined
     const newSender = { id, name: isTaken ? `${senderName}-${id.slice(-5)}` : senderName }
     await this.#proposer.propose('alarmPolicy.set', callerActor(caller), {
       ...value,
@@ -83,7 +79,7 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
   async templates(caller: Caller): Promise<{ templates: AlarmTemplateView[] }> {
     const me = this.#person(caller)
     const templates = [...this.#directory.channelsOf(me.no)].flatMap((channel) => {
-      const own = alarmPolicyOf(this.#directory, channel.id).templates
+      const own = this.#directory.settings.get(`alarms.policy.${channel.id}`).templates
       if (own.length === 0 || !may('send', channel, me)) return []
       const recipients = this.#activePeopleIn(channel).filter(({ no }) => no !== me.no).length
       return own.map((each) => ({

@@ -3,7 +3,6 @@ import { expect, test } from 'vitest'
 import type { Log } from '../../../../log/log.ts'
 import { Proposer } from '../../../../log/proposer.ts'
 import { settleOne } from '../../../../log/settle.ts'
-import { ldapConfigVersion } from '../../../../state/identities/ldap-settings.ts'
 import { idOf, owner, TestMachine } from '../../../../state/machine-fixture.ts'
 import { TestClock } from '../../../../trust/clock-fixture.ts'
 import type { LdapAuthentication } from '../../ldap/ldap-source.ts'
@@ -131,7 +130,7 @@ test('a missing directory group withdraws its role, but keeps its members', asyn
 
 test('turning off cached sign-in or removing the directory deletes the cached passwords', async () => {
   using core = await afterSignIn()
-  const version = () => ldapConfigVersion(core.directory)
+  const version = () => core.directory.settings.version('ldap.config')
   const save = (offlineHours: number) => {
     const connection = { urls: ['ldaps://dc'], bindDn: 'reader', userBase: 'dc=x', offlineHours }
     const config = ldapConfig.parse({ kind: 'openldap', ...ldapPresets.openldap, ...connection })

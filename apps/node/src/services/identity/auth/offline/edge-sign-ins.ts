@@ -4,9 +4,11 @@ import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
 import type { EdgeLog } from '../../../../edge/edge-log.ts'
 import { isVersion } from '../../../../platform/versions.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
-import { coreSupports, followedSetting, supports } from '../../../../state/feature-gates.ts'
+import { coreSupports, supports } from '../../../../state/feature-gates.ts'
+import { readSetting } from '../../../../state/settings/settings.ts'
+import { maxOfflineUsers } from '../../../../state/settings/table.ts'
 import { hashToken } from '../../../../trust/tokens.ts'
-import { digestOf, maxUsers, type Report, reportCall } from './report.ts'
+import { digestOf, type Report, reportCall } from './report.ts'
 
 export interface SignedIn {
   personId: string
@@ -20,7 +22,7 @@ export interface SignedIn {
 const usersSql = `SELECT no, passwordHash NOT NULL, coalesce(approved, 0), factorOverdue FROM person
   LEFT JOIN (SELECT personId, sum(status = 'approved') AS approved FROM device WHERE platform <> '${pagerPlatform}' GROUP BY 1) ON personId = id
   WHERE kind = 'person' AND status = 'active' AND (passwordHash NOT NULL OR approved NOT NULL OR id IN (SELECT personId FROM session))
-  ORDER BY no LIMIT ${maxUsers}`
+  ORDER BY no LIMIT ${maxOfflineUsers}`
 
 /**
  * Prepares an edge node's users for an outage, and reports their state to the core.
@@ -35,9 +37,7 @@ export function edgeSignIns(
   const leaseHours = () => facilitySettings(directory).offlineSignInHours
   /** A core before 0.3.0 applies an offline session's writes with the account's own role. A single node's record has no version. */
   const coreLimitsStaff = () => {
-    const followed = String(
-      db.prepare("SELECT value ->> '$' FROM setting WHERE key = ?").pluck().get(followedSetting),
-    )
+    const followed = String(readSetting(db, 'followed'))
     return (
       isVersion(followed) && supports(followed, 'offlineStaff') && coreSupports(directory, 'offlineStaff')
     )

@@ -1,23 +1,17 @@
 /** An edge node's report on its users. It uses numbers, because the whole list crosses the link after each change. */
+
 import { createHash } from 'node:crypto'
 import * as z from 'zod'
 import { nodeCall } from '../../../../data/calls/definition.ts'
+import { offlineReport } from '../../../../state/settings/table.ts'
 
-export const maxUsers = 20_000
-
-const count = z.int().min(0).max(0xffff_ffff)
-const reportSchema = z.object({
-  leaseHours: count,
-  /** User number, whether a password is cached (0 or 1), approved devices, whether a second factor is overdue (0 or 1). */
-  users: z.array(z.tuple([count, count, count, count])).max(maxUsers),
-})
-export type Report = z.infer<typeof reportSchema>
+export type Report = z.infer<typeof offlineReport>
 
 /** The result is null if the report has the `known` digest. */
 export const reportCall = nodeCall(
   'offlineSignIn.report',
   z.object({ known: z.string().max(64) }),
-  reportSchema.nullable(),
+  offlineReport.nullable(),
   { feature: 'offlineUserReports' },
 )
 

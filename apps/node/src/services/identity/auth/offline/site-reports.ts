@@ -12,7 +12,6 @@ import type { Authority } from '../../../../data/authority.ts'
 import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
-import { offlineUsersSetting } from '../../../../state/apply/edges.ts'
 import { wasShownOn } from '../../../../state/apply/places.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
@@ -124,7 +123,7 @@ export class SiteReports implements Part, OfflineSignInApi {
   }
 
   #stored(edgeId: string): Report | null {
-    return this.#o.directory.setting<Report | null>(offlineUsersSetting(edgeId), null)
+    return this.#o.directory.settings.get(`offline-users:${edgeId}`)
   }
 
   #schedule(edgeId: string, delayMs: number): void {

@@ -17,17 +17,16 @@ import {
 import { channelLists } from '../../../../edge/replica/channel-lists.ts'
 import { groupMembersSql } from '../../../../edge/replica/group-members.ts'
 import { keptFrom } from '../../../../state/agreed-time.ts'
-import { alarmSenderKey, channelOfPolicyKey } from '../../../../state/alarm-policy.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { sharedWith } from '../../../../state/branches.ts'
-import { caSetting } from '../../../../state/ca-change.ts'
 import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
 import { messageKey, seqOf } from '../../../../state/keys.ts'
 import type { MarkRow } from '../../../../state/mark-row.ts'
 import { hasKeySql, idSql, keyOf } from '../../../../state/record-key.ts'
+import { declarationOf } from '../../../../state/settings/table.ts'
 
-/** Settings by which an edge serves its clients. Others are of no use there, or secret. */
-const openSettings: ReadonlySet<string> = new Set(['facility', 'domain', 'policy', caSetting, alarmSenderKey])
+/** Settings of programs are sent by `SitePrograms`. */
+const isSentAsStored = (key: string) => ['all', 'channel'].includes(declarationOf(key)?.edges ?? 'none')
 /** So many are looked through: behind more, an urgent one is late anyhow. */
 const urgentWithin = 5000
 
@@ -166,7 +165,7 @@ export class Feed {
 
   /** A record as it is now, or that it is gone; null: it does not leave home. */
   record(kind: ReplicatedKind, id: string): WireRecord | null {
-    if (kind === 'setting' && !openSettings.has(id) && channelOfPolicyKey(id) === null) return null
+    if (kind === 'setting' && !isSentAsStored(id)) return null
     const values = this.#rows.get(kind)?.get(...keyOf(kind, id)) as unknown[] | undefined
     if (values === undefined) return ['gone', kind, id]
     if (kind === 'group') return [kind, values, this.#db.prepare(groupMembersSql).pluck().all(id) as number[]]

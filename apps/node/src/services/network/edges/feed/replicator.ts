@@ -12,7 +12,6 @@ import {
 import { columnsOf, replicated } from '../../../../edge/link/replicated-tables.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
-import { alarmPolicyKey, channelOfPolicyKey } from '../../../../state/alarm-policy.ts'
 import { wasShownOn } from '../../../../state/apply/places.ts'
 import { isDirectGroup, peopleIn } from '../../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../../state/directory.ts'
@@ -21,6 +20,7 @@ import { supports } from '../../../../state/feature-gates.ts'
 import { channelNoOf, seqOf } from '../../../../state/keys.ts'
 import type { MarkRow } from '../../../../state/mark-row.ts'
 import { keyOf } from '../../../../state/record-key.ts'
+import { scopeOf } from '../../../../state/settings/table.ts'
 import type { LostAtEdge } from '../../../messaging/messages/lost-entries.ts'
 import { SitePrograms, type SiteProgramsOptions } from '../../../messaging/tokens/site-programs.ts'
 import { isInScope } from '../registry/scope.ts'
@@ -323,7 +323,7 @@ export class Replicator {
     } else if (kind === 'setting') {
       const snmpUser = this.#programs.setting(id)
       if (snmpUser !== null) return snmpUser
-      const policyOf = directory.channels.get(channelOfPolicyKey(id) ?? '')
+      const policyOf = directory.channels.get(scopeOf(id, 'channel') ?? '')
       if (policyOf !== undefined && !this.#isInScope(policyOf)) return []
     } else if (kind === 'device') {
       const device = directory.devices.get(id)
@@ -396,7 +396,7 @@ export class Replicator {
     const head = this.#dormant.get(channel.no)
     this.#dormant.delete(channel.no)
     this.#unmarked.push(channel.no)
-    const policy = alarmPolicyKey(channel.id)
+    const policy = `alarms.policy.${channel.id}` as const
     if (this.#o.directory.settings.has(policy)) this.#due.push({ kind: 'setting', id: policy })
     this.#copyAlarms(channel)
     this.#entries.begin(channel.no, {

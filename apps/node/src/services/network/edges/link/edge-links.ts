@@ -11,7 +11,6 @@ import { noChanges } from '../../../../log/settle.ts'
 import type { Alerts } from '../../../../platform/alerts.ts'
 import type { Logger } from '../../../../platform/logger.ts'
 import { throughEdge } from '../../../../platform/networks.ts'
-import { caChangeOf, caSetting } from '../../../../state/ca-change.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
 import type { DpopVerifier } from '../../../../trust/dpop.ts'
@@ -132,7 +131,7 @@ export class EdgeLinks implements Part {
       },
       setting: (keys) => {
         revalidate()
-        if (keys.includes(caSetting)) this.#relays.changed()
+        if (keys.includes('ca')) this.#relays.changed()
       },
       any: () => {
         for (const line of lines()) line.wake()
@@ -327,7 +326,7 @@ export class EdgeLinks implements Part {
   /** PEM of every authority that the certificate of a node may be of. */
   #authorities(): string {
     const { folder, directory } = this.#o
-    return folder.trust.authority.certificate + (caChangeOf(directory)?.certificate ?? '')
+    return folder.trust.authority.certificate + (directory.settings.get('ca')?.certificate ?? '')
   }
 
   #view(edge: EdgeRecord): EdgeView {

@@ -134,7 +134,7 @@ export class EdgeRegistry implements EdgesApi {
     return {
       edgeId,
       ca,
-      facility: directory.setting('facility', ''),
+      facility: directory.settings.get('facility'),
       // A certificate would let a relay decrypt the connections that it forwards.
       own: directory.edges.get(edgeId)?.isRelay
         ? null

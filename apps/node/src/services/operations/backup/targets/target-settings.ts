@@ -11,14 +11,10 @@ import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
 import type { DataFolder } from '../../../../data/data-folder.ts'
 import type { Proposer } from '../../../../log/proposer.ts'
 import { randomToken } from '../../../../platform/random.ts'
-import {
-  type StoredSshKey,
-  type StoredTarget,
-  staleTargetText,
-  targetSettingKeys,
-} from '../../../../state/apply/backup-target.ts'
+import { staleTargetText } from '../../../../state/apply/backup-target.ts'
 import type { Actor } from '../../../../state/commands.ts'
 import type { Directory, EdgeRecord } from '../../../../state/directory.ts'
+import type { Setting } from '../../../../state/settings/table.ts'
 import { keptAuthorities } from '../../../../trust/files.ts'
 import { FactorKey } from '../../../identity/factors/factor-key.ts'
 import { defineNodeFolders } from './node-folder.ts'
@@ -62,10 +58,9 @@ export class TargetSettings {
     this.#openNode = defineNodeFolders(options)
   }
 
-  stored(): StoredTarget & { version: number } {
-    const row = this.#o.directory.settings.get(targetSettingKeys.target)
-    const value = row?.value as StoredTarget | undefined
-    return { target: null, sealed: null, setAt: 0, ...value, version: row?.version ?? 0 }
+  stored(): Setting<'backup-target'> & { version: number } {
+    const { settings } = this.#o.directory
+    return { ...settings.get('backup-target'), version: settings.version('backup-target') }
   }
 
   /** The names of the nodes that this node can copy to. */
@@ -107,18 +102,18 @@ export class TargetSettings {
     const stored = this.#sshKey()
     if (stored !== null) return stored.publicKey
     const { publicKey, privateKey } = (await import('./ssh.ts')).generateSshKey()
-    const sealed = await this.#key.seal(privateKey, targetSettingKeys.sshKey)
+    const sealed = await this.#key.seal(privateKey, 'backup-ssh-key')
     await this.#o.proposer.propose('backup.sshKey', actor, { publicKey, sealed })
     return this.#sshKey()?.publicKey ?? publicKey
   }
 
-  async #tested({ target, password }: Login): Promise<Omit<StoredTarget, 'setAt'>> {
+  async #tested({ target, password }: Login): Promise<Omit<Setting<'backup-target'>, 'setAt'>> {
     const { problem, hostKey } = await this.#test({ target, password })
     if (problem !== null)
       throw new HoldfastError('bad-request', `The backup target was not saved. ${problem}`)
     return {
       target: target.kind === 'sftp' && hostKey !== null ? { ...target, hostKey } : target,
-      sealed: password === null ? null : await this.#key.seal(password, targetSettingKeys.target),
+      sealed: password === null ? null : await this.#key.seal(password, 'backup-target'),
     }
   }
 
@@ -179,15 +174,15 @@ export class TargetSettings {
     const key = this.#sshKey()
     if (key === null)
       throw new TargetError('The facility has no SSH key. Create one: holdfast backup target ssh-key')
-    return new SftpFolder(target, this.#key.unseal(key.sealed, targetSettingKeys.sshKey), signal)
+    return new SftpFolder(target, this.#key.unseal(key.sealed, 'backup-ssh-key'), signal)
   }
 
   #storedPassword(): string | null {
     const { sealed } = this.stored()
-    return sealed === null ? null : this.#key.unseal(sealed, targetSettingKeys.target)
+    return sealed === null ? null : this.#key.unseal(sealed, 'backup-target')
   }
 
-  #sshKey(): StoredSshKey | null {
-    return this.#o.directory.setting<StoredSshKey | null>(targetSettingKeys.sshKey, null)
+  #sshKey(): Setting<'backup-ssh-key'> | null {
+    return this.#o.directory.settings.get('backup-ssh-key')
   }
 }

@@ -1,0 +1,198 @@
+/** Declares every key of the table `setting` in cluster.db. Keys and released fields are stored data, and never change. */
+import { alarmTemplate } from '@holdfast/api/contract/alarm-policy'
+import { forwardingFailure, logServer } from '@holdfast/api/contract/audit-forwarding'
+import { backupTargetSchema } from '@holdfast/api/contract/backup-target'
+import { backupCopy, backupMade, backupSettingsInput } from '@holdfast/api/contract/backups'
+import { ldapConfig } from '@holdfast/api/contract/ldap'
+import { oidcConfig } from '@holdfast/api/contract/oidc'
+import { settingsUpdate } from '@holdfast/api/contract/settings'
+import { snmpUserView } from '@holdfast/api/contract/snmp-users'
+import { deviceRule } from '@holdfast/api/contract/tokens'
+import { drawingSchema, topologySetPicture } from '@holdfast/api/contract/topology'
+import * as z from 'zod'
+import { snmpCredentials } from '../../trust/snmp-keys.ts'
+import { alertConfigSchema, notifiedSchema } from '../alert-settings.ts'
+import { ldapSyncSchema, neverSynced } from '../identities/ldap-sync-state.ts'
+import { rolloutSchema } from '../rollout.ts'
+import { rotationSchema } from '../rotation.ts'
+
+/**
+ * The edge nodes that receive a setting: none, all, or those that serve the channel or program in its key.
+ * Each edge node writes its own `local` settings.
+ */
+type Edges = 'none' | 'all' | 'channel' | 'program' | 'local'
+
+interface Declaration<Value = unknown> {
+  schema: z.ZodType<Value>
+  /** The value while none is stored. */
+  default: Value
+  edges: Edges
+}
+
+function setting<T>(schema: z.ZodType<T>, value: NoInfer<T>, edges: Edges = 'none'): Declaration<T> {
+  return { schema, default: value, edges }
+}
+const optional = <T>(schema: z.ZodType<T>, edges?: Edges) => setting(schema.nullable(), null, edges)
+const map = <T>(schema: z.ZodType<T>) => setting(z.record(z.string(), schema), {})
+
+const text = z.string()
+const ids = z.array(text)
+/** An encrypted secret. */
+const sealed = text
+/** Milliseconds since 1970. */
+const time = z.number()
+const count = z.int().min(0).max(0xffff_ffff)
+
+const caChange = z.object({
+  /** The new CA. All 3 certificates are PEM. */
+  certificate: text,
+  /** The new CA, cross-signed by the previous one. */
+  bridge: text,
+  former: text,
+  formerDomain: text.nullable(),
+  /** Clients that trust only the previous CA are served until this time. */
+  endsAt: time,
+})
+
+const escalationStep = z.object({
+  /** The delay after the previous step; 0 for step 1, which is due at the deadline. */
+  afterMs: z.number(),
+  people: ids,
+  channels: ids,
+  /** The channels that get the escalation: `channels`, and each person's direct conversation with the sender. */
+  targets: ids,
+})
+
+export const maxOfflineUsers = 20_000
+export const offlineReport = z.object({
+  leaseHours: count,
+  /** User number, whether a password is cached (0 or 1), approved devices, whether a second factor is overdue (0 or 1). */
+  users: z.array(z.tuple([count, count, count, count])).max(maxOfflineUsers),
+})
+
+export const settingsByKey = {
+  facility: setting(text, '', 'all'),
+  /** In ASCII. An older facility may have none. */
+  domain: optional(text, 'all'),
+  /** `facilitySettings` adds the default of each missing field. */
+  policy: setting(settingsUpdate.omit({ version: true, facility: true }), {}, 'all'),
+  ca: optional(caChange, 'all'),
+  /** The channels that new users join. */
+  defaultChannels: setting(ids, []),
+  /** The numbers of the erased users whose names have been removed. */
+  'scrubbed-people': setting(z.array(z.int()), []),
+  /** The existing users that an export's users were matched with, by the ID that the import would have assigned. */
+  'import.matches': map(text),
+  topology: setting(drawingSchema, { places: {}, networks: {} }),
+  topologyPicture: setting(topologySetPicture.shape.picture, null),
+
+  /** By node ID: the node's last reported time, and the time that it knows to have passed. */
+  time: optional(z.record(text, z.object({ now: time, certain: time }))),
+  /** The last time that an operator confirmed. A node whose clock agrees with it trusts that clock. */
+  'time.confirmed': setting(z.object({ at: time }), { at: 0 }),
+  interconnect: optional(rotationSchema),
+  rollout: optional(rolloutSchema),
+
+  'factors.key': optional(sealed),
+  'ldap.config': optional(z.object({ config: ldapConfig, sealedPassword: sealed })),
+  'ldap.sync': setting(ldapSyncSchema, neverSynced),
+  /** A public client has no secret. */
+  oidc: setting(z.object({ config: oidcConfig.nullable(), sealedSecret: sealed.nullable() }), {
+    config: null,
+    sealedSecret: null,
+  }),
+
+  /** The ID of the program "Holdfast alarms"; null until the first escalation step is saved. */
+  'alarms.sender': optional(text, 'all'),
+  'alerts.config': setting(alertConfigSchema, { rules: [], relay: null, senderId: null }),
+  /** The end of each mute, by `alertKey`. */
+  'alerts.mutes': map(time),
+
+  /** Nodes whose history differs: the size of the first checkpoint that each could not confirm, and its own root in Base64. */
+  'audit.disputes': setting(z.array(z.object({ node: text, size: z.int(), root: text, at: time })), []),
+  /** `eventSeq` is the audit event that records this configuration. */
+  'audit.forwarding': setting(z.object({ server: logServer.nullable(), eventSeq: z.int() }), {
+    server: null,
+    eventSeq: 0,
+  }),
+  'audit.forwarding.progress': setting(
+    z.object({ position: z.int(), deliveredAt: time.nullable(), failure: forwardingFailure.nullable() }),
+    { position: 0, deliveredAt: null, failure: null },
+  ),
+
+  backup: setting(
+    backupSettingsInput
+      .omit({ version: true })
+      .extend({ recipient: text.nullish(), scheduledAt: time.optional() }),
+    {},
+  ),
+  /** The secret that signs the backups for a recovery key. */
+  'backup-signing': optional(z.object({ recipient: text, signingKey: text })),
+  /** The newest backup, by node ID. */
+  'backup-made': map(backupMade),
+  /** Verified backups, by the file's SHA-256. */
+  'backup-proofs': map(z.object({ at: time, file: text, index: z.int() })),
+  'backup-outside': optional(backupCopy),
+  /** `sealed` is the password. */
+  'backup-target': setting(
+    z.object({ target: backupTargetSchema.nullable(), sealed: sealed.nullable(), setAt: time }),
+    { target: null, sealed: null, setAt: 0 },
+  ),
+  'backup-ssh-key': optional(z.object({ publicKey: text, sealed })),
+
+  /** The version of the core node that sent all the replica's records. */
+  followed: optional(text, 'local'),
+  /** This edge node's version when it last received all records. */
+  copiedFor: optional(text, 'local'),
+  /** The reason why the core rejects this edge node. */
+  refused: optional(text, 'local'),
+  /** The keys of the entries to fetch again, as JSON. */
+  stale: optional(text, 'local'),
+  /** Unused; an edge node that ran 0.2.0 may still have it. */
+  pasts: optional(text, 'local'),
+  /** The row's `updatedAt` is the start of the lease for offline sign-in. */
+  'lease-renewed': setting(z.null(), null, 'local'),
+}
+
+/** Settings whose key is a prefix followed by a record's ID. */
+export const settingsByPrefix = {
+  /** By channel. `senderId` is the program that posts the steps. An edge node may lack some target channels. */
+  'alarms.policy.': setting(
+    z.object({
+      senderId: text.nullable(),
+      steps: z.array(escalationStep),
+      templates: z.array(alarmTemplate),
+    }),
+    { senderId: null, steps: [], templates: [] },
+    'channel',
+  ),
+  /** By program. A removed rule is stored as null, so that edge nodes learn of it. */
+  'alarms.rule.': optional(deviceRule, 'program'),
+  /** By program. The core stores the user with its passwords in `sealed`; edge nodes receive only derived keys. */
+  'snmp.user.': optional(z.union([z.object({ view: snmpUserView, sealed }), snmpCredentials]), 'program'),
+  /** By notification rule, then by `alertKey`. */
+  'alerts.notified.': map(notifiedSchema),
+  /** By edge node: the users who can sign in there during an outage. */
+  'offline-users:': optional(offlineReport),
+}
+
+type Prefix = keyof typeof settingsByPrefix
+type Table = typeof settingsByKey & { [P in Prefix as `${P}${string}`]: (typeof settingsByPrefix)[P] }
+
+export type SettingKey = keyof Table
+export type SettingValue<Key extends SettingKey> = Table[Key]['default']
+/** The value of a setting that is set. */
+export type Setting<Key extends SettingKey> = NonNullable<SettingValue<Key>>
+
+const byKey = new Map<string, Declaration>(Object.entries(settingsByKey))
+const prefixes = Object.keys(settingsByPrefix) as Prefix[]
+const prefixOf = (key: string) => prefixes.find((prefix) => key.startsWith(prefix))
+
+/** Undefined for a key of a newer version. */
+export function declarationOf(key: string): Declaration | undefined {
+  return byKey.get(key) ?? settingsByPrefix[prefixOf(key) as Prefix]
+}
+
+/** The ID of the channel or program that decides which edge nodes receive a setting; null if it has another scope. */
+export const scopeOf = (key: string, scope: 'channel' | 'program'): string | null =>
+  declarationOf(key)?.edges === scope ? key.slice(prefixOf(key)?.length) : null

@@ -1,0 +1,29 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { clusterMigrations, migrate, openDatabase } from '@holdfast/db'
+import { expect, test } from 'vitest'
+import { storedDirectory } from '../../src/state/machine-fixture.ts'
+import { declarationOf, type SettingKey } from '../../src/state/settings/table.ts'
+import { unpackFixture } from './fixture.ts'
+import releases from './releases.json' with { type: 'json' }
+
+test.each(releases)(
+  'every setting of $version is declared, valid and read unchanged',
+  async ({ version }) => {
+    using fixture = await unpackFixture(version)
+    const { core, edge } = fixture.paths
+    for (const folder of existsSync(edge) ? [core, edge] : [core]) {
+      using stack = new DisposableStack()
+      const db = stack.adopt(openDatabase(join(folder, 'cluster.db'), { role: 'writer' }), (db) => db.close())
+      migrate(db, clusterMigrations)
+      const { settings } = storedDirectory(db)
+      const rows = db.prepare<[], { key: SettingKey; value: string }>('SELECT key, value FROM setting').all()
+      expect(rows.map(({ key }) => key)).toContain('policy')
+      for (const { key, value } of rows) {
+        expect(declarationOf(key), key).toBeDefined()
+        expect(settings.isInvalid(key), key).toBe(false)
+        expect(JSON.stringify(settings.get(key)), key).toBe(value)
+      }
+    }
+  },
+)
