@@ -1,5 +1,7 @@
 /** How this node takes part in a cluster; kept in node.db, so that it is known before the log can be read. */
+
 import { randomBytes } from 'node:crypto'
+import type { NodeDbRow } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import * as z from 'zod'
 
@@ -14,27 +16,14 @@ export const peerSchema = z.object({
 })
 export type KnownPeer = z.output<typeof peerSchema>
 
-export interface Membership {
+export interface Membership extends Omit<Row, 'id' | 'forceNew' | 'peers'> {
   /** COUNT-RANDOM; the count grows with each recovery from lost quorum. */
   generation: string
-  /** Host name or address at which the others reach this node. */
-  address: string
-  /** etcd's first start: NAME=URL,NAME=URL. */
-  initialCluster: string
-  initialState: 'new' | 'existing'
-  /** The next start of etcd makes this node the only member. */
   forceNew: boolean
-  /** The other members as last known. */
   peers: KnownPeer[]
-  /** Why this node must not take part any more; null: it may. */
-  fencedBecause: string | null
-  joinedAt: number
 }
 
-interface Row extends Omit<Membership, 'forceNew' | 'peers'> {
-  forceNew: number
-  peers: string
-}
+type Row = NodeDbRow<'membership'> & { initialState: 'new' | 'existing' }
 
 /** A generation after `previous`, or the first one. */
 export function nextGeneration(previous: string | null): string {

@@ -1,6 +1,8 @@
 /** Reads the messages that may ring a user's pager: urgent messages, alarms, direct messages and mentions. */
+
 import { mentionsUser } from '@holdfast/api/contract/mentions'
 import { priorities } from '@holdfast/api/contract/names'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { messageKey } from '../state/keys.ts'
 import { type EntryRow, entryColumns, storedEntryText } from './pages.ts'
@@ -13,12 +15,8 @@ const bodyLength = 8192
 
 const urgent = priorities.indexOf('urgent')
 
-interface Candidate {
-  key: number
-  at: number
+interface Candidate extends Row<'message', 'key' | 'at' | 'priority' | 'data'> {
   from: string
-  priority: number
-  data: string | null
 }
 
 export class PagerMessages {

@@ -1,3 +1,4 @@
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { erasedFileName, erasedPersonName } from '../state/erased.ts'
 
@@ -7,12 +8,7 @@ const stepChanges = 500
 /** A row of `change`, as a position in the order of the changes. */
 export type ChangeCursor = [index: number, kind: string, id: string]
 
-export interface ScrubbedMessage {
-  key: number
-  sender: number
-  body: string
-  files: string | null
-}
+export type ScrubbedMessage = Row<'message', 'key' | 'sender' | 'body' | 'files'>
 
 /** Finds the messages that an erasure rewrote. No new entry announces them, but the table `change` lists them. */
 export class ScrubbedMessages {

@@ -1,5 +1,7 @@
 /** Answers a search from the index and cluster.db. */
+
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { firstSince } from '../state/agreed-time.ts'
 import { erasedFileName, erasedPersonName } from '../state/erased.ts'
@@ -96,7 +98,7 @@ function newest({ cluster, index }: Databases, question: SearchQuestion, match: 
 
 /** Times never decrease within a channel, so a range of dates is a range of keys. Its end is exclusive. */
 function keyRanges(cluster: Database.Database, { since, until }: SearchQuestion) {
-  const bounds = cluster.prepare<[number], { no: number; floor: number; head: number }>(
+  const bounds = cluster.prepare<[number], Row<'channel', 'no' | 'floor' | 'head'>>(
     'SELECT no, floor, head FROM channel WHERE no = ?',
   )
   const timeAt = cluster.prepare<[number], number>('SELECT at FROM message WHERE key = ?').pluck()

@@ -1,4 +1,5 @@
 import { kindsWith } from '@holdfast/api/contract/operations'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { currentBranch, sharedWith } from '../state/branches.ts'
 import { channelNoOf, messageKey, seqOf } from '../state/keys.ts'
@@ -19,11 +20,7 @@ const format = 4
 /** Longer words are looked through for shorter ones inside, as `pumpe` in `kühlwasserpumpe`. */
 const compound = /^\p{L}{6,60}$/u
 
-interface Position {
-  no: number
-  id: string
-  head: number
-  floor: number
+interface Position extends Row<'channel', 'no' | 'id' | 'head' | 'floor'> {
   seq: number | null
   indexedFloor: number | null
 }

@@ -5,7 +5,9 @@
  * where they have not. Nobody has to be believed for that, and it costs a row for each start. Clusters have one log that
  * all nodes agree on, and begin a branch only when they are recovered without some of them.
  */
+
 import { createHash } from 'node:crypto'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 
 /** The branch of a facility from before branches had names. */
@@ -15,11 +17,7 @@ export const keptBranches = 1000
 /** A run's name ends with marks of those so many branches before it: of a run that is unknown here, one of them may not be. */
 const ancestors = [1, 2, 3, 5, 9, 17, 33, 65]
 
-interface Branch {
-  no: number
-  id: string
-  entries: number
-}
+type Branch = Row<'branch', 'no' | 'id' | 'entries'>
 
 const none: Branch = { no: 0, id: firstBranch, entries: 0 }
 

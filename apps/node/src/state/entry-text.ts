@@ -1,25 +1,12 @@
 import { entryKinds, priorities } from '@holdfast/api/contract/names'
+import type { Row } from '@holdfast/db'
 import { seqOf } from './keys.ts'
 
 /** An entry as its row has it; `kind` and `priority` are indexes into the contract's lists. */
-export interface EntryFields {
-  key: number
-  clientId: string
+export interface EntryFields extends Omit<Row<'message'>, 'sender' | 'edge'> {
   fromId: string
-  at: number
-  kind: number
-  priority: number
-  target: number | null
-  revision: number | null
-  body: string
-  /** JSON text of `FileView[]`; null: it carries none. */
-  files: string | null
-  /** When it was written, if that was at a site whose line was cut. */
-  writtenAt: number | null
   /** Name of the edge node that it came through after that was lost. */
   lostNode: string | null
-  /** JSON text of `Entry.data`. */
-  data: string | null
 }
 
 /** SQL for the name of the edge node that a row of `message` came through after that was lost, by the row's alias. */

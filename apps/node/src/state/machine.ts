@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Row } from '@holdfast/db'
 import Database from 'better-sqlite3'
 import { latestTime } from './agreed-time.ts'
 import { applyMarks } from './apply/messages.ts'
@@ -78,13 +79,7 @@ export class StateMachine {
         'INSERT INTO applied (id, "index", chain, at, auditSeq, auditHash) VALUES (1, 0, ?, 0, 0, ?) ON CONFLICT DO NOTHING',
       )
       .run(Buffer.alloc(32), Buffer.alloc(32))
-    const row = this.db.prepare('SELECT * FROM applied WHERE id = 1').get() as {
-      index: number
-      chain: Buffer
-      at: number
-      auditSeq: number
-      auditHash: Buffer
-    }
+    const row = this.db.prepare('SELECT * FROM applied WHERE id = 1').get() as Row<'applied'>
     this.index = row.index
     this.chain = row.chain
     this.lastAt = row.at

@@ -1,5 +1,7 @@
 /** Finds a user's mentions. A message stores whom it addresses once, so they are found when they are read. */
+
 import { type MentionedUser, mentionsUser } from '@holdfast/api/contract/mentions'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { messageKey } from './keys.ts'
 
@@ -11,15 +13,13 @@ export interface MentionRange {
   scan: number
 }
 
-interface Row {
-  key: number
-  at: number
+interface MentionRow extends Row<'message', 'key' | 'at'> {
   from: string
   data: string
 }
 
 export class MentionRows {
-  readonly #newest: Database.Statement<number[], Row>
+  readonly #newest: Database.Statement<number[], MentionRow>
 
   constructor(db: Database.Database) {
     this.#newest = db.prepare(

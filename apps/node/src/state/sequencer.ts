@@ -1,3 +1,4 @@
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Batch } from './commands.ts'
 
@@ -65,11 +66,9 @@ export class Sequencer {
   /** Reads what is stored; at start and after a rolled-back transaction. */
   load(): void {
     this.origins.clear()
-    for (const { id, epoch, next } of this.db.prepare('SELECT id, epoch, next FROM origin').all() as {
-      id: string
-      epoch: number
-      next: number
-    }[])
+    for (const { id, epoch, next } of this.db
+      .prepare('SELECT id, epoch, next FROM origin')
+      .all() as Row<'origin'>[])
       this.origins.set(id, { epoch, next })
     this.held = new Set(
       (this.db.prepare('SELECT origin, no FROM held_batch').all() as { origin: string; no: number }[]).map(
@@ -78,7 +77,7 @@ export class Sequencer {
     )
     const row = this.db
       .prepare('SELECT generation, revision, versions FROM log_position WHERE id = 1')
-      .get() as { generation: string; revision: number; versions: string } | undefined
+      .get() as Row<'log_position', 'generation' | 'revision' | 'versions'> | undefined
     this.current = row
       ? {
           generation: row.generation,

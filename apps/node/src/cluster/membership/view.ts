@@ -1,6 +1,8 @@
 /** The cluster as one node sees it. */
+
 import type { ClusterMember, ClusterView, InvitationView, MemberState } from '@holdfast/api/contract/cluster'
 import { quorumOf } from '@holdfast/api/contract/quorum'
+import type { Row } from '@holdfast/db'
 import type { Authority } from '../../data/authority.ts'
 import { httpsUrl } from '../../platform/addresses.ts'
 import { version } from '../../platform/version.ts'
@@ -12,14 +14,7 @@ import { acceptFormerKeys } from '../key-rotation/former-keys.ts'
 import type { Contact } from './attendance.ts'
 import { knownMembers } from './known-members.ts'
 
-interface InvitationRow {
-  id: string
-  createdBy: string
-  createdAt: number
-  expiresAt: number
-  usedAt: number | null
-  usedBy: string | null
-}
+type InvitationRow = Row<'invitation', 'id' | 'createdBy' | 'createdAt' | 'expiresAt' | 'usedAt' | 'usedBy'>
 
 export function invitations(core: Authority): InvitationView[] {
   const rows = core.db

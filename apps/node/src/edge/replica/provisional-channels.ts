@@ -1,4 +1,5 @@
 /** Direct channels that an edge node opens during an outage. See services/messaging/channels/DESIGN.md. */
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { DirectPayload } from '../../state/apply/channels.ts'
 import { directKeyOf } from '../../state/direct-pairs.ts'
@@ -10,18 +11,15 @@ import type { Outbox, QueuedCount } from '../outbox/outbox.ts'
 /** A channel without queued messages is removed when the link returns after this age. */
 const unusedMs = 86_400_000
 
-interface Row {
-  id: string
-  no: number
+interface ProvisionalRow extends Row<'channel', 'id' | 'no' | 'createdAt'> {
   directKey: string
-  createdAt: number
 }
 const selectRow = 'SELECT id, no, directKey, createdAt FROM channel'
 
 export class ProvisionalChannels {
   readonly #db: Database.Database
   readonly #outbox: Pick<Outbox, 'counts' | 'renumber'>
-  readonly #open: Set<Row>
+  readonly #open: Set<ProvisionalRow>
   /** The core's numbers by provisional number, for writes that the main thread accepted just before the replacement. */
   readonly #replaced = new Map<number, number>()
   #lastNo: number
@@ -29,7 +27,7 @@ export class ProvisionalChannels {
   constructor(db: Database.Database, outbox: Pick<Outbox, 'counts' | 'renumber'>) {
     this.#db = db
     this.#outbox = outbox
-    this.#open = new Set(db.prepare<[number], Row>(`${selectRow} WHERE no > ?`).all(maxChannelNo))
+    this.#open = new Set(db.prepare<[number], ProvisionalRow>(`${selectRow} WHERE no > ?`).all(maxChannelNo))
     const used = [...[...this.#open].map(({ no }) => no), ...outbox.counts().map(([, no]) => no)]
     this.#lastNo = used.reduce((a, b) => Math.max(a, b), maxChannelNo)
   }
@@ -91,11 +89,11 @@ export class ProvisionalChannels {
     return { effects, requeued }
   }
 
-  #find(directKey: string): Row | undefined {
-    return this.#db.prepare<[string], Row>(`${selectRow} WHERE directKey = ?`).get(directKey)
+  #find(directKey: string): ProvisionalRow | undefined {
+    return this.#db.prepare<[string], ProvisionalRow>(`${selectRow} WHERE directKey = ?`).get(directKey)
   }
 
-  #delete({ id }: Row): void {
+  #delete({ id }: ProvisionalRow): void {
     this.#db.prepare('DELETE FROM channel WHERE id = ?').run(id)
     this.#db.prepare('DELETE FROM channel_member WHERE channelId = ?').run(id)
   }

@@ -1,22 +1,12 @@
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Dispute } from '../../state/apply/audit.ts'
 import type { Directory } from '../../state/directory.ts'
 
 /** A row of the table checkpoint. */
-export interface StoredCheckpoint {
-  size: number
-  root: Buffer
-  /** Milliseconds since 1970. */
-  at: number
-  note: string
-}
+export type StoredCheckpoint = Row<'checkpoint'>
 
-export interface CheckpointNode {
-  id: string
-  name: string
-  /** Its cosigner key as text; null when it has published none yet. */
-  auditKey: string | null
-}
+export type CheckpointNode = Row<'node', 'id' | 'name' | 'auditKey'>
 
 /** What the replicated state says about checkpoints; reads only. */
 export interface CheckpointState {

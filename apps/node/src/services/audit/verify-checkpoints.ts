@@ -1,4 +1,5 @@
 import type { AuditVerdict } from '@holdfast/api/contract/audit'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { keyAction } from '../../state/apply/audit.ts'
 import { wentBackAction } from '../../state/apply/went-back.ts'
@@ -69,7 +70,7 @@ export class CheckpointCheck {
       ? (db.prepare('SELECT coalesce(max(size), 0) FROM checkpoint').pluck().get() as number)
       : 0
     const nodes = known ? db.prepare('SELECT id, name, auditKey FROM node').all() : []
-    for (const { id, name, auditKey } of nodes as { id: string; name: string; auditKey: string | null }[]) {
+    for (const { id, name, auditKey } of nodes as Row<'node', 'id' | 'name' | 'auditKey'>[]) {
       this.#nodes.set(id, name)
       if (auditKey !== null) this.#keys.add(auditKey)
       if (id === options.key?.node) this.#checkKey(options.key.file, auditKey)

@@ -1,7 +1,9 @@
 /** The content of files, for those who may read a message that carries them, from this node or from another one. */
+
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { FileView } from '@holdfast/api/contract/files'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Authority } from '../../data/authority.ts'
 import { isReadable, usesSql } from '../../state/apply/files.ts'
@@ -14,15 +16,7 @@ import { partBytes } from './upload/parts.ts'
 /** Sums of contents that are remembered: each costs reading the whole file. */
 const maxSums = 1000
 
-export interface FileRow {
-  id: string
-  size: number
-  digest: Buffer
-  name: string
-  type: string
-  personNo: number
-  held: string | null
-}
+export type FileRow = Row<'file', 'id' | 'size' | 'name' | 'type' | 'digest' | 'personNo' | 'held'>
 
 /** A file that somebody may read. */
 export interface ReadableFile extends FileView {

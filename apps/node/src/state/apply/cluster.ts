@@ -1,4 +1,5 @@
 /** Which nodes belong to the cluster, and who may join. */
+import type { Row } from '@holdfast/db'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch, beginForkedBranch } from '../branches.ts'
 import type { NodeRecord } from '../directory.ts'
@@ -27,12 +28,7 @@ export const openInvitations = 20
 /** Invitations that are over are kept for so long, to be looked at. */
 const keptMs = 30 * 24 * 3600_000
 
-interface InvitationRow {
-  id: string
-  expiresAt: number
-  usedAt: number | null
-  usedBy: string | null
-}
+type InvitationRow = Row<'invitation', 'id' | 'expiresAt' | 'usedAt' | 'usedBy'>
 
 /**
  * Whether a node that was taken in has not come yet: its first word is its certificate. Until then it may ask again with the

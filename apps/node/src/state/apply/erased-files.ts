@@ -1,12 +1,12 @@
 /** Removes the names of an erased person's files from the messages that carried them. */
+
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
+import type { Row } from '@holdfast/db'
 import type { Applying } from '../applying.ts'
 import { erasedFileName } from '../erased.ts'
 
-export interface MessageWithFiles {
-  key: number
-  body: string
+export interface MessageWithFiles extends Row<'message', 'key' | 'body'> {
   files: string
 }
 

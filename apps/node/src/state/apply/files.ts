@@ -5,6 +5,7 @@
 
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
+import type { Row } from '@holdfast/db'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import {
@@ -31,15 +32,7 @@ const expiredMessages = 500
 /** A file that no message carries goes after so long, ms. */
 export const unusedMs = 24 * 3600_000
 
-interface FileRow {
-  id: string
-  size: number
-  name: string
-  type: string
-  preview: string | null
-  personNo: number
-  held: string | null
-}
+type FileRow = Row<'file', 'id' | 'size' | 'name' | 'type' | 'preview' | 'personNo' | 'held'>
 
 const sumIn =
   (applying: Applying): Sum =>

@@ -1,4 +1,5 @@
 /** Grants as the state machine changes them. One is good as long as the owner who gave it is one. */
+import type { Row } from '@holdfast/db'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { dropGrantedEdges } from './edges.ts'
@@ -12,18 +13,7 @@ const keptMs = 30 * 24 * 60 * 60_000
 export const openInvitationsSql = `(SELECT count(*) FROM invitation i WHERE i.grantId = "grant".id AND i.usedAt IS NULL AND i.expiresAt >= @at)
   + (SELECT count(*) FROM edge e WHERE e.grantId = "grant".id AND e.key IS NULL AND e.expiresAt >= @at)`
 
-export interface GrantRow {
-  id: string
-  action: string
-  /** JSON. */
-  input: string
-  createdBy: string
-  createdAt: number
-  expiresAt: number
-  uses: number
-  used: number
-  usedAt: number | null
-}
+export type GrantRow = Omit<Row<'grant'>, 'hash'>
 
 interface GrantPayload {
   id: string

@@ -3,6 +3,7 @@
  * came through: so one row marks them all, and takes that back.
  */
 
+import type { Row } from '@holdfast/db'
 import { addressesOf } from '../../platform/networks.ts'
 import { firstSince } from '../agreed-time.ts'
 import type { Applying } from '../applying.ts'
@@ -17,15 +18,7 @@ import { removeSession, revokePagers, wasShownOn } from './places.ts'
 /** So many are remembered, and all that were lost. */
 const remembered = 100
 
-interface FormerEdge {
-  id: string
-  no: number
-  name: string
-  removedAt: number
-  /** Until when it was in good hands, as far as its line tells. */
-  trustedAt: number
-  lostAt: number | null
-}
+type FormerEdge = Row<'former_edge'>
 
 /** In less time nobody carries a machine away and starts it elsewhere. */
 export const awayMs = 60_000

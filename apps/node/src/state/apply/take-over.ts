@@ -1,14 +1,10 @@
+import type { Row } from '@holdfast/db'
 import type { Applying } from '../applying.ts'
 import type { NodeRecord } from '../directory.ts'
 import { isToken } from '../session-life.ts'
 import { dropEdgeInvitations } from './edges.ts'
 
-export interface NewNode {
-  id: string
-  name: string
-  fingerprint: string
-  certificate: string
-}
+export type NewNode = Row<'node', 'id' | 'name' | 'fingerprint' | 'certificate'>
 
 /**
  * Another node goes on with the state, alone, and nobody is signed in: sessions that were ended elsewhere would be open here.

@@ -1,12 +1,9 @@
 import type { IdentityProvider, MappableRole } from '@holdfast/api/contract/identities'
+import type { Row } from '@holdfast/db'
 
 /** The part of a row of `identity` that is kept in memory, on the person's record. */
-export interface IdentityRecord {
+export interface IdentityRecord extends Row<'identity', 'subject' | 'name'> {
   provider: IdentityProvider
-  /** Null: the first single sign-on with `name` binds it. */
-  subject: string | null
-  /** Current login name at the provider. */
-  name: string
   grantedRole: MappableRole | null
   suspendedBySync: boolean
 }

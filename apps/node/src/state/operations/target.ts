@@ -1,20 +1,14 @@
 /** The rules for the message that an operation acts on. A node checks them before it proposes or queues, and the state machine again. */
+
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { operations } from '@holdfast/api/contract/operations'
+import type { Row } from '@holdfast/db'
 import { admitChange, admitRewrite, type Participant } from '../conversation.ts'
 import type { Operation } from './codec.ts'
 
 export const targetSql = 'SELECT key, sender, kind, revision, body, files, data FROM message WHERE key = ?'
 
-export interface TargetRow {
-  key: number
-  sender: number
-  kind: number
-  revision: number | null
-  body: string
-  files: string | null
-  data: string | null
-}
+export type TargetRow = Row<'message', 'key' | 'sender' | 'kind' | 'revision' | 'body' | 'files' | 'data'>
 
 export const noSuchMessage = (seq: number): HoldfastError =>
   new HoldfastError('not-found', `There is no message ${seq} in this channel.`)

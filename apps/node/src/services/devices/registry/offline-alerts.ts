@@ -1,3 +1,4 @@
+import type { Row } from '@holdfast/db'
 import type { Database, Statement } from 'better-sqlite3'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -9,11 +10,7 @@ const checkMs = 5000
 /** Devices with an alert of their own; the rest share one. */
 export const maxOfflineAlerts = 100
 
-interface Watched {
-  id: string
-  personId: string
-  name: string
-  lastSeenAt: number | null
+interface Watched extends Row<'device', 'id' | 'personId' | 'name' | 'lastSeenAt'> {
   decidedAt: number
   minutes: number
 }

@@ -1,4 +1,5 @@
 /** Lists and sums over all files. The thread that stores them answers, because they may take long. */
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 
 export interface LargestQuery {
@@ -8,15 +9,7 @@ export interface LargestQuery {
   offset: number
 }
 
-export interface FileRecord {
-  id: string
-  size: number
-  name: string
-  type: string
-  personNo: number
-  at: number
-  held: string | null
-}
+export type FileRecord = Row<'file', 'id' | 'size' | 'name' | 'type' | 'at' | 'personNo' | 'held'>
 
 export interface Sum {
   /** Number of a channel or a person. */

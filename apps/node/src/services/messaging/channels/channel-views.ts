@@ -3,6 +3,7 @@ import type { ChannelState } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { searchText } from '@holdfast/api/contract/name-text'
 import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { currentBranch, isWhole, sharedWith } from '../../../state/branches.ts'
 import { firstReadable, may, mayRead } from '../../../state/conversation.ts'
@@ -14,11 +15,7 @@ import { MentionRows } from '../../../state/mention-rows.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
 import { LastMessages } from './last-messages.ts'
 
-interface MarkRow {
-  channelNo: number
-  delivered: number
-  read: number
-}
+type MarkRow = Row<'mark', 'channelNo' | 'delivered' | 'read'>
 
 interface NewerRow {
   entries: number

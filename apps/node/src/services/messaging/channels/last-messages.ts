@@ -3,6 +3,7 @@ import type { LastMessage } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { kindNumber } from '@holdfast/api/contract/operations'
 import { previewText } from '@holdfast/api/contract/preview-text'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { firstReadable } from '../../../state/conversation.ts'
 import type { ChannelRecord } from '../../../state/directory.ts'
@@ -11,11 +12,8 @@ import { messageKey, seqOf } from '../../../state/keys.ts'
 /** Newest entries of a channel among which its last message is looked for. */
 const scanEntries = 50
 
-interface Row {
-  key: number
+interface LastRow extends Row<'message', 'key' | 'at' | 'body'> {
   sender: string
-  at: number
-  body: string
   format: 'markdown' | null
 }
 
@@ -39,7 +37,7 @@ export class LastMessages {
       const { id, no, head } = channel
       const from = Math.max(firstReadable(channel, personNo), head - scanEntries + 1)
       if (from > head) continue
-      const row = this.#newest.get(messageKey(no, from), messageKey(no, head)) as Row | undefined
+      const row = this.#newest.get(messageKey(no, from), messageKey(no, head)) as LastRow | undefined
       if (row)
         found.set(id, {
           seq: seqOf(row.key),

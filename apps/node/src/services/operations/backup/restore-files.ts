@@ -4,17 +4,14 @@ import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { BackupContent } from '@holdfast/api/contract/backups'
-import { openDatabase } from '@holdfast/db'
+import { openDatabase, type Row } from '@holdfast/db'
 import { syncFolder } from '../../../platform/files.ts'
 import { identityOf, isWellFormed, isWrappedFor } from '../../files/store/age-format.ts'
 import { SegmentFile } from '../../files/store/segment-file.ts'
 import { type Place, readParts, sentFilesSql, storedHead } from './backup-files.ts'
 import type { RecoveryKey } from './recovery-key.ts'
 
-interface FileRow {
-  id: string
-  name: string
-  size: number
+interface FileRow extends Row<'file', 'id' | 'name' | 'size'> {
   digest: string
 }
 
