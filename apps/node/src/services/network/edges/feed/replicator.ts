@@ -68,6 +68,8 @@ export class Replicator {
   /** The site's users, who have a session there or can sign in during an outage; and the people whose devices it has. */
   readonly #people = new Set<string>()
   readonly #met = new Set<string>()
+  /** A full copy also has the approved devices of the site's signed-out users, who need them to sign in during an outage. */
+  readonly #copiedDevices = new Set<string>()
   readonly #entries: ChannelCursors
   readonly #programs: SitePrograms
   readonly #profiles: ProfileFeed
@@ -131,7 +133,13 @@ export class Replicator {
       this.#people.add(session.personId)
       if (!due.has(session.id)) this.#met.add(session.personId)
     }
-    for (const personId of feed.offlineUsersOf(edgeId)) this.#people.add(personId)
+    const signedOut = new Set(feed.offlineUsersOf(edgeId).filter((id) => !this.#people.has(id)))
+    for (const personId of signedOut) this.#people.add(personId)
+    for (const { id, personId, status } of isKnown ? [] : directory.devices.values()) {
+      if (status !== 'approved' || !signedOut.has(personId)) continue
+      this.#copiedDevices.add(id)
+      this.#due.push({ kind: 'device', id })
+    }
     // An edge node that was just updated has skipped the changes to them.
     if (!isKnown || place.hasPreferences === false)
       for (const personId of this.#people) this.#due.push(...feed.recordsOf('siteUsers', personId))
@@ -328,7 +336,7 @@ export class Replicator {
     } else if (kind === 'device') {
       const device = directory.devices.get(id)
       // Of somebody who has signed out the edge may still have it, and would let them in with it while its line is cut.
-      if (device !== undefined && !this.#met.has(device.personId))
+      if (device !== undefined && !this.#met.has(device.personId) && !this.#copiedDevices.delete(id))
         return device.status === 'revoked' ? [['gone', kind, id]] : []
     } else if (kind === 'session') {
       const session = directory.sessions.get(id)

@@ -53,3 +53,32 @@ test('an edge node of 0.3.0 receives its own columns, and 1 full copy after its 
   expect(connect('0.4.0')).toEqual([])
   expect(connect('0.4.1')).toEqual([])
 })
+
+test('regression: a full copy keeps the device with which a signed-out user signs in during an outage', () => {
+  using core = facility()
+  using edge = new TestEdge(core)
+  const devices = () =>
+    edge.machine.db.prepare("SELECT id FROM device WHERE status = 'approved'").pluck().all()
+  // User 3 has never signed in at the edge node.
+  for (const no of [2, 3])
+    core.control('device.enrol', {
+      id: idOf('d', no),
+      personId: idOf('p', no),
+      name: 'tablet',
+      platform: '',
+      thumbprint: `t${no}`,
+      publicKey: '{}',
+      certificate: { pem: '', serial: `${no}`, expiresAt: 9e12 },
+    })
+  edge.follow(100)
+  core.control('session.end', { id: idOf('s', 1) })
+  edge.follow(100)
+  expect(edge.machine.db.prepare('SELECT id FROM session').all()).toEqual([])
+  expect(devices()).toEqual([idOf('d', 2)])
+  edge.cut()
+  edge.follow(100, 'another version')
+  expect(devices()).toEqual([idOf('d', 2)])
+  core.control('device.revoke', { id: idOf('d', 2), reason: '' })
+  edge.follow(100)
+  expect(devices()).toEqual([])
+})
