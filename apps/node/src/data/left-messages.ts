@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileNames } from '@holdfast/api/contract/file-name'
-import { OpenError, openDatabase } from '@holdfast/db'
+import { OpenError, openDatabase, type Row } from '@holdfast/db'
 import Database from 'better-sqlite3'
 import { appendUnreturned, type UnreturnedLine } from '../edge/outbox/undelivered-file.ts'
 import type { FileSteps } from '../peer/file-steps.ts'
@@ -14,14 +14,7 @@ import { type LeftMessage, undeliveredContent } from '../state/apply/set-aside.t
 import { messageKey } from '../state/keys.ts'
 import { filesOf, type RolledBackRow, rolledBackOperation } from '../state/operations/rolled-back.ts'
 
-interface ChannelRow {
-  id: string
-  no: number
-  head: number
-  floor: number
-  retentionDays: number | null
-  name: string | null
-}
+type ChannelRow = Row<'channel', 'id' | 'no' | 'head' | 'floor' | 'retentionDays' | 'name'>
 
 const dayMs = 86_400_000
 

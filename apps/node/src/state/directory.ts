@@ -13,80 +13,29 @@ import type { RecordKind } from './effects.ts'
 import type { IdentityRecord } from './identities/identity.ts'
 import { Settings } from './settings/settings.ts'
 
-export interface PersonRecord {
-  id: string
-  no: number
-  name: string
-  displayName: string
-  role: Role
-  kind: 'person' | 'service'
-  status: 'active' | 'suspended' | 'erased'
+export interface PersonRecord
+  extends Omit<PersonRow, 'mustChange' | 'factorOverdue' | 'factors' | 'can' | 'networks' | 'identities'> {
   mustChange: boolean
-  failedLogins: number
-  lockedUntil: number
-  createdAt: number
-  /** When name, role, status or password changed last. */
-  updatedAt: number
-  lastSeenAt: number | null
-  /** Since when the person lacks a second factor that is asked of them; null: they lack none. */
-  factorAskedAt: number | null
   /** The time to add it has ended. */
   factorOverdue: boolean
-  /** Id of the helpdesk who asks to remove the person's factors; somebody else has to approve it. */
-  factorResetBy: string | null
   /** Kinds of second factors that the person has. */
   factors: readonly FactorKind[]
-  /** When somebody else set the password; null: it is known who has the account. */
-  pastClosedAt: number | null
-  /** Id of who set it. */
-  pastClosedBy: string | null
   /** A program: what it may do with its tokens, which are its sessions. Null: it signs in as people do. */
   can: readonly Ability[] | null
   /** Networks from which its tokens are good; empty: all. */
   networks: readonly string[]
-  /** Address to which the nodes send what comes in its channels; null: none. */
-  pushTo: string | null
-  /** PEM certificates that the outgoing webhook trusts in addition to the default CAs. */
-  pushCa: string | null
   /** At most one per provider; empty for a local account. */
   identities: readonly IdentityRecord[]
 }
-export interface SessionRecord {
-  id: string
-  personId: string
-  tokenHash: string
-  deviceId: string | null
-  userAgent: string
-  remote: string
-  createdAt: number
-  expiresAt: number
-  /** When the person last showed again who they are; null: by signing in. */
-  provenAt: number | null
-  /** SHA-256 of the cookie by which the browser is known, hex; null: it is no browser's. */
-  browser: string | null
-  /** Ids of devices that it was shown on or that were enrolled in it, each followed by a space. */
-  shownOn: string
-  /** When it was known to be in use last; 0: never since it was opened. */
-  usedAt: number
-  /** The newest CA that it has shown to trust: SHA-256 of the CA's key, hex. */
-  trusts: string | null
-}
-export interface DeviceRecord {
-  id: string
-  personId: string
-  name: string
-  platform: string
-  site: string
-  thumbprint: string
+export type SessionRecord = Row<'session'>
+export interface DeviceRecord
+  extends Row<
+    'device',
+    'id' | 'personId' | 'name' | 'platform' | 'site' | 'thumbprint' | 'expiresAt' | 'lastSeenAt'
+  > {
   status: 'pending' | 'approved' | 'revoked'
-  expiresAt: number | null
-  lastSeenAt: number | null
 }
-export interface GroupRecord {
-  id: string
-  name: string
-  description: string
-  createdAt: number
+export interface GroupRecord extends Row<'group'> {
   members: Set<string>
 }
 export interface Membership {
@@ -96,67 +45,21 @@ export interface Membership {
   /** First sequence that the person reads. */
   from: number
 }
-export interface ChannelRecord extends Omit<ChannelFacts, 'archived'> {
-  no: number
-  directKey: string | null
-  lastAt: number
-  retentionDays: number | null
-  fileRetentionDays: number | null
-  archivedAt: number | null
-  createdBy: string
-  createdAt: number
+export interface ChannelRecord extends Row<'channel'> {
+  kind: ChannelFacts['kind']
   /** Everybody who is in, by the person's number: by name or by a group. */
   members: Map<number, Membership>
 }
 
 /** A member of the cluster; on a single node there is one. */
-export interface NodeRecord {
-  id: string
-  name: string
-  site: string
-  /** SHA-256 of its certificate, hex. */
-  fingerprint: string
-  addedAt: number
-  /** Host name or address at which others reach it; null: a single node that was never asked. */
-  address: string | null
-  httpsPort: number | null
-  peerPort: number | null
-  raftPort: number | null
-  /** Id of its member in etcd, decimal; null before it has joined. */
-  memberId: string | null
-  version: string
-  /** Key that verifies its lines under checkpoints of the audit log. */
-  auditKey: string | null
-  /** SHA-256 of the public key by which the other members know it, hex; null: it has not told one yet. */
-  peerKey: string | null
-}
+export type NodeRecord = Omit<Row<'node'>, 'certificate'>
 
 /** A node that follows this state without a vote. */
-export interface EdgeRecord {
-  id: string
-  /** Stands in the messages that come through it. */
-  no: number
-  name: string
+export interface EdgeRecord
+  extends Omit<EdgeRow, 'channels' | 'groups' | 'isRelay' | 'isGateway' | 'names' | 'line'> {
   /** Ids of the channels that it gets, and of the groups whose people's channels it gets. Both null: it gets all. */
   channels: ReadonlySet<string> | null
   groups: ReadonlySet<string> | null
-  /** How many days of a channel's past it gets at first; null: all. */
-  days: number | null
-  createdBy: string
-  createdAt: number
-  /** The invitation ends. */
-  expiresAt: number
-  /** Thumbprint of the key by which it is known; null: it has not joined. */
-  key: string | null
-  joinedAt: number | null
-  version: string
-  /** Id of the node that it follows now; null: its line is cut. */
-  node: string | null
-  remote: string
-  /** When its line was opened or cut last, ms since 1970. */
-  metAt: number | null
-  /** When its line was cut before it last was away for so long that somebody could have taken it. */
-  awayAt: number | null
   /** It hands on connections, and gets nothing of the state. */
   isRelay: boolean
   /** It stands in for the nodes behind a balancer, under their public names. */
@@ -166,26 +69,14 @@ export interface EdgeRecord {
   line: LineSettings
 }
 
-type EdgeRow = Omit<EdgeRecord, 'channels' | 'groups' | 'isRelay' | 'isGateway' | 'names' | 'line'> & {
-  channels: string | null
-  groups: string | null
-  isRelay: number
-  isGateway: number
-  names: string
-  line: string
-}
-type PersonRow = Omit<
-  PersonRecord,
-  'mustChange' | 'factorOverdue' | 'factors' | 'can' | 'networks' | 'identities'
-> & {
+type EdgeRow = Omit<Row<'edge'>, 'hash' | 'grantId'>
+type PersonRow = Omit<Row<'person'>, 'passwordHash' | 'heldSince'> & {
+  role: Role
+  kind: 'person' | 'service'
+  status: 'active' | 'suspended' | 'erased'
   identities: string
-  mustChange: number
-  factorOverdue: number
   factors: string
-  can: string | null
-  networks: string
 }
-type GroupRow = Omit<GroupRecord, 'members'>
 type ChannelRow = Omit<ChannelRecord, 'members'>
 type SettingRow = Row<'setting', 'key' | 'value' | 'version'>
 
@@ -245,7 +136,7 @@ export class Directory {
       map.clear()
     }
     for (const row of this.all<PersonRow>(select.person)) this.putPerson(row)
-    for (const row of this.all<GroupRow>(select.group)) this.putGroup(row)
+    for (const row of this.all<Row<'group'>>(select.group)) this.putGroup(row)
     for (const row of this.all<ChannelRow>(select.channel)) this.putChannel(row)
     for (const row of this.all<SessionRecord>(select.session)) this.putSession(row)
     for (const row of this.all<DeviceRecord>(select.device)) this.putDevice(row)
@@ -330,7 +221,7 @@ export class Directory {
   }
 
   private refreshGroup(id: string): void {
-    const row = this.one<GroupRow>(`${select.group} WHERE id = ?`, id)
+    const row = this.one<Row<'group'>>(`${select.group} WHERE id = ?`, id)
     this.groups.delete(id)
     if (row) this.putGroup(row)
   }
@@ -385,7 +276,7 @@ export class Directory {
     if (person.name !== plainName(person.name)) this.unnormalised.add(person)
   }
 
-  private putGroup(row: GroupRow): void {
+  private putGroup(row: Row<'group'>): void {
     const members = this.all<{ personId: string }>(
       'SELECT personId FROM group_member WHERE groupId = ?',
       row.id,

@@ -3,6 +3,7 @@
  * hold; whether a root is that of the events is for each node's checkpointer to say, because apply must come to the same
  * on a node whose history was rewritten.
  */
+import type { Row } from '@holdfast/db'
 import type { Applying, Handler, Handlers } from '../applying.ts'
 import { refuse } from '../applying.ts'
 import { hashBytes } from '../audit/chain.ts'
@@ -39,11 +40,7 @@ const settledAction = 'audit.dispute-settled'
 /** A node's history differs from a checkpoint. */
 export type Dispute = Setting<'audit.disputes'>[number]
 
-interface CheckpointRow {
-  size: number
-  root: Buffer
-  note: string
-}
+type CheckpointRow = Row<'checkpoint', 'size' | 'root' | 'note'>
 
 /** Stores a node's key in its row, and in the audit log, where it stays when the row is deleted. */
 export function publishKey(

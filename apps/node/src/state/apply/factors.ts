@@ -1,6 +1,8 @@
 /** Second factors as the state machine keeps them. What one of them proves counts once, whichever node is asked. */
+
 import type { FactorKind } from '@holdfast/api/contract/factors'
 import { needsApprovalToReset } from '@holdfast/api/contract/policy'
+import type { Row } from '@holdfast/db'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
@@ -20,21 +22,8 @@ const maxSpent = 64
 /** Factors of one person. */
 const maxFactors = 10
 
-export interface FactorRow {
-  id: string
-  personId: string
+export interface FactorRow extends Row<'factor'> {
   kind: FactorKind
-  name: string
-  key: string
-  /** Both of passkeys only. */
-  credentialId: string | null
-  relyingParty: string | null
-  counter: number
-  drift: number
-  /** JSON array of periods. */
-  spent: string
-  createdAt: number
-  usedAt: number | null
 }
 type NewFactor = Omit<FactorRow, 'personId' | 'spent' | 'createdAt' | 'usedAt'>
 
