@@ -5,8 +5,6 @@ import { Job, type JobSpec } from '../platform/jobs/job.ts'
 /** A job that calls etcd. While the member is read-only, its failures count as the outage, which has its own alert. */
 export const quorumJob = (log: Pick<EtcdLog, 'reason'>, spec: JobSpec): Job =>
   new Job({
-    // A proposal waits until the quorum returns, and other calls have deadlines.
-    stalledAfterMs: Infinity,
     ...spec,
     run: async (signal) => {
       try {

@@ -53,7 +53,7 @@ export function sharedServices(
   const { folder, log, directory, clock, machineClock, logger, metrics, disk } = core
   const { home, leads, peers } = standing
   const environment = readEnvironment()
-  const jobRunner = new JobRunner({ ...core, leads })
+  const jobRunner = new JobRunner({ ...core, leads, isReadOnly: () => standing.readOnly() !== null })
   const parts = new Parts(jobRunner)
   const budgets = new Budgets({ clock: machineClock, logger, factorOf: budgetFactors(directory) })
   const signIn = signInServices(core, { home, openSessions: () => parts.openSessions() })

@@ -13,8 +13,8 @@ export class JobRunner {
   readonly #context: JobContext
   readonly #jobs = new Set<Job>()
 
-  constructor({ clock, alerts, logger, leads = () => false, after = systemTimer }: JobRunnerOptions) {
-    this.#context = { clock, alerts, logger, leads, after }
+  constructor(options: JobRunnerOptions) {
+    this.#context = { leads: () => false, isReadOnly: () => false, after: systemTimer, ...options }
   }
 
   start(jobs: readonly Job[] = []): void {

@@ -6,7 +6,7 @@ import { Job, type JobSpec } from './job.ts'
 import { startJobs } from './jobs-fixture.ts'
 
 function setUp(spec: Partial<JobSpec> = {}) {
-  const world = { leads: true, work: (): unknown => null }
+  const world = { leads: true, isReadOnly: false, work: (): unknown => null }
   const runs: number[] = []
   const run = () => {
     runs.push(started.clock.monotonic())
@@ -14,7 +14,10 @@ function setUp(spec: Partial<JobSpec> = {}) {
   }
   const job = new Job({ name: 'sweep', everyMs: 1000, run, ...spec })
   const logger = { debug: vi.fn(), info: vi.fn(), warn: vi.fn() }
-  const started = startJobs({ jobs: [job] }, { leads: () => world.leads, logger })
+  const started = startJobs(
+    { jobs: [job] },
+    { leads: () => world.leads, isReadOnly: () => world.isReadOnly, logger },
+  )
   return { ...started, job, world, runs, logger }
 }
 const fail = () => {
@@ -41,7 +44,8 @@ test('an hourly job backs off, raises its alert within 2 minutes, and clears it 
   expect(alerts.list()).toMatchObject([
     {
       code: 'job-failing:sweep',
-      message: 'The background job "sweep" keeps failing: the folder is missing.',
+      message:
+        'The background job "sweep" keeps failing: the folder is missing. Fix the cause; the node retries by itself.',
     },
   ])
   world.work = () => null
@@ -66,11 +70,15 @@ test('a lost quorum is listed as the error, without a second alert', async () =>
   expect([job.status().error, alerts.list()]).toEqual(['No quorum.', []])
 })
 
-test('a run that never ends raises the alert', async () => {
+test('a run that never ends raises the alert, unless it waits for a quorum', async () => {
   const { clock, world, alerts, runs } = setUp()
   const run = Promise.withResolvers<void>()
   world.work = () => run.promise
-  await clock.advance(101_000, blocked)
+  world.isReadOnly = true
+  await clock.advance(500_000, blocked)
+  expect(alerts.list()).toEqual([])
+  world.isReadOnly = false
+  await clock.advance(100_000, blocked)
   expect(runs).toEqual([1000])
   expect(alerts.list()[0]?.message).toContain('has not ended after 100 s')
   run.resolve()

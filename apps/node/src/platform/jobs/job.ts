@@ -42,6 +42,7 @@ export interface JobContext {
   alerts: Pick<Alerts, 'raise' | 'clear'>
   logger: Pick<Logger, 'debug' | 'info' | 'warn'>
   leads(): boolean
+  isReadOnly(): boolean
   /** Starts a monotonic timer, and returns the function that cancels it. */
   after(ms: number, work: () => unknown): () => void
 }
@@ -140,10 +141,13 @@ export class Job {
     this.#running = ended.promise
     this.#dueAt = Infinity
     this.#isRetryRequested = false
-    this.#setTimer(stalledAfterMs, () => {
+    const stalled = () => {
+      // A proposal waits until the quorum returns.
+      if (context.isReadOnly()) return this.#setTimer(stalledAfterMs, stalled)
       this.#record(new Error(`The run has not ended after ${stalledAfterMs / 1000} s`), 'warn')
       this.#raiseAlert()
-    })
+    }
+    this.#setTimer(stalledAfterMs, stalled)
     await this.#attempt(context)
     const now = context.clock.monotonic()
     const requestedMs = Math.max(0, this.#dueAt - now)
@@ -185,7 +189,7 @@ export class Job {
 
   #raiseAlert(): void {
     const { name, alertLevel = 'warning' } = this.#spec
-    const message = `The background job "${name}" keeps failing: ${sentence(this.#error ?? '')}`
+    const message = `The background job "${name}" keeps failing: ${sentence(this.#error ?? '')} Fix the cause; the node retries by itself.`
     this.#context?.alerts.raise(alertLevel, `job-failing:${name}`, message)
   }
 

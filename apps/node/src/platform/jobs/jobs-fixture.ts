@@ -40,13 +40,15 @@ export class JobClock implements Clock {
   }
 }
 
-type TestContext = Partial<Pick<JobContext, 'leads' | 'logger'> & { clock: JobClock; alerts: Alerts }>
+type TestContext = Partial<
+  Pick<JobContext, 'leads' | 'isReadOnly' | 'logger'> & { clock: JobClock; alerts: Alerts }
+>
 
 /** Starts a part's jobs on a test clock, by default as the leader. */
 export function startJobs({ jobs }: { jobs?: readonly Job[] }, context: TestContext = {}) {
   const { clock = new JobClock(), alerts = new Alerts(clock), leads = () => true } = context
   const { logger = createLogger({ level: 'silent' }) } = context
-  const runner = new JobRunner({ clock, alerts, logger, leads, after: clock.after })
+  const runner = new JobRunner({ ...context, clock, alerts, logger, leads, after: clock.after })
   runner.start(jobs)
   return { runner, clock, alerts, stop: () => runner.stop(jobs) }
 }
