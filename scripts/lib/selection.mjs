@@ -54,6 +54,7 @@ const quickIntegration = [
 export const fullOnly = [
   // They build the product or an earlier release.
   'apps/node/test/compat/edge-update.integration.test.ts',
+  'apps/node/test/compat/node-jobs.integration.test.ts',
   'apps/node/test/compat/old-command.integration.test.ts',
   'apps/node/test/compat/old-edge-alarms.integration.test.ts',
   'apps/node/test/compat/old-sdk.integration.test.ts',

@@ -9,6 +9,7 @@ const readers: Record<string, string> = {
   'platform/clock.ts': 'is the clock',
   'platform/random.ts': 'ids, which need only differ',
   'log/etcd/etcd-client.ts': 'deadlines of gRPC',
+  'edge/outbox/outbox.ts': 'dates its migrations',
   'data/host.ts': 'hands it on',
   'roles/serve-node.ts': 'hands it on',
   'roles/init-node.ts': 'the first time of a facility',

@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { openDataFolder } from '../../../../data/data-folder.ts'
 import { systemClock } from '../../../../platform/clock.ts'
 import type { Directory } from '../../../../state/directory.ts'
+import { TestMachine } from '../../../../state/machine-fixture.ts'
 import { hostnamesOf } from '../../../../trust/certificates.ts'
 import { certificateRequest } from '../../enrolment/edge-trust.ts'
 import { edgeCertificates } from './edge-certificate.ts'
@@ -25,10 +26,11 @@ test('only a gateway gets the public names of a node, and not even that one the 
   })
   const namesOf = async (isGateway: boolean) => {
     const edges = new Map([['e', { id: 'e', name: 'pier', isGateway }]])
-    const setting = (_: string, otherwise: unknown) => otherwise
+    using empty = new TestMachine()
+    const { settings } = empty.machine.directory
     const { certificate } = await edgeCertificates({
       ...{ folder, edge: 'e', nowMs: systemClock.now() },
-      directory: { edges, nodes: new Map(), setting } as unknown as Directory,
+      directory: { edges, nodes: new Map(), settings } as unknown as Directory,
       config: { publicNames, clusterAddress: 'log.example.lan' },
       value: certificateRequest({ nodeName: 'pier', hostnames: publicNames, ipAddresses: [] }).request,
     })
