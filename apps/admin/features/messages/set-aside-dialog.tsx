@@ -10,6 +10,7 @@ import {
   DataListItem,
   DataListItemCells,
   DataListItemRow,
+  Label,
   Modal,
   ModalBody,
   ModalFooter,
@@ -26,6 +27,12 @@ import { formatDateTime } from '../../lib/format.ts'
 import css from './messages.module.css'
 
 const lostReason = t`A node accepted this message, but the facility continued without that node.`
+
+function KindLabel({ message: { kind, priority } }: { message: SetAsideView }) {
+  if (kind === 'all-clear') return <Label color="green">{t`All-clear`}</Label>
+  if (kind === 'alarm') return <Label color="red">{t`Alarm`}</Label>
+  return priority === 'urgent' && <Label color="red">{t`Urgent`}</Label>
+}
 
 export function SetAsideDialog({
   messages,
@@ -95,6 +102,7 @@ export function SetAsideDialog({
                 <DataListItemCells
                   dataListCells={[
                     <DataListCell key="text">
+                      <KindLabel message={message} />
                       <div id={`aside-${message.id}`} className={css.asideText}>
                         {message.body || message.id}
                       </div>

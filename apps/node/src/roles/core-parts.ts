@@ -32,6 +32,7 @@ import { importsPart } from '../services/messaging/imports/imports-part.ts'
 import { indexPart } from '../services/messaging/messages/index-part.ts'
 import type { LostEntries } from '../services/messaging/messages/lost-entries.ts'
 import { Retention } from '../services/messaging/messages/retention.ts'
+import { undeliveredAlertPart } from '../services/messaging/messages/undelivered-alert.ts'
 import { NoticesService } from '../services/messaging/notices/notices.ts'
 import { Outgoing } from '../services/messaging/tokens/outgoing.ts'
 import { TokensService } from '../services/messaging/tokens/tokens.ts'
@@ -112,6 +113,7 @@ export function coreParts(
     overviewPart(shared),
     ...diagnosticsParts({ ...shared, nodeConfig }),
     new SiteReports(shared),
+    undeliveredAlertPart(shared),
     new Retention(shared),
     backupsPart(backups),
   ]

@@ -61,6 +61,8 @@ test("staff resend a program's alarm once, within their access, and it escalates
     edge.node.api(token).messages.post.mutate({ channel, id: 'hot', text: 'Pump 3 is hot', ack }),
   )
   await api.alarmPolicy.set.mutate({ channel, steps: [{ channels: [duty] }] })
+  const alert = async () => (await api.alerts.list.query()).alerts.find(({ code }) => code === 'undelivered')
+  await expect.poll(alert).toMatchObject({ level: 'alert', message: expect.stringContaining('pump (1)') })
   const resend = { program: 'pump', ids: ['hot'], post: true }
   for (const other of [ann.token, token]) {
     await expect(core.api(other).messages.undeliveredOfPrograms.query({})).rejects.toThrow('not permit')
@@ -83,6 +85,27 @@ test("staff resend a program's alarm once, within their access, and it escalates
     { from: rows[0]?.target, priority: 'urgent', data: { ack } },
   ])
   await expect.poll(async () => (await entriesOf(duty)).at(-1)?.data?.escalates).toMatchObject({ id: 'hot' })
+  await expect.poll(alert).toBeUndefined()
+})
+
+test.each([
+  ['update', { ack }],
+  ['all-clear', { allClear: true }],
+] as const)('an alarm is not resent after its %s, but one with another key is', async (name, later) => {
+  const { messages } = core.owner.api
+  const [channel, program] = [await core.newChannel([ann]), `tank-${name}`]
+  const token = await newProgram(program, channel)
+  const ids = ['level', 'valve']
+  const listed = await refuse(channel, 2, async () => {
+    for (const id of ids)
+      await edge.node.api(token).messages.post.mutate({ channel, id, text: id, alarmKey: id, ack })
+  })
+  expect(listed[0]).toMatchObject({ kind: 'alarm', priority: 'urgent' })
+  await core.api(token).messages.post.mutate({ channel, text: 'later', alarmKey: 'level', ...later })
+  expect((await messages.settleForProgram.mutate({ program, ids, post: true })).refused).toEqual([
+    { id: 'level', reason: expect.stringContaining('updated or cleared') },
+  ])
+  await messages.settleForProgram.mutate({ program, ids, post: false })
 })
 
 test('an old all-clear cannot close a newer alarm, and the command line discards it', async () => {

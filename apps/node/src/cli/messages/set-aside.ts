@@ -38,6 +38,11 @@ async function setAside(ids: string[], flags: Flags): Promise<void> {
         { title: 'accepted', value: ({ at }) => dateTime(at) },
         { title: 'by node', value: ({ node }) => node },
         { title: 'channel', value: ({ channelTitle }) => channelTitle ?? '-' },
+        {
+          title: 'kind',
+          value: ({ kind = 'message', priority = 'normal' }) =>
+            priority === 'normal' ? kind : `${kind}, ${priority}`,
+        },
         { title: 'reason', value: ({ reason }) => reason ?? 'the facility continued without this node' },
         { title: 'text', value: ({ body }) => body },
       ],

@@ -70,14 +70,18 @@ export class Escalator {
   check(): void {
     const { board, ages, directory, standing } = this.#o
     for (const id of this.#attempts.keys()) if (!board.open.has(id)) this.#attempts.delete(id)
-    const isWritable = standing.readOnly() === null && standing.unfit() === null
+    const outage = standing.readOnly() ?? standing.unfit()
     const expired: string[] = []
     const errors: HoldfastError[] = []
     for (const { alarm, ref } of board.open.values()) {
       const policy = directory.settings.get(`alarms.policy.${ref.channel}`)
       const due = advanceSteps(alarm, policy.steps, ages)
-      if (!isWritable) continue
-      for (let step = 1; step <= due; step++) errors.push(...this.#postMissing(alarm.id, step, policy))
+      if (outage !== null) {
+        if (due > alarm.step)
+          errors[0] ??= new HoldfastError('read-only', `An escalation is waiting. ${outage}`)
+        continue
+      }
+      for (let step = 1; step <= due; step++) errors.push(...this.#postMissing(alarm, step, policy))
       if (hasExpired(alarm, policy.steps, ages)) expired.push(alarm.id)
     }
     if (expired.length > 0 && standing.leads()) this.#expire(expired)
@@ -85,7 +89,11 @@ export class Escalator {
   }
 
   /** Checks every target of a step, because the node that began it may have failed, or be a site that lacks some channels. */
-  #postMissing(original: string, step: number, policy: Setting<'alarms.policy.'>): HoldfastError[] {
+  #postMissing(
+    { id: original, channelNo }: BoardAlarm['alarm'],
+    step: number,
+    policy: Setting<'alarms.policy.'>,
+  ): HoldfastError[] {
     const { ages, directory, standing, clock } = this.#o
     if (standing.home?.state.isLive && ages.ageMs(original, step) < escalationLimits.siteGraceMs) return []
     const errors: HoldfastError[] = []
@@ -107,7 +115,8 @@ export class Escalator {
         (cause: Error) => {
           const code = cause instanceof HoldfastError ? cause.code : 'busy'
           const { retryMs, rejectedRetryMs } = escalationLimits
-          const message = `Escalation step ${step} cannot be posted to #${channel.name}. ${cause.message}`
+          const source = directory.channelsByNo.get(channelNo)?.name
+          const message = `Escalation step ${step} of #${source} cannot be posted to #${channel.name}. ${cause.message}`
           attempt.retryAt = clock.monotonic() + (isTransient(code) ? retryMs : rejectedRetryMs)
           attempt.error = new HoldfastError(code, message, { cause })
         },

@@ -42,7 +42,7 @@ test('a step that cannot be posted raises an alert, and the next step is still p
     (await api.alerts.list.query()).alerts.find(({ code }) => code === 'job-failing:alarm-escalation')
   await expect.poll(alert).toMatchObject({
     level: 'alert',
-    message: expect.stringMatching(/step 1 cannot be posted to #.*archived/),
+    message: expect.stringMatching(/step 1 of #.* cannot be posted to #.*archived/),
   })
   expect(await messageCounts(node, chief, targets)).toEqual([0, 1])
   const atChief = await node.connect(chief)

@@ -37,6 +37,9 @@ interface UndeliveredOptions {
   perform: (frame: OperationFrame, caller: Caller) => Promise<unknown>
 }
 
+/** The newest entries of a channel that are searched for a later report. */
+const searchedEntries = 10_000
+
 type Row = TableRow<'set_aside'> & { id: string }
 
 type TextFrame = Extract<OperationFrame, { body: string }>
@@ -133,6 +136,11 @@ export class Undelivered {
     const { frame } = this.#frameOf(row)
     if (frame.t === 'send' && frame.allClear && this.#hasNewerAlarm(row, frame.alarmKey))
       throw new HoldfastError('conflict', 'This all-clear would close a newer alarm. Discard it.')
+    if (frame.t === 'send' && frame.ack && frame.alarmKey && this.#hasNewerReport(row, frame.alarmKey))
+      throw new HoldfastError(
+        'conflict',
+        'The sender has since updated or cleared this alarm. Check the channel, then discard it.',
+      )
     try {
       await this.#o.perform(frame, sender)
     } catch (error) {
@@ -143,15 +151,21 @@ export class Undelivered {
     }
   }
 
-  /** Whether the sender reported the condition again in an alarm that is still open. A resent message is no new report. */
-  #hasNewerAlarm({ personId, channelId, at }: Row, alarmKey = ''): boolean {
+  /** Whether the sender reported the condition again in an alarm that is still open. */
+  #hasNewerAlarm(row: Row, alarmKey = ''): boolean {
     const { db, directory } = this.#o
-    const channelNo = directory.channels.get(channelId)?.no ?? 0
-    const senderNo = this.#person(personId).no
     const alarm = AlarmRows.of(db)
-      .openOf(channelNo, senderNo)
+      .openOf(directory.channels.get(row.channelId)?.no ?? 0, this.#person(row.personId).no)
       .find((open) => open.alarmKey === alarmKey)
-    if (alarm === undefined) return false
+    return alarm !== undefined && this.#hasNewerReport(row, alarmKey, alarm.seq)
+  }
+
+  /** Whether the sender wrote a later alarm or all-clear with this key. A resent message is no new report. */
+  #hasNewerReport({ personId, channelId, at }: Row, alarmKey: string, fromSeq?: number): boolean {
+    const { db, directory } = this.#o
+    const { no: channelNo = 0, head = 0 } = directory.channels.get(channelId) ?? {}
+    const fromKey = messageKey(channelNo, fromSeq ?? Math.max(0, head - searchedEntries))
+    const senderNo = this.#person(personId).no
     const wasUndelivered = db.prepare(wasSetAsideSql)
     return db
       .prepare(
@@ -159,7 +173,7 @@ export class Undelivered {
            AND coalesce(writtenAt, at) > ? AND data ->> 'alarmKey' = ?`,
       )
       .pluck()
-      .all(messageKey(channelNo, alarm.seq), messageKey(channelNo + 1, 0), senderNo, at, alarmKey)
+      .all(fromKey, messageKey(channelNo + 1, 0), senderNo, at, alarmKey)
       .some((id) => wasUndelivered.get({ from: personId, id }) === undefined)
   }
 
@@ -189,11 +203,13 @@ export class Undelivered {
 
   #view(row: Row, channelTitle: string | null = null): SetAsideView {
     const { id, body, at, node } = row
+    const { t, ack, allClear } = JSON.parse(row.operation ?? '{}')
+    const kind = t === 'edit' ? 'edit' : allClear ? 'all-clear' : ack ? 'alarm' : 'message'
     const reason =
       !this.#o.isEdge && this.#frameOf(row).lacksFiles
         ? `${row.reason ?? ''} An attachment is no longer available; send its files again.`.trim()
         : row.reason
-    return { id, channelTitle, body, at, node, reason }
+    return { id, channelTitle, body, at, node, reason, kind, priority: priorities[row.priority] ?? 'normal' }
   }
 
   #mayRead({ channelId, at }: Row, caller: Caller): boolean {

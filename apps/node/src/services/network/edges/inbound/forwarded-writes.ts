@@ -305,7 +305,9 @@ export class ForwardedWrites {
     if (isOpen) throw notHeard()
     throw new HoldfastError(
       'forbidden',
-      'Your session expired or was revoked while this message was queued. Resend it only if you wrote it.',
+      person.can
+        ? "The program's token expired or was revoked while this message was queued. Resend it only if it is genuine."
+        : 'Your session expired or was revoked while this message was queued. Resend it only if you wrote it.',
     )
   }
 
