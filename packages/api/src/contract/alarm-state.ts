@@ -6,6 +6,8 @@ export interface AckRequest {
   withinMs: number
   /** `any`: the first acknowledgement closes the alarm. `all`: it stays open until every recipient has answered. */
   from: 'any' | 'all'
+  /** With `all`: the answers are "I am safe" and "I need help". */
+  rollCall?: true | undefined
 }
 
 /** Identifies an alarm by its message's sender and client ID, because a message that is queued at a site has no sequence yet. */
@@ -33,8 +35,21 @@ export interface AlarmView extends AlarmRef {
   /** Null in a direct conversation. */
   channelName: string | null
   senderName: string
-  /** The beginning of the message, as plain text. */
+  /** The whole current text, as plain text: that of the latest message or edit. */
   text: string
+  /**
+   * Client ID of the message or edit that last asked for acknowledgement. Pass it as `shown` to `acknowledge`. Absent while a core
+   * node is older than 0.4.0.
+   */
+  revision?: string
+  /** Sequence of the message with the current text, if that is not `seq`; 0: it is queued at this site. */
+  textSeq?: number
+  /** When the source reported the all-clear, also of an alarm that was taken before. */
+  clearedAt?: number
+  /** Number of recipients who need help, if any. They also count as `acknowledged`. */
+  helpRequests?: number
+  /** The user has answered "I need help". */
+  needsHelp?: true
   priority: Priority
   at: number
   ack: AckRequest
@@ -42,7 +57,7 @@ export interface AlarmView extends AlarmRef {
   remainingMs: number
   recipients: number
   acknowledged: number
-  /** The first acknowledgement. */
+  /** The earliest acknowledgement. */
   takenBy: AlarmActor | null
   /** Number of escalation steps that were posted. */
   step: number
@@ -68,6 +83,14 @@ export interface AlarmRecipient {
   acknowledgedAt: number | null
   /** The device that can ring now; a pager takes precedence. */
   reachable: 'pager' | 'chat' | null
+  /** The person has answered "I need help". */
+  needsHelp?: true
+  /** A muted channel or quiet hours silence this alarm, so `reachable` is null. */
+  silenced?: true
+  /** The person is no recipient, but has acknowledged an escalation. */
+  viaEscalation?: true
+  /** The person has left the channel or is suspended, so the alarm does not wait for an answer. */
+  hasLeft?: true
 }
 
 /** The frame that announces a change of an alarm. With `ring`, it is a repeat or a reminder for a recipient who has not answered. */

@@ -19,14 +19,21 @@ export const alarmsQuery = z
     state: z.enum(['open', 'all']).default('open'),
     /** With `channel`: the alarms of these messages, open or closed. A grouped message yields the alarm that it joined. */
     seqs: z.array(seqSchema).max(limits.pageEntries).optional(),
+    /** Only the alarms that wait for the caller's answer. */
+    waiting: z.boolean().optional(),
+    /** Number of alarms to skip, for the next page. */
+    offset: z.int().min(0).max(100_000).optional(),
     limit: z.int().min(1).max(limits.listRows).default(limits.listRows),
   })
   .prefault({})
 export type AlarmsQuery = z.infer<typeof alarmsQuery>
 
 export interface AlarmsApi {
-  /** Alarms in the caller's channels, newest first. With `seqs`, `forSeq` names the message that was asked for. */
-  list(query: AlarmsQuery, caller: Caller): Promise<{ alarms: (AlarmView & { forSeq?: number })[] }>
+  /** Alarms in the caller's channels, newest first. With `seqs`, `forSeq` names the message that was asked for. `total` counts all pages of open alarms. */
+  list(
+    query: AlarmsQuery,
+    caller: Caller,
+  ): Promise<{ alarms: (AlarmView & { forSeq?: number })[]; total?: number }>
   /** For the sender and the channel's managers. */
   recipients(target: AlarmTarget, caller: Caller): Promise<{ alarm: AlarmView; recipients: AlarmRecipient[] }>
   /** Members of a channel, other than the caller, with neither a connected pager nor an open chat. */

@@ -63,6 +63,8 @@ export const features = {
   totpResync: '0.3.0',
   webhookCa: '0.3.0',
 
+  /** The state table of alarms: revisions, requests for help and recipients who follow the channel. */
+  alarmLifecycle: '0.4.0',
   jobListing: '0.4.0',
   /** An undelivered message stores its whole operation, and staff can resend a program's. */
   undeliveredOperations: '0.4.0',

@@ -10,11 +10,20 @@ export interface MessageData {
   /** The message is an alarm. */
   ack?: AckRequest
   alarmKey?: string
+  occurrence?: string
   allClear?: true
   /** Sequence of the message whose alarm this one joined. Only the core sets it. */
   joins?: number
+  /** An unchanged repeat of an alarm that someone has acknowledged. It notifies nobody. Only the core sets it. */
+  repeats?: true
   /** The message is an escalation step of this alarm. Only a node sets it. */
-  escalates?: AlarmRef & { step: number }
+  escalates?: AlarmRef & {
+    step: number
+    /** The revision whose text it copies; absent: the first. */
+    revision?: string | undefined
+    /** It escalates this request for help instead of the deadline. */
+    help?: string | undefined
+  }
   /** The message or reaction was imported from another chat server. It counts as read and notifies nobody. */
   imported?: true
   [field: string]: unknown

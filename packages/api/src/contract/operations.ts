@@ -39,6 +39,7 @@ export const formatSchema = z.literal('markdown')
 export const ackRequestSchema = z.object({
   withinMs: z.int().min(1000).max(limits.ackDeadlineMs),
   from: z.enum(['any', 'all']),
+  rollCall: z.literal(true).optional(),
 })
 
 /** The fields that open and close an alarm (alarm-state.ts). */
@@ -46,6 +47,8 @@ export const alarmFields = {
   ack: ackRequestSchema.optional(),
   /** The source's name for the condition. Its messages with one key belong to one alarm. */
   alarmKey: z.string().min(1).max(limits.alarmKeyLength).optional(),
+  /** The source's name for one period of the condition, such as its start time. Another value makes a repeat a new fault. */
+  occurrence: z.string().min(1).max(limits.alarmKeyLength).optional(),
   /** Closes the sender's open alarm with this key. */
   allClear: z.literal(true).optional(),
 }
@@ -53,7 +56,14 @@ export const alarmFields = {
 /** With `escalates`, which a node accepts only from its alarm program. It is in the frame so that an edge node can forward it. */
 export const alarmDataSchema = z.object({
   ...alarmFields,
-  escalates: queuedSchema.extend({ channel: idSchema, step: z.int().min(1).max(255) }).optional(),
+  escalates: queuedSchema
+    .extend({
+      channel: idSchema,
+      step: z.int().min(1).max(255),
+      revision: clientIdSchema.optional(),
+      help: z.string().max(40).optional(),
+    })
+    .optional(),
 })
 
 /** The optional fields of `send` that are stored as the message's `data` (message-data.ts). */
@@ -224,7 +234,14 @@ export const operations = {
   },
   acknowledge: {
     ...onAlarm,
-    schema: z.object({ t: z.literal('acknowledge'), ...onMessage }),
+    schema: z.object({
+      t: z.literal('acknowledge'),
+      ...onMessage,
+      /** The alarm's `revision`, or the client ID of the message, that the user saw. Absent: the current text at this node. */
+      shown: clientIdSchema.optional(),
+      /** Only for an alarm that waits for everyone. `safe` withdraws a request for help. */
+      answer: z.enum(['safe', 'help']).optional(),
+    }),
     kind: 'acknowledgement',
     describe: (_, target) => `acknowledged ${target}`,
   },

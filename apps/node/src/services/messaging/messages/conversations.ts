@@ -65,7 +65,7 @@ export interface Participant {
   readonly lane?: string | undefined
 }
 
-export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 'allClear'> {
+export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear'> {
   /** Only for the alarm program. */
   escalates?: MessageData['escalates']
   channel: string
