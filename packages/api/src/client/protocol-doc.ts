@@ -42,9 +42,11 @@ const meanings: {
     priority: '`normal` when absent.',
     reply: 'Sequence of the entry replied to.',
     files: 'IDs of up to 20 uploaded files; see [files](#files).',
-    ack: 'Asks for acknowledgement within `withinMs`, from `any` recipient or from `all`. Without `priority`, the message is then urgent.',
+    ack: 'Asks for acknowledgement within `withinMs`, from `any` recipient or from `all`; `rollCall` makes the latter a roll call. Without `priority`, the message is then urgent.',
     alarmKey:
       'The sender’s name for the condition. A message with the key of an open alarm joins that alarm.',
+    occurrence:
+      'The source’s name for one period of the condition, such as its start time. Another value makes a repeat a new fault.',
     escalates: 'Reserved for the escalation steps that a node posts; rejected from any other sender.',
     allClear: 'Closes the sender’s open alarm with this `alarmKey`.',
     format: '`markdown`: clients render the text as Markdown. Absent: plain text.',
@@ -92,7 +94,12 @@ const meanings: {
     seq: 'Sequence of the text entry that `saved` refers to.',
     saved: '`true` saves the message, `false` removes it from the saved messages.',
   },
-  acknowledge: onAlarm,
+  acknowledge: {
+    ...onAlarm,
+    shown:
+      'The alarm’s `revision`, or the ID of the message or edit, that the user saw. If the alarm has changed since, the error is `conflict`. Absent: the current text at this node.',
+    answer: 'For an alarm that waits for everyone: `help` requests help, and `safe` withdraws that request.',
+  },
   remind: onAlarm,
   cancelAlarm: onAlarm,
   sign: {
