@@ -88,10 +88,10 @@ export class AlarmRinger implements AlarmFeed {
     if (ended.length > 0) for (const listener of this.#listeners) listener.ended(known.alarm.ref, ended)
   }
 
-  /** Brings the next repeat forward for everyone who has not answered this alarm. */
-  remind(id: string): void {
+  /** Brings the next repeat forward for these users, or for everyone who has not answered this alarm. */
+  remind(id: string, personNos?: readonly number[]): void {
     const now = this.#clock.monotonic()
-    for (const personNo of this.#alarms.get(id)?.waiting ?? []) {
+    for (const personNo of personNos ?? this.#alarms.get(id)?.waiting ?? []) {
       const recipient = this.#recipients.get(personNo)
       if (recipient === undefined || recipient.dueAt <= Math.max(now, recipient.remindAt)) continue
       recipient.dueAt = Math.max(now, recipient.remindAt)
