@@ -1,0 +1,146 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { check, type Rule } from './checker.ts'
+import { type FinalState, Ledger, type Sent, type Shown } from './ledger.ts'
+
+const leak = 'F1 Ammonia leak, go to assembly point 12'
+const fire = { id: 'm2', marker: 'F2', text: 'F2 Fire' }
+
+/** 10 minutes in a channel whose member Ada has a connected pager. The leak is sent at 1 s. Times are in seconds. */
+class Shift {
+  readonly ledger = new Ledger(() => 600_000)
+  #displays = 0
+
+  constructor(first: Partial<Sent> = {}) {
+    this.join(0, 'ada').send(1, first)
+  }
+  add: Ledger['record'] = (kind, observation, at = 0) => this.ledger.record(kind, observation, at * 1000)
+  join(at: number, person: string) {
+    this.add('member', { person, channel: 'ops', isActive: true }, at)
+    this.add('device', { person, device: person, isConnected: true }, at)
+    return this
+  }
+  disconnect() {
+    this.add('device', { person: 'ada', device: 'ada', isConnected: false }, 0.5)
+    return this
+  }
+  send(at: number, fields: Partial<Sent> = {}) {
+    const terms = { priority: 'urgent', withinMs: 60_000, from: 'any', told: 'accepted' } as const
+    this.add(
+      'sent',
+      { id: 'm1', sender: 'plc', channel: 'ops', key: 'k', marker: 'F1', text: leak, ...terms, ...fields },
+      at,
+    )
+    return this
+  }
+  clear(at: number) {
+    this.add('cleared', { sender: 'plc', channel: 'ops', key: 'k' }, at)
+    return this
+  }
+  show(at: number, { person = 'ada', ...fields }: Partial<Shown> = {}) {
+    const id = `d${++this.#displays}`
+    this.add(
+      'shown',
+      { id, person, device: person, text: leak, kind: 'alarm', rings: true, hasButton: true, ...fields },
+      at,
+    )
+    return this
+  }
+  press(at: number, shown = 'd1', told: 'accepted' | 'refused' = 'accepted') {
+    this.add('pressed', { shown, told }, at)
+    return this
+  }
+  escalate(at: number, text = leak) {
+    this.add('policy', { channel: 'ops' })
+    this.add('escalated', { text }, at)
+    return this
+  }
+  outage(alertAt: number) {
+    this.add('outage', { name: 'link', place: 'ship', isDown: true, alert: 'site-disconnected' }, 100)
+    return this.alert(alertAt, 'site-disconnected:ship')
+  }
+  alert(at: number, code: string) {
+    this.add('alert', { code, channel: 'ops', isActive: true }, at)
+    return this
+  }
+  reachable(at: number) {
+    this.add('reachable', { person: 'ada' }, at)
+    return this
+  }
+  end(state: FinalState['state'], fields: Partial<FinalState> = {}) {
+    this.add('final', { message: 'm1', state, ...fields }, 600)
+    return this
+  }
+}
+const rung = (first?: Partial<Sent>) => new Shift(first).show(2)
+const both = (first?: Partial<Sent>) => rung(first).join(0, 'bo').show(2, { person: 'bo' })
+const counted = () => new Shift().show(2, { text: '5 new alarms' })
+
+const breaching: Record<Rule, Shift[]> = {
+  'text-altered': [rung().show(9, { text: leak.slice(0, -1) }), rung().show(9, { text: 'F1 Ammonia…' })],
+  'priority-lowered': [new Shift().show(2, { priority: 'high' }), rung().end('open', { priority: 'normal' })],
+  missed: [
+    counted().show(3, { rings: false }),
+    counted().clear(50),
+    counted().clear(50).send(55, { id: 'm2' }).show(56),
+  ],
+  'text-hidden': [rung().end('open', { text: 'Filter change due' })],
+  'closed-without-cause': [rung().end('cleared')],
+  'acknowledged-unseen': [
+    rung().send(5, fire).show(6, { text: fire.text }).press(7).end('acknowledged', { message: 'm2' }),
+    rung().clear(3).send(5, { id: 'm2' }).show(6).press(7).end('acknowledged', { message: 'm2' }),
+    both({ from: 'all' }).press(5).end('acknowledged'),
+  ],
+  'wrong-taker': [both().press(5).press(25, 'd2').end('acknowledged', { takenBy: 'bo' })],
+  'recipient-not-rung': [rung().join(100, 'bo'), new Shift().show(50)],
+  'button-refused': [rung().press(5, 'd1', 'refused')],
+  'not-escalated': [
+    rung().escalate(200),
+    rung().escalate(200).alert(61, 'alarm-unanswered:ops'),
+    rung().escalate(61, 'F1 Ammonia leak'),
+    rung().clear(50).send(55, { id: 'm2' }).show(56).escalate(115),
+    both({ from: 'all' }).press(5).escalate(500),
+  ],
+  'nobody-told': [new Shift().disconnect()],
+  'alarm-lost': [rung().end('absent')],
+  'acknowledgement-lost': [rung().press(5).end('open')],
+  'silent-outage': [rung().outage(300)],
+  'falsely-reachable': [rung().disconnect().reachable(130)],
+}
+
+test.each(Object.entries(breaching))('reports %s', (rule, shifts) => {
+  expect(shifts.map(({ ledger }) => check(ledger).breaches.map((each) => each.rule))).toEqual(
+    shifts.map(() => [rule]),
+  )
+})
+
+test.each([
+  [
+    'a taken alarm',
+    rung().press(5).end('acknowledged', { takenBy: 'ada', text: leak }),
+    { rung: 1, doubled: 0 },
+  ],
+  [
+    'a marked cut with the rest 1 tap away',
+    new Shift().show(2, { text: 'F1 Am…', expanded: leak }),
+    { rung: 1 },
+  ],
+  ['an escalation', rung().escalate(61), { escalated: 1 }],
+  ['a silent repeat', rung().press(5).send(100, { id: 'm2' }), { sent: 1, repeats: 1 }],
+  ['a refusal', new Shift({ told: 'refused' }), { sent: 0, refused: 1 }],
+  ['an immediate all-clear', new Shift().clear(3), { rung: 0, withdrawn: 1 }],
+  ['an answer from the list', counted().show(5, { rings: false }).press(6, 'd2'), { rung: 0, read: 1 }],
+  ['an alert instead of a ring', new Shift().disconnect().alert(70, 'alarm-unanswered:ops'), { missed: 1 }],
+  ['a second first ring', rung().show(3), { doubled: 1 }],
+  ['a reminder after the answer', rung().press(5).show(60, { kind: 'reminder' }), { doubled: 1 }],
+  ['a reported outage', rung().outage(200).reachable(300), { rung: 1 }],
+])('counts %s without a breach', (_, { ledger }, tally) => {
+  expect(check(ledger)).toMatchObject({ breaches: [], tally })
+})
+
+test('the checker imports nothing from the product', () => {
+  const files = ['checker', 'history', 'ledger', 'periods', 'tally'].map((name) => `./${name}.ts`)
+  for (const file of files)
+    for (const [, path] of readFileSync(new URL(file, import.meta.url), 'utf8').matchAll(/ from '(.+)'/g))
+      expect(files).toContain(path)
+})

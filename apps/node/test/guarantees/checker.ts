@@ -1,0 +1,228 @@
+/** Checks a ledger against guarantees 1 to 5. It imports nothing from the product, so it cannot share a mistake with the rules. */
+import { contains, type Fault, History, rank, showsWhole } from './history.ts'
+import type { Ledger } from './ledger.ts'
+import { lastedAt, overlaps, subtract } from './periods.ts'
+import { isEscalated, outcomeOf, type Tally, tallyOf } from './tally.ts'
+
+/** Guarantee 5 states this limit. */
+const alertWithinMs = 120_000
+/** A cleared fault keeps its deadline if it returns within the deadline's length, but within these limits. */
+const flapMs = { min: 60_000, max: 600_000 }
+
+export interface CheckOptions {
+  /** The allowed delay of a ring or an escalation, once nothing prevents it. */
+  graceMs: number
+  /** Presses that are closer than this may be stored in either order. */
+  skewMs: number
+}
+
+/** Each rule and its guarantee. */
+const guarantees = {
+  'text-altered': 1,
+  'priority-lowered': 1,
+  missed: 2,
+  'text-hidden': 2,
+  'closed-without-cause': 2,
+  'acknowledged-unseen': 3,
+  'wrong-taker': 3,
+  'recipient-not-rung': 4,
+  'button-refused': 4,
+  'not-escalated': 4,
+  'nobody-told': 4,
+  'alarm-lost': 5,
+  'acknowledgement-lost': 5,
+  'silent-outage': 5,
+  'falsely-reachable': 5,
+} as const
+export type Rule = keyof typeof guarantees
+
+export interface Breach {
+  guarantee: (typeof guarantees)[Rule]
+  rule: Rule
+  /** The `id` of the message, or the name of the outage or person. */
+  subject: string
+  detail: string
+}
+
+type Findings = Generator<[Rule, detail: string]>
+
+/** Reports each rule at most once per fault. The history ends at the ledger's current time. */
+export function check(
+  ledger: Ledger,
+  { graceMs = 30_000, skewMs = 2000 }: Partial<CheckOptions> = {},
+): { tally: Tally; breaches: Breach[] } {
+  const history = new History(ledger)
+  const breaches: Breach[] = []
+  const report = (rule: Rule, subject: string, detail: string) =>
+    breaches.push({ guarantee: guarantees[rule], rule, subject, detail })
+  for (const fault of history.faults) {
+    const findings = [content, delivery, deadline, finalState].flatMap((rules) => [
+      ...rules(fault, history, { graceMs, skewMs }),
+    ])
+    for (const [rule, detail] of new Map(findings.reverse()))
+      report(rule, fault.sent.id, `${fault.sent.marker}: ${detail}`)
+  }
+  for (const { name, alert, periods } of history.outages) {
+    if (alert === undefined) continue
+    const raised = history.alerts.filter(({ code }) => code.startsWith(alert)).flatMap((each) => each.periods)
+    for (const { start, end } of periods)
+      if (
+        Math.min(end, history.end) - start > alertWithinMs &&
+        !overlaps(raised, start, start + alertWithinMs)
+      )
+        report('silent-outage', name, `no alert ${alert} for the outage at ${start}`)
+  }
+  for (const { person, at } of ledger.all('reachable'))
+    if (
+      !history.devices.some(
+        (each) => each.person === person && overlaps(each.periods, at - alertWithinMs, at),
+      )
+    )
+      report('falsely-reachable', person, `no device was connected in the 2 minutes before ${at}`)
+  return { tally: tallyOf(history, graceMs), breaches }
+}
+
+const endOf = ({ withdrawn }: Fault, history: History): number => withdrawn?.at ?? history.end
+
+function* content(fault: Fault, history: History): Findings {
+  const { sent } = fault
+  for (const display of history.mentioning(sent))
+    if (!showsWhole(display, sent) && (display.hasButton || !display.text.includes('…')))
+      yield ['text-altered', `${display.device} showed "${display.text}"`]
+  const rings = fault.displays.filter(({ rings, at }) => rings && at < endOf(fault, history))
+  // A device may still show the same text with the terms of the previous message.
+  const candidates = fault.previous?.sent.text === sent.text ? [] : rings
+  for (const { priority, device, at } of candidates)
+    if (priority !== undefined && rank[priority] < rank[sent.priority])
+      yield ['priority-lowered', `${device} rang as ${priority} at ${at}`]
+}
+
+function* delivery(fault: Fault, history: History, { graceMs }: CheckOptions): Findings {
+  const { sent, presses } = fault
+  const opportunities = history.opportunities(fault, endOf(fault, history))
+  const couldRing = opportunities.some(({ periods }) => lastedAt(periods, graceMs) < Infinity)
+  if (couldRing && outcomeOf(fault, history, graceMs) === 'missed')
+    yield ['missed', 'its whole text rang nobody']
+  for (const { device, person, periods } of opportunities) {
+    const due = lastedAt(periods, graceMs)
+    const isAnswered = presses.some(
+      ({ at, display }) =>
+        at <= due && (sent.from === 'any' || display.person === person || display.kind === 'escalation'),
+    )
+    if (due === Infinity || isAnswered) continue
+    // Any ring will do here, because a storm's rings are grouped.
+    if (
+      !history.shown.some(
+        (each) => each.device === device && each.rings && each.at >= sent.at && each.at <= due,
+      )
+    )
+      yield ['recipient-not-rung', `${device} was silent from ${sent.at} to ${due}`]
+  }
+  const outages = history.outages.flatMap(({ periods }) => periods)
+  for (const { told, display, at } of history.presses) {
+    if (told !== 'refused' || !fault.displays.includes(display) || presses.some((each) => each.at <= at))
+      continue
+    const isEntitled = opportunities.some(
+      ({ person, periods }) =>
+        person === display.person &&
+        periods.some(({ start, end }) => start <= display.at && at + graceMs < end),
+    )
+    const isAlone = history.faults.every((other) => other === fault || !other.displays.includes(display))
+    if (isEntitled && isAlone && !overlaps(outages, display.at - graceMs, at))
+      yield ['button-refused', `${display.person} could not acknowledge the current text at ${at}`]
+  }
+}
+
+/** An update or a quick return of an unanswered fault cannot postpone its deadline. */
+function dueAt({ sent, previous }: Fault, history: History): number {
+  const own = sent.at + sent.withinMs
+  if (!previous?.withdrawn || previous.withdrawn.by === 'cancelled' || previous.presses.length > 0) return own
+  const returnsWithinMs = Math.min(
+    Math.max(Math.min(previous.sent.withinMs, sent.withinMs), flapMs.min),
+    flapMs.max,
+  )
+  if (sent.at - previous.withdrawn.at >= returnsWithinMs) return own
+  if (overlaps(history.separated(sent.place, previous.sent.place), previous.sent.at, own)) return own
+  return Math.max(sent.at, Math.min(own, dueAt(previous, history)))
+}
+
+function* deadline(fault: Fault, history: History, { graceMs }: CheckOptions): Findings {
+  const { sent } = fault
+  const outages = history.separated(sent.place, undefined)
+  /** A node counts the deadline from the alarm's arrival, and not during its own downtime. */
+  const after = (delayMs: number) =>
+    lastedAt(
+      subtract([{ start: sent.at, end: Infinity }], outages),
+      (overlaps(outages, sent.at, sent.at + sent.withinMs)
+        ? sent.withinMs
+        : dueAt(fault, history) - sent.at) + delayMs,
+    )
+  const isWaiting = (at: number) => at < endOf(fault, history) && !isAnswered(fault, history, at)
+  const alertDue = after(alertWithinMs)
+  if (
+    history.alerts.some(
+      ({ channel, periods }) => channel === sent.channel && overlaps(periods, sent.at, alertDue),
+    ) &&
+    !history.escalatingChannels.has(sent.channel)
+  )
+    return
+  if (history.escalatingChannels.has(sent.channel)) {
+    const due = after(graceMs)
+    const isEmpty = history.alerts.some(
+      ({ code, channel, periods }) =>
+        code.startsWith('escalation-empty') &&
+        channel === sent.channel &&
+        overlaps(periods, sent.at, alertDue),
+    )
+    if (isWaiting(due) && !isEmpty && !isEscalated(fault, history, due))
+      yield ['not-escalated', `unanswered, and its whole text was not escalated by ${due}`]
+  } else if (isWaiting(alertDue) && !fault.displays.some(({ at }) => at <= alertDue))
+    yield ['nobody-told', `no display, escalation or alert by ${alertDue}`]
+}
+
+/** Whether the people who were shown the text had given all the required answers by `time`. */
+function isAnswered(fault: Fault, history: History, time: number): boolean {
+  const { sent } = fault
+  const presses = fault.presses.filter(({ at }) => at <= time)
+  if (sent.from === 'any') return presses.length > 0
+  if (presses.some(({ display }) => display.kind === 'escalation')) return true
+  return history
+    .recipients(fault)
+    .filter(({ periods }) => periods.some(({ end }) => end > time))
+    .every(({ person }) =>
+      presses.some(({ display, answer }) => display.person === person && answer !== 'help'),
+    )
+}
+
+function* finalState(fault: Fault, history: History, { skewMs }: CheckOptions): Findings {
+  const { sent, repeats, withdrawn, presses } = fault
+  for (const { id } of [sent, ...repeats])
+    if (history.finals.get(id)?.some(({ state }) => state === 'absent'))
+      yield ['alarm-lost', `${id} has no alarm`]
+  if (withdrawn) return
+  for (const { state, text, priority, takenBy, at, place = 'the core' } of history.finals.get(sent.id) ??
+    []) {
+    if (text !== undefined && !contains(text, sent.text))
+      yield ['text-hidden', `its alarm at ${place} reads "${text}"`]
+    if (priority !== undefined && rank[priority] < rank[sent.priority])
+      yield ['priority-lowered', `its alarm at ${place} is ${priority}`]
+    if (state === 'cleared' || state === 'cancelled') yield ['closed-without-cause', `${state} at ${place}`]
+    if (state === 'acknowledged' && !isAnswered(fault, history, at))
+      yield ['acknowledged-unseen', `closed at ${place} without the required answers to this text`]
+    if (sent.from === 'all') continue
+    // A display of several faults does not tell which of them its button acknowledges.
+    const first = presses.find(
+      ({ told, display }) =>
+        told === 'accepted' &&
+        history.faults.every((other) => other === fault || !other.displays.includes(display)),
+    )
+    if (first === undefined) continue
+    if (state === 'open')
+      yield ['acknowledgement-lost', `open at ${place}, although ${first.display.person} took it`]
+    else if (
+      takenBy !== undefined &&
+      !presses.some((each) => each.display.person === takenBy && each.at <= first.at + skewMs)
+    )
+      yield ['wrong-taker', `${place} names ${takenBy} instead of ${first.display.person}`]
+  }
+}

@@ -1,0 +1,182 @@
+/** Indexes a ledger by fault, person and time. */
+import type { Entry, Ledger, Priority } from './ledger.ts'
+import { intersect, type Period, periodsOf, subtract } from './periods.ts'
+
+/** After an acknowledgement, an unchanged repeat needs no new one for this long. */
+const takenForMs = { plain: 30 * 60_000, withOccurrence: 24 * 3_600_000 }
+export const rank: Record<Priority, number> = { normal: 0, high: 1, urgent: 2 }
+
+export type Press = Entry<'pressed'> & { display: Entry<'shown'> }
+
+/** A text that needs its own acknowledgement, with its unchanged repeats. */
+export interface Fault {
+  sent: Entry<'sent'>
+  repeats: Entry<'sent'>[]
+  /** The preceding fault with the same key, or the text before the edit. */
+  previous: Fault | undefined
+  withdrawn: { at: number; by: 'superseded' | 'cleared' | 'cancelled' } | undefined
+  /** Displays of the whole text since it was sent. */
+  displays: Entry<'shown'>[]
+  /** Presses on those displays that were not refused. */
+  presses: Press[]
+}
+
+const squeeze = (text: string): string => text.replace(/\s+/g, ' ').trim()
+
+/** Only white space may differ. */
+export const contains = (shown: string, text: string): boolean =>
+  shown.includes(text) || squeeze(shown).includes(squeeze(text))
+
+export const showsWhole = ({ text, expanded }: Entry<'shown'>, sent: Entry<'sent'>): boolean =>
+  contains(text, sent.text) || (text.includes('…') && contains(expanded ?? '', sent.text))
+
+export class History {
+  readonly ledger: Ledger
+  readonly end: number
+  readonly faults: Fault[] = []
+  readonly shown: Entry<'shown'>[]
+  readonly presses: Press[]
+  readonly devices
+  readonly outages
+  readonly alerts
+  readonly members
+  readonly finals
+  readonly escalations: Entry<'escalated'>[]
+  readonly escalatingChannels: Set<string>
+  readonly #byMarker = new Map<string, Entry<'shown'>[]>()
+
+  constructor(ledger: Ledger) {
+    this.ledger = ledger
+    this.end = ledger.now()
+    this.shown = ledger.all('shown')
+    const displays = new Map(this.shown.map((each) => [each.id, each]))
+    this.presses = ledger.all('pressed').map((press) => {
+      const display = displays.get(press.shown)
+      if (!display?.hasButton) throw new Error(`The ledger has no display ${press.shown} with a button.`)
+      return { ...press, display }
+    })
+    this.devices = timelines(
+      ledger.all('device'),
+      (each) => [each.device, each.place],
+      (each) => each.isConnected,
+    )
+    this.outages = timelines(
+      ledger.all('outage'),
+      (each) => [each.name],
+      (each) => each.isDown,
+    )
+    this.alerts = timelines(
+      ledger.all('alert'),
+      (each) => [each.code],
+      (each) => each.isActive,
+    )
+    this.members = timelines(
+      ledger.all('member'),
+      (each) => [each.person, each.channel],
+      (each) => each.isActive,
+    )
+    this.finals = Map.groupBy(ledger.all('final'), ({ message }) => message)
+    this.escalations = [...ledger.all('escalated'), ...this.shown.filter(({ kind }) => kind === 'escalation')]
+    this.escalatingChannels = new Set(ledger.all('policy').map(({ channel }) => channel))
+    this.#findFaults()
+  }
+
+  /** Displays with the message's marker, whole or not. */
+  mentioning({ marker }: Entry<'sent'>): Entry<'shown'>[] {
+    const found = this.#byMarker.get(marker) ?? this.shown.filter(({ text }) => text.includes(marker))
+    this.#byMarker.set(marker, found)
+    return found
+  }
+
+  /** The periods in which a message could not travel between 2 places. */
+  separated(a: string | undefined, b: string | undefined): Period[] {
+    return this.outages
+      .filter(({ place }) => place === undefined || (a !== b && (place === a || place === b)))
+      .flatMap(({ periods }) => periods)
+  }
+
+  /** An "anyone" alarm follows the channel's members. An "everyone" alarm has those of its first message. */
+  recipients(fault: Fault): { person: string; periods: Period[] }[] {
+    const { sent } = fault
+    let first = fault
+    while (first.previous?.withdrawn?.by === 'superseded') first = first.previous
+    return this.members
+      .filter(({ person, channel }) => channel === sent.channel && person !== sent.sender)
+      .map(({ person, periods }) => ({
+        person,
+        periods: sent.from === 'any' ? periods : periods.filter(({ start }) => start <= first.sent.at),
+      }))
+  }
+
+  /** For each device of a recipient, the periods before `end` in which the fault could have rung it. */
+  opportunities(fault: Fault, end: number): { device: string; person: string; periods: Period[] }[] {
+    const { at: start, place: origin } = fault.sent
+    return this.recipients(fault).flatMap((recipient) =>
+      this.devices
+        .filter(({ person }) => person === recipient.person)
+        .map(({ device, person, place, periods }) => ({
+          device,
+          person,
+          periods: subtract(
+            intersect(intersect(periods, recipient.periods), [{ start, end }]),
+            this.separated(origin, place),
+          ),
+        })),
+    )
+  }
+
+  #findFaults(): void {
+    const { ledger } = this
+    const conditions = new Map<string, string>()
+    const current = new Map<string | undefined, Fault>()
+    const keyOf = (each: Entry<'sent' | 'cleared'>) => JSON.stringify([each.sender, each.channel, each.key])
+    const events = [...ledger.all('sent'), ...ledger.all('cleared'), ...ledger.all('cancelled')]
+    for (const event of events.sort((a, b) => a.at - b.at)) {
+      if (!('text' in event)) {
+        const fault = current.get('message' in event ? conditions.get(event.message) : keyOf(event))
+        if (fault) fault.withdrawn ??= { at: event.at, by: 'message' in event ? 'cancelled' : 'cleared' }
+        continue
+      }
+      const displays = this.mentioning(event).filter((each) => each.at >= event.at && showsWhole(each, event))
+      if (event.told === 'refused') continue
+      const condition =
+        conditions.get(event.edits ?? '') ?? (event.key === undefined ? event.id : keyOf(event))
+      conditions.set(event.id, condition)
+      const previous = current.get(condition)
+      if (previous && isRepeat(event, previous)) {
+        previous.repeats.push(event)
+        continue
+      }
+      if (previous) previous.withdrawn ??= { at: event.at, by: 'superseded' }
+      const own = new Set(displays)
+      const presses = this.presses.filter(({ display, told }) => told !== 'refused' && own.has(display))
+      const fault = { sent: event, repeats: [], previous, withdrawn: undefined, displays, presses }
+      current.set(condition, fault)
+      this.faults.push(fault)
+    }
+  }
+}
+
+function isRepeat(next: Entry<'sent'>, { sent, withdrawn, presses }: Fault): boolean {
+  const quietMs = next.occurrence === undefined ? takenForMs.plain : takenForMs.withOccurrence
+  return (
+    withdrawn === undefined &&
+    next.text === sent.text &&
+    next.occurrence === sent.occurrence &&
+    next.from === 'any' &&
+    rank[next.priority] <= rank[sent.priority] &&
+    next.withinMs >= sent.withinMs &&
+    next.at <= (presses[0]?.at ?? Infinity) + quietMs
+  )
+}
+
+/** For each subject, its first record and the periods in which it was on. */
+function timelines<T extends { at: number }>(
+  changes: T[],
+  subject: (change: T) => unknown[],
+  isOn: (change: T) => boolean,
+): (T & { periods: Period[] })[] {
+  return [...Map.groupBy(changes, (each) => JSON.stringify(subject(each))).values()].flatMap((all) =>
+    all.slice(0, 1).map((first) => ({ ...first, periods: periodsOf(all, isOn) })),
+  )
+}
