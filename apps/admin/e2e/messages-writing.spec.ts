@@ -17,7 +17,7 @@ test('people format text, mention each other, and find their mentions', async ({
   )
   await box.press('Enter')
   const steps = message(ana.page, 'Steps for pump_3_a, 2*3*4:')
-  await expect(steps.locator('ol li')).toHaveText(['open valve 2', 'read the manual (wiki.example)'])
+  await expect(steps.locator('ol li')).toHaveText(['1. open valve 2', '2. read the manual (wiki.example)'])
   await expect(steps.locator('pre')).toHaveText('ls -l <b>')
   await expect(message(ana.page, 'plain **stays** as typed')).toBeVisible()
 

@@ -11,7 +11,8 @@ const entry = (seq: number, kind: Entry['kind'], body: string, target?: number) 
 
 test('the last message follows new messages, and its own edit and deletion', () => {
   const textAfter = (...entries: Entry[]) => withLast(channel, entries).last?.text
-  expect(textAfter(entry(5, 'text', `a\n\nb${'c'.repeat(500)}`))).toBe(`a b${'c'.repeat(96)}`)
+  expect(textAfter(entry(5, 'text', `a\n\nb${'c'.repeat(500)}`))).toBe(`a b${'c'.repeat(95)}…`)
+  expect(textAfter(entry(5, 'text', `${'a'.repeat(97)} 125`))).toBe(`${'a'.repeat(97)} …`)
   expect(textAfter(entry(5, 'edit', 'Gate shut', 4))).toBe('Gate shut')
   expect(textAfter(entry(5, 'delete', '', 4))).toBe('')
   expect(textAfter(entry(3, 'text', 'older'), entry(5, 'delete', '', 3), entry(6, 'reaction', '👍', 4))).toBe(
@@ -30,6 +31,6 @@ test('regression: the preview of a live Markdown message or edit has no markers'
     const { text, format } = withLast(channel, [{ ...change, data: { format: 'markdown' } }]).last!
     return messagePlainText({ body: text, data: format && { format } })
   }
-  expect(shown(entry(5, 'text', 'See\n\n> one\n> two'))).toBe('See\none\ntwo')
+  expect(shown(entry(5, 'text', 'See\n\n> one\n> two'))).toBe('See\n> one\n> two')
   expect(shown(entry(5, 'edit', `**${'a'.repeat(200)}**`, 4))).toBe('a'.repeat(200))
 })

@@ -115,5 +115,5 @@ test('regression: the snippet of a Markdown message has no markers', () => {
   const fields = { target: null, body, priority: 0, data: { format: 'markdown' } }
   facility.apply([[commandTypes.operation, 1, 1, 'formatted', 'send', fields]])
   facility.send(owner, body)
-  expect(index.snippets('pump')).toEqual(['> **\u2068pump\u2069** 2*3*4', '\u2068pump\u2069 2*3*4'])
+  expect(index.snippets('pump')).toEqual(['> **\u2068pump\u2069** 2*3*4', '> \u2068pump\u2069 2*3*4'])
 })

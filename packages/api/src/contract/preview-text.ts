@@ -1,9 +1,15 @@
 import { limits } from './limits.ts'
 
-/** The beginning of a message on one line, for a channel list. Empty only if the message is. */
+/** The beginning of a message on one line, for a channel list. A shortened text ends with an ellipsis. Empty only if the message is. */
 export function previewText(body: string): string {
   const { previewCharacters } = limits
   // A character takes at most 2 code units.
-  const characters = [...body.slice(0, 2 * previewCharacters)].slice(0, previewCharacters)
-  return characters.join('').replace(/\s+/gu, ' ')
+  const characters = [...body.slice(0, 2 * previewCharacters + 1)]
+  if (characters.length <= previewCharacters) return body.replace(/\s+/gu, ' ')
+  // The ellipsis replaces the last character, and the whole of a number there: "12" must not become "1".
+  return characters
+    .slice(0, previewCharacters)
+    .join('')
+    .replace(/(?:\p{N}[\p{N}.,:]*|.)$/su, '…')
+    .replace(/\s+/gu, ' ')
 }

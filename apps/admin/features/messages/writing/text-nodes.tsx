@@ -66,7 +66,7 @@ function rendered(node: TextNode, context: Context): ReactNode {
     case 'list':
       return createElement(node.isOrdered ? 'ol' : 'ul', { className: css.list, dir: 'auto' }, children)
     case 'item':
-      return <li value={node.number}>{children}</li>
+      return <li>{children}</li>
     case 'bold':
       return <strong className={css.bold}>{children}</strong>
     case 'italic':

@@ -6,9 +6,8 @@ const markdown = (body: string) => forTerminal(styledText({ body, data: { format
 
 test('blocks are laid out, and a link shows its target', () => {
   expect(
-    markdown('**Steps** ~~old~~\n9. open\nslowly\n\n> [manual](http://a.lan/m)\n> - b\n\n```\nls\n```'),
-  ).toBe('Steps ~~old~~\n9. open\nslowly\n\n│ manual (http://a.lan/m)\n│ \n│ • b\n\n    ls')
-  expect(markdown('9. open\nslowly\n10. close')).toBe('9. open\n   slowly\n10. close')
+    markdown('**Steps** ~~old~~\n\n9. open\n9) close\n\n> [manual](http://a.lan/m)\n\n```V12\nV14\n```'),
+  ).toBe('Steps ~~old~~\n\n9. open\n9) close\n\n> manual (http://a.lan/m)\n\n    V12\n    V14')
 })
 
 test('control characters in any node are escaped', () => {

@@ -10,18 +10,19 @@ export const styledText = (message: MessageText): string =>
 const blocks = (nodes: readonly TextNode[], mentions: Mentions | undefined, between: string): string =>
   nodes.map((node) => styled(node, mentions)).join(between)
 
-const indented = (text: string, first: string, rest = first): string =>
-  first + text.replaceAll('\n', `\n${rest}`)
+const indented = (text: string): string => text.replace(/^/gm, '    ')
 
 function styled(node: TextNode, mentions: Mentions | undefined): string {
   if (typeof node === 'string')
     return textParts(node, mentions)
       .map(({ kind, text }) => (kind === 'mention' ? bold(cyan(text)) : text))
       .join('')
-  if ('text' in node) return node.type === 'code' ? cyan(node.text) : indented(cyan(node.text), '    ')
+  if ('text' in node) return node.type === 'code' ? cyan(node.text) : indented(cyan(node.text))
   const content = (between = '') => blocks(node.children, mentions, between)
   switch (node.type) {
     case 'paragraph':
+    case 'quote':
+    case 'item':
       return content()
     case 'bold':
       return bold(content())
@@ -32,13 +33,7 @@ function styled(node: TextNode, mentions: Mentions | undefined): string {
       return dim(`~~${content()}~~`)
     case 'link':
       return `${underline(content())} (${node.href})`
-    case 'quote':
-      return indented(content('\n\n'), dim('│ '))
     case 'list':
       return content('\n')
-    case 'item': {
-      const marker = node.number === undefined ? '• ' : `${node.number}. `
-      return indented(content('\n'), marker, ' '.repeat(marker.length))
-    }
   }
 }

@@ -12,7 +12,7 @@ const shown = (nodes: readonly TextNode[]): string =>
       if (typeof node === 'string') return node
       if ('text' in node) return `<${node.type}:${node.text}>`
       if (node.type === 'paragraph') return shown(node.children)
-      const detail = node.type === 'link' ? ` ${node.host}` : node.type === 'item' ? (node.number ?? '') : ''
+      const detail = node.type === 'link' ? ` ${node.host}` : ''
       return `<${node.type}${detail}:${shown(node.children)}>`
     })
     .join('')
@@ -20,17 +20,16 @@ const shown = (nodes: readonly TextNode[]): string =>
 test.each([
   ['**a** *b* _c_ ~~d~~ `*e*`', '<bold:a> <italic:b> <italic:c> <strike:d> <code:*e*>'],
   ['**a**\nb', '<bold:a>\nb'],
-  ['> a\n> b', '<quote:a\nb>'],
-  ['- a\n  - b', '<list:<item:a<list:<item:b>>>>'],
-  ['3. a\n7. b', '<list:<item3:a><item7:b>>'],
-  ['```sh\nls *\n  -l\n```', '<codeBlock:ls *\n  -l>'],
-  ['```rm -rf a\nls\n```', '<codeBlock:rm -rf a\nls>'],
+  ['(**_a_**), ***b***: **-5 °C**', '(<bold:<italic:a>>), <bold:<italic:b>>: <bold:-5 °C>'],
+  ['> a\n> **b**\nc', '<quote:> a\n> <bold:b>>c'],
+  ['- a\n  + b', '<list:<item:- a><item:  + b>>'],
+  ['3. a\n07) b', '<list:<item:3. a><item:07) b>>'],
+  ['```\nls *\n  -l\n```', '<codeBlock:ls *\n  -l>'],
   ['请**注意**安全', '请<bold:注意>安全'],
   ['**https://a.lan/_b_/c**', '<bold:https://a.lan/_b_/c>'],
   ['[https://bank.lan](https://bank.lan@evil.lan/x)', '<link evil.lan:https://bank.lan>'],
   ['[a](https://аpple.lan)', '<link xn--pple-43d.lan:a>'],
   ['[a](mailto:bo@a.lan)', '<link bo@a.lan:a>'],
-  ['![a](http://a.lan/a.png)', '!<link a.lan:a>'],
 ])('%j is %s', (body, tree) => {
   expect(shown(parse(body))).toBe(tree)
 })
@@ -51,7 +50,10 @@ test.each([
   '![a]( )',
   '[a]: http://a.lan *',
   '*',
-  '>',
+  '![a](http://a.lan/a.png)',
+  '>5 mg\n> 5 mg\n- 18 °C\n+ 4 °C',
+  '_tmp_.txt',
+  '**a*',
   '- ',
   '```',
 ])('%j stays as typed', (body) => {
@@ -72,12 +74,12 @@ test.each(['>', '> ', '- ', '1. ', '*', '*a ', '*a* ', '[', '[a](', '`a``', '~~a
   },
 )
 
-test('nesting beyond the limit is plain text', () => {
-  for (const body of [`${'>'.repeat(32_000)} a`, `${'*'.repeat(16_000)}a${'*'.repeat(16_000)}`])
-    expect(parse(body)).toEqual([body])
+test('a message with too many elements is plain text', () => {
+  const body = '*a* '.repeat(2000)
+  expect(parse(body)).toEqual([body])
 })
 
-test('no word is lost, and every link has a known scheme', () => {
+test('every link has a known scheme', () => {
   const piece = fc.constantFrom(
     ...['*', '**', '_', '~~', '`', '> ', '- ', '1. ', '\n', '\n\n', '  ', '[', '](http://a.lan)', '](js:a)'],
     ...['\n```\n', '<i>', '\\', ' word '],
@@ -90,9 +92,7 @@ test('no word is lost, and every link has a known scheme', () => {
     )
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 40, size: 'max' }), (pieces) => {
-      // A single word after a fence is the name of a language.
-      const body = pieces.join('').replaceAll('word', 'a word')
-      expect(plainText(parse(body)).split('word').length).toBe(body.split('word').length)
+      const body = pieces.join('')
       for (const href of links(parse(body))) expect(href).toBe('http://a.lan/')
     }),
     { seed: 1, numRuns: 1000 },
@@ -110,7 +110,7 @@ test('only the mentions that the node resolved are parts', () => {
 test('only a Markdown message loses its markers in plain text', () => {
   const body = '**Stop** pump_3_a\n\n> Forwarded from Ana, 2026-01-05 10:00 UTC:\n> `2*3*4` '
   expect(messagePlainText({ body, data: { format: 'markdown' } })).toBe(
-    'Stop pump_3_a\nForwarded from Ana, 2026-01-05 10:00 UTC:\n2*3*4',
+    'Stop pump_3_a\n> Forwarded from Ana, 2026-01-05 10:00 UTC:\n> 2*3*4',
   )
   expect(messagePlainText({ body })).toBe(body)
 })

@@ -1,126 +1,82 @@
 /**
- * Parses Markdown into the tree of tree.ts. It departs from CommonMark where that would alter technical text: there are no
- * backslash escapes, entities or indented code, and `*` inside a word, a path or a product is not emphasis.
+ * Parses Markdown into the tree of tree.ts. A CommonMark parser consumes signs that carry meaning in technical text, as in
+ * `> 5 mg` or `- 18 °C`. This one only classifies lines: lists and quotes keep their markers as text, and there are no escapes,
+ * entities or indented code. It removes nothing but code fences and the paired markers of inline.ts.
  */
-import MarkdownIt, { type StateInline, type Token } from 'markdown-it'
-import { linkEnd } from './links.ts'
+import { parseInline } from './inline.ts'
 import { type MessageText, needsParser, plainText, type TextNode } from './tree.ts'
 
-/** A message beyond either limit is shown as plain text. A list counts as 2 levels. */
-export const markdownLimits = { depth: 12, nodes: 3000 } as const
+/** A message beyond the limit is shown as plain text. */
+export const markdownLimits = { nodes: 3000 } as const
 const cachedTrees = 500
 
-const schemes = /^(?:https?:\/\/|mailto:)/i
-/** Scripts without spaces between words, in which emphasis has to begin inside a run of letters. */
-const unspaced = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}]/u
+const fence = /^[ \t]*(`{3,})([^`]*)$/
+const signedNumber = /^[ \t]*[-+>][ \t]+[-+−±~=.,\p{Sc}]?\p{N}/u
 
-function createParser() {
-  // markdown-it drops the text beyond maxNesting, so the tree's own limit must be reached first.
-  const parser = new MarkdownIt('zero', { maxNesting: markdownLimits.depth + 4 })
-  parser.enable(['fence', 'blockquote', 'list', 'backticks', 'emphasis', 'strikethrough', 'link'])
-  parser.validateLink = (url) => schemes.test(url) && URL.canParse(url)
-  parser.inline.ruler.after('text', 'url', skipUrl)
-  parser.inline.State = class extends parser.inline.State {
-    override scanDelims(start: number, canSplitWord: boolean) {
-      const run = super.scanDelims(start, canSplitWord)
-      if (this.src[start] === '~') return run
-      const around = (this.src[start - 1] ?? ' ') + (this.src[start + run.length] ?? ' ')
-      const isPath = /^[/\\]/.test(around) && run.length === 1
-      if (isPath || /^[\d)][\d(]$/.test(around)) return { ...run, can_open: false, can_close: false }
-      return unspaced.test(around) ? run : super.scanDelims(start, false)
+type LineKind = 'blank' | 'fence' | 'quote' | 'bullet' | 'numbered' | 'paragraph'
+
+function kindOf(line: string): LineKind {
+  if (line.trim() === '') return 'blank'
+  if (fence.test(line)) return 'fence'
+  if (signedNumber.test(line)) return 'paragraph'
+  if (/^ {0,3}>(?: |$)/.test(line)) return 'quote'
+  if (/^[ \t]*[-+*][ \t]+\S/.test(line)) return 'bullet'
+  return /^[ \t]*\d{1,9}[.)][ \t]+\S/.test(line) ? 'numbered' : 'paragraph'
+}
+
+function parseBlocks(body: string): TextNode[] {
+  const lines = body.split(/\r\n?|\n/)
+  const blocks: TextNode[] = []
+  let next = 0
+  const takeWhile = (belongs: (line: string) => boolean): string[] => {
+    const start = next
+    while (next < lines.length && belongs(lines[next] ?? '')) next += 1
+    return lines.slice(start, next)
+  }
+  while (next < lines.length) {
+    const first = lines[next++] ?? ''
+    const kind = kindOf(first)
+    if (kind === 'fence') {
+      const [, marker = '', info = ''] = fence.exec(first) ?? []
+      const code = takeWhile((line) => !(/^`+$/.test(line.trim()) && line.includes(marker)))
+      next += 1
+      // A word after the fence, such as `go` or `V12`, need not name a language.
+      blocks.push({ type: 'codeBlock', text: (info.trim() === '' ? code : [info, ...code]).join('\n') })
+      continue
     }
+    const run = [first, ...takeWhile((line) => kindOf(line) === kind)]
+    if (kind === 'bullet' || kind === 'numbered') {
+      const children = run.map((line): TextNode => ({ type: 'item', children: parseInline(line) }))
+      blocks.push({ type: 'list', isOrdered: kind === 'numbered', children })
+    } else if (kind !== 'blank') blocks.push({ type: kind, children: parseInline(run.join('\n')) })
   }
-  return parser
+  return blocks
 }
 
-/** Keeps the markers in a bare URL as text. Those at its end may close emphasis. */
-function skipUrl(state: StateInline, silent: boolean): boolean {
-  const { src, pos, posMax } = state
-  const scheme = src.startsWith('://', pos) && /https?$/i.exec(src.slice(Math.max(0, pos - 5), pos))
-  if (!scheme) return false
-  let end = Math.min(linkEnd(src, pos - scheme[0].length), posMax)
-  while (end > pos && '*_~'.includes(src.charAt(end - 1))) end -= 1
-  if (end <= pos) return false
-  if (!silent) state.pending += src.slice(pos, end)
-  state.pos = end
-  return true
+const countNodes = (nodes: readonly TextNode[]): number =>
+  nodes.reduce(
+    (count, node) => count + (typeof node !== 'string' && 'children' in node ? countNodes(node.children) : 0),
+    nodes.length,
+  )
+
+function treeOf(body: string): TextNode[] {
+  const tree = parseBlocks(body)
+  return countNodes(tree) > markdownLimits.nodes || plainText(tree) === '' ? [body] : tree
 }
 
-type Parent = Extract<TextNode, { children: unknown }>
-
-function opened(token: Token): Parent | null {
-  const children: TextNode[] = []
-  switch (token.type) {
-    case 'paragraph_open':
-      return { type: 'paragraph', children }
-    case 'blockquote_open':
-      return { type: 'quote', children }
-    case 'bullet_list_open':
-    case 'ordered_list_open':
-      return { type: 'list', isOrdered: token.type === 'ordered_list_open', children }
-    case 'list_item_open':
-      return { type: 'item', ...(token.info !== '' && { number: Number(token.info) }), children }
-    case 'strong_open':
-      return { type: 'bold', children }
-    case 'em_open':
-      return { type: 'italic', children }
-    case 's_open':
-      return { type: 'strike', children }
-    case 'link_open': {
-      const address = String(token.attrGet('href'))
-      // markdown-it takes `handlers[name]()` for a link, and does not validate its empty address.
-      if (address === '') return null
-      const { href, host, pathname } = new URL(address)
-      return { type: 'link', href, host: href.startsWith('mailto:') ? pathname : host, children }
-    }
-    default:
-      return null
-  }
-}
-
-/** Null: the text exceeds a limit, has a link without an address, or has nothing but markers. */
-function treeOf(blocks: Token[]): TextNode[] | null {
-  const tokens = blocks.flatMap((token) => (token.type === 'inline' ? (token.children ?? []) : token))
-  if (tokens.filter(({ nesting }) => nesting >= 0).length > markdownLimits.nodes) return null
-  if (tokens.every(({ content }) => content.trim() === '')) return null
-  const root: TextNode[] = []
-  const open = [root]
-  for (const token of tokens) {
-    const siblings = open.at(-1) ?? root
-    if (token.nesting === -1) open.pop()
-    else if (token.nesting === 1) {
-      const node = opened(token)
-      if (node === null || open.length > markdownLimits.depth) return null
-      siblings.push(node)
-      open.push(node.children)
-    } else if (token.type === 'fence') siblings.push({ type: 'codeBlock', text: fencedText(token) })
-    else if (token.type === 'code_inline') siblings.push({ type: 'code', text: token.content })
-    else if (token.content !== '') siblings.push(token.content)
-  }
-  return root
-}
-
-/** One word after the opening fence names a language. Anything else there is code that its author did not put on a new line. */
-function fencedText({ info, content }: Token): string {
-  const isLanguage = /^[\w+#-]{0,16}$/.test(info.trim())
-  return (isLanguage ? content : `${info}\n${content}`).replace(/\n$/, '')
-}
-
-let parser: ReturnType<typeof createParser> | undefined
 const trees = new Map<string, readonly TextNode[]>()
 
 /** The tree of any message; only one with `format: 'markdown'` is parsed. */
 export function messageTree(message: MessageText): readonly TextNode[] {
   const { body } = message
   if (!needsParser(message)) return [body]
-  parser ??= createParser()
-  const tree = trees.get(body) ?? treeOf(parser.parse(body, {})) ?? [body]
+  const tree = trees.get(body) ?? treeOf(body)
   trees.delete(body)
   trees.set(body, tree)
   if (trees.size > cachedTrees) trees.delete(trees.keys().next().value ?? '')
   return tree
 }
 
-/** A message without its Markdown markers, for previews, snippets and screen readers. A plain-text message is returned unchanged. */
+/** A message without its emphasis and code markers, for alarms, previews, snippets and screen readers. A plain-text message is returned unchanged. */
 export const messagePlainText = (message: MessageText): string =>
   needsParser(message) ? plainText(messageTree(message)) : message.body

@@ -9,13 +9,12 @@ import { linkParts } from './links.ts'
 export type TextNode =
   /** Keeps its line breaks. `textParts` finds its URLs and mentions. */
   | string
-  | { type: 'paragraph' | 'quote' | 'bold' | 'italic' | 'strike'; children: TextNode[] }
+  /** The text of a quote or list item includes its typed marker, so a renderer adds no bullet or number. */
+  | { type: 'paragraph' | 'quote' | 'item' | 'bold' | 'italic' | 'strike'; children: TextNode[] }
   | { type: 'list'; isOrdered: boolean; children: TextNode[] }
-  /** `number`: as typed, in an ordered list. */
-  | { type: 'item'; number?: number; children: TextNode[] }
   | { type: 'code' | 'codeBlock'; text: string }
-  /** `host` must be shown beside the label, which could name any other site. */
-  | { type: 'link'; href: string; host: string; children: TextNode[] }
+  /** `address` is as typed. `host` must be shown beside the label, which could name any other site. */
+  | { type: 'link'; address: string; href: string; host: string; children: TextNode[] }
 
 export interface MessageText {
   body: string
@@ -57,15 +56,15 @@ export function textParts(text: string, mentions?: Mentions): TextPart[] {
   return [...parts, ...linkParts(text.slice(from))]
 }
 
-/** The text without markers, for quotes and previews. */
+/** The text without emphasis and code markers. */
 export const plainText = (nodes: readonly TextNode[]): string => nodes.map(textOf).join('').trim()
 
 function textOf(node: TextNode): string {
   if (typeof node === 'string') return node
   if ('text' in node) return node.type === 'code' ? node.text : `${node.text}\n`
   const text = node.children.map(textOf).join('')
-  if (node.type === 'item') return `${node.number === undefined ? '•' : `${node.number}.`} ${text}`
+  if (node.type === 'link') return `${text} (${node.address})`
   // Without its markers, text that was struck out would read as valid.
   if (node.type === 'strike') return `~~${text}~~`
-  return node.type === 'paragraph' ? `${text}\n` : text
+  return ['paragraph', 'quote', 'item'].includes(node.type) ? `${text}\n` : text
 }

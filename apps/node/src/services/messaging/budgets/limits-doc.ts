@@ -17,7 +17,6 @@ const dayMs = 86_400_000
 
 const rows: Row[] = [
   ['Message text, in UTF-8', sizeText(limits.bodyBytes), 'Send longer text as a file.'],
-  ['Markdown nesting levels', markdownLimits.depth, 'A list counts as 2. Above it, the text is shown plain.'],
   ['Markdown elements per message', markdownLimits.nodes, 'Above it, the text is shown plain.'],
   ['Mentions per message', limits.messageMentions, 'Mention a group or `@channel`.'],
   ['Reactions per message', limits.annotationsPerMessage, 'Removals count too.'],

@@ -15,7 +15,7 @@ test('the last message is short, follows edits and deletions, and stays within t
 
   machine.apply([[commandTypes.message, 1, 1, 'long', `a\n${'🌊'.repeat(500)}`, 0, null]], 5000)
   const seq = channel.head
-  const text = `a ${'🌊'.repeat(limits.previewCharacters - 2)}`
+  const text = `a ${'🌊'.repeat(limits.previewCharacters - 3)}…`
   expect(last()).toMatchObject({ seq, at: 5000, text })
 
   const members = new Map(channel.members).set(reader, { ...channel.members.get(reader)!, from: seq + 1 })
@@ -39,7 +39,9 @@ test('regression: Markdown is parsed before the preview is cut and put on one li
     return { text, format }
   }
   const markdown = { format: 'markdown' }
-  expect(preview(`**${'a'.repeat(200)}**`, markdown)).toEqual({ text: 'a'.repeat(limits.previewCharacters) })
-  expect(preview('See\n\n> one\n> `*two*`', markdown)).toEqual({ text: 'See one *two*' })
+  expect(preview(`**${'a'.repeat(200)}**`, markdown)).toEqual({
+    text: `${'a'.repeat(limits.previewCharacters - 1)}…`,
+  })
+  expect(preview('See\n\n> one\n> `*two*`', markdown)).toEqual({ text: 'See > one > *two*' })
   expect(preview('**pump_3_a** 2*3*4')).toEqual({ text: '**pump_3_a** 2*3*4' })
 })
