@@ -395,6 +395,18 @@ export interface Tables {
     closeReason: string | null
     closedBy: number | null
     closedAt: number | null
+    isRollCall: number
+    revision: string | null
+    revisionSeq: number | null
+    textSeq: number | null
+    digest: string | null
+    reportedAt: number | null
+    clearedAt: number | null
+    timer: string | null
+    help: string | null
+    isEscalationTaken: number
+    copiedRevision: string | null
+    escalatedHelp: string | null
   }
   alarm_recipients: {
     id: string

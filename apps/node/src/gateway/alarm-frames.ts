@@ -27,11 +27,23 @@ export class AlarmFrames implements BoardListener {
   }
 
   changed(current: BoardAlarm, previous: BoardAlarm | undefined): void {
-    const { id, channelNo, grouped } = current.alarm
+    const { id, channelNo } = current.alarm
     if (previous === undefined || publicState(previous) !== publicState(current)) {
       this.#counted.delete(id)
       this.#send(current, this.#o.fanOut.ofChannel(channelNo))
-    } else if (grouped !== previous.alarm.grouped || this.#counted.has(id)) this.#counted.set(id, current)
+      return
+    }
+    const needingHelp = ({ alarm }: BoardAlarm) => new Set(alarm.help.map(({ personNo }) => personNo))
+    const [now, before] = [needingHelp(current), needingHelp(previous)]
+    const people = new Set([...now, ...before].filter((no) => now.has(no) !== before.has(no)))
+    if (current.recipients !== previous.recipients)
+      for (const personNo of current.recipients) if (!previous.recipients.has(personNo)) people.add(personNo)
+    for (const personNo of previous.acknowledged)
+      if (!current.acknowledged.has(personNo)) people.add(personNo)
+    if (people.size > 0) this.#send(current, this.#o.fanOut.ofPeople(channelNo, people))
+    const hasNewCounts =
+      current.alarm.grouped !== previous.alarm.grouped || current.recipients.size !== previous.recipients.size
+    if (hasNewCounts || people.size > 0 || this.#counted.has(id)) this.#counted.set(id, current)
   }
 
   acknowledged(current: BoardAlarm, personNo: number): void {
@@ -70,7 +82,7 @@ export class AlarmFrames implements BoardListener {
     this.#o.fanOut.inOrder(current.alarm.channelNo, connections, (connection) => {
       const alarm = this.#o.board.viewFor(current, connection.personNo)
       if (alarm === null) return
-      const variant = `${alarm.mine} ${alarm.canManage}`
+      const variant = `${alarm.mine} ${alarm.canManage} ${alarm.needsHelp} ${alarm.text === ''}`
       const frame = frames.get(variant) ?? frameOf({ t: 'alarm', alarm })
       frames.set(variant, frame)
       connection.sendFrame(frame)
@@ -82,4 +94,12 @@ const frameOf = (frame: AlarmFrame): Buffer => textFrame(JSON.stringify(frame))
 
 /** A change of this value goes to every member of the channel. */
 const publicState = ({ alarm, text }: BoardAlarm): string =>
-  JSON.stringify([alarm.seq, alarm.step, alarm.taken?.personNo, alarm.closed?.reason, text])
+  JSON.stringify([
+    alarm.seq,
+    alarm.step,
+    alarm.taken?.personNo,
+    alarm.closed?.reason,
+    alarm.revision,
+    alarm.clearedAt,
+    text,
+  ])

@@ -32,7 +32,7 @@ export const pastTimes: readonly { table: string; kind?: RecordKind; columns: re
   { table: 'setting', columns: ['updatedAt'] },
   { table: 'branch', columns: ['at'] },
   { table: 'set_aside', kind: 'set_aside', columns: ['at'] },
-  { table: 'alarm', kind: 'alarm', columns: ['at', 'takenAt', 'closedAt'] },
+  { table: 'alarm', kind: 'alarm', columns: ['at', 'takenAt', 'closedAt', 'reportedAt', 'clearedAt'] },
   { table: 'acknowledgement', kind: 'acknowledgement', columns: ['at'] },
   { table: 'factor', columns: ['createdAt', 'usedAt'] },
   { table: 'identity', columns: ['linkedAt', 'signedInAt'] },

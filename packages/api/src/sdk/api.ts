@@ -40,10 +40,20 @@ export interface SendOptions extends EditOptions {
   ack?: string
   /** `any`: the first acknowledgement closes the alarm. Default: `all`. */
   ackFrom?: 'any' | 'all'
+  /** With `ack`: everyone answers "I am safe" or "I need help". */
+  rollCall?: boolean
   /** Your name for the condition, of up to 200 characters. Your messages with one key belong to one alarm. */
   alarmKey?: string
   /** Closes your open alarm with this `alarmKey`. */
   allClear?: boolean
+}
+
+/** Options of `acknowledge`. */
+export interface AcknowledgeOptions extends CancelOptions {
+  /** The alarm's `revision` that the user saw. If the alarm has changed since, the call fails with `conflict`. */
+  revision?: string
+  /** The answer to a roll call. */
+  answer?: 'safe' | 'help'
 }
 
 /** A message that asks for acknowledgement, with its state. */
@@ -52,8 +62,12 @@ export interface Alarm {
   channel: string
   /** 0: it is queued at an edge node. */
   seq: number
-  /** The beginning of the message. */
+  /** The whole current text. */
   text: string
+  /** Identifies that text for `acknowledge`. */
+  revision?: string
+  /** Number of recipients who need help, if any. */
+  helpRequests?: number
   at: Date
   /** Time until the deadline; 0: overdue. */
   remainingMs: number
@@ -87,6 +101,8 @@ export interface Recipient {
   acknowledgedAt: Date | null
   /** The device that can ring now. */
   reachable: 'pager' | 'chat' | null
+  /** The person has answered "I need help". */
+  needsHelp?: true
 }
 
 /** The subscription to enter in the ntfy app. */
@@ -263,7 +279,7 @@ export interface Holdfast {
     options?: CancelOptions & { remove?: boolean },
   ): Promise<Stored>
   /** Acknowledges an alarm. Only people are recipients, so this needs a `user` instead of a program's token. */
-  acknowledge(channel: string, seq: number, options?: CancelOptions): Promise<void>
+  acknowledge(channel: string, seq: number, options?: AcknowledgeOptions): Promise<void>
   /** The recipients of an alarm. Like `remind` and `cancelAlarm`, it is for the sender and the channel's managers. */
   acks(channel: string, seq: number, options?: CancelOptions): Promise<Recipient[]>
   /** Rings the recipients who have not acknowledged. */

@@ -17,6 +17,7 @@ import { findNamed } from '../contract/name-text.ts'
 import { emojiOf } from '../contract/reactions.ts'
 import { alarmOf, clientSendOptions, recipientOf } from './alarms.ts'
 import type {
+  AcknowledgeOptions,
   Alarm,
   AlarmsOptions,
   CancelOptions,
@@ -197,9 +198,10 @@ class ProgramClient implements Holdfast {
     return this.#stored(this.#client.perform({ t: 'react', ...reaction }, options))
   }
 
-  async acknowledge(channel: string, seq: number, options?: CancelOptions): Promise<void> {
+  async acknowledge(channel: string, seq: number, { revision, answer, ...options }: AcknowledgeOptions = {}): Promise<void> {
+    const reply = { ...(revision && { shown: revision }), ...(answer && { answer }) }
     await this.#stored(
-      this.#client.perform({ t: 'acknowledge', channel: this.#find(channel).id, seq }, options),
+      this.#client.perform({ t: 'acknowledge', channel: this.#find(channel).id, seq, ...reply }, options),
     )
   }
 

@@ -9,7 +9,10 @@ export interface AckFlags {
   /** ms */
   requireAck?: number
   ackFrom?: AckRequest['from']
+  rollCall?: true
 }
+
+export const rollCallHelp = 'ask everyone to answer "I am safe" or "I need help"'
 
 export const withAckFlags = (command: Command, defaultFrom: AckRequest['from']): Command =>
   command
@@ -23,6 +26,7 @@ export const withAckFlags = (command: Command, defaultFrom: AckRequest['from']):
       `recipients who must acknowledge: any (1 is enough) or all; default: ${defaultFrom}`,
       oneOf(['any', 'all']),
     )
+    .option('--roll-call', rollCallHelp)
 
 function deadline(text: string): number {
   try {
@@ -34,9 +38,12 @@ function deadline(text: string): number {
 
 /** @throws UsageError */
 export function ackOf(
-  { requireAck, ackFrom }: AckFlags,
+  { requireAck, ackFrom, rollCall }: AckFlags,
   defaultFrom: AckRequest['from'],
 ): AckRequest | undefined {
+  if (rollCall && ackFrom === 'any') throw new UsageError('A roll call waits for everyone; omit --ack-from any.')
+  if (rollCall && requireAck !== undefined) return { withinMs: requireAck, from: 'all', rollCall }
+  if (rollCall) throw new UsageError('--roll-call needs --require-ack, such as --require-ack 10m.')
   if (requireAck !== undefined) return { withinMs: requireAck, from: ackFrom ?? defaultFrom }
   if (ackFrom !== undefined)
     throw new UsageError('--ack-from needs --require-ack, such as --require-ack 10m.')

@@ -1,4 +1,5 @@
 /** `holdfast channel escalation` and `holdfast channel template`. */
+import { ackOf, rollCallHelp } from './ack-flags.ts'
 import type { Api } from '@holdfast/api/client/api'
 import {
   type AlarmPolicyView,
@@ -35,6 +36,7 @@ interface TypedStep {
 interface TemplateFlags extends RemoteFlags {
   requireAck: number
   ackFrom: 'any' | 'all'
+  rollCall?: true
   priority: Priority
 }
 
@@ -66,6 +68,7 @@ export function templateCommand(): Command {
             .default(10 * 60_000, '10m'),
         )
         .option('--ack-from <who>', 'any (one recipient) or all', oneOf(['any', 'all']), 'all')
+        .option('--roll-call', rollCallHelp)
         .option('--priority <priority>', priorities.join(', '), oneOf(priorities), 'urgent')
         .action(addTemplate),
     )
@@ -172,7 +175,7 @@ async function addTemplate(reference: string, name: string, text: string, flags:
   const added = {
     name,
     text,
-    ack: { withinMs: flags.requireAck, from: flags.ackFrom },
+    ack: { withinMs: flags.requireAck, from: flags.ackFrom, ...ackOf(flags, 'all') },
     priority: flags.priority,
   }
   await remote.api.alarmPolicy.set.mutate({ channel, version, templates: [...templates, added] })

@@ -7,6 +7,8 @@ import { type MessageRef, targetFields } from '@holdfast/api/client/queued'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { type Command, Option } from 'commander'
+import { matching, oneOf } from '../arguments.ts'
+import { clientIdSchema } from '@holdfast/api/contract/names'
 import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { changeTimeoutMs, channelId, demandStore, queuedText } from './conversation.ts'
@@ -14,8 +16,13 @@ import { findMessage, messageArgument, type TypedMessage } from './message-argum
 import { WaitingEntries } from './waiting-entries.ts'
 
 const channelText = 'channel name or id, or @name for a direct conversation'
-/** Characters of an alarm's text in the table. */
+/** Characters of an alarm's text in the table. The whole text of an open alarm follows below it. */
 const previewLength = 50
+
+interface AnswerFlags extends RemoteFlags {
+  answer?: 'safe' | 'help'
+  revision?: string
+}
 
 interface AcksFlags extends RemoteFlags {
   csv?: true
@@ -29,7 +36,10 @@ const onAlarm = (name: string): Command =>
     .argument('<seq>', 'sequence number of the alarm, or ID of a queued message', messageArgument)
 
 export const ackCommand = (): Command =>
-  onAlarm('ack').action((reference: string, typed: TypedMessage, flags: RemoteFlags) =>
+  onAlarm('ack')
+    .option('--answer <answer>', 'answer to a roll call: safe or help', oneOf(['safe', 'help']))
+    .option('--revision <id>', "fail if the alarm has changed since this revision of 'holdfast alarms --json'", matching(clientIdSchema))
+    .action((reference: string, typed: TypedMessage, flags: AnswerFlags) =>
     perform('acknowledge', { reference, typed }, flags),
   )
 
@@ -70,18 +80,24 @@ const doneTexts = {
   cancelAlarm: 'Cancelled the alarm.',
 } as const
 
-async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: RemoteFlags): Promise<void> {
+async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: AnswerFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const { client, channel, message } = await locate(remote, alarm)
   demandStore(client)
   const target = { channel, ...targetFields(message) }
   const signal = AbortSignal.timeout(changeTimeoutMs)
+  const isShown = t === 'acknowledge' && !flags.json && typeof message === 'number'
+  const [view] = isShown ? (await remote.api.alarms.list.query({ channel, seqs: [message] })).alarms : []
+  // The sequence names the alarm, whose text may differ from that of the message.
+  if (view?.revision !== undefined && view.revision !== view.id) note(`The alarm was updated. Its current text:\n${view.text}`)
+  const reply = { ...(flags.revision && { shown: flags.revision }), ...(flags.answer && { answer: flags.answer }) }
+  const doneText = flags.answer === 'help' ? 'Requested help.' : doneTexts[t]
   const done = await handOver(client, createMessageIds()(), (id) =>
-    client.perform({ t, ...target }, { id, signal }),
+    client.perform({ t, ...target, ...reply }, { id, signal }),
   )
   const isQueued = 'pending' in done
   if (flags.json) printJson({ ...target, at: done.at, ...(isQueued && { pending: true }) })
-  else print(isQueued ? `${doneTexts[t]} ${queuedText}` : doneTexts[t])
+  else print(isQueued ? `${doneText} ${queuedText}` : doneText)
 }
 
 async function listRecipients(typed: TypedAlarm, flags: AcksFlags): Promise<void> {
@@ -92,7 +108,7 @@ async function listRecipients(typed: TypedAlarm, flags: AcksFlags): Promise<void
   if (flags.csv) return printExact(recipientsCsv(recipients))
   if (!flags.json)
     print(`Alarm ${stateText(alarm)}; ${alarm.acknowledged} of ${alarm.recipients} acknowledged.`)
-  printRows<AlarmRecipient>(recipients, {
+  printRows<AlarmRecipient>(flags.json ? recipients : recipients.toSorted((a, b) => rank(a) - rank(b)), {
     json: flags.json,
     empty: 'This alarm has no recipients.',
     columns: [
@@ -105,8 +121,17 @@ async function listRecipients(typed: TypedAlarm, flags: AcksFlags): Promise<void
         value: (row) => (row.acknowledgedAt === null ? 'no' : dateTime(row.acknowledgedAt)),
       },
       { title: 'reachable', value: (row) => row.reachable ?? 'no' },
+      ...(recipients.some(remark) ? [{ title: 'note', value: remark }] : []),
     ],
   })
+}
+
+const rank = ({ needsHelp, acknowledged }: AlarmRecipient): number => (needsHelp ? 0 : acknowledged ? 2 : 1)
+
+function remark({ needsHelp, viaEscalation, hasLeft, silenced }: AlarmRecipient): string | null {
+  if (needsHelp) return 'NEEDS HELP'
+  if (viaEscalation) return 'took an escalation'
+  return hasLeft ? 'left or suspended' : silenced ? 'muted or quiet hours' : null
 }
 
 function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
@@ -119,8 +144,10 @@ function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
     'acknowledged',
     'acknowledgedAt',
     'reachable',
+    'needsHelp', 'silenced', 'viaEscalation', 'hasLeft',
   ] as const
   const rows = recipients.map((each) => ({
+    ...{ needsHelp: false, silenced: false, viaEscalation: false, hasLeft: false },
     ...each,
     acknowledgedAt: each.acknowledgedAt === null ? null : new Date(each.acknowledgedAt).toISOString(),
   }))
@@ -131,7 +158,7 @@ async function listAlarms(reference: string | undefined, flags: RemoteFlags & { 
   await using remote = await openRemote(flags)
   const channel =
     reference && (await channelId(await remote.connect({ follow: () => false }), remote.api, reference))
-  const { alarms } = await remote.api.alarms.list.query({
+  const { alarms, total = 0 } = await remote.api.alarms.list.query({
     state: flags.all ? 'all' : 'open',
     ...(channel && { channel }),
   })
@@ -149,6 +176,9 @@ async function listAlarms(reference: string | undefined, flags: RemoteFlags & { 
       { title: 'text', value: preview },
     ],
   })
+  if (total > alarms.length) note(`holdfast: These are the newest ${alarms.length} of ${total} open alarms.`)
+  for (const { channelName, channel, seq, id, text, closed } of flags.json ? [] : alarms)
+    if (closed === null && [...text].length > previewLength) print(`\n${channelName ?? channel} ${seq || id}:\n${text.replaceAll(/^/gm, '  ')}`)
 }
 
 function preview({ text, grouped }: AlarmView): string {
@@ -157,11 +187,12 @@ function preview({ text, grouped }: AlarmView): string {
   return grouped > 0 ? `${shown} (+${grouped})` : shown
 }
 
-function stateText({ closed, remainingMs, step, ack, takenBy }: AlarmView): string {
+function stateText({ closed, remainingMs, step, ack, takenBy, clearedAt, helpRequests }: AlarmView): string {
   if (closed?.reason === 'all-clear') return 'cleared'
   if (closed?.reason === 'acknowledged' && ack.from === 'any' && takenBy)
-    return `taken by ${takenBy.displayName}`
+    return `taken by ${takenBy.displayName}${clearedAt === undefined ? '' : ', cleared'}`
   if (closed !== null) return closed.reason
+  if (helpRequests) return `open with ${count(helpRequests, 'help request')}`
   if (step > 0) return `escalated to step ${step}`
   if (remainingMs === 0) return 'overdue'
   const unitMs = remainingMs > 7_200_000 ? 3_600_000 : remainingMs > 120_000 ? 60_000 : 1000

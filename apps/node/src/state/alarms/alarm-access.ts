@@ -1,11 +1,14 @@
 /** Who may act on an alarm. A node checks this before it proposes or queues, and the state machine again. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { OperationName } from '@holdfast/api/contract/operations'
+import { allowed } from '@holdfast/api/contract/policy'
 import { isManager, type Participant } from '../conversation.ts'
 import { type Directory, type PersonRecord, readsNothing } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
-import type { Alarm, AlarmSource } from './alarm.ts'
-import type { Audience } from './alarm-rules.ts'
+import { type Alarm, type AlarmSource, type Audience, senderIdOf } from './alarm.ts'
+import { transitionsOf } from './alarm-lifecycle.ts'
+import type { AlarmRows } from './alarm-rows.ts'
 
 export const isAlarmOperation = (name: OperationName): boolean =>
   name === 'acknowledge' || name === 'remind' || name === 'cancelAlarm'
@@ -14,11 +17,39 @@ export const canAnswer = (person: PersonRecord | undefined): boolean =>
   person?.kind === 'person' && person.status === 'active'
 
 export const audienceOf = (directory: Directory): Audience => ({
-  members: (channelNo) =>
-    [...(directory.channelsByNo.get(channelNo)?.members.keys() ?? [])]
-      .filter((no) => canAnswer(directory.peopleByNo.get(no)))
-      .sort((a, b) => a - b),
+  members(channelNo) {
+    const checksRole = coreSupports(directory, 'alarmLifecycle')
+    const isAsked = (person: PersonRecord | undefined) =>
+      person !== undefined && canAnswer(person) && (!checksRole || allowed('frame.acknowledge', person.role))
+    return [...(directory.channelsByNo.get(channelNo)?.members.keys() ?? [])]
+      .filter((no) => isAsked(directory.peopleByNo.get(no)))
+      .sort((a, b) => a - b)
+  },
 })
+
+export const followsMembers = (directory: Directory, { ack, closed }: Alarm): boolean =>
+  closed === null && ack.from === 'any' && coreSupports(directory, 'alarmLifecycle')
+
+/** An open alarm for anyone waits for the channel's current members. The others have a stored list. */
+export const recipientsOf = (
+  source: Pick<AlarmSource, 'recipients'>,
+  directory: Directory,
+  alarm: Alarm,
+): readonly number[] =>
+  followsMembers(directory, alarm)
+    ? audienceOf(directory)
+        .members(alarm.channelNo)
+        .filter((no) => no !== alarm.senderNo)
+    : source.recipients(alarm.id)
+
+/** The alarm of the message that a user was shown. The core may have opened a new one for a message that a site had grouped. */
+export function shownAlarm(source: Pick<AlarmRows, 'ofRef'>, target: Alarm, shown: unknown): Alarm {
+  const alarm = typeof shown === 'string' ? source.ofRef({ from: senderIdOf(target), id: shown }) : undefined
+  return alarm?.channelNo === target.channelNo ? alarm : target
+}
+
+export const alarmChanged = (): HoldfastError =>
+  new HoldfastError('conflict', 'This alarm has changed. Read its current text, and acknowledge it again.')
 
 /** A program that may only post must not see the text of other senders' alarms. */
 export const canManageAlarm = (alarm: Pick<Alarm, 'senderNo'>, { channel, person }: Participant): boolean =>
@@ -33,13 +64,14 @@ export const notAnAlarm = (seq: number): HoldfastError =>
 /** @throws HoldfastError unless the user may perform this operation on the alarm */
 export function admitAlarmOperation(
   source: Pick<AlarmSource, 'recipients'>,
-  { name, clientId }: Pick<Operation, 'name' | 'clientId'>,
+  { name, clientId, data }: Pick<Operation, 'name' | 'clientId' | 'data'>,
   alarm: Alarm,
-  by: Participant,
+  by: Participant & { directory: Directory },
 ): void {
   if (by.person.status !== 'active') throw new HoldfastError('session-ended', 'This account is suspended.')
   if (name === 'acknowledge') {
-    if (source.recipients(alarm.id).includes(by.person.no)) return
+    if (data?.answer === 'help') admitHelp(alarm)
+    if (recipientsOf(source, by.directory, alarm).includes(by.person.no)) return
     throw new HoldfastError(
       'forbidden',
       alarm.senderNo === by.person.no
@@ -54,6 +86,20 @@ export function admitAlarmOperation(
     )
   if (name === 'remind' && alarm.closed !== null && alarm.reminderId !== clientId)
     throw new HoldfastError('conflict', 'This alarm is closed, so no reminder was sent.')
+}
+
+/** A request for help that would reach nobody must not look accepted. */
+function admitHelp(alarm: Alarm): void {
+  if (alarm.ack.from === 'any')
+    throw new HoldfastError(
+      'bad-request',
+      'Only an alarm that waits for everyone accepts a request for help.',
+    )
+  if (transitionsOf(alarm).answer !== 'settle')
+    throw new HoldfastError(
+      'conflict',
+      'This alarm has ended, so nobody was called. To get help, raise a new alarm.',
+    )
 }
 
 /** @throws HoldfastError if a message claims to be an escalation step, and its sender is not the alarm program */

@@ -1,27 +1,47 @@
+import { createHash } from 'node:crypto'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { alarmDataSchema } from '@holdfast/api/contract/operations'
+import type { Directory } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
+import type { AlarmMessage } from './alarm.ts'
 import type { AlarmRows } from './alarm-rows.ts'
-import type { AlarmMessage } from './alarm-rules.ts'
 
 /**
  * A `send` operation as the alarm rules see it.
- * @param place the sender's ID, and the message's sequence (0: queued) and time
  * @returns null for an ordinary message
  */
 export function alarmMessageOf(
-  { data, channelNo, personNo, clientId, priority }: Operation,
-  { from, seq, at }: { from: string; seq: number; at: number },
+  { data, channelNo, personNo, clientId, priority, body, files }: Operation,
+  place: Pick<AlarmMessage, 'seq' | 'position' | 'at'>,
   rows: Pick<AlarmRows, 'ofRef'>,
+  directory: Directory,
 ): AlarmMessage | null {
   if (data?.ack === undefined && data?.alarmKey === undefined) return null
   const fields = alarmDataSchema.safeParse(data).data
-  if (fields === undefined) return null
-  const { escalates } = fields
+  const sender = directory.peopleByNo.get(personNo)
+  if (fields === undefined || sender === undefined) return null
+  const { ack, escalates, occurrence } = fields
+  const hasLifecycle = coreSupports(directory, 'alarmLifecycle')
+  const isRollCall = hasLifecycle && ack?.rollCall === true && ack.from === 'all'
+  const revision = (hasLifecycle && escalates?.revision) || (escalates?.id ?? '')
+  // The core may have grouped the messages differently from the site that escalated them.
+  const original = escalates && (rows.ofRef({ ...escalates, id: revision }) ?? rows.ofRef(escalates))
   return {
-    ...fields,
-    ...{ id: alarmId({ from, id: clientId }), channelNo, seq, senderNo: personNo, priority, at },
-    // The core may have grouped the message that a site escalated.
-    escalates: escalates && { id: rows.ofRef(escalates)?.id ?? alarmId(escalates), step: escalates.step },
+    ...{ ...fields, ...place, channelNo, clientId, priority },
+    id: alarmId({ from: sender.id, id: clientId }),
+    senderNo: personNo,
+    isFromPerson: sender.kind === 'person',
+    digest: createHash('sha256')
+      .update(JSON.stringify([body, occurrence, files]))
+      .digest('base64url')
+      .slice(0, 22),
+    ack: ack && { withinMs: ack.withinMs, from: ack.from, ...(isRollCall && { rollCall: true }) },
+    escalates: escalates && {
+      id: original?.id ?? alarmId(escalates),
+      step: escalates.step,
+      revision,
+      help: escalates.help,
+    },
   }
 }

@@ -1,4 +1,11 @@
-import type { Acknowledgement, Alarm, AlarmSource, AlarmStore } from './alarm.ts'
+import {
+  type Acknowledgement,
+  type Alarm,
+  type AlarmSource,
+  type AlarmStore,
+  type Origin,
+  subkeySeparator,
+} from './alarm.ts'
 
 /** An in-memory store on top of a read-only source: the alarms as they will be once the core has applied a site's queue. */
 export class AlarmOverlay implements AlarmStore {
@@ -6,7 +13,11 @@ export class AlarmOverlay implements AlarmStore {
   readonly alarms = new Map<string, Alarm>()
   /** The acknowledgements that were added here, by alarm ID and person number. */
   readonly added = new Map<string, Map<number, Acknowledgement>>()
+  /** IDs of the alarms whose stored acknowledgements no longer count. */
+  protected readonly revised = new Set<string>()
   readonly #recipients = new Map<string, readonly number[]>()
+  /** IDs by origin, key, digest and original, so that replaying a long queue takes linear time. */
+  readonly #index = new Map<string, Set<string>>()
   readonly #base: AlarmSource
 
   constructor(base: AlarmSource) {
@@ -18,13 +29,42 @@ export class AlarmOverlay implements AlarmStore {
   }
 
   openOf(channelNo: number, senderNo: number): Alarm[] {
-    return this.#merged(this.#base.openOf(channelNo, senderNo)).filter(
-      (alarm) => alarm.channelNo === channelNo && alarm.senderNo === senderNo && alarm.closed === null,
+    return this.#merged(this.#base.openOf(channelNo, senderNo), term({ channelNo, senderNo })).filter(isOpen)
+  }
+
+  countOpen({ channelNo, senderNo }: Origin): number {
+    return this.openOf(channelNo, senderNo).length
+  }
+
+  openWithDigest(origin: Origin, digest: string): Alarm | undefined {
+    const stored = this.#base.openWithDigest(origin, digest)
+    return this.#merged(stored ? [stored] : [], term(origin, digest)).findLast(
+      (alarm) => isOpen(alarm) && alarm.alarmKey === null && alarm.digest === digest,
     )
   }
 
-  escalationsOf(id: string): Alarm[] {
-    return this.#merged(this.#base.escalationsOf(id)).filter((alarm) => alarm.escalates === id)
+  latestWithKey(origin: Origin, key: string): Alarm | undefined {
+    const queued = this.#merged([], keyTerm(origin, key)).findLast(
+      ({ seq, alarmKey }) => seq === 0 && alarmKey === key,
+    )
+    return queued ?? this.get(this.#base.latestWithKey(origin, key)?.id ?? '')
+  }
+
+  unclearedWithKey(origin: Origin, key: string): Alarm[] {
+    return this.#merged(this.#base.unclearedWithKey(origin, key), keyTerm(origin, key)).filter(
+      ({ alarmKey, clearedAt }) =>
+        clearedAt === null && (alarmKey === key || alarmKey?.startsWith(key + subkeySeparator)),
+    )
+  }
+
+  escalationsOf(id: string, state: 'all' | 'open' = 'all'): Alarm[] {
+    return this.#merged(this.#base.escalationsOf(id, state), id).filter(
+      (alarm) => state === 'all' || isOpen(alarm),
+    )
+  }
+
+  positionOf(origin: Origin, clientId: string): number | undefined {
+    return this.#base.positionOf(origin, clientId)
   }
 
   recipients(id: string): readonly number[] {
@@ -32,29 +72,50 @@ export class AlarmOverlay implements AlarmStore {
   }
 
   hasAcknowledged(id: string, personNo: number): boolean {
-    return this.added.get(id)?.has(personNo) === true || this.#base.hasAcknowledged(id, personNo)
+    if (this.added.get(id)?.has(personNo)) return true
+    return !this.revised.has(id) && this.#base.hasAcknowledged(id, personNo)
   }
 
   countAcknowledged(id: string): number {
-    return (this.added.get(id)?.size ?? 0) + this.#base.countAcknowledged(id)
+    return (this.added.get(id)?.size ?? 0) + (this.revised.has(id) ? 0 : this.#base.countAcknowledged(id))
   }
 
   create(alarm: Alarm, recipients: readonly number[]): void {
-    this.alarms.set(alarm.id, alarm)
-    this.#recipients.set(alarm.id, recipients)
+    this.update(alarm)
+    this.setRecipients(alarm.id, recipients)
   }
 
   update(alarm: Alarm): void {
-    this.alarms.set(alarm.id, alarm)
+    const { id, alarmKey, digest, escalates } = alarm
+    this.alarms.set(id, alarm)
+    const content = alarmKey === null ? term(alarm, digest ?? '') : keyTerm(alarm, alarmKey)
+    for (const each of [term(alarm), escalates ?? content])
+      this.#index.set(each, (this.#index.get(each) ?? new Set<string>()).add(id))
+  }
+
+  setRecipients(id: string, recipients: readonly number[]): void {
+    this.#recipients.set(id, recipients)
   }
 
   addAcknowledgement({ id }: Alarm, acknowledgement: Acknowledgement): void {
+    if (this.hasAcknowledged(id, acknowledgement.personNo)) return
     const added = this.added.get(id) ?? new Map<number, Acknowledgement>()
     this.added.set(id, added.set(acknowledgement.personNo, acknowledgement))
   }
 
+  removeAcknowledgements(id: string): void {
+    this.added.delete(id)
+    this.revised.add(id)
+  }
+
   /** Stored alarms keep their order; those opened here follow. */
-  #merged(stored: readonly Alarm[]): Alarm[] {
-    return [...new Map([...stored.map((alarm) => [alarm.id, alarm] as const), ...this.alarms]).values()]
+  #merged(stored: readonly Alarm[], indexTerm: string): Alarm[] {
+    const byId = new Map(stored.map((alarm) => [alarm.id, alarm]))
+    const ids = new Set([...byId.keys(), ...(this.#index.get(indexTerm) ?? [])])
+    return [...ids].flatMap((id) => this.alarms.get(id) ?? byId.get(id) ?? [])
   }
 }
+
+const isOpen = ({ closed }: Alarm): boolean => closed === null
+const term = ({ channelNo, senderNo }: Origin, detail = ''): string => `${channelNo} ${senderNo} ${detail}`
+const keyTerm = (origin: Origin, key: string): string => term(origin, `key ${key.split(subkeySeparator)[0]}`)

@@ -6,8 +6,8 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { RowReader } from '../authors.ts'
-import { messageKey } from '../keys.ts'
-import type { Acknowledgement, Alarm, AlarmSource } from './alarm.ts'
+import { channelNoOf, messageKey, seqOf } from '../keys.ts'
+import { type Acknowledgement, type Alarm, type AlarmSource, type Origin, subkeySeparator } from './alarm.ts'
 
 interface AlarmRow extends Row<'alarm'> {
   ackFrom: AckRequest['from']
@@ -16,6 +16,9 @@ interface AlarmRow extends Row<'alarm'> {
 
 export const alarmRowOf = ({ ack, isMixed, taken, closed, ...same }: Alarm): AlarmRow => ({
   ...same,
+  help: same.help.length === 0 ? null : JSON.stringify(same.help),
+  isEscalationTaken: Number(same.isEscalationTaken),
+  isRollCall: Number(ack.rollCall === true),
   withinMs: ack.withinMs,
   ackFrom: ack.from,
   isMixed: Number(isMixed),
@@ -27,15 +30,30 @@ export const alarmRowOf = ({ ack, isMixed, taken, closed, ...same }: Alarm): Ala
 })
 
 function alarmOf(row: AlarmRow): Alarm {
-  const { withinMs, ackFrom, isMixed, takenBy, takenAt, closeReason, closedBy, closedAt, ...same } = row
+  const {
+    withinMs,
+    ackFrom,
+    isRollCall,
+    isMixed,
+    takenBy,
+    takenAt,
+    closeReason,
+    closedBy,
+    closedAt,
+    ...same
+  } = row
   return {
     ...same,
-    ack: { withinMs, from: ackFrom },
+    ack: { withinMs, from: ackFrom, ...(isRollCall === 1 && { rollCall: true }) },
+    help: row.help === null ? [] : JSON.parse(row.help),
+    isEscalationTaken: row.isEscalationTaken === 1,
     isMixed: isMixed === 1,
     taken: takenBy === null ? null : { personNo: takenBy, at: takenAt ?? 0 },
     closed: closeReason === null ? null : { reason: closeReason, at: closedAt ?? 0, by: closedBy },
   }
 }
+
+const openOfOrigin = 'closeReason IS NULL AND channelNo = ? AND senderNo = ?'
 
 export class AlarmRows implements AlarmSource {
   readonly #rows: RowReader
@@ -69,12 +87,64 @@ export class AlarmRows implements AlarmSource {
   }
 
   openOf(channelNo: number, senderNo: number): Alarm[] {
-    const where = 'closeReason IS NULL AND channelNo = ? AND senderNo = ? ORDER BY +seq'
-    return this.#select(where, channelNo, senderNo)
+    return this.#select(`${openOfOrigin} ORDER BY +seq`, channelNo, senderNo)
   }
 
-  escalationsOf(id: string): Alarm[] {
-    return this.#select('escalates = ? ORDER BY step, channelNo, seq', id)
+  countOpen({ channelNo, senderNo }: Origin): number {
+    const sql = `SELECT count(*) AS count FROM alarm WHERE ${openOfOrigin}`
+    return this.#rows.all<{ count: number }>(sql, channelNo, senderNo)[0]?.count ?? 0
+  }
+
+  /** The oldest open alarm of the lowest priority, other than the one with `exceptId`. */
+  leastUrgent({ channelNo, senderNo }: Origin, exceptId: string): Alarm | undefined {
+    return this.#select(
+      `${openOfOrigin} AND id <> ? ORDER BY priority, +seq LIMIT 1`,
+      channelNo,
+      senderNo,
+      exceptId,
+    )[0]
+  }
+
+  openWithDigest({ channelNo, senderNo }: Origin, digest: string): Alarm | undefined {
+    const where = `${openOfOrigin} AND digest = ? AND +alarmKey IS NULL ORDER BY +seq DESC LIMIT 1`
+    return this.#select(where, channelNo, senderNo, digest)[0]
+  }
+
+  latestWithKey({ channelNo, senderNo }: Origin, key: string): Alarm | undefined {
+    return this.#select(
+      'channelNo = ? AND senderNo = ? AND alarmKey = ? ORDER BY seq DESC LIMIT 1',
+      channelNo,
+      senderNo,
+      key,
+    )[0]
+  }
+
+  unclearedWithKey({ channelNo, senderNo }: Origin, key: string): Alarm[] {
+    const prefix = key + subkeySeparator
+    const where = `channelNo = ? AND senderNo = ? AND clearedAt IS NULL AND alarmKey BETWEEN ? AND ?
+      AND (+closeReason IS NULL OR reportedAt IS NOT NULL) ORDER BY +seq`
+    return this.#select(where, channelNo, senderNo, key, `${prefix}\u{10ffff}`).filter(
+      ({ alarmKey }) => alarmKey === key || alarmKey?.startsWith(prefix),
+    )
+  }
+
+  escalationsOf(id: string, state: 'all' | 'open' = 'all'): Alarm[] {
+    const filter = state === 'open' ? 'AND closeReason IS NULL' : ''
+    return this.#select(`escalates = ? ${filter} ORDER BY step, channelNo, seq`, id)
+  }
+
+  positionOf({ channelNo, senderNo }: Origin, clientId: string): number | undefined {
+    const sql = 'SELECT key FROM message WHERE sender = ? AND clientId = ?'
+    const [row] = this.#rows.all<{ key: number }>(sql, senderNo, clientId)
+    return row !== undefined && channelNoOf(row.key) === channelNo ? seqOf(row.key) : undefined
+  }
+
+  /** Sequences of the newest messages that joined an alarm and are not deleted, newest first. */
+  joinedSeqs({ channelNo, seq }: Alarm, limit: number): number[] {
+    const sql =
+      "SELECT key FROM message WHERE key > ? AND key < ? AND kind = 0 AND data ->> 'joins' = ? ORDER BY key DESC LIMIT ?"
+    const range = [messageKey(channelNo, seq), messageKey(channelNo + 1, 0)]
+    return this.#rows.all<{ key: number }>(sql, ...range, seq, limit).map(({ key }) => seqOf(key))
   }
 
   /** A channel's newest alarms from a sequence on, open or closed, newest first. */

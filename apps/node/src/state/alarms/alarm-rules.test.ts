@@ -1,239 +1,230 @@
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
-import { systemActor } from '../commands.ts'
+import { QueuedAlarms } from '../../services/alarms/runtime/queued-alarms.ts'
 import { idOf, TestMachine } from '../machine-fixture.ts'
 import { operationOf, operationText } from '../operations/codec.ts'
-import { audienceOf } from './alarm-access.ts'
-import { alarmMessageOf } from './alarm-message.ts'
-import { AlarmOverlay } from './alarm-overlay.ts'
+import { helpId, timerOf } from './alarm.ts'
+import { lifecycleLimits, stateOf } from './alarm-lifecycle.ts'
 import { AlarmRows } from './alarm-rows.ts'
-import { AlarmRules, maxOpenAlarms } from './alarm-rules.ts'
 
-// Channels 1 and 2 have olga (manager), anna, ben and cara.
-const [olga, anna, ben, cara] = [1, 2, 3, 4] as const
-const any = { withinMs: 60_000, from: 'any' }
-const all = { ...any, from: 'all' }
+// Channels 1 and 2 have all 4. Anna is the equipment, and cara the alarm program.
+const [olga, anna, ben, cara] = [1, 2, 3, 4]
+const minute = 60_000
+const any = { withinMs: minute, from: 'any' }
+const rollCall = { ...any, from: 'all', rollCall: true }
 
-/** Cara is the alarm program. */
-function facility(): TestMachine {
+function facility() {
   const machine = new TestMachine().setUp().populate()
-  const sql = 'INSERT INTO setting (key, value, updatedAt) VALUES (?, ?, 0)'
-  machine.db.prepare(sql).run('alarms.sender', JSON.stringify(idOf('p', cara)))
-  machine.restart()
-  return machine
-}
-
-let made = 0
-function perform(machine: TestMachine, personNo: number, frame: object, channelNo = 1) {
-  const whole = { t: 'send', channel: idOf('c', channelNo), id: `op${made++}`, body: 'Pump 3', ...frame }
-  const operation = operationOf(whole as never, channelNo, personNo)
-  const { outcomes, at, effects } = machine.apply([JSON.parse(operationText(operation))])
-  const { value, refused } = outcomes[0] as { value?: { seq: number; duplicate?: true }; refused?: string[] }
-  const ref = { channel: whole.channel, from: idOf('p', personNo), id: whole.id }
+  onTestFinished(() => machine[Symbol.dispose]())
+  const sql = (text) => {
+    machine.db.exec(text)
+    machine.machine.load()
+  }
+  sql(`INSERT INTO setting (key, value, updatedAt) VALUES ('alarms.sender', '"${idOf('p', cara)}"', 0);
+    UPDATE person SET kind = 'service' WHERE no IN (${anna}, ${cara})`)
+  const rows = AlarmRows.of(machine.db)
+  const overlay = () => new QueuedAlarms({ rows, directory: machine.machine.directory, conversations: { sentBefore: () => null } })
+  let now = minute
+  const perform = (personNo, { channelNo = 1, writtenAt, seen, ...frame }) => {
+    const ref = { channel: idOf('c', channelNo), from: idOf('p', personNo), id: `op${++now}` }
+    const operation = { ...operationOf({ ...frame, channel: ref.channel, id: ref.id }, channelNo, personNo), writtenAt, seen }
+    const [{ value, refused }] = machine.apply([JSON.parse(operationText(operation))], now).outcomes
+    return { ref, operation, channelNo, at: now, seq: value?.seq, code: refused?.[0] }
+  }
+  const send = (body, frame = {}, by = anna) => perform(by, { t: 'send', body, ack: any, alarmKey: 'k', ...frame })
+  const alarm = ({ channelNo, seq }) => rows.ofMessage(channelNo, seq)
   return {
-    seq: value?.seq ?? 0,
-    isNew: value && !value.duplicate,
-    code: refused?.[0],
-    ref,
-    operation,
-    at,
-    effects,
+    ...{ machine, rows, overlay, sql, perform, send, alarm },
+    wait: (ms) => {
+      now += ms
+    },
+    clear: (frame) => send('OK', { ack: undefined, allClear: true, ...frame }),
+    answer: (by, { channelNo, seq, ref }, frame) => perform(by, { t: 'acknowledge', channelNo, seq, shown: ref.id, ...frame }),
+    escalate: ({ ref }, more) => send('Copy', { channelNo: 2, alarmKey: undefined, escalates: { ...ref, step: 1, ...more } }, cara),
+    text: (sent) => overlay().withContent(alarm(sent)).content.body,
   }
 }
-const alarmAt = (machine: TestMachine, seq: number, channelNo = 1) =>
-  AlarmRows.of(machine.db).ofMessage(channelNo, seq)
 
-test('an overlay predicts the state machine, and closing follows the rules', () => {
-  const person = fc.constantFrom(olga, anna, ben)
-  const key = fc.constantFrom('a', 'b', undefined)
-  const step = fc.oneof(
-    fc.record({ by: person, ack: fc.constantFrom(any, all), alarmKey: key }),
-    fc.record({ by: person, allClear: fc.constant(true), alarmKey: key }),
-    fc.record({
-      by: fc.constant(cara),
-      ack: fc.constant(any),
-      step: fc.integer({ min: 1, max: 3 }),
-      of: fc.nat(),
-    }),
-    {
-      weight: 3,
-      arbitrary: fc.record({
-        by: fc.oneof(person, fc.constant(cara)),
-        t: fc.constant('acknowledge'),
-        of: fc.nat(),
-      }),
-    },
-    fc.record({ by: person, t: fc.constantFrom('remind', 'cancelAlarm'), of: fc.nat() }),
-  )
-  type Step = { by: number; t?: string; of?: number; step?: number }
-  const steps = fc.array(step as fc.Arbitrary<Step>, { minLength: 10, maxLength: 50 })
-  using before = facility()
-  const stored = AlarmRows.of(before.db)
-  fc.assert(
-    fc.property(steps, (list) => {
-      using machine = facility()
-      const rows = AlarmRows.of(machine.db)
-      const overlay = new AlarmOverlay(stored)
-      const rules = new AlarmRules(overlay, audienceOf(machine.machine.directory))
-      const sent: (ReturnType<typeof perform> & { alarm: string })[] = []
-      for (const { by, of = 0, step, ...frame } of list) {
-        const pool = step === undefined ? sent : sent.filter(({ operation }) => operation.channelNo === 1)
-        const target = pool[of % pool.length]
-        if (frame.t === undefined) {
-          if (step !== undefined && target === undefined) continue
-          const escalates = step === undefined ? undefined : { ...target?.ref, step }
-          const done = perform(machine, by, { ...frame, escalates }, escalates ? 2 : 1)
-          const message = alarmMessageOf(done.operation, { ...done, from: done.ref.from }, rows)
-          const alarm = message && rules.post(message)
-          if (alarm) sent.push({ ...done, alarm })
-        } else if (target !== undefined) {
-          const done = perform(machine, by, { ...frame, seq: target.seq }, target.operation.channelNo)
-          const { alarm } = target
-          if (done.code !== undefined) expect(['forbidden', 'conflict']).toContain(done.code)
-          else if (frame.t === 'remind') rules.remind(alarm, done.ref.id)
-          else if (frame.t === 'cancelAlarm') rules.close(alarm, 'cancelled', done.at, by)
-          else expect(rules.acknowledge(alarm, { personNo: by, at: done.at, site: null })).toBe(done.isNew)
-        }
-      }
-      expect(machine.db.prepare('SELECT count(*) FROM alarm').pluck().get()).toBe(overlay.alarms.size)
-      for (const [id, alarm] of overlay.alarms) {
-        expect(rows.get(id)).toEqual(alarm)
-        expect(rows.countAcknowledged(id)).toBe(overlay.countAcknowledged(id))
-        if (alarm.closed !== null || alarm.taken !== null)
-          for (const escalation of rows.escalationsOf(id)) expect(escalation.closed).not.toBeNull()
-        const isAnswered =
-          alarm.ack.from === 'any'
-            ? alarm.taken !== null
-            : rows.countAcknowledged(id) === rows.recipients(id).length
-        if (isAnswered) expect(alarm.closed).not.toBeNull()
-        else if (alarm.escalates === null) expect(alarm.closed?.reason).not.toBe('acknowledged')
-      }
-    }),
-    { seed: 33, numRuns: cases(25) },
-  )
-})
-
-test('a storm joins the newest alarm, which an all-clear then leaves open', () => {
-  using machine = facility()
-  const sent = Array.from({ length: 100 }, (_, n) => perform(machine, anna, { ack: any, alarmKey: `k${n}` }))
-  for (const alarmKey of ['k0', `k${maxOpenAlarms - 1}`]) perform(machine, anna, { allClear: true, alarmKey })
-  const open = AlarmRows.of(machine.db).open()
-  expect(open).toHaveLength(maxOpenAlarms - 1)
-  expect(open.at(-1)).toMatchObject({ grouped: 100 - maxOpenAlarms, isMixed: true })
-  expect(alarmAt(machine, sent.at(-1)?.seq ?? 0)).toEqual(open.at(-1))
-})
-
-test('beyond the limit, a new alarm does not join one that someone has acknowledged', () => {
-  using machine = facility()
-  for (let n = 0; n < maxOpenAlarms; n++)
-    perform(machine, ben, { t: 'acknowledge', seq: perform(machine, anna, { ack: all }).seq })
-  const [{ seq }] = [perform(machine, anna, { ack: all }), perform(machine, anna, { ack: all })]
-  expect(alarmAt(machine, seq)).toMatchObject({ seq, taken: null, grouped: 1 })
+test('a joining message updates the text, only tightens the terms, and needs its own acknowledgement', () => {
+  const { send, alarm, answer, text, perform } = facility()
+  const first = send('72 C', { ack: { ...any, withinMs: 60 * minute } })
+  const second = send('118 C', { priority: 'urgent' })
+  const third = send('110 C', { ack: { ...any, withinMs: 5 * minute } })
+  expect(alarm(third)).toMatchObject({ seq: first.seq, priority: 2, ack: any, grouped: 2, timer: null })
+  expect(text(first)).toBe('110 C')
+  expect(answer(ben, second).code).toBe('conflict')
+  expect(answer(ben, first, { shown: undefined, seen: second.seq }).code).toBe('conflict')
+  perform(anna, { t: 'delete', seq: third.seq })
+  expect(text(first)).toBe('118 C')
+  answer(ben, first, { shown: undefined })
+  expect(stateOf(alarm(first))).toBe('taken')
 })
 
 test.each([
-  ['a lower priority', { ack: all, priority: 'normal' }],
-  ['a later deadline', { ack: { ...all, withinMs: 3_600_000 }, priority: 'urgent' }],
-  ['fewer required acknowledgements', { ack: any, priority: 'urgent' }],
-])('beyond the limit, a new alarm does not join one with %s', (_, lenient) => {
-  using machine = facility()
-  for (let n = 0; n < maxOpenAlarms; n++) perform(machine, anna, lenient)
-  const strict = { ack: all, priority: 'urgent' }
-  const [{ seq }] = [perform(machine, anna, strict), perform(machine, anna, strict)]
-  expect(alarmAt(machine, seq)).toMatchObject({ seq, grouped: 1 })
+  ['an unchanged repeat', 29, {}, {}, true],
+  ['a repeat after the timeout', 31, {}, {}, false],
+  ['a late repeat of the same occurrence', 240, { occurrence: 'a' }, { occurrence: 'a' }, true],
+  ['another occurrence', 0, { occurrence: 'a' }, { occurrence: 'b' }, false],
+  ['another text', 0, {}, { body: 'Pump 2' }, false],
+  ['a higher priority', 0, {}, { priority: 'urgent' }, false],
+])('a taken alarm and %s', (_, minutes, before, after, isSilent) => {
+  const { send, alarm, answer, wait, rows } = facility()
+  answer(ben, send('Pump 1', before))
+  wait(minutes * minute)
+  const next = send('Pump 1', after)
+  expect([stateOf(alarm(next)), rows.message(1, next.seq).data.repeats]).toEqual(isSilent ? ['taken', true] : ['open', undefined])
 })
 
-test('archiving a channel cancels its alarms and their escalations', () => {
-  using machine = facility()
-  const { ref, seq } = perform(machine, anna, { ack: any })
-  const step = perform(machine, cara, { ack: any, escalates: { ...ref, step: 1 } }, 2)
-  const other = perform(machine, anna, { ack: any }, 2)
-  machine.control('channel.archive', { id: idOf('c', 1), archived: true })
-  expect([
-    alarmAt(machine, seq),
-    alarmAt(machine, step.seq, 2),
-    alarmAt(machine, other.seq, 2),
-  ]).toMatchObject([
-    { closed: { reason: 'cancelled', by: olga } },
-    { closed: { reason: 'cancelled' } },
-    { closed: null },
-  ])
+test('a fault that returns keeps its deadline only if it was cleared recently and unacknowledged', () => {
+  const { send, alarm, answer, clear, wait } = facility()
+  const returns = (afterMs) => {
+    clear()
+    wait(afterMs)
+    return send('Pump 1')
+  }
+  const sent = [send('Pump 1'), returns(1000), returns(1000), returns(2 * minute)]
+  answer(ben, sent[3])
+  sent.push(returns(1000))
+  const alarms = sent.map(alarm)
+  expect(alarms.map(timerOf)).toEqual([0, 0, 0, 3, 4].map((n) => alarms[n].id))
+  expect(alarms.map(stateOf)).toEqual(['missed', 'missed', 'missed', 'ended', 'open'])
 })
 
-test.each(['removed', 'suspended'])('an alarm closes when its last missing recipient is %s', (how) => {
-  using machine = facility()
-  const lose = (personNo: number) =>
-    how === 'suspended'
-      ? machine.control('person.suspend', { id: idOf('p', personNo) })
-      : machine.control('channel.removeMembers', {
-          ...{ id: idOf('c', 1), members: [idOf('p', personNo)] },
-          ...{ groups: [], byRole: false },
-        })
-  const [{ seq }, unanswered] = [perform(machine, olga, { ack: all }), perform(machine, olga, { ack: all })]
-  perform(machine, anna, { t: 'acknowledge', seq })
-  lose(cara)
-  expect(alarmAt(machine, seq)?.closed).toBeNull()
-  lose(ben)
-  expect(alarmAt(machine, seq)?.closed?.reason).toBe('acknowledged')
-  lose(anna)
-  expect(alarmAt(machine, unanswered.seq)?.closed).toBeNull()
+test('an all-clear covers subkeys, but neither other keys nor later reports', () => {
+  const { send, alarm, clear } = facility()
+  const sent = ['k', 'k\na', 'k2', 'k\nlater'].map((alarmKey) => send('Fault', { alarmKey }))
+  clear({ writtenAt: sent[2].at })
+  expect(sent.map((each) => stateOf(alarm(each)))).toEqual(['missed', 'missed', 'open', 'open'])
 })
 
-test('only the alarm program escalates, and a step may precede its alarm', () => {
-  using machine = facility()
-  const escalates = { channel: idOf('c', 1), from: idOf('p', anna), id: 'late', step: 1 }
-  expect(perform(machine, ben, { ack: any, escalates }, 2).code).toBe('forbidden')
-  const step = perform(machine, cara, { ack: any, escalates }, 2)
-  perform(machine, ben, { t: 'acknowledge', seq: step.seq }, 2)
-  const { seq } = perform(machine, anna, { id: 'late', ack: any })
-  expect(alarmAt(machine, seq)).toMatchObject({
-    step: 1,
-    taken: { personNo: ben },
-    closed: { reason: 'acknowledged' },
+test('in a storm, different faults stay separate, and the limit expires the least urgent', () => {
+  const { send, alarm, rows, sql } = facility()
+  const sent = Array.from({ length: 30 }, (_, n) => send(`Fault ${n}`, { alarmKey: undefined, priority: n === 5 ? 'normal' : 'urgent' }))
+  expect(alarm(send('Fault 3', { alarmKey: undefined })).seq).toBe(sent[3].seq)
+  expect(rows.open()).toHaveLength(30)
+  const columns = 'channelNo, senderNo, priority, at, withinMs, ackFrom, step, grouped, isMixed, reminders'
+  sql(`WITH RECURSIVE n(i) AS (SELECT 31 UNION ALL SELECT i + 1 FROM n WHERE i < ${lifecycleLimits.openAlarms})
+    INSERT INTO alarm (id, seq, ${columns}) SELECT i, 1000 + i, ${columns} FROM n, alarm WHERE seq = ${sent[0].seq}`)
+  expect([send('Ammonia'), sent[0], sent[5]].map((each) => alarm(each).closed?.reason)).toEqual([undefined, undefined, 'expired'])
+})
+
+test('an edit reopens a taken alarm, and its previous escalation cannot take it', () => {
+  const { send, alarm, answer, perform, escalate, rows } = facility()
+  const sent = send('SOUTH exit')
+  const outdated = escalate(sent)
+  answer(ben, sent)
+  perform(anna, { t: 'edit', seq: sent.seq, body: 'SOUTH exit' })
+  expect(stateOf(alarm(sent))).toBe('taken')
+  const { ref } = perform(anna, { t: 'edit', seq: sent.seq, body: 'WEST exit' })
+  answer(olga, outdated)
+  expect(alarm(sent)).toMatchObject({ closed: null, taken: null, step: 0, timer: `${ref.from} ${ref.id}` })
+  expect(rows.acknowledgements(alarm(sent).id)).toEqual([])
+  answer(olga, escalate(sent, { revision: ref.id }))
+  expect(alarm(sent).closed).toMatchObject({ reason: 'acknowledged', by: olga })
+})
+
+test('the earliest taker is named in the alarm and its escalation', () => {
+  const { send, alarm, answer, escalate } = facility()
+  const sent = send('Pump 1')
+  const copy = escalate(sent)
+  answer(olga, copy)
+  answer(ben, sent, { writtenAt: sent.at })
+  for (const each of [sent, copy]) expect(alarm(each)).toMatchObject({ taken: { personNo: ben }, closed: { by: ben } })
+})
+
+test('the next shift takes an alarm that precedes its history', () => {
+  const { send, alarm, answer, machine, sql, rows } = facility()
+  const change = { id: idOf('c', 1), members: [idOf('p', ben)], groups: [], byRole: false }
+  machine.control('channel.removeMembers', change)
+  const [sent, forAll] = [send('Pump 1'), send('Order', { ack: rollCall, alarmKey: 'other' })]
+  sql(`INSERT INTO channel_member (channelId, personId, role, addedAt) VALUES ('${change.id}', '${change.members}', 'member', 0);
+    INSERT INTO reads_from VALUES ('${change.id}', '${change.members}', 100)`)
+  expect([answer(ben, sent).code, answer(ben, forAll).code]).toEqual([undefined, 'forbidden'])
+  expect(rows.recipients(alarm(sent).id)).toEqual([olga, ben])
+})
+
+test("a drill's answers do not count for the next roll call, but survive a panel's steady repeats", () => {
+  const { send, alarm, answer, wait, rows } = facility()
+  const drill = send('Evacuate', { ack: rollCall })
+  answer(ben, drill)
+  const answersAfter = (ms) => {
+    wait(ms)
+    return rows.countAcknowledged(alarm(send('Evacuate', { ack: rollCall })).id)
+  }
+  expect([40_000, 40_000, 5 * minute].map(answersAfter)).toEqual([1, 1, 0])
+})
+
+test('a request for help reopens a roll call, and outlasts an edit and an all-clear', () => {
+  const { send, alarm, answer, perform, clear, escalate } = facility()
+  const sent = send('Evacuate', { ack: rollCall })
+  for (const by of [olga, ben]) answer(by, sent, { answer: 'safe' })
+  expect(stateOf(alarm(sent))).toBe('taken')
+  answer(ben, sent, { answer: 'help' })
+  const call = escalate(sent, { help: helpId(alarm(sent).help[0]) })
+  const edit = perform(anna, { t: 'edit', seq: sent.seq, body: 'Evacuate west' })
+  clear()
+  expect([alarm(sent), alarm(call)]).toMatchObject([{ closed: null, help: [{ personNo: ben }] }, { closed: null }])
+  answer(ben, sent, { answer: 'safe', shown: edit.ref.id })
+  expect([alarm(sent).closed.reason, alarm(call).closed.reason]).toEqual(['all-clear', 'all-clear'])
+  expect(answer(ben, sent, { answer: 'help' }).code).toBe('conflict')
+})
+
+test("a roll call's escalation outlasts the first answer, and taking it reports nobody as safe", () => {
+  const { send, alarm, answer, escalate, rows } = facility()
+  const sent = send('Evacuate', { ack: rollCall })
+  const copy = escalate(sent)
+  answer(ben, sent)
+  expect(alarm(copy).closed).toBeNull()
+  answer(olga, copy)
+  expect(alarm(sent)).toMatchObject({ closed: null, isEscalationTaken: true })
+  expect(rows.hasAcknowledged(alarm(sent).id, olga)).toBe(false)
+})
+
+test('an alarm that 0.3.0 grouped shows all its faults, and follows the new rules after the update', () => {
+  const { send, alarm, answer, text, sql } = facility()
+  sql("UPDATE node SET version = '0.3.0'")
+  const [sent] = [send('Filter'), send('Ammonia', { ack: rollCall }), send('Ammonia')]
+  expect(alarm(sent)).toMatchObject({ ack: any, revision: null, digest: null, reportedAt: null })
+  sql("UPDATE node SET version = '0.4.0'")
+  expect(text(sent)).toBe('Ammonia\n\nFilter')
+  const next = send('Ammonia rising')
+  expect([answer(ben, sent).code, answer(ben, next).code]).toEqual(['conflict', undefined])
+})
+
+test("a site's queue predicts the state machine", () => {
+  const step = fc.record({
+    t: fc.constantFrom('send', 'send', 'clear', 'edit', 'answer', 'answer', 'escalate'),
+    body: fc.constantFrom('a', 'b'),
+    ack: fc.constantFrom(any, any, rollCall),
+    alarmKey: fc.constantFrom('k', 'k\n1', undefined),
+    by: fc.constantFrom(olga, ben),
+    answer: fc.constantFrom(undefined, 'safe', 'help'),
+    of: fc.nat(),
   })
-})
-
-test('after the first, an acknowledgement changes one record; an erased recipient is not waited for', () => {
-  using machine = facility()
-  const { seq } = perform(machine, olga, { ack: all })
-  perform(machine, anna, { t: 'acknowledge', seq })
-  const { effects } = perform(machine, cara, { t: 'acknowledge', seq })
-  expect(effects.filter(({ e }) => e !== 'audit')).toMatchObject([{ kind: 'acknowledgement' }])
-  const second = perform(machine, olga, { ack: all })
-  machine.control('person.suspend', { id: idOf('p', ben) })
-  expect(machine.control('person.erase', { id: idOf('p', ben) })).toEqual({ value: null })
-  for (const by of [anna, cara]) perform(machine, by, { t: 'acknowledge', seq: second.seq })
-  expect(alarmAt(machine, second.seq)?.closed?.reason).toBe('acknowledged')
-})
-
-test('a resent or edited message keeps its alarm; deletion, expiry and retention end it', () => {
-  using machine = facility()
-  const frames = [0, 1, 2].map((n) => ({ id: `alarm${n}`, ack: all, alarmKey: `k${n}` }))
-  const [deleted = 0, expired = 0, kept = 0] = frames.map((frame) => perform(machine, anna, frame).seq)
-  perform(machine, anna, frames[2] ?? {})
-  perform(machine, anna, { t: 'edit', seq: kept, body: 'Pump 4' })
-  perform(machine, ben, { t: 'acknowledge', seq: kept })
-  perform(machine, anna, { t: 'delete', seq: deleted })
-  machine.control('alarm.expire', { ids: [alarmAt(machine, expired)?.id, 'unknown'] }, systemActor)
-  expect([deleted, expired, kept].map((seq) => alarmAt(machine, seq))).toMatchObject([
-    { closed: { reason: 'cancelled', by: anna } },
-    { closed: { reason: 'expired', by: null } },
-    { closed: null, grouped: 0, taken: { personNo: ben } },
-  ])
-
-  machine.db.exec('UPDATE channel SET retentionDays = 1')
-  machine.restart()
-  const { effects } = machine.apply(
-    [[4, 'channel.expire', systemActor, { id: idOf('c', 1), floor: kept + 1 }]],
-    200_000_000,
-  )
-  expect(effects).toContainEqual({ e: 'changed', kind: 'alarm', id: `${idOf('p', anna)} alarm2` })
-  for (const table of [
-    'alarm',
-    'alarm_recipients',
-    'acknowledgement',
-    "change WHERE kind = 'acknowledgement'",
-  ])
-    expect(machine.db.prepare(`SELECT * FROM ${table}`).all()).toEqual([])
+  const site = facility()
+  const comparable = (source, id) => {
+    const { alarm, content } = source.withContent(source.get(id))
+    return { ...alarm, seq: 0, revisionSeq: 0, textSeq: 0, text: content.body, answers: source.countAcknowledged(id) }
+  }
+  const property = fc.property(fc.array(step, { minLength: 20, maxLength: 50 }), (steps) => {
+    const [core, queue, sent] = [facility(), site.overlay(), []]
+    for (const { t, body, ack, alarmKey, by, answer, of } of steps) {
+      const pool = sent.filter(({ channelNo }) => t === 'answer' || channelNo === 1)
+      const target = pool[of % pool.length]
+      const name = target ? t : 'send'
+      const done = {
+        send: () => core.send(body, { ack, alarmKey }),
+        clear: () => core.clear({ alarmKey }),
+        edit: () => core.perform(anna, { t, queued: target.ref, body }),
+        answer: () => core.answer(by, target, { queued: target.ref, answer }),
+        escalate: () => core.escalate(target),
+      }[name]()
+      if (name === 'send' || name === 'escalate') sent.push(done)
+      queue.apply({ ...done.operation, at: done.at })
+    }
+    expect(core.machine.db.prepare('SELECT count(*) FROM alarm').pluck().get()).toBe(queue.alarms.size)
+    for (const id of queue.alarms.keys()) expect(comparable(queue, id)).toEqual(comparable(core.overlay(), id))
+  })
+  fc.assert(property, { seed: 7, numRuns: cases(25) })
 })

@@ -1,80 +1,100 @@
 /**
- * The rules for opening, grouping, acknowledging and closing alarms. They use no clock and no database: the state machine
- * runs them on its rows, and a site on an `AlarmOverlay` for its queued operations. alarm-access.ts has the permissions.
+ * Performs the actions of alarm-lifecycle.ts. The rules use no clock and no database: the state machine runs them on its rows, and a
+ * site on an `AlarmOverlay` for its queued operations. alarm-access.ts has the permissions.
  */
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
-import type { Acknowledgement, Alarm, AlarmSource, AlarmStore } from './alarm.ts'
+import type { Directory } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
+import {
+  type Acknowledgement,
+  type Alarm,
+  type AlarmEdit,
+  type AlarmMessage,
+  type AlarmStore,
+  type Answer,
+  type Audience,
+  helpId,
+  isCurrentCopy,
+  newAlarm,
+  type Reply,
+  type Rules,
+  revisionId,
+  timerOf,
+} from './alarm.ts'
+import { audienceOf, recipientsOf } from './alarm-access.ts'
+import {
+  lifecycleLimits,
+  type ReportAction,
+  reportAction,
+  strictestTerms,
+  transitionsOf,
+} from './alarm-lifecycle.ts'
+import { LegacyRules } from './legacy-rules.ts'
 
-/** From this many open alarms of one sender in one channel on, a further one may join one of them. The same in every version. */
-export const maxOpenAlarms = 20
+/** The rules that every core node knows. */
+export const rulesFor = (store: AlarmStore, directory: Directory): Rules =>
+  coreSupports(directory, 'alarmLifecycle')
+    ? new AlarmRules(store, directory)
+    : new LegacyRules(store, audienceOf(directory))
 
-export interface AlarmMessage
-  extends Pick<Alarm, 'id' | 'channelNo' | 'seq' | 'senderNo' | 'priority' | 'at'> {
-  ack?: AckRequest | undefined
-  alarmKey?: string | undefined
-  allClear?: true | undefined
-  /** The original alarm's ID, and the step. */
-  escalates?: { id: string; step: number } | undefined
-}
-
-/** The channel's current members, as far as they can answer. */
-export interface Audience {
-  /** Active human members. */
-  members(channelNo: number): number[]
-}
-
-/** The open alarm that a message joins instead of opening its own. An escalation never joins one. */
-export function alarmToJoin(source: AlarmSource, message: AlarmMessage): Alarm | undefined {
-  const { ack, alarmKey, allClear, escalates } = message
-  if (allClear || escalates) return undefined
-  const open = source.openOf(message.channelNo, message.senderNo)
-  const sameKey = open.find((alarm) => alarm.alarmKey === alarmKey)
-  if (sameKey !== undefined || ack === undefined || open.length < maxOpenAlarms) return sameKey
-  // An acknowledged or less strict alarm would hide the new one: it rings less, escalates later or closes sooner.
-  return open.findLast(
-    (alarm) =>
-      alarm.taken === null &&
-      alarm.priority >= message.priority &&
-      alarm.ack.withinMs <= ack.withinMs &&
-      (alarm.ack.from === 'all' || ack.from === 'any'),
-  )
-}
-
-export class AlarmRules {
+class AlarmRules implements Rules {
   readonly #store: AlarmStore
+  readonly #directory: Directory
   readonly #audience: Audience
 
-  constructor(store: AlarmStore, audience: Audience) {
+  constructor(store: AlarmStore, directory: Directory) {
     this.#store = store
-    this.#audience = audience
+    this.#directory = directory
+    this.#audience = audienceOf(directory)
   }
 
-  /** Applies a new message. @returns the ID of the alarm that it opened or joined */
+  joinData(message: AlarmMessage): ReturnType<Rules['joinData']> {
+    const match = this.#match(message)
+    if (match?.action !== 'count' && match?.action !== 'revise') return undefined
+    const { alarm, action } = match
+    const isSilent = action === 'count' && alarm.taken !== null && message.ack !== undefined
+    return { joins: alarm.seq, ...(isSilent && { repeats: true }) }
+  }
+
   post(message: AlarmMessage): string | undefined {
-    const { ack, alarmKey, allClear, channelNo, senderNo, at } = message
-    if (allClear) {
-      for (const alarm of this.#store.openOf(channelNo, senderNo))
-        if (alarm.alarmKey === alarmKey && !alarm.isMixed) this.close(alarm.id, 'all-clear', at, senderNo)
-      return undefined
+    const { ack, at, digest, position, clientId } = message
+    if (message.allClear) return void this.#clear(message)
+    const match = this.#match(message)
+    if (match === undefined || match.action === 'open') return ack && this.#open(message, ack, null)
+    const { alarm, action } = match
+    if (action === 'resume') return ack && this.#open(message, ack, timerOf(alarm))
+    const counted = { grouped: alarm.grouped + 1, reportedAt: Math.max(at, alarm.reportedAt ?? 0) }
+    if (action === 'count') {
+      if (alarm.closed === null) this.#addRecipients(alarm)
+      this.#store.update({ ...alarm, ...counted }, 'grouped')
+    } else {
+      const changes = { ...counted, ...strictestTerms(alarm, message), digest, clearedAt: null }
+      this.#revise(alarm, { clientId, position, textSeq: position, at }, changes)
     }
-    const joined = alarmToJoin(this.#store, message)
-    if (joined === undefined) return ack && this.#open(message, ack)
-    const isMixed = joined.isMixed || joined.alarmKey !== alarmKey
-    this.#store.update({ ...joined, grouped: joined.grouped + 1, isMixed }, 'grouped')
-    return joined.id
+    return alarm.id
   }
 
-  /** Also records a late acknowledgement. @returns false for a repeated one */
-  acknowledge(id: string, acknowledgement: Acknowledgement): boolean {
+  edit(id: string, edit: AlarmEdit): void {
     const alarm = this.#store.get(id)
-    if (alarm === undefined || this.#store.hasAcknowledged(id, acknowledgement.personNo)) return false
-    this.#answer(alarm, acknowledgement)
-    const original = alarm.escalates === null ? undefined : this.#store.get(alarm.escalates)
-    if (original !== undefined) this.#answer(original, acknowledgement)
+    if (alarm !== undefined && transitionsOf(alarm).edit === 'revise')
+      this.#revise(alarm, edit, { digest: null })
+  }
+
+  acknowledge(id: string, acknowledgement: Acknowledgement, { answer, isOutdated }: Reply = {}): boolean {
+    const alarm = this.#store.get(id)
+    if (alarm === undefined) return false
+    const help = helpAfter(alarm, acknowledgement, answer)
+    const isNew = !this.#store.hasAcknowledged(id, acknowledgement.personNo)
+    if (!isNew && help === alarm.help && !isEarliest(alarm, acknowledgement)) return false
+    const reopens = help.length > 0 && transitionsOf(alarm).answer === 'settle'
+    const answered = { ...alarm, help, closed: reopens ? null : alarm.closed }
+    if (help !== alarm.help) this.#store.update(answered, answer === 'help' ? 'help' : 'safe')
+    if (isOutdated) return help !== alarm.help
+    this.#answer(answered, acknowledgement, true)
+    if (alarm.escalates !== null) this.#takeOriginal(alarm, acknowledgement)
     return true
   }
 
-  /** @returns false for a retry, or if the alarm is closed */
   remind(id: string, reminderId: string): boolean {
     const alarm = this.#store.get(id)
     if (alarm === undefined || alarm.closed !== null || alarm.reminderId === reminderId) return false
@@ -82,73 +102,186 @@ export class AlarmRules {
     return true
   }
 
-  /** Closes an alarm and its escalations. @returns false if it was not open */
   close(id: string, reason: CloseReason, at: number, by: number | null): boolean {
     const alarm = this.#store.get(id)
-    if (alarm === undefined || alarm.closed !== null) return false
+    if (alarm === undefined || transitionsOf(alarm).end === 'ignore') return false
+    if (alarm.ack.from === 'any') this.#addRecipients(alarm)
     this.#store.update({ ...alarm, closed: { reason, at, by } }, 'closed')
-    for (const escalation of this.#store.escalationsOf(id)) this.close(escalation.id, reason, at, by)
+    this.#reconcile(id, at, by)
     return true
   }
 
-  /** Closes an acknowledged alarm whose missing recipients can no longer answer. */
   closeIfComplete(alarm: Alarm, at: number): void {
-    if (alarm.taken !== null && this.#isComplete(alarm, this.#store.recipients(alarm.id)))
-      this.close(alarm.id, 'acknowledged', at, null)
+    if (alarm.taken !== null && this.#isComplete(alarm)) this.close(alarm.id, 'acknowledged', at, null)
   }
 
-  #open(message: AlarmMessage, ack: AckRequest): string {
-    const { id, channelNo, seq, senderNo, priority, at, alarmKey = null, escalates } = message
+  /** The latest alarm about the same condition as the message. */
+  #match(message: AlarmMessage): { alarm: Alarm; action: ReportAction } | undefined {
+    const { alarmKey, allClear, escalates, digest } = message
+    if (allClear || escalates) return undefined
+    const store = this.#store
+    const alarm =
+      alarmKey === undefined ? store.openWithDigest(message, digest) : store.latestWithKey(message, alarmKey)
+    if (alarm === undefined || alarm.isMixed) return undefined
+    if (alarmKey === undefined && store.countOpen(message) < lifecycleLimits.separateRepeats) return undefined
+    return { alarm, action: reportAction(alarm, message) }
+  }
+
+  #open(message: AlarmMessage, ack: AckRequest, timer: string | null): string {
+    const { id, at, digest, position, escalates } = message
     const alarm: Alarm = {
-      ...{ id, channelNo, seq, senderNo, priority, at, alarmKey, ack },
-      ...{ escalates: escalates?.id ?? null, step: escalates?.step ?? 0 },
-      ...{ grouped: 0, isMixed: false, reminders: 0, reminderId: null, taken: null, closed: null },
+      ...newAlarm(message, ack),
+      ...{ digest, timer, reportedAt: at, revisionSeq: position, textSeq: position },
+      ...{ copiedRevision: escalates?.revision ?? null, escalatedHelp: escalates?.help ?? null },
     }
-    const recipients = this.#audience.members(channelNo).filter((no) => no !== senderNo)
-    this.#store.create(alarm, recipients)
+    this.#store.create(alarm, this.#members(alarm))
     // A site forwards urgent messages first, so an escalation may precede its alarm.
     for (const escalation of escalates ? [alarm] : this.#store.escalationsOf(id)) this.#link(escalation)
     return id
   }
 
-  /** Reconciles an escalation with its original, which may have been answered elsewhere during an outage. */
-  #link(escalation: Alarm): void {
-    let original = this.#store.get(escalation.escalates ?? '')
-    if (original === undefined) return
-    if (escalation.step > original.step) {
-      original = { ...original, step: escalation.step }
-      this.#store.update(original, 'escalated')
+  /** Asks everyone again. Requests for help stay. */
+  #revise(alarm: Alarm, { clientId, position, textSeq, at }: AlarmEdit, changes: Partial<Alarm>): void {
+    const revised: Alarm = {
+      ...{ ...alarm, ...changes, revision: clientId, revisionSeq: position, textSeq },
+      ...{ taken: null, closed: null, isEscalationTaken: false },
     }
-    const { closed, taken } = original
-    if (closed !== null) this.close(escalation.id, closed.reason, escalation.at, closed.by)
-    else if (taken !== null) this.close(escalation.id, 'acknowledged', escalation.at, taken.personNo)
-    else if (escalation.taken !== null) this.#answer(original, { ...escalation.taken, site: null })
+    // A running deadline is never postponed. People who answered before it passed get their time again.
+    const hasPassed = alarm.step > 0 || at - (alarm.reportedAt ?? alarm.at) > alarm.ack.withinMs
+    const restarts = alarm.closed !== null || (alarm.taken !== null && hasPassed)
+    this.#store.removeAcknowledgements(alarm.id)
+    this.#addRecipients(alarm)
+    this.#store.update(restarts ? { ...revised, timer: revisionId(revised), step: 0 } : revised, 'revised')
+    this.#reconcile(alarm.id, at, null)
   }
 
-  /** A user who answers an escalation takes the original alarm, but counts there only as one of its recipients. */
-  #answer(alarm: Alarm, acknowledgement: Acknowledgement): void {
-    const store = this.#store
-    const { id } = alarm
-    const { personNo, at } = acknowledgement
-    const recipients = store.recipients(id)
-    if (recipients.includes(personNo) && !store.hasAcknowledged(id, personNo))
-      store.addAcknowledgement(alarm, acknowledgement)
-    if (alarm.taken === null) {
-      store.update({ ...alarm, taken: { personNo, at } }, 'taken')
-      for (const escalation of store.escalationsOf(id))
-        this.close(escalation.id, 'acknowledged', at, personNo)
+  #clear(message: AlarmMessage): void {
+    const { alarmKey, at, senderNo } = message
+    for (const alarm of alarmKey === undefined ? [] : this.#store.unclearedWithKey(message, alarmKey)) {
+      // An all-clear that was queued at a site says nothing about a later report.
+      if (alarm.isMixed || at < (alarm.reportedAt ?? 0)) continue
+      const closes = transitionsOf(alarm).allClear === 'close' && alarm.help.length === 0
+      this.#store.update({ ...alarm, clearedAt: at }, closes ? 'changed' : 'cleared')
+      if (closes) this.close(alarm.id, 'all-clear', at, senderNo)
     }
-    if (alarm.closed === null && (alarm.ack.from === 'any' || this.#isComplete(alarm, recipients)))
+  }
+
+  #answer(alarm: Alarm, acknowledgement: Acknowledgement, isRecipient: boolean): void {
+    const store = this.#store
+    const { id, ack, help } = alarm
+    const { personNo, at } = acknowledgement
+    const isFirst = isEarliest(alarm, acknowledgement)
+    if (isRecipient && (isFirst || !store.hasAcknowledged(id, personNo)))
+      store.addAcknowledgement(alarm, acknowledgement)
+    const settles = transitionsOf(alarm).answer === 'settle'
+    let { closed } = alarm
+    if (ack.from === 'any' && closed?.reason === 'acknowledged' && at < closed.at)
+      closed = { ...closed, at, by: personNo }
+    if (isFirst || closed !== alarm.closed)
+      store.update({ ...alarm, closed, taken: isFirst ? { personNo, at } : alarm.taken }, 'taken')
+    if (settles && (ack.from === 'any' || this.#isComplete(alarm)))
       this.close(id, 'acknowledged', at, personNo)
+    else if (alarm.clearedAt !== null && help.length === 0) this.close(id, 'all-clear', at, alarm.senderNo)
+    this.#reconcile(id, at, personNo)
+  }
+
+  /** Answering an escalation takes its original, but never reports anybody as safe. */
+  #takeOriginal(escalation: Alarm, acknowledgement: Acknowledgement): void {
+    const original = this.#store.get(escalation.escalates ?? '')
+    if (original === undefined) return
+    const { personNo, at } = acknowledgement
+    if (escalation.escalatedHelp !== null) {
+      const help = original.help.map((each) =>
+        helpId(each) === escalation.escalatedHelp ? { takenBy: personNo, ...each } : each,
+      )
+      this.#store.update({ ...original, help }, 'changed')
+      this.#reconcile(original.id, at, personNo)
+    } else if (isCurrentCopy(this.#store, escalation, original)) {
+      const taken = { ...original, isEscalationTaken: true }
+      const isRecipient =
+        !taken.ack.rollCall && recipientsOf(this.#store, this.#directory, taken).includes(personNo)
+      this.#store.update(taken, 'changed')
+      this.#answer(taken, acknowledgement, isRecipient)
+    }
+  }
+
+  /** Connects a new escalation with its original, which may have been answered or revised elsewhere during an outage. */
+  #link(escalation: Alarm): void {
+    const original = this.#store.get(escalation.escalates ?? '')
+    if (original === undefined) return
+    const { step, escalatedHelp, taken, at } = escalation
+    if (escalatedHelp === null && step > original.step && isCurrentCopy(this.#store, escalation, original))
+      this.#store.update({ ...original, step }, 'escalated')
+    if (taken !== null) this.#takeOriginal(escalation, { ...taken, site: null })
+    this.#reconcile(original.id, at, null)
+  }
+
+  /** Closes the escalations that an alarm no longer needs, and names its earliest taker in them. */
+  #reconcile(id: string, at: number, by: number | null): void {
+    const original = this.#store.get(id)
+    if (original === undefined || original.escalates !== null) return
+    const { ack, taken, closed } = original
+    const hasTaker = ack.from === 'any' && taken !== null
+    for (const escalation of this.#store.escalationsOf(id, hasTaker ? 'all' : 'open')) {
+      const reason = escalation.closed === null ? this.#obsolescence(escalation, original) : null
+      if (reason !== null) this.close(escalation.id, reason, at, closed?.by ?? by)
+      const current = reason === null ? escalation : this.#store.get(escalation.id)
+      if (
+        !hasTaker ||
+        current?.closed?.reason !== 'acknowledged' ||
+        !isCurrentCopy(this.#store, current, original)
+      )
+        continue
+      if (current.taken?.personNo !== taken.personNo)
+        this.#store.update({ ...current, taken, closed: { ...current.closed, by: taken.personNo } }, 'taken')
+    }
+  }
+
+  /** The reason to close an escalation; null: it is still needed. */
+  #obsolescence(escalation: Alarm, original: Alarm): CloseReason | null {
+    const { escalatedHelp } = escalation
+    if (escalatedHelp !== null) {
+      const request = original.help.find((each) => helpId(each) === escalatedHelp)
+      if (request === undefined) return 'all-clear'
+      return original.closed?.reason ?? (request.takenBy === undefined ? null : 'acknowledged')
+    }
+    if (!isCurrentCopy(this.#store, escalation, original)) return 'cancelled'
+    return original.closed?.reason ?? (original.isEscalationTaken ? 'acknowledged' : null)
+  }
+
+  #members({ channelNo, senderNo }: Alarm): number[] {
+    return this.#audience.members(channelNo).filter((no) => no !== senderNo)
+  }
+
+  /** The stored list has everyone who was asked, including those who have left since. */
+  #addRecipients(alarm: Alarm): void {
+    const stored = this.#store.recipients(alarm.id)
+    const all = new Set([...stored, ...this.#members(alarm)])
+    if (all.size > stored.length) this.#store.setRecipients(alarm.id, [...all])
   }
 
   /** Recipients who have left the channel or are no longer active cannot answer, so the alarm does not wait for them. */
-  #isComplete({ id, channelNo }: Alarm, recipients: readonly number[]): boolean {
+  #isComplete({ id, channelNo, help }: Alarm): boolean {
     const members = new Set(this.#audience.members(channelNo))
-    const expected = recipients.filter((no) => members.has(no))
+    const expected = this.#store.recipients(id).filter((no) => members.has(no))
     return (
+      help.length === 0 &&
       this.#store.countAcknowledged(id) >= expected.length &&
       expected.every((no) => this.#store.hasAcknowledged(id, no))
     )
   }
+}
+
+const isEarliest = ({ taken }: Alarm, { at }: Acknowledgement): boolean => taken === null || at < taken.at
+
+/** @returns the same list if the answer changes nothing */
+function helpAfter(
+  { help }: Alarm,
+  { personNo, at }: Acknowledgement,
+  answer: Answer | undefined,
+): Alarm['help'] {
+  const own = help.find((each) => each.personNo === personNo)
+  if (answer === 'help' && own === undefined) return [...help, { personNo, at }]
+  // An answer that was queued at a site does not withdraw a later request.
+  return answer === 'safe' && own !== undefined && at >= own.at ? help.filter((each) => each !== own) : help
 }

@@ -2,9 +2,10 @@ import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import type { AlarmActor, AlarmRef, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { priorities } from '@holdfast/api/contract/names'
-import { previewText } from '@holdfast/api/contract/preview-text'
+import { firstReadable, mayRead } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
-import type { Alarm } from './alarm.ts'
+import { coreSupports } from '../feature-gates.ts'
+import { type Alarm, queuedPositions, revisionOf } from './alarm.ts'
 import { canManageAlarm } from './alarm-access.ts'
 
 /** The fields of a view that are the same for every user. */
@@ -17,14 +18,15 @@ export function alarmRefOf(directory: Directory, { id, channelNo }: Alarm): Alar
 }
 
 export const alarmText = (message: { body: string; data?: MessageData } | undefined): string =>
-  message === undefined ? '' : previewText(messagePlainText(message))
+  message === undefined ? '' : messagePlainText(message)
 
 export function sharedAlarmView(
   directory: Directory,
   alarm: Alarm,
   facts: Pick<AlarmView, 'text' | 'remainingMs' | 'recipients' | 'acknowledged'>,
 ): SharedAlarmView {
-  const { seq, at, ack, step, grouped, taken, closed } = alarm
+  const { seq, at, ack, step, grouped, taken, closed, textSeq, clearedAt, help } = alarm
+  const currentSeq = textSeq !== null && textSeq > queuedPositions ? 0 : (textSeq ?? seq)
   const actor = (personNo: number | null, when: number): AlarmActor | null => {
     const person = directory.peopleByNo.get(personNo ?? 0)
     return person ? { person: person.id, displayName: person.displayName, at: when } : null
@@ -34,12 +36,37 @@ export function sharedAlarmView(
     ...alarmRefOf(directory, alarm),
     ...{ seq, at, ack, step, grouped },
     ...facts,
+    ...(coreSupports(directory, 'alarmLifecycle') && { revision: revisionOf(alarm) }),
+    ...(currentSeq !== seq && { textSeq: currentSeq }),
+    ...(clearedAt !== null && { clearedAt }),
+    ...(help.length > 0 && { helpRequests: help.length }),
     channelName: channel?.kind === 'direct' ? null : (channel?.name ?? null),
     senderName: directory.peopleByNo.get(alarm.senderNo)?.displayName ?? '',
     priority: priorities[alarm.priority] ?? 'normal',
     takenBy: taken && actor(taken.personNo, taken.at),
     closed: closed && { reason: closed.reason, at: closed.at, by: actor(closed.by, closed.at) },
   }
+}
+
+export const helpField = ({ help }: Alarm, personNo: number): Pick<AlarmView, 'needsHelp'> =>
+  help.some((each) => each.personNo === personNo) ? { needsHelp: true } : {}
+
+/**
+ * A user's access to an alarm. `asked`: its text precedes the user's history, which must not hide it from the next shift while it
+ * is open.
+ */
+export function accessTo(
+  directory: Directory,
+  alarm: Alarm,
+  personNo: number,
+  isRecipient: () => boolean,
+): 'history' | 'asked' | null {
+  const channel = directory.channelsByNo.get(alarm.channelNo)
+  if (channel === undefined || !mayRead(channel, personNo)) return null
+  if (alarm.seq === 0 || (alarm.textSeq ?? alarm.seq) >= firstReadable(channel, personNo)) return 'history'
+  return channel.kind !== 'direct' && coreSupports(directory, 'alarmLifecycle') && isRecipient()
+    ? 'asked'
+    : null
 }
 
 export function mayManage(directory: Directory, alarm: Alarm, personNo: number): boolean {

@@ -1,6 +1,11 @@
 /** An alarm's state, and the storage interface that the rules need. People and channels are identified by their numbers. */
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
 
+/** Entries that are queued at a site have positions above this, and so after every sequence. */
+export const queuedPositions = 2 ** 32
+/** An all-clear also covers the keys that extend its own with this separator. */
+export const subkeySeparator = '\n'
+
 export interface Alarm {
   /** `alarmId` of its message. */
   readonly id: string
@@ -18,15 +23,74 @@ export interface Alarm {
   /** The highest escalation step that was posted; of an escalation, its own step. */
   readonly step: number
   readonly grouped: number
-  /** Messages about other conditions have joined it, so an all-clear does not close it. */
+  /** Messages about other conditions have joined it under legacy-rules.ts, so an all-clear does not close it. */
   readonly isMixed: boolean
   /** Number of reminders. A node rings when it grows. */
   readonly reminders: number
   /** Client ID of the last reminder, to detect a retry. */
   readonly reminderId: string | null
-  /** The first acknowledgement, which may have been given to an escalation. */
+  /** The earliest acknowledgement of the current revision, which may have been given to an escalation. */
   readonly taken: { personNo: number; at: number } | null
   readonly closed: { reason: CloseReason; at: number; by: number | null } | null
+  /** Client ID of the message or edit that last asked again; null: none has. */
+  readonly revision: string | null
+  /** Position of the entry that last asked, and of the message with the current text; null: `seq`. */
+  readonly revisionSeq: number | null
+  readonly textSeq: number | null
+  /** Identifies the content of the latest message; null: unknown or edited. */
+  readonly digest: string | null
+  /** Time of the latest message; null: legacy-rules.ts stored all of them. */
+  readonly reportedAt: number | null
+  readonly clearedAt: number | null
+  /** The name under which nodes measure the deadline; null: `id`. The alarms of a flapping fault share it. */
+  readonly timer: string | null
+  readonly help: readonly HelpRequest[]
+  /** Someone has acknowledged an escalation of the current revision. */
+  readonly isEscalationTaken: boolean
+  /** Of an escalation: the revision of the original whose text it has. */
+  readonly copiedRevision: string | null
+  /** Of an escalation: the `helpId` that it is about; null: the deadline. */
+  readonly escalatedHelp: string | null
+}
+
+export interface HelpRequest {
+  readonly personNo: number
+  readonly at: number
+  /** The person who acknowledged its escalation. */
+  readonly takenBy?: number
+}
+
+export type Answer = 'safe' | 'help'
+export interface Reply {
+  answer?: Answer | undefined
+  /** Its author has not seen the current content, so only a request for help counts. */
+  isOutdated?: boolean
+}
+export type Origin = Pick<Alarm, 'channelNo' | 'senderNo'>
+
+export interface AlarmMessage extends Origin, Pick<Alarm, 'id' | 'seq' | 'priority' | 'at'> {
+  clientId: string
+  /** `seq`, or the place in a site's queue. */
+  position: number
+  digest: string
+  isFromPerson: boolean
+  ack?: AckRequest | undefined
+  alarmKey?: string | undefined
+  occurrence?: string | undefined
+  allClear?: true | undefined
+  /** `id` is that of the original alarm. */
+  escalates?: { id: string; step: number; revision: string; help: string | undefined } | undefined
+}
+
+export interface AlarmEdit extends Pick<AlarmMessage, 'clientId' | 'position' | 'at'> {
+  /** Position of the edited message. */
+  textSeq: number
+}
+
+/** The channel's current members, as far as they can answer. */
+export interface Audience {
+  /** Active human members. */
+  members(channelNo: number): number[]
 }
 
 export interface Acknowledgement {
@@ -40,20 +104,91 @@ export interface AlarmSource {
   get(id: string): Alarm | undefined
   /** A sender's open alarms in one channel, oldest first. */
   openOf(channelNo: number, senderNo: number): Alarm[]
-  escalationsOf(id: string): Alarm[]
+  countOpen(origin: Origin): number
+  /** The newest open alarm with this content and no key. */
+  openWithDigest(origin: Origin, digest: string): Alarm | undefined
+  latestWithKey(origin: Origin, key: string): Alarm | undefined
+  /** The alarms that an all-clear with this key covers. */
+  unclearedWithKey(origin: Origin, key: string): Alarm[]
+  escalationsOf(id: string, state?: 'all' | 'open'): Alarm[]
+  /** Position of one of the sender's messages or edits. */
+  positionOf(origin: Origin, clientId: string): number | undefined
+  /** The stored list; see `recipientsOf`. */
   recipients(id: string): readonly number[]
   hasAcknowledged(id: string, personNo: number): boolean
   /** Number of recipients who have acknowledged. */
   countAcknowledged(id: string): number
 }
 
-export type AlarmEvent = 'grouped' | 'escalated' | 'taken' | 'reminded' | 'closed'
+export type AlarmEvent =
+  | 'grouped'
+  | 'escalated'
+  | 'taken'
+  | 'reminded'
+  | 'closed'
+  | 'revised'
+  | 'cleared'
+  | 'changed'
+  | Answer
 
 export interface AlarmStore extends AlarmSource {
   create(alarm: Alarm, recipients: readonly number[]): void
   update(alarm: Alarm, event: AlarmEvent): void
   addAcknowledgement(alarm: Alarm, acknowledgement: Acknowledgement): void
+  removeAcknowledgements(id: string): void
+  setRecipients(id: string, recipients: readonly number[]): void
 }
+
+export interface Rules {
+  /** The fields that a message gains if it joins an alarm. */
+  joinData(message: AlarmMessage): { joins: number; repeats?: true } | undefined
+  /** Applies a new message. @returns the ID of the alarm that it opened or joined */
+  post(message: AlarmMessage): string | undefined
+  edit?(id: string, edit: AlarmEdit): void
+  /** Also records a late acknowledgement. @returns false for a repeated one */
+  acknowledge(id: string, acknowledgement: Acknowledgement, reply?: Reply): boolean
+  /** @returns false for a retry, or if the alarm is closed */
+  remind(id: string, reminderId: string): boolean
+  /** Closes an alarm and its escalations. @returns false if it was not open */
+  close(id: string, reason: CloseReason, at: number, by: number | null): boolean
+  /** Closes an acknowledged alarm whose missing recipients can no longer answer. */
+  closeIfComplete(alarm: Alarm, at: number): void
+}
+
+/** The fields from `revision` on have the defaults of their columns, as in a row that an older node wrote. */
+export function newAlarm(message: AlarmMessage, ack: AckRequest): Alarm {
+  const { id, channelNo, seq, senderNo, priority, at, alarmKey = null, escalates } = message
+  return {
+    ...{ id, channelNo, seq, senderNo, priority, at, alarmKey, ack },
+    ...{ escalates: escalates?.id ?? null, step: escalates?.step ?? 0 },
+    ...{ grouped: 0, isMixed: false, reminders: 0, reminderId: null, taken: null, closed: null },
+    ...{ revision: null, revisionSeq: null, textSeq: null, digest: null, reportedAt: null, clearedAt: null },
+    ...{ timer: null, help: [], isEscalationTaken: false, copiedRevision: null, escalatedHelp: null },
+  }
+}
+
+type Revised = Pick<Alarm, 'id' | 'revision'>
+
+export const senderIdOf = ({ id }: Pick<Alarm, 'id'>): string => id.slice(0, id.indexOf(' '))
+/** Client ID of the message or edit that last asked for acknowledgement. */
+export const revisionOf = ({ id, revision }: Revised): string => revision ?? id.slice(id.indexOf(' ') + 1)
+/** Unique in the facility. For the first revision, it is the alarm's ID. */
+export const revisionId = (alarm: Revised): string => `${senderIdOf(alarm)} ${revisionOf(alarm)}`
+export const timerOf = ({ id, timer }: Pick<Alarm, 'id' | 'timer'>): string => timer ?? id
+export const helpId = ({ personNo, at }: HelpRequest): string => `${personNo} ${at}`
+
+/** Whether someone who was shown the message or edit with this client ID has seen the alarm's current content. */
+export const covers = (source: Pick<AlarmSource, 'positionOf'>, alarm: Alarm, shown: string): boolean =>
+  alarm.revision === null ||
+  alarm.revision === shown ||
+  (source.positionOf(alarm, shown) ?? 0) >= (alarm.revisionSeq ?? 0)
+
+/** Whether an escalation has the current text of its original. */
+export const isCurrentCopy = (
+  source: Pick<AlarmSource, 'positionOf'>,
+  escalation: Alarm,
+  original: Alarm,
+): boolean => covers(source, original, escalation.copiedRevision ?? '')
 
 /** Parses the ID of an `acknowledgement` record. */
 export function acknowledgementOf(recordId: string): { alarmId: string; personNo: number } {

@@ -1,15 +1,31 @@
 /** Runs the alarm rules on the database, and audits their results. */
 
-import type { Acknowledgement, Alarm, AlarmEvent, AlarmStore } from '../alarms/alarm.ts'
-import { admitAlarmOperation, admitEscalation, audienceOf, notAnAlarm } from '../alarms/alarm-access.ts'
+import {
+  type Acknowledgement,
+  type Alarm,
+  type AlarmEvent,
+  type AlarmStore,
+  type Answer,
+  covers,
+  type Rules,
+} from '../alarms/alarm.ts'
+import {
+  admitAlarmOperation,
+  admitEscalation,
+  alarmChanged,
+  notAnAlarm,
+  shownAlarm,
+} from '../alarms/alarm-access.ts'
+import { lifecycleLimits } from '../alarms/alarm-lifecycle.ts'
 import { alarmMessageOf } from '../alarms/alarm-message.ts'
 import { AlarmRows, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
-import { AlarmRules, alarmToJoin } from '../alarms/alarm-rules.ts'
+import { rulesFor } from '../alarms/alarm-rules.ts'
 import type { Applying, Handler, Handlers } from '../applying.ts'
 import { type Actor, systemActor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
-import { channelNoOf, seqOf } from '../keys.ts'
+import { coreSupports } from '../feature-gates.ts'
+import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Stored } from './entries.ts'
 
@@ -17,7 +33,7 @@ import type { Stored } from './entries.ts'
 let parameters: string | undefined
 
 class StoredAlarms extends AlarmRows implements AlarmStore {
-  readonly rules: AlarmRules
+  readonly rules: Rules
   readonly #applying: Applying
   readonly #actor: Actor
 
@@ -25,13 +41,23 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
     super(applying)
     this.#applying = applying
     this.#actor = actor
-    this.rules = new AlarmRules(this, audienceOf(applying.directory))
+    this.rules = rulesFor(this, applying.directory)
+  }
+
+  setRecipients(id: string, recipients: readonly number[]): void {
+    const sql = 'INSERT OR REPLACE INTO alarm_recipients (id, people) VALUES (?, ?)'
+    this.#applying.run(sql, id, JSON.stringify(recipients))
+    this.#applying.changed('alarm_recipients', id)
+  }
+
+  removeAcknowledgements(id: string): void {
+    for (const { personNo } of this.acknowledgements(id))
+      this.#applying.changed('acknowledgement', `${personNo} ${id}`)
+    this.#applying.run('DELETE FROM acknowledgement WHERE alarmId = ?', id)
   }
 
   create(alarm: Alarm, recipients: readonly number[]): void {
-    const sql = 'INSERT OR REPLACE INTO alarm_recipients (id, people) VALUES (?, ?)'
-    this.#applying.run(sql, alarm.id, JSON.stringify(recipients))
-    this.#applying.changed('alarm_recipients', alarm.id)
+    this.setRecipients(alarm.id, recipients)
     this.#write(alarm)
     this.#audit('alarm.opened', alarm, { ...alarm.ack, recipients: recipients.length })
   }
@@ -40,6 +66,10 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
     this.#write(alarm)
     if (event === 'escalated') this.#audit('alarm.escalated', alarm, { step: alarm.step })
     else if (event === 'reminded') this.#audit('alarm.reminded', alarm)
+    else if (event === 'revised') this.#audit('alarm.revised', alarm, { by: alarm.revisionSeq, ...alarm.ack })
+    else if (event === 'cleared') this.#audit('alarm.cleared', alarm)
+    else if (event === 'help') this.#audit('alarm.help-requested', alarm)
+    else if (event === 'safe') this.#audit('alarm.help-withdrawn', alarm)
     else if (event === 'closed')
       this.#audit('alarm.closed', alarm, { reason: alarm.closed?.reason, grouped: alarm.grouped })
   }
@@ -78,13 +108,46 @@ export function withAlarm(
   if (operation.data === undefined) return append(undefined)
   admitEscalation(applying.directory, operation)
   const alarms = new StoredAlarms(applying, actorOf(person))
-  const place = { from: person.id, seq: channel.head + 1, at: timeOf(applying, operation) }
-  const message = alarmMessageOf(operation, place, alarms)
+  const place = { seq: channel.head + 1, position: channel.head + 1, at: timeOf(applying, operation) }
+  const message = alarmMessageOf(operation, place, alarms, applying.directory)
   if (message === null) return append(operation.data)
-  const joined = alarmToJoin(alarms, message)
-  const stored = append(joined ? { ...operation.data, joins: joined.seq } : operation.data)
-  if (!stored.duplicate) alarms.rules.post(message)
+  const stored = append({ ...operation.data, ...alarms.rules.joinData(message) })
+  const hasOpened = !stored.duplicate && alarms.rules.post(message) === message.id
+  if (
+    hasOpened &&
+    coreSupports(applying.directory, 'alarmLifecycle') &&
+    alarms.countOpen(message) > lifecycleLimits.openAlarms
+  )
+    alarms.rules.close(alarms.leastUrgent(message, message.id)?.id ?? '', 'expired', applying.at, null)
   return stored
+}
+
+/** @param position the sequence of the edit, which has changed the text of its target */
+export function reviseAlarm(
+  applying: Applying,
+  { channelNo, clientId, target }: Operation,
+  person: PersonRecord,
+  position: number,
+): void {
+  const alarms = new StoredAlarms(applying, actorOf(person))
+  const textSeq = target ?? 0
+  const alarm = alarms.ofMessage(channelNo, textSeq)
+  if (alarm !== undefined) alarms.rules.edit?.(alarm.id, { clientId, position, textSeq, at: applying.at })
+}
+
+/** Whether an acknowledgement covers the current content. Without `shown`, it covers the entries that its node had. */
+function isCovered(
+  applying: Applying,
+  alarms: AlarmRows,
+  { data, seen, target, edge }: Operation,
+  alarm: Alarm,
+): boolean {
+  if (typeof data?.shown === 'string') return covers(alarms, alarm, data.shown)
+  const { channelNo, revision, revisionSeq } = alarm
+  if (seen === undefined || revision === null || (revisionSeq ?? 0) <= Math.max(seen, target ?? 0))
+    return true
+  const key = messageKey(channelNo, revisionSeq ?? 0)
+  return applying.get('SELECT 1 FROM message WHERE key = ? AND edge = ?', key, edge) !== undefined
 }
 
 /** The handler of `acknowledge`, `remind` and `cancelAlarm`. */
@@ -93,16 +156,22 @@ export function applyAlarmOperation(
   operation: Operation,
   by: Participant & { row: { key: number } },
 ): Stored {
-  const { name, clientId, edge } = operation
+  const { name, clientId, edge, data } = operation
+  const { directory } = applying
   const seq = seqOf(by.row.key)
   const alarms = new StoredAlarms(applying, actorOf(by.person))
-  const alarm = alarms.ofMessage(by.channel.no, seq)
-  if (alarm === undefined) throw notAnAlarm(seq)
-  admitAlarmOperation(alarms, operation, alarm, by)
+  const target = alarms.ofMessage(by.channel.no, seq)
+  if (target === undefined) throw notAnAlarm(seq)
+  const alarm = coreSupports(directory, 'alarmLifecycle') ? shownAlarm(alarms, target, data?.shown) : target
+  admitAlarmOperation(alarms, operation, alarm, { ...by, directory })
+  const answer = data?.answer as Answer | undefined
+  const isOutdated = name === 'acknowledge' && !isCovered(applying, alarms, operation, alarm)
+  if (isOutdated && answer !== 'help') throw alarmChanged()
   const [personNo, at] = [by.person.no, Math.max(alarm.at, timeOf(applying, operation))]
   const site = applying.directory.edgesByNo.get(edge ?? 0)?.name ?? null
   let isNew: boolean
-  if (name === 'acknowledge') isNew = alarms.rules.acknowledge(alarm.id, { personNo, at, site })
+  if (name === 'acknowledge')
+    isNew = alarms.rules.acknowledge(alarm.id, { personNo, at, site }, { answer, isOutdated })
   else if (name === 'remind') isNew = alarms.rules.remind(alarm.id, clientId)
   else isNew = alarms.rules.close(alarm.id, 'cancelled', at, personNo)
   return isNew ? { seq } : { seq, duplicate: true }

@@ -14,7 +14,7 @@ import type { MovedMark } from '../effects.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { liveMessage, type TargetRow, targetSql } from '../operations/target.ts'
-import { cancelAlarmOf, dropAlarms, withAlarm } from './alarms.ts'
+import { cancelAlarmOf, dropAlarms, reviseAlarm, withAlarm } from './alarms.ts'
 import { append, type Stored, storedBefore } from './entries.ts'
 import { releaseFiles, useFiles } from './files.ts'
 
@@ -99,6 +99,7 @@ export const applyEdit: OnMessage = (applying, operation, { channel, person, row
     target: channel.id,
     detail: { seq: target, by: stored.seq, before: digest(row.body), after: digest(body) },
   })
+  if (row.data !== null && body !== row.body) reviseAlarm(applying, operation, person, stored.seq)
   return stored
 }
 

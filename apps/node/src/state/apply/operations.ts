@@ -64,6 +64,6 @@ function onMessage(apply: OnMessage): Handler {
       kindNumber(kind) < 0 ? null : storedBefore(applying, { channelNo, personNo, clientId, kind })
     if (earlier) return earlier
     const row = applying.get<TargetRow>(targetSql, messageKey(channelNo, target ?? 0))
-    return apply(applying, operation, { ...by, row: admitTarget(operation, row, by) })
+    return apply(applying, operation, { ...by, row: admitTarget(operation, row, by, applying.directory) })
   }
 }

@@ -31,12 +31,14 @@ export interface Operation {
   writtenAt?: number | undefined
   /** Number of the edge node that forwarded it. */
   edge?: number | undefined
-  /** Of a queued revision: its author knew the target's revisions up to this sequence. */
+  /** Of a queued revision or acknowledgement: its author knew the target's revisions up to this sequence. */
   seen?: number | undefined
 }
 
 /** The feature that every core node must support before this operation is proposed. */
-export function featureFor({ name, queued }: Operation): Feature {
+export function featureFor({ name, queued, data }: Operation): Feature {
+  // An older node would count a request for help as an ordinary acknowledgement.
+  if (data?.answer === 'help') return 'alarmLifecycle'
   const { feature } = operations[name]
   return queued !== undefined && feature === 'base' ? 'genericOperations' : feature
 }

@@ -4,6 +4,8 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { operations } from '@holdfast/api/contract/operations'
 import type { Row } from '@holdfast/db'
 import { admitChange, admitRewrite, type Participant } from '../conversation.ts'
+import type { Directory } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from './codec.ts'
 
 export const targetSql = 'SELECT key, sender, kind, revision, body, files, data FROM message WHERE key = ?'
@@ -30,10 +32,20 @@ export function admitAuthor({ name }: Operation, sender: number, by: Participant
 }
 
 /** @throws HoldfastError unless the operation may act on this row */
-export function admitTarget(operation: Operation, found: TargetRow | undefined, by: Participant): TargetRow {
+export function admitTarget(
+  operation: Operation,
+  found: TargetRow | undefined,
+  by: Participant,
+  directory: Directory,
+): TargetRow {
   const seq = operation.target ?? 0
   const row = liveMessage(found, seq)
   admitAuthor(operation, row.sender, by)
-  admitRewrite(seq, by)
+  // The next shift answers alarms that precede its history; `admitAlarmOperation` checks the recipients.
+  const isAnswer =
+    operation.name === 'acknowledge' &&
+    by.channel.kind !== 'direct' &&
+    coreSupports(directory, 'alarmLifecycle')
+  if (!isAnswer) admitRewrite(seq, by)
   return row
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { lifecycleLimits } from '../../../state/alarms/alarm-lifecycle.ts'
 
 const storageKey = 'alarmAges'
 const savedSchema = z.record(z.string(), z.array(z.tuple([z.number(), z.number()])))
@@ -14,8 +15,9 @@ export type AgeStore = Pick<NodeValues, 'read' | 'note'>
 export class AlarmAges {
   readonly #clock: Pick<Clock, 'monotonic'>
   readonly #store: AgeStore
-  /** Monotonic start times by alarm ID and step. */
+  /** Monotonic start times by timer and step. A negative step is the length of a deadline. */
   readonly #starts = new Map<string, Map<number, number>>()
+  readonly #unusedSince = new Map<string, number>()
   #isStoreEmpty = true
 
   constructor(clock: Pick<Clock, 'monotonic'>, store: AgeStore) {
@@ -36,6 +38,23 @@ export class AlarmAges {
     const starts = this.#starts.get(id) ?? new Map<number, number>()
     if (!starts.has(step)) starts.set(step, this.#clock.monotonic())
     this.#starts.set(id, starts)
+    this.#unusedSince.delete(id)
+  }
+
+  /** Starts a deadline, unless one of this length runs already. A timer's first deadline counts from its step 0. */
+  beginDeadline(id: string, withinMs: number): void {
+    this.begin(id, 0)
+    const starts = this.#starts.get(id)
+    if ([...(starts?.keys() ?? [])].some((step) => step < 0)) this.begin(id, -withinMs)
+    else starts?.set(-withinMs, starts.get(0) ?? 0)
+  }
+
+  /** Time until the earliest of a timer's deadlines, at most `withinMs`. */
+  remainingMs(id: string, withinMs: number): number {
+    let remaining = withinMs
+    for (const step of this.#starts.get(id)?.keys() ?? [])
+      if (step < 0) remaining = Math.min(remaining, -step - this.ageMs(id, step))
+    return Math.max(0, Math.ceil(remaining))
   }
 
   ageMs(id: string, step = 0): number {
@@ -43,12 +62,16 @@ export class AlarmAges {
     return start === undefined ? 0 : this.#clock.monotonic() - start
   }
 
-  forget(id: string): void {
-    this.#starts.delete(id)
-  }
-
-  keepOnly(isOpen: (id: string) => boolean): void {
-    for (const id of this.#starts.keys()) if (!isOpen(id)) this.#starts.delete(id)
+  /** Forgets the timers that have been unused for too long for a flapping fault to resume them. */
+  sweep(used: ReadonlySet<string>): void {
+    const now = this.#clock.monotonic()
+    for (const id of this.#starts.keys()) {
+      const since = this.#unusedSince.get(id) ?? now
+      this.#unusedSince.delete(id)
+      if (used.has(id)) continue
+      if (now - since > lifecycleLimits.maxFlappingMs) this.#starts.delete(id)
+      else this.#unusedSince.set(id, since)
+    }
   }
 
   save(): void {

@@ -4,12 +4,21 @@ import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Home } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
-import { type Alarm, acknowledgementOf } from '../../../state/alarms/alarm.ts'
+import { type Alarm, acknowledgementOf, revisionId, timerOf } from '../../../state/alarms/alarm.ts'
+import { followsMembers, recipientsOf } from '../../../state/alarms/alarm-access.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
-import { alarmRefOf, alarmText, mayManage, sharedAlarmView } from '../../../state/alarms/alarm-view.ts'
-import { firstReadable, mayRead } from '../../../state/conversation.ts'
+import {
+  accessTo,
+  alarmRefOf,
+  alarmText,
+  helpField,
+  mayManage,
+  sharedAlarmView,
+} from '../../../state/alarms/alarm-view.ts'
 import type { EntriesEffect, PendingEffect } from '../../../state/effects.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import type { AlarmAges } from './alarm-ages.ts'
+import { timersOf } from './alarm-deadlines.ts'
 import { concernsAlarms, QueuedAlarms, type QueuedAlarmsOptions } from './queued-alarms.ts'
 
 const boardLimits = {
@@ -19,12 +28,14 @@ const boardLimits = {
   closedAlarms: 100,
   /** After replaying the queue, wait this multiple of its duration, so that draining a large outbox cannot occupy the main thread. */
   replayPauseFactor: 10,
+  sweepEveryMs: 60_000,
 } as const
 
 export interface BoardAlarm {
   readonly alarm: Alarm
   readonly ref: AlarmRef
   readonly text: string
+  /** Undefined: the message has not reached this edge node yet. */
   readonly data: MessageData | undefined
   readonly recipients: ReadonlySet<number>
   readonly acknowledged: Set<number>
@@ -50,6 +61,13 @@ export class AlarmBoard {
   readonly #rows: AlarmRows
   readonly #open = new Map<string, BoardAlarm>()
   readonly #closed = new Map<string, BoardAlarm>()
+  /** IDs of the open alarms whose entries have not reached this edge node yet. */
+  readonly #incomplete = new Set<string>()
+  /** The recipients of the alarms that follow their channel's members, shared by channel and sender. */
+  #audiences = new Map<string, ReadonlySet<number>>()
+  #hasNewMembers = false
+  #hasLifecycle = false
+  #sweepAt = Number.NEGATIVE_INFINITY
   #queue = new Map<string, PendingEffect>()
   #overlay: QueuedAlarms
   /** Null before the start and after the stop. */
@@ -65,7 +83,12 @@ export class AlarmBoard {
       for (const { entry } of all) if (this.#queue.delete(keyOf(entry))) this.#needsReplay = true
       this.replayIfDue()
     }
+    const membersChanged = () => {
+      this.#hasNewMembers = true
+    }
     this.committed = {
+      channel: membersChanged,
+      person: membersChanged,
       branch: () => void this.#reload(),
       provisionalEnded: () => void this.#reload(),
       alarm: (ids) => this.#stored(ids),
@@ -93,8 +116,8 @@ export class AlarmBoard {
 
   async start(listener: BoardListener): Promise<void> {
     this.#listener = listener
+    this.#hasLifecycle = coreSupports(this.#o.directory, 'alarmLifecycle')
     await this.#reload()
-    this.#o.ages.keepOnly((id) => this.#open.has(id))
   }
 
   stop(): void {
@@ -102,24 +125,66 @@ export class AlarmBoard {
   }
 
   /** An alarm that has escalated is overdue, even if this node learned of it late. */
-  remainingMs({ id, ack, step, escalates, closed }: Alarm): number {
+  remainingMs(alarm: Alarm): number {
+    const { ack, step, escalates, closed } = alarm
     if (closed !== null || (escalates === null && step > 0)) return 0
-    return Math.max(0, Math.round(ack.withinMs - this.#o.ages.ageMs(id)))
+    return this.#o.ages.remainingMs(timerOf(alarm), ack.withinMs)
   }
 
   /** Null: the user may not read the alarm's message. */
-  viewFor({ alarm, text, recipients, acknowledged }: BoardAlarm, personNo: number): AlarmView | null {
+  viewFor(current: BoardAlarm, personNo: number): AlarmView | null {
     const { directory } = this.#o
-    const channel = directory.channelsByNo.get(alarm.channelNo)
-    if (channel === undefined || !mayRead(channel, personNo)) return null
-    if (alarm.seq !== 0 && alarm.seq < firstReadable(channel, personNo)) return null
+    const { alarm, recipients, acknowledged } = current
+    const access = accessTo(directory, alarm, personNo, () => recipients.has(personNo))
+    if (access === null) return null
+    const text = access === 'asked' && alarm.closed !== null ? '' : current.text
     const counts = { recipients: recipients.size, acknowledged: acknowledged.size }
     const answer = acknowledged.has(personNo) ? 'acknowledged' : 'waiting'
     return {
       ...sharedAlarmView(directory, alarm, { ...counts, text, remainingMs: this.remainingMs(alarm) }),
+      ...helpField(alarm, personNo),
       mine: recipients.has(personNo) ? answer : null,
       canManage: mayManage(directory, alarm, personNo),
     }
+  }
+
+  /** Catches up with the queue, the channels' members and the core's version. */
+  update(): void {
+    const { ages, clock, directory } = this.#o
+    this.replayIfDue()
+    this.#followMembers()
+    if (this.#hasLifecycle !== coreSupports(directory, 'alarmLifecycle')) {
+      this.#hasLifecycle = !this.#hasLifecycle
+      this.#refreshAll([...this.#open.keys()])
+    }
+    if (clock.monotonic() < this.#sweepAt) return
+    this.#sweepAt = clock.monotonic() + boardLimits.sweepEveryMs
+    ages.sweep(new Set([...this.#open.values()].flatMap(({ alarm }) => timersOf(alarm))))
+  }
+
+  #followMembers(): void {
+    if (!this.#hasNewMembers) return
+    this.#hasNewMembers = false
+    const previous = this.#audiences
+    this.#audiences = new Map()
+    for (const { alarm, recipients } of [...this.#open.values()])
+      if (followsMembers(this.#o.directory, alarm) && this.#recipientsOf(alarm, previous) !== recipients)
+        this.#refresh(alarm.id)
+  }
+
+  /** @param previous an unchanged audience keeps its identity */
+  #recipientsOf(alarm: Alarm, previous?: ReadonlyMap<string, ReadonlySet<number>>): ReadonlySet<number> {
+    const { directory } = this.#o
+    const key = `${alarm.channelNo} ${alarm.senderNo}`
+    const isShared = followsMembers(directory, alarm) && !this.#hasNewMembers
+    const known = isShared ? this.#audiences.get(key) : undefined
+    if (known !== undefined) return known
+    const people = recipientsOf(this.#overlay, directory, alarm)
+    const before = previous?.get(key)
+    const recipients =
+      before?.size === people.length && people.every((no) => before.has(no)) ? before : new Set(people)
+    if (isShared) this.#audiences.set(key, recipients)
+    return recipients
   }
 
   /** Applies the queue to the stored alarms again, after either has changed. */
@@ -165,28 +230,35 @@ export class AlarmBoard {
     this.#refreshAll(ids)
   }
 
-  /** Reads no rows for a known alarm, so that the work is linear in the recipients. */
+  /** Reads 1 row for a known alarm, so that the work is linear in the recipients. */
   #storedAcknowledgements(recordIds: readonly string[]): void {
     for (const { alarmId, personNo } of recordIds.map(acknowledgementOf)) {
       const known = this.#open.get(alarmId) ?? this.#closed.get(alarmId)
-      if (known?.acknowledged.has(personNo)) continue
-      const current = known ?? this.#refresh(alarmId)
-      if (current === undefined || !this.#rows.hasAcknowledged(alarmId, personNo)) continue
+      const isAcknowledged = this.#overlay.hasAcknowledged(alarmId, personNo)
+      if (known?.acknowledged.has(personNo) === isAcknowledged) continue
+      // A revision removes acknowledgements.
+      const current = (isAcknowledged && known) || this.#refresh(alarmId)
+      if (current === undefined || !isAcknowledged) continue
       current.acknowledged.add(personNo)
       this.#listener?.acknowledged(current, personNo)
     }
   }
 
-  /** An edge node receives an alarm before its message, and an edit changes no alarm. */
+  /** An edge node receives an alarm before its message, and an edit or deletion may leave the alarm's row unchanged. */
   #refreshTexts(all: readonly EntriesEffect[]): void {
     if (this.#open.size === 0) return
-    const edited = all.filter(({ text }) => text.includes('"kind":"edit"')).map(({ channelNo }) => channelNo)
-    for (const { alarm, data } of [...this.#open.values()])
-      if (
-        edited.includes(alarm.channelNo) ||
-        (!data && all.some((each) => each.channelNo === alarm.channelNo))
-      )
-        this.#refresh(alarm.id)
+    const channels = new Set(all.map(({ channelNo }) => channelNo))
+    const stale = [...this.#incomplete].filter((id) => channels.has(this.#open.get(id)?.alarm.channelNo ?? 0))
+    for (const { channelNo, text } of all) {
+      const isRevised = /"kind":"(edit|delete)"/.test(text)
+      if (!isRevised && !text.includes('"joins":')) continue
+      for (const { alarm } of this.#open.values()) {
+        const isLegacy = alarm.reportedAt === null
+        if (alarm.channelNo === channelNo && (isLegacy || (isRevised && alarm.grouped > 0)))
+          stale.push(alarm.id)
+      }
+    }
+    this.#refreshAll(stale)
   }
 
   #refreshAll(ids: readonly string[]): void {
@@ -200,27 +272,31 @@ export class AlarmBoard {
     const current = this.#read(id, previous)
     if (current === undefined) return undefined
     this.#remember(current)
-    if (previous !== undefined || current.alarm.closed === null) listener.changed(current, previous)
+    const { closed, clearedAt } = current.alarm
+    const isClearedLater = closed?.reason === 'acknowledged' && clearedAt !== null
+    if (previous !== undefined || closed === null || isClearedLater) listener.changed(current, previous)
     for (const personNo of previous ? current.acknowledged : [])
       if (!previous?.acknowledged.has(personNo)) listener.acknowledged(current, personNo)
     return current
   }
 
   #read(id: string, previous: BoardAlarm | undefined): BoardAlarm | undefined {
-    const alarm = this.#overlay.get(id)
-    if (alarm === undefined) {
+    const latest = this.#overlay.get(id)
+    this.#incomplete.delete(id)
+    if (latest === undefined) {
       // The core has rejected or grouped a queued alarm, or retention has removed a stored one.
       const closed =
         previous?.alarm.closed ?? ({ reason: 'cancelled', at: this.#o.clock.now(), by: null } as const)
       return previous && { ...previous, alarm: { ...previous.alarm, closed } }
     }
-    const content = this.#overlay.content(alarm)
+    const { alarm, content, isComplete } = this.#overlay.withContent(latest, previous?.alarm)
+    if (!isComplete && alarm.closed === null) this.#incomplete.add(id)
     return {
       alarm,
       ref: alarmRefOf(this.#o.directory, alarm),
       text: content ? alarmText(content) : (previous?.text ?? ''),
       data: content?.data,
-      recipients: new Set(this.#overlay.recipients(id)),
+      recipients: this.#recipientsOf(alarm),
       acknowledged: new Set(this.#overlay.acknowledgements(id).map(({ personNo }) => personNo)),
     }
   }
@@ -230,12 +306,12 @@ export class AlarmBoard {
     if (closed === null) {
       this.#closed.delete(id)
       this.#open.set(id, current)
-      this.#o.ages.begin(id, 0)
+      this.#o.ages.begin(revisionId(current.alarm), 0)
+      this.#o.ages.beginDeadline(timerOf(current.alarm), current.alarm.ack.withinMs)
       return
     }
     this.#open.delete(id)
     this.#closed.set(id, current)
-    this.#o.ages.forget(id)
     const [oldest = ''] = this.#closed.keys()
     if (this.#closed.size > boardLimits.closedAlarms) this.#closed.delete(oldest)
   }

@@ -1,31 +1,57 @@
 /** When escalation steps and expiry are due. These rules use only ages, never the wall clock. */
-import type { StoredStep } from '../../../state/alarm-policy.ts'
-import type { Alarm } from '../../../state/alarms/alarm.ts'
+import { type Alarm, type HelpRequest, helpId, revisionId, timerOf } from '../../../state/alarms/alarm.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 
 /** An alarm expires this long after its last deadline. */
 export const expiryMs = 86_400_000
 
-type Timed = Pick<Alarm, 'id' | 'ack' | 'step' | 'escalates' | 'taken'>
-type Steps = readonly Pick<StoredStep, 'afterMs'>[]
+/** `isEmpty`: it would reach nobody, so the next step does not wait. */
+type Steps = readonly { afterMs: number; isEmpty?: boolean }[]
+
+/** One pass through a channel's steps: for an alarm's deadline, or for one of its requests for help. */
+export interface Chain {
+  timer: string
+  /** Whether step 1 is due. */
+  hasStarted: boolean
+  /** The highest step that any node is known to have posted. */
+  postedStep: number
+  help: HelpRequest | null
+}
+
+export const helpTimer = ({ id }: Alarm, request: HelpRequest): string => `${id} ${helpId(request)}`
+
+/** Every name under which `AlarmAges` measures an alarm. */
+export const timersOf = (alarm: Alarm): string[] => [
+  timerOf(alarm),
+  revisionId(alarm),
+  ...alarm.help.map((request) => helpTimer(alarm, request)),
+]
 
 /**
  * The number of steps that are due, and starts their ages. A step counts from the moment at which it was due or seen at this
  * node, so a step that cannot be posted does not hold up the next.
  */
-export function advanceSteps(alarm: Timed, steps: Steps, ages: AlarmAges): number {
-  if (alarm.escalates !== null || alarm.taken !== null) return 0
+export function advanceSteps(
+  { timer, hasStarted, postedStep }: Chain,
+  steps: Steps,
+  ages: AlarmAges,
+): number {
   let due = 0
   for (const { afterMs } of steps) {
-    const delayMs = due === 0 ? alarm.ack.withinMs : afterMs
-    if (alarm.step <= due && ages.ageMs(alarm.id, due) < delayMs) break
+    const isDue = due === 0 ? hasStarted : steps[due - 1]?.isEmpty || ages.ageMs(timer, due) >= afterMs
+    if (postedStep <= due && !isDue) break
     due += 1
-    ages.begin(alarm.id, due)
+    ages.begin(timer, due)
   }
   return due
 }
 
-export function hasExpired(alarm: Timed, steps: Steps, ages: AlarmAges): boolean {
+/** Counts from the current revision, so that new content never expires before it has rung. */
+export function hasExpired(
+  alarm: Pick<Alarm, 'id' | 'revision' | 'ack' | 'escalates'>,
+  steps: Steps,
+  ages: AlarmAges,
+): boolean {
   const laterMs = alarm.escalates === null ? steps.slice(1).reduce((sum, { afterMs }) => sum + afterMs, 0) : 0
-  return ages.ageMs(alarm.id) >= alarm.ack.withinMs + laterMs + expiryMs
+  return ages.ageMs(revisionId(alarm)) >= alarm.ack.withinMs + laterMs + expiryMs
 }

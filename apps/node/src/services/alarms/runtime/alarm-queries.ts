@@ -3,25 +3,29 @@ import type { AlarmsApi, AlarmsQuery, AlarmTarget } from '@holdfast/api/contract
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
-import type { Alarm } from '../../../state/alarms/alarm.ts'
-import { audienceOf, notAnAlarm } from '../../../state/alarms/alarm-access.ts'
+import { type Alarm, isCurrentCopy } from '../../../state/alarms/alarm.ts'
+import { audienceOf, notAnAlarm, recipientsOf } from '../../../state/alarms/alarm-access.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
-import { alarmText, mayManage, sharedAlarmView } from '../../../state/alarms/alarm-view.ts'
+import {
+  accessTo,
+  alarmText,
+  helpField,
+  mayManage,
+  sharedAlarmView,
+} from '../../../state/alarms/alarm-view.ts'
 import { admit, firstReadable } from '../../../state/conversation.ts'
-import type { ChannelRecord, Directory } from '../../../state/directory.ts'
+import type { ChannelRecord } from '../../../state/directory.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../../messaging/channels/channel-views.ts'
 import type { AlarmBoard } from './alarm-board.ts'
+import { AlarmReach, type AlarmReachOptions } from './alarm-reach.ts'
 
-interface AlarmQueriesOptions {
-  db: Database.Database
-  directory: Directory
+interface AlarmQueriesOptions extends AlarmReachOptions {
   views: Pick<ChannelViews, 'mark'>
   presence: Pick<Presence, 'reachOf' | 'stateOf'>
-  liveAlarms: Pick<AlarmBoard, 'overlay' | 'remainingMs'>
+  liveAlarms: Pick<AlarmBoard, 'open' | 'overlay' | 'update' | 'remainingMs'>
 }
 
 /** Answers `alarms.*` from this node's replica, so that an edge node also answers during an outage. */
@@ -31,14 +35,17 @@ export class AlarmQueries implements Part, AlarmsApi {
   readonly api = { alarms: this }
   readonly #o: AlarmQueriesOptions
   readonly #rows: AlarmRows
+  readonly #reach: AlarmReach
 
   constructor(options: AlarmQueriesOptions) {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
+    this.#reach = new AlarmReach(options)
   }
 
-  async list({ channel, state, seqs, limit }: AlarmsQuery, caller: Caller) {
+  async list({ channel, state, seqs, limit, waiting, offset = 0 }: AlarmsQuery, caller: Caller) {
     const personNo = this.#personNo(caller)
+    this.#o.liveAlarms.update()
     if (seqs !== undefined) {
       if (channel === undefined) throw new HoldfastError('bad-request', '`seqs` requires `channel`.')
       return { alarms: this.#ofMessages(this.#joined(channel, personNo), seqs, personNo) }
@@ -46,26 +53,28 @@ export class AlarmQueries implements Part, AlarmsApi {
     const channels =
       channel === undefined ? [...this.#o.directory.channelsOf(personNo)] : [this.#joined(channel, personNo)]
     const firstSeqs = new Map(channels.map((each) => [each.no, firstReadable(each, personNo)]))
-    const stored = [...firstSeqs].flatMap(([no, first]) =>
-      state === 'all' ? this.#rows.newest(no, first, limit) : this.#rows.openIn(no),
-    )
+    const stored = [...firstSeqs].flatMap(([no, first]) => [
+      ...this.#rows.openIn(no),
+      ...(state === 'all' ? this.#rows.newest(no, first, offset + limit) : []),
+    ])
     const queued = this.#o.liveAlarms.overlay.alarms.values()
     const alarms = [...new Map([...stored, ...queued].map((alarm) => [alarm.id, alarm])).values()]
-      .filter(
-        ({ channelNo, seq }) => (seq || Number.MAX_SAFE_INTEGER) >= (firstSeqs.get(channelNo) ?? Infinity),
-      )
+      .filter((alarm) => firstSeqs.has(alarm.channelNo) && this.#mayRead(alarm, personNo))
+      .filter((alarm) => !waiting || (alarm.closed === null && this.#answerOf(alarm, personNo) === 'waiting'))
       .filter(({ closed }) => state === 'all' || closed === null)
       .sort((a, b) => b.at - a.at || b.seq - a.seq)
-    return { alarms: alarms.slice(0, limit).map((alarm) => this.#view(alarm, personNo)) }
+    const page = alarms.slice(offset, offset + limit).map((alarm) => this.#view(alarm, personNo))
+    return { alarms: page, ...(state === 'open' && { total: alarms.length }) }
   }
 
   async recipients(target: AlarmTarget, caller: Caller) {
     const { directory } = this.#o
     const personNo = this.#personNo(caller)
     const channel = this.#joined(target.channel, personNo)
+    this.#o.liveAlarms.update()
     const stored = 'seq' in target ? this.#rows.ofMessage(channel.no, target.seq) : this.#source.ofRef(target)
     const alarm = stored && this.#source.get(stored.id)
-    if (alarm?.channelNo !== channel.no || (alarm.seq > 0 && alarm.seq < firstReadable(channel, personNo)))
+    if (alarm?.channelNo !== channel.no || !this.#mayRead(alarm, personNo))
       throw notAnAlarm('seq' in target ? target.seq : 0)
     if (!mayManage(directory, alarm, personNo))
       throw new HoldfastError(
@@ -73,9 +82,24 @@ export class AlarmQueries implements Part, AlarmsApi {
         'Only its sender or a manager of the channel may see the recipients of an alarm.',
       )
     const answers = new Map(this.#source.acknowledgements(alarm.id).map((each) => [each.personNo, each]))
-    const recipients = this.#source
-      .recipients(alarm.id)
-      .flatMap((no) => this.#recipient(alarm, no, answers.get(no)) ?? [])
+    const asked = this.#recipientsOf(alarm)
+    const members = new Set(audienceOf(directory).members(channel.no))
+    const ringing = { alarm, data: this.#source.withContent(alarm).content?.data }
+    const takers = [
+      alarm,
+      ...this.#source.escalationsOf(alarm.id).filter((each) => isCurrentCopy(this.#source, each, alarm)),
+    ]
+    for (const { taken } of takers)
+      if (taken !== null && !asked.has(taken.personNo) && !answers.has(taken.personNo))
+        answers.set(taken.personNo, { ...taken, site: null })
+    const recipients = [...new Set([...asked, ...answers.keys()])]
+      .flatMap((no): AlarmRecipient[] => {
+        const recipient = this.#recipient(alarm, no, answers.get(no))
+        if (recipient === undefined) return []
+        const row = { ...recipient, ...this.#reach.of(ringing, no), ...helpField(alarm, no) }
+        if (!asked.has(no)) return [{ ...row, viaEscalation: true }]
+        return [members.has(no) ? row : { ...row, reachable: null, hasLeft: true }]
+      })
       .sort((a, b) => (a.person < b.person ? -1 : 1))
     return { alarm: this.#view(alarm, personNo), recipients }
   }
@@ -99,40 +123,56 @@ export class AlarmQueries implements Part, AlarmsApi {
     const views = new Map<string, AlarmView>()
     return seqs.flatMap((forSeq) => {
       const stored = this.#rows.ofMessage(channel.no, forSeq)
-      if (stored === undefined || stored.seq < firstReadable(channel, personNo)) return []
+      if (stored === undefined || !this.#mayRead(stored, personNo)) return []
       const view = views.get(stored.id) ?? this.#view(this.#source.get(stored.id) ?? stored, personNo)
       views.set(stored.id, view)
       return [{ ...view, forSeq }]
     })
   }
 
-  #view(alarm: Alarm, personNo: number): AlarmView {
+  #mayRead(alarm: Alarm, personNo: number): boolean {
+    const isAsked = () => alarm.closed === null && this.#answerOf(alarm, personNo) !== null
+    return accessTo(this.#o.directory, alarm, personNo, isAsked) !== null
+  }
+
+  #recipientsOf(alarm: Alarm): ReadonlySet<number> {
+    const { liveAlarms, directory } = this.#o
+    return liveAlarms.open.get(alarm.id)?.recipients ?? new Set(recipientsOf(this.#source, directory, alarm))
+  }
+
+  #answerOf(alarm: Alarm, personNo: number): AlarmView['mine'] {
+    if (!this.#recipientsOf(alarm).has(personNo)) return null
+    return this.#source.hasAcknowledged(alarm.id, personNo) ? 'acknowledged' : 'waiting'
+  }
+
+  #view(latest: Alarm, personNo: number): AlarmView {
     const { directory, liveAlarms } = this.#o
-    const { id } = alarm
-    const recipients = this.#source.recipients(id)
-    const answer = this.#source.hasAcknowledged(id, personNo) ? 'acknowledged' : 'waiting'
+    const { id } = latest
+    const { alarm, content } = this.#source.withContent(latest, liveAlarms.open.get(id)?.alarm)
     return {
       ...sharedAlarmView(directory, alarm, {
-        text: alarmText(this.#source.content(alarm)),
+        text: alarmText(content),
         remainingMs: liveAlarms.remainingMs(alarm),
-        recipients: recipients.length,
+        recipients: this.#recipientsOf(alarm).size,
         acknowledged: this.#source.countAcknowledged(id),
       }),
-      mine: recipients.includes(personNo) ? answer : null,
+      ...helpField(alarm, personNo),
+      mine: this.#answerOf(alarm, personNo),
       canManage: mayManage(directory, alarm, personNo),
     }
   }
 
   /** An acknowledgement implies both receipts, which a pager does not send. */
   #recipient(
-    { channelNo, seq }: Alarm,
+    alarm: Alarm,
     personNo: number,
     answer: { at: number; site: string | null } | undefined,
-  ): AlarmRecipient | undefined {
+  ): Omit<AlarmRecipient, 'reachable'> | undefined {
     const { directory, views, presence } = this.#o
     const person = directory.peopleByNo.get(personNo)
     if (person === undefined) return undefined
-    const receipts = seq === 0 ? undefined : views.mark(channelNo, personNo)
+    const seq = alarm.revisionSeq ?? alarm.seq
+    const receipts = seq === 0 ? undefined : views.mark(alarm.channelNo, personNo)
     const { devices, lastSite } = presence.stateOf(person)
     const acknowledged = answer !== undefined
     return {
@@ -144,7 +184,6 @@ export class AlarmQueries implements Part, AlarmsApi {
       read: acknowledged || (receipts?.read ?? -1) >= seq,
       acknowledged,
       acknowledgedAt: answer?.at ?? null,
-      reachable: presence.reachOf(person.id),
     }
   }
 

@@ -4,8 +4,10 @@ import type { Standing } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { AlarmAges } from './alarm-ages.ts'
+import { AlarmAlerts, type AlarmAlertsOptions } from './alarm-alerts.ts'
 import type { AlarmBoard, BoardListener } from './alarm-board.ts'
-import { AlarmRepeats, type AlarmRepeatsOptions } from './alarm-repeats.ts'
+import { AlarmReach, type AlarmReachOptions } from './alarm-reach.ts'
+import { AlarmRepeats } from './alarm-repeats.ts'
 import type { AlarmRinger } from './alarm-ringer.ts'
 import { Escalator, type EscalatorOptions } from './escalator.ts'
 
@@ -13,6 +15,7 @@ import { Escalator, type EscalatorOptions } from './escalator.ts'
 const tickMs = 250
 /** A crash loses at most this much of an age, which delays a deadline by as much. */
 const saveAgesEveryMs = 5000
+const alertsEveryMs = 2000
 const critical = { everyMs: tickMs, alertAfterMs: 10_000, alertLevel: 'alert' } as const
 
 /** Sends alarms to the connected clients. */
@@ -23,7 +26,8 @@ interface AlarmOutput extends BoardListener {
 
 interface AlarmRuntimeOptions
   extends Omit<EscalatorOptions, 'board' | 'ages' | 'clock' | 'standing'>,
-    Pick<AlarmRepeatsOptions, 'db'> {
+    Pick<AlarmReachOptions, 'db' | 'presence'>,
+    Pick<AlarmAlertsOptions, 'alerts'> {
   liveAlarms: AlarmBoard
   alarmAges: AlarmAges
   alarmFeed: AlarmRinger
@@ -38,19 +42,30 @@ interface AlarmRuntimeOptions
  */
 export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = false } = {}): Part {
   const { liveAlarms: board, alarmAges: ages, alarmFeed: ringer, alarmFrames: frames, standing } = options
-  const listeners = [frames, new AlarmRepeats({ ...options, board, ringer })]
+  const reach = new AlarmReach(options)
+  const listeners = [frames, new AlarmRepeats({ board, ringer, reach })]
+  const alerts = new AlarmAlerts({
+    ...options,
+    board,
+    ages,
+    canRing: (current, personNo) => reach.of(current, personNo).reachable !== null,
+  })
   const escalator = isWorker || standing.isGateway ? null : new Escalator({ ...options, board, ages })
   const repeat = () => {
-    board.replayIfDue()
+    board.update()
     ringer.ringDue()
     frames.sendCountsIfDue()
   }
   const escalate = () => {
-    board.replayIfDue()
+    board.update()
     escalator?.check()
   }
   const jobs = [new Job({ name: 'alarm-repeats', ...critical, run: repeat })]
-  if (escalator !== null) jobs.push(new Job({ name: 'alarm-escalation', ...critical, run: escalate }))
+  if (escalator !== null)
+    jobs.push(
+      new Job({ name: 'alarm-escalation', ...critical, run: escalate }),
+      new Job({ name: 'alarm-alerts', everyMs: alertsEveryMs, run: () => alerts.check() }),
+    )
   if (!isWorker) jobs.push(new Job({ name: 'alarm-ages', everyMs: saveAgesEveryMs, run: () => ages.save() }))
   return {
     name: 'alarm-runtime',

@@ -11,12 +11,17 @@ import { AlarmRinger, repeatIntervalMs } from './alarm-ringer.ts'
 const minute = 60_000
 const year = 365 * 86_400_000
 const alarm = {
-  id: 'a',
+  id: 'p a',
   ack: { withinMs: 10 * minute, from: 'any' },
-  step: 0,
+  revision: null,
   escalates: null,
-  taken: null,
 } as const
+const chain = (ages: AlarmAges, postedStep = 0) => ({
+  timer: 'p a',
+  hasStarted: ages.remainingMs('p a', 10 * minute) === 0,
+  postedStep,
+  help: null,
+})
 const steps = [{ afterMs: 0 }, { afterMs: 5 * minute }, { afterMs: minute }]
 
 /** `start` begins a process with its own monotonic clock, on the same node.db. */
@@ -27,7 +32,7 @@ function node() {
   const start = (clock = new TestClock()) => {
     const ages = new AlarmAges(clock, new NodeValues(db, clock))
     ages.load()
-    ages.begin(alarm.id, 0)
+    ages.beginDeadline(alarm.id, alarm.ack.withinMs)
     return { clock, ages }
   }
   return { start, ...start() }
@@ -37,7 +42,7 @@ test.each([0, year, -year])('steps and expiry ignore a wall clock that is off by
   const { clock, ages } = node()
   const dueAfter = (ms: number) => {
     clock.advance(ms)
-    return advanceSteps(alarm, steps, ages)
+    return advanceSteps(chain(ages), steps, ages)
   }
   clock.set(offsetMs)
   expect([10 * minute - 1, 1, 5 * minute - 1, 1, minute].map(dueAfter)).toEqual([0, 1, 1, 2, 3])
@@ -50,24 +55,38 @@ test.each([0, year, -year])('steps and expiry ignore a wall clock that is off by
 test.each([year, -year])('ages survive a crash, after which the clocks differ by %i ms', (offsetMs) => {
   const { clock, ages, start } = node()
   clock.advance(10 * minute)
-  advanceSteps(alarm, steps, ages)
+  advanceSteps(chain(ages), steps, ages)
   clock.advance(minute)
   ages.save()
   const restarted = start(new TestClock(clock.now() + offsetMs))
-  expect([restarted.ages.ageMs('a'), restarted.ages.ageMs('a', 1)]).toEqual([11 * minute, minute])
-  restarted.ages.forget('a')
+  expect([restarted.ages.ageMs('p a'), restarted.ages.ageMs('p a', 1)]).toEqual([11 * minute, minute])
+  restarted.ages.sweep(new Set())
+  restarted.clock.advance(11 * minute)
+  restarted.ages.sweep(new Set())
   restarted.ages.save()
-  expect(start().ages.ageMs('a')).toBe(0)
+  expect(start().ages.ageMs('p a')).toBe(0)
 })
 
-test('a step that another node posted starts the delay of the next; taken alarms and escalations have no steps', () => {
+test('a step that another node posted starts the delay of the next, unless it is empty', () => {
   const { clock, ages } = node()
-  expect(advanceSteps({ ...alarm, step: 1 }, steps, ages)).toBe(1)
+  expect(advanceSteps(chain(ages, 1), steps, ages)).toBe(1)
   clock.advance(5 * minute)
-  expect(advanceSteps({ ...alarm, step: 1 }, steps, ages)).toBe(2)
-  clock.advance(year)
-  expect(advanceSteps({ ...alarm, taken: { personNo: 1, at: 0 } }, steps, ages)).toBe(0)
-  expect(advanceSteps({ ...alarm, escalates: 'b' }, steps, ages)).toBe(0)
+  expect(advanceSteps(chain(ages, 1), steps, ages)).toBe(2)
+  expect(advanceSteps(chain(ages, 1), steps.with(1, { afterMs: 5 * minute, isEmpty: true }), ages)).toBe(3)
+})
+
+test('a shorter deadline counts from its own arrival, and never postpones the running one', () => {
+  const { clock, ages } = node()
+  const remainingAfter = (passedMs: number, withinMs: number) => {
+    clock.advance(passedMs)
+    ages.beginDeadline(alarm.id, withinMs)
+    return ages.remainingMs(alarm.id, withinMs) / minute
+  }
+  expect([
+    remainingAfter(6 * minute, 5 * minute),
+    remainingAfter(minute, 2 * minute),
+    remainingAfter(minute, 2 * minute),
+  ]).toEqual([4, 2, 1])
 })
 
 test('the repeat interval is a fifth of the deadline, within the limits of its priority', () => {

@@ -6,18 +6,20 @@ import type { Log } from '../../../log/log.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Logger } from '../../../platform/logger.ts'
+import { type Alarm, type HelpRequest, helpId, revisionId } from '../../../state/alarms/alarm.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
-import type { Setting } from '../../../state/settings/table.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import type { AlarmAges } from './alarm-ages.ts'
-import type { AlarmBoard, BoardAlarm } from './alarm-board.ts'
+import type { AlarmBoard } from './alarm-board.ts'
 import { advanceSteps, hasExpired } from './alarm-deadlines.ts'
+import { EscalationPlan } from './escalation-plan.ts'
+import { escalationText } from './escalation-text.ts'
 
 const escalationLimits = {
   retryMs: 1000,
-  /** After a rejection that an administrator has to resolve, such as an archived target channel. */
+  /** After a rejection that an administrator has to resolve. */
   rejectedRetryMs: 60_000,
   /** A connected site leaves a step to the core for this long. The core may have learned of the alarm later than the site. */
   siteGraceMs: 2000,
@@ -37,8 +39,9 @@ export interface EscalatorOptions {
 }
 
 interface Escalation {
-  /** The original alarm's ID. */
-  original: string
+  /** The original alarm. */
+  alarm: Alarm
+  help: HelpRequest | null
   step: number
   /** ID of the target channel. */
   target: string
@@ -55,10 +58,14 @@ interface Attempt {
 export const escalationClientId = (original: string, step: number, target: string): string =>
   `escalation-${createHash('sha256').update(`${original} ${step} ${target}`).digest('base64url')}`
 
+/** Each revision and each request for help has its own escalations. */
+const subjectOf = (alarm: Alarm, help: HelpRequest | null): string =>
+  help === null ? revisionId(alarm) : `${alarm.id} ${helpId(help)}`
+
 /** Posts the escalation steps that are due, and expires alarms. */
 export class Escalator {
   readonly #o: EscalatorOptions
-  /** By alarm ID, then by step and target. */
+  /** By subject, then by step and target. */
   readonly #attempts = new Map<string, Map<string, Attempt>>()
   #expireAt = Number.NEGATIVE_INFINITY
 
@@ -68,38 +75,43 @@ export class Escalator {
 
   /** @throws HoldfastError after checking every alarm, while a step cannot be posted */
   check(): void {
-    const { board, ages, directory, standing } = this.#o
-    for (const id of this.#attempts.keys()) if (!board.open.has(id)) this.#attempts.delete(id)
+    const { board, ages, standing } = this.#o
+    const plan = new EscalationPlan(this.#o)
+    const subjects = new Set<string>()
     const outage = standing.readOnly() ?? standing.unfit()
     const expired: string[] = []
     const errors: HoldfastError[] = []
-    for (const { alarm, ref } of board.open.values()) {
-      const policy = directory.settings.get(`alarms.policy.${ref.channel}`)
-      const due = advanceSteps(alarm, policy.steps, ages)
-      if (outage !== null) {
-        if (due > alarm.step)
+    for (const current of board.open.values()) {
+      const { alarm, ref } = current
+      const steps = plan.stepsOf(ref.channel)
+      for (const chain of steps.length === 0 ? [] : plan.chainsOf(current)) {
+        const { help, timer, postedStep } = chain
+        const due = advanceSteps(chain, steps, ages)
+        if (due > 0) subjects.add(subjectOf(alarm, help))
+        if (outage !== null && due > postedStep)
           errors[0] ??= new HoldfastError('read-only', `An escalation is waiting. ${outage}`)
-        continue
+        for (let step = 1; step <= due && outage === null; step++)
+          if (!standing.home?.state.isLive || ages.ageMs(timer, step) >= escalationLimits.siteGraceMs)
+            errors.push(...this.#postMissing({ alarm, help, step }, steps[step - 1]?.targets ?? []))
       }
-      for (let step = 1; step <= due; step++) errors.push(...this.#postMissing(alarm, step, policy))
-      if (hasExpired(alarm, policy.steps, ages)) expired.push(alarm.id)
+      if (outage === null && hasExpired(alarm, steps, ages)) expired.push(alarm.id)
     }
+    for (const subject of this.#attempts.keys()) if (!subjects.has(subject)) this.#attempts.delete(subject)
     if (expired.length > 0 && standing.leads()) this.#expire(expired)
     if (errors.length > 0) throw errors[0]
   }
 
   /** Checks every target of a step, because the node that began it may have failed, or be a site that lacks some channels. */
   #postMissing(
-    { id: original, channelNo }: BoardAlarm['alarm'],
-    step: number,
-    policy: Setting<'alarms.policy.'>,
+    { alarm, help, step }: Omit<Escalation, 'target'>,
+    targets: readonly string[],
   ): HoldfastError[] {
-    const { ages, directory, standing, clock } = this.#o
-    if (standing.home?.state.isLive && ages.ageMs(original, step) < escalationLimits.siteGraceMs) return []
+    const { directory, clock } = this.#o
     const errors: HoldfastError[] = []
-    const attempts = this.#attempts.get(original) ?? new Map<string, Attempt>()
-    this.#attempts.set(original, attempts)
-    for (const target of policy.steps[step - 1]?.targets ?? []) {
+    const subject = subjectOf(alarm, help)
+    const attempts = this.#attempts.get(subject) ?? new Map<string, Attempt>()
+    this.#attempts.set(subject, attempts)
+    for (const target of targets) {
       const key = `${step} ${target}`
       const channel = directory.channels.get(target)
       const attempt = attempts.get(key) ?? { retryAt: -Infinity, error: null }
@@ -108,14 +120,15 @@ export class Escalator {
       if (attempt.retryAt > clock.monotonic()) continue
       attempts.set(key, attempt)
       attempt.retryAt = Infinity
-      this.#post({ original, step, target }, policy).then(
-        () => {
+      this.#post({ alarm, help, step, target }).then(
+        (isPosted) => {
+          if (!isPosted) attempt.retryAt = -Infinity
           attempt.error = null
         },
         (cause: Error) => {
           const code = cause instanceof HoldfastError ? cause.code : 'busy'
           const { retryMs, rejectedRetryMs } = escalationLimits
-          const source = directory.channelsByNo.get(channelNo)?.name
+          const source = directory.channelsByNo.get(alarm.channelNo)?.name
           const message = `Escalation step ${step} of #${source} cannot be posted to #${channel.name}. ${cause.message}`
           attempt.retryAt = clock.monotonic() + (isTransient(code) ? retryMs : rejectedRetryMs)
           attempt.error = new HoldfastError(code, message, { cause })
@@ -125,28 +138,41 @@ export class Escalator {
     return errors
   }
 
-  async #post({ original, step, target }: Escalation, policy: Setting<'alarms.policy.'>): Promise<void> {
+  /** @returns false if the alarm has changed meanwhile, or its text has not arrived */
+  async #post({ alarm, help, step, target }: Escalation): Promise<boolean> {
     const { board, directory, conversations, log, standing } = this.#o
-    const clientId = escalationClientId(original, step, target)
-    if (board.overlay.get(alarmId({ from: policy.senderId ?? '', id: clientId })) !== undefined) return
+    const policy = directory.settings.get(`alarms.policy.${directory.channelsByNo.get(alarm.channelNo)?.id}`)
+    const subject = subjectOf(alarm, help)
+    const clientId = escalationClientId(subject, step, target)
+    if (board.overlay.get(alarmId({ from: policy.senderId ?? '', id: clientId })) !== undefined) return true
     // A member that is catching up may not have applied the acknowledgement yet.
     if (standing.home === null) await log.readIndex()
-    const current = board.open.get(original)
+    const current = board.open.get(alarm.id)
     const sender = directory.people.get(policy.senderId ?? '')
-    if (current === undefined || current.alarm.taken !== null || sender === undefined) return
+    const plan = new EscalationPlan(this.#o)
+    if (current?.data === undefined || sender === undefined) return false
+    if (!plan.chainsOf(current).some((chain) => subjectOf(current.alarm, chain.help) === subject))
+      return false
+    const { revision } = current.alarm
     const by = { personNo: sender.no, personId: sender.id, sessionId: deviceSession, edge: undefined }
     const message = {
       channel: target,
       id: clientId,
-      body: escalationText(directory, current, step),
+      body: escalationText(directory, current, { step, help, missing: [...plan.missing(current)] }),
       ack: { withinMs: policy.steps[step]?.afterMs ?? current.alarm.ack.withinMs, from: 'any' } as const,
-      escalates: { ...current.ref, step },
+      escalates: {
+        ...current.ref,
+        step,
+        ...(revision !== null && { revision }),
+        ...(help && { help: helpId(help) }),
+      },
     }
     await new Promise<void>((resolve, reject) =>
       conversations.send({ ...by, ownRead: new Map(), closed: false }, message, (error) =>
         error === null ? resolve() : reject(error),
       ),
     )
+    return true
   }
 
   #expire(ids: string[]): void {
@@ -157,10 +183,4 @@ export class Escalator {
       .propose('alarm.expire', systemActor, { ids: ids.slice(0, escalationLimits.expiredPerCommand) })
       .catch((error: unknown) => logger.debug({ err: error }, 'alarms will be expired later'))
   }
-}
-
-function escalationText(directory: Directory, { alarm, text }: BoardAlarm, step: number): string {
-  const channel = directory.channelsByNo.get(alarm.channelNo)?.name
-  const sender = directory.peopleByNo.get(alarm.senderNo)?.displayName
-  return `Unacknowledged alarm from ${sender} in #${channel} (escalation step ${step}): ${text}`
 }

@@ -1,15 +1,23 @@
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { MessageData } from '@holdfast/api/contract/message-data'
-import type { Acknowledgement, Alarm } from '../../../state/alarms/alarm.ts'
-import { admitAlarmOperation, audienceOf, isAlarmOperation } from '../../../state/alarms/alarm-access.ts'
+import { editedData, type MessageData } from '@holdfast/api/contract/message-data'
+import {
+  type Acknowledgement,
+  type Alarm,
+  type Answer,
+  covers,
+  type Origin,
+  queuedPositions,
+} from '../../../state/alarms/alarm.ts'
+import { admitAlarmOperation, isAlarmOperation, shownAlarm } from '../../../state/alarms/alarm-access.ts'
 import { alarmMessageOf } from '../../../state/alarms/alarm-message.ts'
 import { AlarmOverlay } from '../../../state/alarms/alarm-overlay.ts'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
-import { AlarmRules } from '../../../state/alarms/alarm-rules.ts'
+import { rulesFor } from '../../../state/alarms/alarm-rules.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { PendingEffect } from '../../../state/effects.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
+import { type AlarmContent, storedContent } from './alarm-content.ts'
 
 export interface QueuedAlarmsOptions {
   directory: Directory
@@ -17,30 +25,26 @@ export interface QueuedAlarmsOptions {
   conversations: Pick<Conversations, 'sentBefore'>
 }
 
-export interface AlarmContent {
-  body: string
-  data?: MessageData
-}
-
 export const concernsAlarms = ({ name, data }: PendingEffect): boolean =>
   name === 'send'
     ? data?.ack !== undefined || data?.alarmKey !== undefined
-    : name === 'delete' || isAlarmOperation(name)
+    : name === 'delete' || name === 'edit' || isAlarmOperation(name)
 
 /** The stored alarms with a site's queued operations applied in order. On a core node, the queue is always empty. */
 export class QueuedAlarms extends AlarmOverlay {
   readonly #o: QueuedAlarmsOptions
-  readonly #rules: AlarmRules
   /** The ID of the alarm that each queued message opened or joined, by the message's `alarmId`. */
   readonly #alarmOfMessage = new Map<string, string>()
+  /** The texts of queued messages and edits, by channel number and the message's position. */
   readonly #contents = new Map<string, AlarmContent>()
+  /** The positions of queued messages and edits, by sender number and client ID. */
+  readonly #positions = new Map<string, number>()
   /** IDs of the alarms that the current operation has changed. */
   #changed = new Set<string>()
 
   constructor(options: QueuedAlarmsOptions) {
     super(options.rows)
     this.#o = options
-    this.#rules = new AlarmRules(this, audienceOf(options.directory))
   }
 
   /** @returns the IDs of the alarms that the operation changed */
@@ -57,20 +61,33 @@ export class QueuedAlarms extends AlarmOverlay {
     return id === undefined ? undefined : this.get(id)
   }
 
-  /** Undefined: an edge node has not received the message yet. */
-  content({ id, channelNo, seq }: Alarm): AlarmContent | undefined {
-    return seq === 0 ? this.#contents.get(id) : this.#o.rows.message(channelNo, seq)
+  /**
+   * An alarm with its current text. An edge node receives an alarm's row before its entries. Until it has both, the alarm keeps
+   * the revision of the text that it has, so that nobody acknowledges content that they were not shown.
+   */
+  withContent(
+    latest: Alarm,
+    previous?: Alarm,
+  ): { alarm: Alarm; content: AlarmContent | undefined; isComplete: boolean } {
+    const { channelNo, revisionSeq } = latest
+    const head = this.#o.directory.channelsByNo.get(channelNo)?.head ?? 0
+    const isAhead = revisionSeq !== null && revisionSeq > head && revisionSeq < queuedPositions
+    const { revision = null, textSeq = null } = previous ?? {}
+    const alarm = isAhead ? { ...latest, revision, textSeq } : latest
+    const position =
+      alarm.textSeq ?? (alarm.seq || this.positionOf(alarm, alarm.id.slice(alarm.id.indexOf(' ') + 1)))
+    const content = this.#contents.get(`${channelNo} ${position}`) ?? storedContent(this.#o.rows, alarm)
+    return { alarm, content, isComplete: content !== undefined && !isAhead }
   }
 
   acknowledgements(id: string): Acknowledgement[] {
     const queued = [...(this.added.get(id)?.values() ?? [])]
-    const all = [...queued, ...this.#o.rows.acknowledgements(id)]
+    const all = [...queued, ...(this.revised.has(id) ? [] : this.#o.rows.acknowledgements(id))]
     return [...new Map(all.map((each) => [each.personNo, each])).values()]
   }
 
-  override create(alarm: Alarm, recipients: readonly number[]): void {
-    super.create(alarm, recipients)
-    this.#changed.add(alarm.id)
+  override positionOf(origin: Origin, clientId: string): number | undefined {
+    return this.#positions.get(`${origin.senderNo} ${clientId}`) ?? super.positionOf(origin, clientId)
   }
 
   override update(alarm: Alarm): void {
@@ -83,6 +100,17 @@ export class QueuedAlarms extends AlarmOverlay {
     this.#changed.add(alarm.id)
   }
 
+  /** Chosen for each operation, because the core may be updated while this node runs. */
+  get #rules() {
+    return rulesFor(this, this.#o.directory)
+  }
+
+  #place({ personNo, clientId }: PendingEffect): number {
+    const position = queuedPositions + this.#positions.size + 1
+    this.#positions.set(`${personNo} ${clientId}`, position)
+    return position
+  }
+
   #post(entry: PendingEffect): void {
     const { directory, conversations } = this.#o
     const { personNo, channelNo, clientId, at, body, data } = entry
@@ -92,11 +120,36 @@ export class QueuedAlarms extends AlarmOverlay {
     // The core's rows arrive before the message leaves the outbox.
     if (this.#o.rows.get(alarmId({ from, id: clientId })) !== undefined) return
     if (conversations.sentBefore(channel, personNo, clientId) !== null) return
-    const message = alarmMessageOf(entry, { from, seq: 0, at }, this)
+    const position = this.#place(entry)
+    const message = alarmMessageOf(entry, { seq: 0, position, at }, this, directory)
     const id = message && this.#rules.post(message)
     if (!message || !id) return
     this.#alarmOfMessage.set(message.id, id)
-    if (id === message.id) this.#contents.set(id, { body, data: data as MessageData })
+    this.#contents.set(`${channelNo} ${position}`, { body, data: data as MessageData })
+  }
+
+  #edit(entry: PendingEffect, alarm: Alarm): void {
+    const { channelNo, personNo, clientId, queued, target, at, body, data } = entry
+    const isStored = alarm.revision === clientId || this.positionOf(alarm, clientId) !== undefined
+    const textSeq = (queued ? this.positionOf(alarm, queued.id) : target) ?? 0
+    const key = `${channelNo} ${textSeq}`
+    const before = this.#contents.get(key) ?? this.#o.rows.message(channelNo, textSeq)
+    if (isStored || personNo !== alarm.senderNo || body === before?.body) return
+    this.#contents.set(key, { body, data: editedData(before?.data, data) ?? {} })
+    this.#rules.edit?.(alarm.id, { clientId, position: this.#place(entry), textSeq, at })
+  }
+
+  #acknowledge(entry: PendingEffect, target: Alarm): void {
+    const { personNo, at, data } = entry
+    const alarm = shownAlarm(this, target, data?.shown)
+    const answer = data?.answer as Answer | undefined
+    const isOutdated = typeof data?.shown === 'string' && !covers(this, alarm, data.shown)
+    if (this.#isAdmitted(entry, alarm) && (!isOutdated || answer === 'help'))
+      this.#rules.acknowledge(
+        alarm.id,
+        { personNo, at: Math.max(at, alarm.at), site: null },
+        { answer, isOutdated },
+      )
   }
 
   #perform(entry: PendingEffect): void {
@@ -108,8 +161,9 @@ export class QueuedAlarms extends AlarmOverlay {
     if (name === 'delete') {
       const hasOpened = queued ? alarmId(queued) === alarm.id : target === alarm.seq
       if (hasOpened) this.#rules.close(alarm.id, 'cancelled', at, personNo)
-    } else if (!this.#isAdmitted(entry, alarm)) return
-    else if (name === 'acknowledge') this.#rules.acknowledge(alarm.id, { personNo, at, site: null })
+    } else if (name === 'edit') this.#edit(entry, alarm)
+    else if (name === 'acknowledge') this.#acknowledge(entry, alarm)
+    else if (!this.#isAdmitted(entry, alarm)) return
     else if (name === 'remind') this.#rules.remind(alarm.id, clientId)
     else this.#rules.close(alarm.id, 'cancelled', at, personNo)
   }
@@ -120,7 +174,7 @@ export class QueuedAlarms extends AlarmOverlay {
     const person = this.#o.directory.peopleByNo.get(entry.personNo)
     if (channel === undefined || person === undefined) return false
     try {
-      admitAlarmOperation(this, entry, alarm, { channel, person })
+      admitAlarmOperation(this, entry, alarm, { channel, person, directory: this.#o.directory })
       return true
     } catch (error) {
       if (error instanceof HoldfastError) return false

@@ -22,7 +22,7 @@ test('a single node keeps an alarm over a restart, repeats it, and posts each st
   expect(await nextRing(atAnna)).toMatchObject({ channel, mine: 'waiting' })
   await expect.poll(() => messageCounts(node, chief, targets)).toEqual([1, 1])
   const escalation = await nextRing(atChief)
-  expect(escalation.text).toMatch(/^Unacknowledged alarm .*step 1\): Pump 2 stopped$/)
+  expect(escalation.text).toMatch(/^Pump 2 stopped\n\nUnacknowledged alarm .*step 1\)\.$/)
   perform(atChief, 'acknowledge', escalation)
   expect(await nextAlarm(atAnna, ({ closed }) => closed !== null)).toMatchObject({
     text: 'Pump 2 stopped',
@@ -32,22 +32,38 @@ test('a single node keeps an alarm over a restart, repeats it, and posts each st
   expect((await chief.api.alarms.list.query()).alarms).toEqual([])
 })
 
-test('a step that cannot be posted raises an alert, and the next step is still posted', async () => {
+test('an empty step is skipped at once and raises an alert, as does an unanswered alarm', async () => {
   await using node = await startNode()
   const { chief, channel, targets } = await escalatingChannel(node)
   const { api } = node.owner
+  await api.alarmPolicy.set.mutate({ channel, steps: targets.map((target) => ({ afterMs: 3_600_000, channels: [target] })) })
   await api.channels.archive.mutate({ id: targets[0] ?? '' })
   await api.messages.post.mutate({ channel, text: 'Pump 2 stopped', ack: { withinMs: 1000, from: 'any' } })
-  const alert = async () =>
-    (await api.alerts.list.query()).alerts.find(({ code }) => code === 'job-failing:alarm-escalation')
-  await expect.poll(alert).toMatchObject({
-    level: 'alert',
-    message: expect.stringMatching(/step 1 of #.* cannot be posted to #.*archived/),
-  })
+  const alerts = async () =>
+    (await api.alerts.list.query()).alerts.flatMap(({ code }) => /^(alarm|escalation)-\w+/.exec(code)?.[0] ?? []).sort()
+  await expect.poll(alerts).toEqual(['alarm-unanswered', 'escalation-empty'])
   expect(await messageCounts(node, chief, targets)).toEqual([0, 1])
   const atChief = await node.connect(chief)
   perform(atChief, 'acknowledge', await nextRing(atChief))
-  await expect.poll(alert).toBeUndefined()
+  await expect.poll(alerts).toEqual(['escalation-empty'])
+})
+
+test('a roll call escalates a request for help at once, and the missing names at its deadline', async () => {
+  await using node = await startNode()
+  const { anna, ben, chief, channel } = await escalatingChannel(node)
+  const { api } = node.owner
+  const [atAnna, atChief] = [await node.connect(anna), await node.connect(chief)]
+  const call = (withinMs) => api.messages.post.mutate({ channel, text: 'Evacuate', ack: { withinMs, from: 'all', rollCall: true } })
+  const { seq } = await call(3_600_000)
+  atAnna.send({ t: 'acknowledge', channel, id: nextId(), seq, answer: 'help' })
+  perform(atChief, 'acknowledge', await nextAlarm(atChief, ({ text }) => text.includes('needs help.\n\nEvacuate')))
+  const board = async () =>
+    Object.fromEntries((await api.alarms.recipients.query({ channel, seq })).recipients.map((row) => [row.personId, row]))
+  await expect.poll(board).toMatchObject({ [anna.id]: { needsHelp: true }, [ben.id]: { acknowledged: false }, [chief.id]: { viaEscalation: true } })
+
+  atAnna.send({ t: 'acknowledge', channel, id: nextId(), seq: (await call(1000)).seq, answer: 'safe' })
+  const { text } = await nextAlarm(atChief, ({ text }) => text.includes('No answer from 1 of 2'))
+  expect(text).toContain(`: ${(await board())[ben.id].displayName}.`)
 })
 
 test('a storm of 100 alarms a second is grouped, and acknowledgements cause a linear number of frames', async () => {

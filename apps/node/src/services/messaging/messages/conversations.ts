@@ -23,6 +23,7 @@ import {
   admitEscalation,
   isAlarmOperation,
   notAnAlarm,
+  shownAlarm,
 } from '../../../state/alarms/alarm-access.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Stored } from '../../../state/apply/entries.ts'
@@ -238,10 +239,14 @@ export class Conversations {
     // A node may lag behind the client, and an edge node may lack old messages.
     const row = rule.target === null ? undefined : this.target.get(messageKey(channelNo, target))
     // The state machine knows only the account's role, so an offline session is checked here in full.
-    if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(operation, row, by)
+    if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(operation, row, by, directory)
     if (row === undefined || !isAlarmOperation(name)) return
     const alarm = this.alarms.ofMessage(channelNo, target)
-    if (alarm !== undefined) admitAlarmOperation(this.alarms, operation, alarm, by)
+    if (alarm !== undefined)
+      admitAlarmOperation(this.alarms, operation, shownAlarm(this.alarms, alarm, operation.data?.shown), {
+        ...by,
+        directory,
+      })
     // An edge node lacks the state of old alarms.
     else if (this.alarms.message(channelNo, target)?.data?.ack === undefined) throw notAnAlarm(target)
   }

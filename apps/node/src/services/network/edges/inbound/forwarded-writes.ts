@@ -366,6 +366,11 @@ export class ForwardedWrites {
     const participant = isOffline ? { ...speaker.participant, isOffline } : speaker.participant
     log.admit(participant.lane ?? person.id)
     if (writtenAt === null) conversations.perform(participant, frame, settled)
+    else if (frame.t === 'acknowledge')
+      conversations.perform(participant, frame, settled, {
+        writtenAt,
+        seen: this.#o.firstHead?.(channelNo) ?? 0,
+      })
     else {
       const isChecked = operations[frame.t].revises && operation.queued === undefined
       const seen = isChecked ? this.#seenBy(writer, channelNo) : undefined

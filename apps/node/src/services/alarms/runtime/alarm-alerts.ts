@@ -1,0 +1,117 @@
+/** Alerts about alarms that reach nobody. Staff outside the channel read them, so they never contain an alarm's text. */
+import { priorities } from '@holdfast/api/contract/names'
+import type { Alert } from '@holdfast/api/contract/overview'
+import type { Standing } from '../../../data/standing.ts'
+import type { Alerts } from '../../../platform/alerts.ts'
+import { revisionId } from '../../../state/alarms/alarm.ts'
+import { lifecycleLimits } from '../../../state/alarms/alarm-lifecycle.ts'
+import type { Directory } from '../../../state/directory.ts'
+import type { AlarmAges } from './alarm-ages.ts'
+import type { AlarmBoard, BoardAlarm } from './alarm-board.ts'
+import { EscalationPlan } from './escalation-plan.ts'
+
+const alertLimits = {
+  /** The time for an answer to the last step, and for a recipient to become reachable. */
+  patienceMs: 60_000,
+  /** Open alarms of one sender in one channel. */
+  flood: 1000,
+} as const
+
+export interface AlarmAlertsOptions {
+  board: Pick<AlarmBoard, 'open'>
+  ages: AlarmAges
+  directory: Directory
+  alerts: Pick<Alerts, 'raise' | 'clear'>
+  standing: Pick<Standing, 'home' | 'leads'>
+  /** Whether a device of this recipient would ring for the alarm now. */
+  canRing(current: BoardAlarm, personNo: number): boolean
+}
+
+type Finding = Pick<Alert, 'level' | 'code' | 'message'>
+
+export class AlarmAlerts {
+  readonly #o: AlarmAlertsOptions
+  #raised = new Set<string>()
+
+  constructor(options: AlarmAlertsOptions) {
+    this.#o = options
+  }
+
+  /** The leader reports for the facility, and an edge node for its site during an outage. */
+  check(): void {
+    const { alerts, standing } = this.#o
+    const plan = new EscalationPlan(this.#o)
+    const leads = standing.home === null && standing.leads()
+    const found = leads ? [...this.#emptySteps(plan), ...this.#floods()] : []
+    if (leads || standing.home?.state.isLive === false) found.push(...this.#unanswered(plan))
+    const codes = new Set(found.map(({ code }) => code))
+    for (const code of this.#raised) if (!codes.has(code)) alerts.clear(code)
+    for (const { level, code, message } of found) alerts.raise(level, code, message)
+    this.#raised = codes
+  }
+
+  *#emptySteps(plan: EscalationPlan): Generator<Finding> {
+    for (const { id, name, kind, archivedAt } of this.#o.directory.channels.values()) {
+      if (kind === 'direct' || archivedAt !== null) continue
+      const empty = plan.stepsOf(id).flatMap(({ isEmpty }, index) => (isEmpty ? index + 1 : []))
+      if (empty.length === 0) continue
+      const [steps, reach, are] = empty.length === 1 ? ['step', 'reaches', 'is'] : ['steps', 'reach', 'are']
+      const message = `Escalation ${steps} ${empty.join(', ')} of #${name} ${reach} nobody and ${are} skipped. A manager of the channel can correct the targets in its alarm settings.`
+      yield { level: 'alert', code: `escalation-empty:${name}`, message }
+    }
+  }
+
+  *#floods(): Generator<Finding> {
+    const { board, directory } = this.#o
+    if (board.open.size < alertLimits.flood) return
+    const groups = Map.groupBy(board.open.values(), ({ ref }) => `${ref.channel} ${ref.from}`)
+    const senders = [...groups.values()].flatMap((all) =>
+      all.length < alertLimits.flood ? [] : (directory.people.get(all[0]?.ref.from ?? '')?.name ?? []),
+    )
+    const message = `At least ${alertLimits.flood} alarms from ${[...new Set(senders)].join(', ')} are open in a channel. Beyond ${lifecycleLimits.openAlarms}, the oldest expire unacknowledged.`
+    if (senders.length > 0) yield { level: 'alert', code: 'alarm-flood', message }
+  }
+
+  #unanswered(plan: EscalationPlan): Finding[] {
+    const { board, directory } = this.#o
+    const found = new Map<string, Finding>()
+    // An alert about a ringing alert would sustain itself.
+    const alertSender = directory.settings.get('alerts.config').senderId
+    for (const current of board.open.values()) {
+      const { alarm, ref } = current
+      const channel = directory.channels.get(ref.channel)
+      const name = channel?.kind === 'direct' ? null : channel?.name
+      const code = `alarm-unanswered:${name ?? ref.channel}`
+      if (ref.from === alertSender || found.get(code)?.level === 'alert') continue
+      const problem = this.#problemOf(current, plan)
+      if (problem === null) continue
+      const sender = directory.people.get(ref.from)?.displayName
+      const message = `An alarm from ${sender} in ${name ? `#${name}` : 'a direct conversation'} ${problem}.`
+      const isUrgent = priorities[alarm.priority] === 'urgent' || alarm.help.length > 0
+      found.set(code, { level: isUrgent ? 'alert' : 'warning', code, message })
+    }
+    return [...found.values()]
+  }
+
+  /** Null: the alarm is answered, or a recipient or an escalation step may still answer in time. */
+  #problemOf(current: BoardAlarm, plan: EscalationPlan): string | null {
+    const { ages, canRing } = this.#o
+    const { alarm, ref } = current
+    const { patienceMs } = alertLimits
+    const lastStep = plan.stepsOf(ref.channel).findLastIndex(({ isEmpty }) => !isEmpty) + 1
+    for (const { timer, hasStarted, help } of plan.chainsOf(current)) {
+      if (lastStep > 0 && ages.ageMs(timer, lastStep) < Math.min(alarm.ack.withinMs, patienceMs)) continue
+      if (help !== null) return 'has a request for help that nobody has taken'
+      if (alarm.taken !== null)
+        return hasStarted && alarm.ack.rollCall ? 'is an overdue roll call with missing people' : null
+      if (lastStep > 0) return 'is unacknowledged after its last escalation step'
+      if (plan.missing(current).next().done)
+        return 'reached nobody: it has no recipients and nobody to escalate to'
+      if (hasStarted) return 'is overdue, and has nobody to escalate to'
+      const hasWaited = ages.ageMs(revisionId(alarm)) >= patienceMs
+      if (hasWaited && ![...plan.missing(current)].some((personNo) => canRing(current, personNo)))
+        return 'rings nobody: no recipient is reachable, and it has nobody to escalate to'
+    }
+    return null
+  }
+}

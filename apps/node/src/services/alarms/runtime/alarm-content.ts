@@ -1,0 +1,42 @@
+/** The current text of a stored alarm. */
+import { limits } from '@holdfast/api/contract/limits'
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import type { Alarm } from '../../../state/alarms/alarm.ts'
+import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
+import { alarmText } from '../../../state/alarms/alarm-view.ts'
+
+/** The newest messages that are read for an alarm that 0.3.0 grouped. */
+const groupedMessages = 200
+
+export interface AlarmContent {
+  body: string
+  data?: MessageData
+}
+
+/** Undefined: an edge node has not received the message yet. */
+export function storedContent(rows: AlarmRows, alarm: Alarm): AlarmContent | undefined {
+  const { channelNo, seq, textSeq, closed, grouped, reportedAt } = alarm
+  const content = rows.message(channelNo, textSeq ?? seq)
+  if (content === undefined || closed !== null || grouped === 0) return content
+  if (reportedAt === null) return allTexts(rows, alarm, content)
+  // After a deletion, the previous message is the current one again.
+  return content.body === '' ? rows.message(channelNo, rows.joinedSeqs(alarm, 1)[0] ?? seq) : content
+}
+
+/** The rules of 0.3.0 group different faults, so such an alarm lists them, newest first. */
+function allTexts(
+  rows: AlarmRows,
+  alarm: Alarm,
+  { data: { format: _, ...data } = {} }: AlarmContent,
+): AlarmContent {
+  const seqs = [...rows.joinedSeqs(alarm, groupedMessages), alarm.seq]
+  const texts = [...new Set(seqs.map((seq) => alarmText(rows.message(alarm.channelNo, seq))))]
+  let bytes = 0
+  const shown = texts.filter((text, index) => {
+    bytes += Buffer.byteLength(text) + 2
+    return index === 0 || bytes <= limits.bodyBytes
+  })
+  if (shown.length < texts.length || alarm.grouped > groupedMessages)
+    shown.push('… The channel has more messages of this alarm.')
+  return { body: shown.join('\n\n'), data }
+}

@@ -1,0 +1,64 @@
+import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
+import { mentionsUser } from '@holdfast/api/contract/mentions'
+import { priorities } from '@holdfast/api/contract/names'
+import { notifies } from '@holdfast/api/contract/notifications'
+import type { ChannelPreferences } from '@holdfast/api/contract/preferences'
+import type Database from 'better-sqlite3'
+import type { Clock } from '../../../platform/clock.ts'
+import { senderIdOf } from '../../../state/alarms/alarm.ts'
+import { isDirectGroup } from '../../../state/direct-pairs.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
+import type { Presence } from '../../devices/presence/presence.ts'
+import type { BoardAlarm } from './alarm-board.ts'
+
+export interface AlarmReachOptions {
+  directory: Directory
+  db: Database.Database
+  clock: Pick<Clock, 'now'>
+  presence: Pick<Presence, 'reachOf'>
+}
+
+type Ringing = Pick<BoardAlarm, 'alarm' | 'data'>
+
+/** Whether an alarm would ring a recipient now. */
+export class AlarmReach {
+  readonly #o: AlarmReachOptions
+  readonly #preferences: Database.Statement<[string, string], { value: string }>
+
+  constructor(options: AlarmReachOptions) {
+    this.#o = options
+    this.#preferences = options.db.prepare(preferenceSql)
+  }
+
+  of(current: Ringing, personNo: number): Pick<AlarmRecipient, 'reachable' | 'silenced'> {
+    const { directory, presence } = this.#o
+    if (!this.notifies(current, personNo)) return { reachable: null, silenced: true }
+    return { reachable: presence.reachOf(directory.peopleByNo.get(personNo)?.id ?? '') }
+  }
+
+  /** Applies the user's notification rules. */
+  notifies({ alarm, data }: Ringing, personNo: number): boolean {
+    const { directory, clock } = this.#o
+    const priority = priorities[alarm.priority]
+    if (priority === 'urgent') return true
+    const personId = directory.peopleByNo.get(personNo)?.id ?? ''
+    const channel = directory.channelsByNo.get(alarm.channelNo)
+    const read = (scope: string): ChannelPreferences & AccountPreferences =>
+      JSON.parse(this.#preferences.get(personId, scope)?.value ?? '{}')
+    const entry = {
+      kind: 'text',
+      from: senderIdOf(alarm),
+      priority,
+      data: { ...data, ack: alarm.ack },
+    } as const
+    const recipient = {
+      personId,
+      level: read(channel?.id ?? '').notify,
+      quietHours: read(accountScope).quietHours,
+      isDirect: channel?.kind === 'direct' && !isDirectGroup(channel),
+      isMentioned: mentionsUser(entry, { id: personId, groups: directory.groupIdsOf(personId) }),
+    }
+    return notifies(entry, recipient, clock.now())
+  }
+}

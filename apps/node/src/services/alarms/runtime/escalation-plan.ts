@@ -1,0 +1,80 @@
+import type { StoredStep } from '../../../state/alarm-policy.ts'
+import { timerOf } from '../../../state/alarms/alarm.ts'
+import { audienceOf } from '../../../state/alarms/alarm-access.ts'
+import { may } from '../../../state/conversation.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
+import type { AlarmAges } from './alarm-ages.ts'
+import type { BoardAlarm } from './alarm-board.ts'
+import { type Chain, helpTimer } from './alarm-deadlines.ts'
+
+export interface PlannedStep extends Pick<StoredStep, 'afterMs' | 'targets'> {
+  isEmpty: boolean
+}
+
+/** The escalations that open alarms need, and the people whom they reach. It caches memberships, so use it for 1 pass only. */
+export class EscalationPlan {
+  readonly #directory: Directory
+  readonly #ages: AlarmAges
+  readonly #hasLifecycle: boolean
+  readonly #members = new Map<number, Set<number>>()
+  readonly #steps = new Map<string, PlannedStep[]>()
+
+  constructor({ directory, ages }: { directory: Directory; ages: AlarmAges }) {
+    this.#directory = directory
+    this.#ages = ages
+    this.#hasLifecycle = coreSupports(directory, 'alarmLifecycle')
+  }
+
+  /** A channel's steps, without the targets that reach nobody. A site assumes that an unreplicated target reaches someone. */
+  stepsOf(channelId: string): PlannedStep[] {
+    const known = this.#steps.get(channelId)
+    if (known !== undefined) return known
+    const { settings, people, channels } = this.#directory
+    const policy = settings.get(`alarms.policy.${channelId}`)
+    const sender = people.get(policy.senderId ?? '')
+    const reachesSomeone = (id: string) => {
+      const channel = channels.get(id)
+      return (
+        channel === undefined ||
+        (sender !== undefined && may('send', channel, sender) && this.#membersOf(channel.no).size > 0)
+      )
+    }
+    const steps = policy.steps.map(({ afterMs, targets: all }) => {
+      const targets = all.filter(reachesSomeone)
+      return { afterMs, targets, isEmpty: targets.length === 0 }
+    })
+    this.#steps.set(channelId, steps)
+    return steps
+  }
+
+  /** The chains that nobody has taken yet. */
+  chainsOf(current: BoardAlarm): Chain[] {
+    const { alarm } = current
+    if (alarm.escalates !== null) return []
+    const chains = alarm.help.flatMap((help): Chain[] =>
+      help.takenBy === undefined
+        ? [{ timer: helpTimer(alarm, help), hasStarted: true, postedStep: 0, help }]
+        : [],
+    )
+    const isAnyoneMissing = this.missing(current).next().done === false
+    if (alarm.taken !== null && (!this.#hasLifecycle || alarm.isEscalationTaken || !isAnyoneMissing))
+      return chains
+    const timer = timerOf(alarm)
+    const hasStarted = !isAnyoneMissing || this.#ages.remainingMs(timer, alarm.ack.withinMs) === 0
+    return [...chains, { timer, hasStarted, postedStep: alarm.step, help: null }]
+  }
+
+  /** The recipients who can still answer and have not. */
+  *missing({ alarm, recipients, acknowledged }: BoardAlarm): Generator<number> {
+    const members = this.#membersOf(alarm.channelNo)
+    for (const personNo of recipients)
+      if (members.has(personNo) && !acknowledged.has(personNo)) yield personNo
+  }
+
+  #membersOf(channelNo: number): Set<number> {
+    const members = this.#members.get(channelNo) ?? new Set(audienceOf(this.#directory).members(channelNo))
+    this.#members.set(channelNo, members)
+    return members
+  }
+}
