@@ -35,7 +35,7 @@ export type EdgeThreadCalls = SessionCalls & {
   store: { question: StateFrame[]; answer: Followed & { requeued: QueuedCount[]; unreturned: number } }
   keep: {
     question: {
-      entries: (Omit<NewEntry, 'writer'> & { sessionId: string | undefined })[]
+      entries: (Omit<NewEntry, 'writer'> & { sessionId: string | undefined; splitFrom?: unknown })[]
       voices: SessionProof[]
     }
     answer: Kept[]

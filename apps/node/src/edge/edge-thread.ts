@@ -10,6 +10,8 @@ import type { EdgeThreadCalls, FollowData } from './edge-thread-calls.ts'
 import type { StateFrame, WireRecord } from './link/protocol.ts'
 import { columnsOf } from './link/replicated-tables.ts'
 import { Outbox, type QueuedCount } from './outbox/outbox.ts'
+import { filesClientId } from './outbox/split-files.ts'
+import { Targets } from './outbox/targets.ts'
 import { keepUnreturned } from './outbox/undelivered-file.ts'
 import { Withdrawals } from './outbox/withdrawals.ts'
 import { asShown, undoneBy, writerOf } from './outbox/write-context.ts'
@@ -30,6 +32,7 @@ deriveFileUses(stateDb)
 const outbox = new Outbox(outboxDb)
 const purges = [purgeWal(stateDb, textTables), purgeWal(outboxDb, { waiting: 'command' })]
 const provisional = new ProvisionalChannels(stateDb, outbox)
+const targets = new Targets(outboxDb, state)
 const withdrawals = new Withdrawals(outboxDb, state)
 
 /** Each frame builds on those before. After one that failed, also with an earlier thread, home has to go on from `place`. */
@@ -91,6 +94,7 @@ answerCalls<EdgeThreadCalls>({
       outbox.keep(
         entries.map((entry) => ({
           ...entry,
+          isUrgent: entry.isUrgent || targets.revisesUrgent(parseOperation(entry.command)),
           writer: writerOf(
             state,
             { ...entry, channelNo: provisional.numberOf(entry.channelNo) },
@@ -104,10 +108,12 @@ answerCalls<EdgeThreadCalls>({
     withdraw: (deletion) => withdrawals.withdraw(deletion),
     sign: (signed) => {
       outbox.sign(signed)
+      outbox.sign({ ...signed, clientId: filesClientId(signed.clientId) })
       return null
     },
     waiting: ({ after, limit }) => outbox.after(after, limit),
-    nextBatch: ({ limit, skipped }) => outbox.nextBatch(limit, skipped),
+    nextBatch: ({ limit, skipped }) =>
+      outbox.nextBatch(limit, skipped, (command) => targets.queuedNo(parseOperation(command))),
     unstored: (limit) =>
       outbox
         .newest(limit)

@@ -143,6 +143,37 @@ it('queues files during an outage, through a crash and a courier, and delivers o
   await eventually('the refused file leaves the cache', async () => !existsSync(pathOf(program)))
 })
 
+it('forwards the text of an alarm and its all-clear while its photo waits for the file quota', async () => {
+  const { core, node, line, channel, ann, bo, cut } = await site(24)
+  const [edge] = await core.owner.api.edges.list.query()
+  const setQuota = (files: number | null) =>
+    core.owner.api.edges.line.mutate({ id: edge?.id ?? '', line: { hourlyKb: { files } } })
+  await setQuota(1)
+  const listener = await cut()
+  const photo = randomBytes(2 * mb)
+  const id = await upload(node, ann, photo, { name: 'leak.jpg' })
+  const sender = await node.connect(ann)
+  const keyed = { t: 'send', channel, alarmKey: 'leak', priority: 'normal' } as const
+  sender.send({ ...keyed, id: 'm1', body: 'Leak', files: [id], ack: { withinMs: 60_000, from: 'any' } })
+  sender.send({ ...keyed, id: 'm2', body: 'Sealed', allClear: true })
+  await listener.next('pending', (frame) => frame.id === 'm2')
+  await expectContent(node, bo, id, photo)
+
+  line.repair()
+  const atCore = core.api(ann.token)
+  const stored = (count: number) =>
+    eventually(`the core has ${count} messages`, async () => {
+      const { entries } = await atCore.messages.page.query({ channel, limit: 50 })
+      const texts = entries.filter(({ kind }) => kind === 'text')
+      return texts.length >= count && texts
+    })
+  expect((await stored(2)).map(({ body }) => body)).toEqual(['Leak', 'Sealed'])
+  expect((await atCore.alarms.list.query({ channel })).alarms).toEqual([])
+  await setQuota(null)
+  const [alarm, , files] = await stored(3)
+  expect(files).toMatchObject({ from: ann.id, target: alarm?.seq, files: [{ id }] })
+})
+
 it('keeps nothing when the cache is off', async () => {
   const { node, ann, cut, pathOf, post } = await site(0)
   const id = await upload(node, ann, randomBytes(1000), { name: 'a' })

@@ -163,6 +163,8 @@ export interface Writer {
   revision?: { seq: number; name?: string | undefined } | undefined
   /** Why the core refused one of its files, which makes the entry an undelivered message. */
   refusal?: string | undefined
+  /** The command of the message that it is a part of (split-files.ts). */
+  splitFrom?: unknown
 }
 
 /** The log command of an operation; if it has waited for the line, when it was written, the device's proof over it if it was asked for, and its writer. */

@@ -48,7 +48,7 @@ test('what waits on the disk goes home in the same order', () => {
   }))
   expect(outbox.keep(entries, [], () => null)).toEqual(written.map(() => 'new'))
   const bodies = (rows: { command: string }[]) => rows.map(({ command }) => JSON.parse(command)[3])
-  const next = () => outbox.nextBatch(10, { people: [], entries: [], channels: [] })
+  const next = () => outbox.nextBatch(10, { people: [], overQuota: [], entries: [], channels: [] })
   const first = next().rows
   outbox.answered(first.map(({ n }) => n))
   expect([...bodies(first), ...bodies(next().rows)]).toEqual(inOrder)

@@ -7,6 +7,8 @@ export type Readiness = 'blocks' | 'waits' | { refusal?: string | undefined }
 /** Files that must reach the core before the queued write that carries them; see services/files/site/queued-files.ts. */
 export interface Attachments {
   views(entry: Operation): FileView[]
+  /** The text and the files of an urgent message that would wait for an upload (split-files.ts); otherwise null. */
+  split(entry: Operation): [Operation, Operation] | null
   /** Whether it must pass through the outbox and cannot go by courier. Ask in the order of the queue. */
   needsLink(entry: Operation): boolean
   /** Starts the upload if necessary. Ask in the order of the queue. */

@@ -16,12 +16,21 @@ export interface Skipped {
   entries: number[]
   /** Urgent entries ignore this list. */
   channels: number[]
+  /** People whose entries are left out unless they are exempt from the quota. */
+  overQuota: number[]
+}
+
+export interface BatchRow extends QueuedWrite {
+  /** 1 if it ignores its author's quota: it is urgent, or precedes an urgent entry of the same author and channel. */
+  isExempt: 0 | 1
+  /** The number of the queued entry that it refers to. */
+  targetNo: number | undefined
 }
 
 /** The entries to forward next. An urgent batch has urgent entries and the earlier entries of their channels. */
 export interface Batch {
   isUrgent: boolean
-  rows: QueuedWrite[]
+  rows: BatchRow[]
 }
 
 export type QueuedCount = [personNo: number, channelNo: number, entries: number]
@@ -96,20 +105,25 @@ export class Outbox {
   }
 
   /** Always reads from the oldest entry, so that none overtakes an entry of its channel that was skipped before. */
-  nextBatch(limit: number, skipped: Skipped): Batch {
+  nextBatch(limit: number, skipped: Skipped, targetNoOf?: (command: string) => number | undefined): Batch {
     const lists = Object.entries(skipped).map(([name, list]) => [name, JSON.stringify(list)])
     const read = (sql: string) =>
       this.#db
-        .prepare(`${sql} ORDER BY n LIMIT @limit`)
-        .all({ ...Object.fromEntries(lists), limit }) as QueuedWrite[]
-    const select = `SELECT ${entryColumns} FROM waiting w WHERE ${notSkipped}`
+        .prepare<[object], Omit<BatchRow, 'targetNo'>>(`${sql} ORDER BY n LIMIT @limit`)
+        .all({ ...Object.fromEntries(lists), limit })
+        .map((row) => ({ ...row, targetNo: targetNoOf?.(row.command) }))
+    const select = (isExempt: string) =>
+      `SELECT ${entryColumns}, ${isExempt} AS isExempt FROM waiting w
+       WHERE ${notSkipped} AND (personNo ${notIn('overQuota')} OR isExempt)`
+    const upToLast = (where: string) => `n <= (SELECT coalesce(max(n), 0) FROM last WHERE ${where})`
+    const inChannel = 'last.channelNo = w.channelNo'
     // The first bound avoids a scan of the whole outbox when nothing is urgent.
     const urgent = read(
-      `WITH last AS MATERIALIZED (SELECT channelNo, max(n) AS n FROM waiting WHERE isUrgent = 1 AND ${notSkipped} GROUP BY 1)
-       ${select} AND n <= (SELECT coalesce(max(n), 0) FROM last) AND n <= (SELECT n FROM last WHERE last.channelNo = w.channelNo)`,
+      `WITH last AS MATERIALIZED (SELECT channelNo, personNo, max(n) AS n FROM waiting WHERE isUrgent = 1 AND ${notSkipped} GROUP BY 1, 2)
+       ${select(upToLast(`${inChannel} AND last.personNo = w.personNo`))} AND ${upToLast('1')} AND ${upToLast(inChannel)}`,
     )
     if (urgent.length > 0) return { isUrgent: true, rows: urgent }
-    return { isUrgent: false, rows: read(`${select} AND channelNo ${notIn('channels')}`) }
+    return { isUrgent: false, rows: read(`${select('0')} AND channelNo ${notIn('channels')}`) }
   }
 
   newest(limit: number): (QueuedWrite & NewEntry)[] {

@@ -62,6 +62,7 @@ async function site(
     tell: () => {},
     attachments: () => ({
       views: () => [],
+      split: () => null,
       needsLink: () => false,
       readiness: ({ clientId }) => (clientId === uploading ? 'blocks' : {}),
     }),

@@ -7,7 +7,13 @@ import type { Logger } from '../../platform/logger.ts'
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
 import type { Stored } from '../../state/apply/entries.ts'
 import type { Effect, PendingEffect } from '../../state/effects.ts'
-import { isUrgent, type Operation, operationText, parseOperation } from '../../state/operations/codec.ts'
+import {
+  encodeOperation,
+  isUrgent,
+  type Operation,
+  operationText,
+  parseOperation,
+} from '../../state/operations/codec.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import {
   type Answer,
@@ -20,7 +26,7 @@ import {
   type Writer,
 } from '../link/protocol.ts'
 import type { Attachments } from './attachments.ts'
-import type { Kept, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox.ts'
+import type { Batch, BatchRow, Kept, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox.ts'
 import { unreturnedText } from './undelivered-file.ts'
 
 /** Entries that are at home without an answer: as many as it answers in about this time, so that urgent ones are soon the next. */
@@ -54,7 +60,9 @@ export interface WriteQuota {
   charge(personNo: number, bytes: number): void
 }
 
-type Uploading = Record<'entries' | 'channels', number[]>
+/** Entries that wait for their files or their target, the channels that wait for an upload, and the authors who are over quota. */
+type Held = Omit<Skipped, 'people'>
+const nothingHeld = (): Held => ({ entries: [], channels: [], overQuota: [] })
 
 export interface QueuedWritesOptions {
   store: Pick<ThreadCalls<EdgeThreadCalls>, 'ask'>
@@ -82,7 +90,7 @@ export class QueuedWrites {
   readonly #muted = new Set<number>()
   /** Entries that home has put off, by number: until when, on the monotonic clock. */
   readonly #putOff = new Map<number, number>()
-  #toKeep: Unanswered[] = []
+  #toKeep: (Unanswered & Pick<Writer, 'splitFrom'>)[] = []
   #isReplaying = false
   #isDueAgain = false
   #atOnce = 100
@@ -110,8 +118,10 @@ export class QueuedWrites {
   precedes(entry: Operation): boolean {
     const { channelNo, personNo } = entry
     if (this.has(personNo) || this.#o.attachments?.()?.needsLink(entry)) return true
+    // It may refer to a queued alarm or edit of any author.
+    const mayDepend = entry.queued !== undefined || entry.name === 'acknowledge'
     for (const [no, channels] of this.#counts)
-      if (channels.has(channelNo) && !this.#muted.has(no)) return true
+      if (channels.has(channelNo) && (mayDepend || (!this.#muted.has(no) && this.#hasQuota(no)))) return true
     return false
   }
 
@@ -142,16 +152,22 @@ export class QueuedWrites {
 
   /** One flush to the disk for what came in the same turn; then its senders are told that it is kept. */
   keep(written: Unanswered): void {
-    this.#count(written.entry.personNo, written.entry.channelNo, 1)
-    this.#toKeep.push(written)
-    if (this.#toKeep.length === 1) setImmediate(() => void this.#keepAll())
+    const { entry } = written
+    if (this.#toKeep.length === 0) setImmediate(() => void this.#keepAll())
+    const parts = this.#o.attachments?.()?.split(entry)
+    this.#count(entry.personNo, entry.channelNo, parts?.length ?? 1)
+    if (!parts) return void this.#toKeep.push(written)
+    const [text, files] = parts
+    const shared = { ...written, splitFrom: encodeOperation(entry) }
+    // Both are stored in 1 transaction, so the answer for the text covers the files.
+    this.#toKeep.push({ ...shared, entry: text }, { ...shared, entry: files, settle: () => {} })
   }
 
   async #keepAll(): Promise<void> {
     const { store, clock, voicesOf, tell, isLive, onFailure } = this.#o
     const all = this.#toKeep
     this.#toKeep = []
-    const entries = all.map(({ entry, at, sessionId }) => ({
+    const entries = all.map(({ entry, at, sessionId, splitFrom }) => ({
       personNo: entry.personNo,
       channelNo: entry.channelNo,
       clientId: entry.clientId,
@@ -159,6 +175,7 @@ export class QueuedWrites {
       isUrgent: isUrgent(entry),
       at,
       sessionId,
+      splitFrom,
     }))
     const people = new Set(all.map(({ entry }) => entry.personNo))
     let kept: Kept[]
@@ -187,11 +204,12 @@ export class QueuedWrites {
       if (entry.queued && ruleOf(entry.name).withdraws)
         await this.#withdraw(entry).catch((error) => onFailure(...failureOf(error)))
     // An author over quota must not cause a scan of the outbox with every write.
-    if (isLive() && all.some(({ entry }) => isUrgent(entry) || this.#hasQuota(entry.personNo)))
-      void this.replay()
+    const mayLeave = ({ entry }: Unanswered) =>
+      isUrgent(entry) || ruleOf(entry.name).revises || this.#hasQuota(entry.personNo)
+    if (isLive() && all.some(mayLeave)) void this.replay()
   }
 
-  /** Forwards the queued entries in order, urgent ones first. A channel waits while the author of its next entry is over quota. */
+  /** Forwards the queued entries in order, urgent ones first. Other authors overtake an author who is over quota. */
   async replay(): Promise<void> {
     // The entries are on the disk. The job `outbox-replay` retries, and reports a lasting failure.
     await this.drain().catch(() => {})
@@ -202,31 +220,21 @@ export class QueuedWrites {
     this.#isDueAgain = true
     if (this.#isReplaying) return
     this.#isReplaying = true
-    /** The author for whose quota each channel waits. */
-    const blocked = new Map<number, number>()
-    /** Entries whose files are not at the core yet, and the channels that wait for them. */
-    let uploading: Uploading = { entries: [], channels: [] }
+    let held = nothingHeld()
     try {
       while (isLive()) {
-        if (this.#isDueAgain) uploading = { entries: [], channels: [] }
+        const overQuota = held.overQuota.filter((personNo) => !this.#hasQuota(personNo))
+        if (this.#isDueAgain || overQuota.length < held.overQuota.length)
+          held = { ...nothingHeld(), overQuota }
         this.#isDueAgain = false
         const startedAt = clock.monotonic()
-        const skipped = this.#skipped(blocked, uploading)
-        const batch = await store.ask('nextBatch', { limit: this.#atOnce, skipped })
+        const batch = await store.ask('nextBatch', { limit: this.#atOnce, skipped: this.#skipped(held) })
         // The next link would start with these entries, before it is authenticated.
         if (!isLive()) break
         const rows = batch.isUrgent || !isTextUsedUp() ? batch.rows : []
         if (rows.length === 0 && !this.#isDueAgain) break
-        const forwarded: Promise<Answer | null>[] = []
-        for (const row of rows) {
-          const { personNo, channelNo } = row
-          if (!batch.isUrgent && (blocked.has(channelNo) || uploading.channels.includes(channelNo))) continue
-          if (batch.isUrgent || this.#hasQuota(personNo))
-            forwarded.push(this.#forward(row, uploading, batch.isUrgent))
-          else blocked.set(channelNo, personNo)
-        }
-        const answers = await Promise.all(forwarded)
-        await this.decide(answers.filter((answer) => answer !== null))
+        const answers = await this.#forwardBatch({ ...batch, rows }, held)
+        await this.decide(answers)
         if (answers.length === this.#atOnce) this.#learn(clock.monotonic() - startedAt)
       }
     } finally {
@@ -234,15 +242,36 @@ export class QueuedWrites {
     }
   }
 
-  /** Also unblocks the channels whose authors have quota again. */
-  #skipped(blocked: Map<number, number>, uploading: Uploading): Skipped {
+  #skipped(held: Held): Skipped {
     const now = this.#o.clock.monotonic()
-    for (const [channelNo, personNo] of blocked) if (this.#hasQuota(personNo)) blocked.delete(channelNo)
-    return {
-      people: [...this.#muted],
-      entries: [...this.putOff.filter((n) => this.#putOff.get(n)! > now), ...uploading.entries],
-      channels: [...blocked.keys(), ...uploading.channels],
+    const putOff = this.putOff.filter((n) => this.#putOff.get(n)! > now)
+    return { ...held, people: [...this.#muted], entries: [...putOff, ...held.entries] }
+  }
+
+  /** Adds the entries that must wait to `held`. @returns the core's final answers */
+  async #forwardBatch({ rows, isUrgent: isUrgentBatch }: Batch, held: Held): Promise<Answer[]> {
+    const sent = new Map<number, Promise<Answer | null>>()
+    for (const row of rows) {
+      const { n, personNo, channelNo, isExempt } = row
+      if (!isUrgentBatch && held.channels.includes(channelNo)) continue
+      if (!isExempt && held.overQuota.includes(personNo)) continue
+      const targetNo = prerequisiteOf(row)
+      if (!isExempt && !this.#hasQuota(personNo)) held.overQuota.push(personNo)
+      else if (targetNo !== null && !sent.has(targetNo)) held.entries.push(n)
+      else {
+        const answer = this.#forward(row, held, isUrgentBatch)
+        if (answer !== null) sent.set(n, answer)
+      }
     }
+    const decided = new Map<number, Answer>()
+    for (const row of rows) {
+      const answer = await sent.get(row.n)
+      if (answer == null || isUndecided(answer)) continue
+      // The core lacks a target that it has postponed, so this refusal is not final.
+      const targetNo = isRefusal(answer) && answer[1] === 'not-found' ? prerequisiteOf(row) : null
+      if (targetNo === null || decided.has(targetNo)) decided.set(row.n, answer)
+    }
+    return [...decided.values()]
   }
 
   #hasQuota(personNo: number): boolean {
@@ -280,15 +309,15 @@ export class QueuedWrites {
     return effects.filter(({ e }) => e === 'refused').length
   }
 
-  /** The core's answer under the entry's number; null if the link failed, or the entry waits for its files. */
-  async #forward(row: QueuedWrite, uploading: Uploading, isUrgentBatch: boolean): Promise<Answer | null> {
+  /** The core's answer under the entry's number; null if the link failed. No promise: the entry waits for its files. */
+  #forward(row: QueuedWrite, held: Held, isUrgentBatch: boolean): Promise<Answer | null> | null {
     const { n, personNo } = row
     const [entry, waited] = [parseOperation(row.command), waitedOf(row)]
     const readiness = this.#o.attachments?.()?.readiness(entry, waited) ?? {}
     if (typeof readiness === 'string') {
       // A blocking entry is skipped only through its channel, so it blocks again if a provisional channel is renumbered.
-      if (readiness === 'blocks') uploading.channels.push(row.channelNo)
-      if (readiness === 'waits' || isUrgentBatch) uploading.entries.push(n)
+      if (readiness === 'blocks') held.channels.push(row.channelNo)
+      if (readiness === 'waits' || isUrgentBatch) held.entries.push(n)
       return null
     }
     if (readiness.refusal !== undefined && waited[2] !== null) waited[2].refusal = readiness.refusal
@@ -322,6 +351,13 @@ export class QueuedWrites {
     if (own.size > 0) this.#counts.set(personNo, own)
     else this.#counts.delete(personNo)
   }
+}
+
+/** The queued entry that must reach the core first. An urgent reply has none: it becomes an ordinary message if it arrives earlier. */
+function prerequisiteOf({ n, targetNo, command }: BatchRow): number | null {
+  if (targetNo === undefined || targetNo >= n) return null
+  const entry = parseOperation(command)
+  return entry.name === 'send' && isUrgent(entry) ? null : targetNo
 }
 
 export const failureOf = (error: unknown): [code: 'disk-full' | 'internal', message: string] => [

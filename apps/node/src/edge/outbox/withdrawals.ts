@@ -10,8 +10,7 @@ import { withdrawnText } from '@holdfast/api/contract/protocol'
 import type Database from 'better-sqlite3'
 import { type Operation, parseOperation } from '../../state/operations/codec.ts'
 import type { Replica } from '../replica/replica.ts'
-
-type Key = Pick<Operation, 'personNo' | 'clientId'>
+import { targetKey } from './targets.ts'
 
 export class Withdrawals {
   readonly #db: Database.Database
@@ -36,7 +35,7 @@ export class Withdrawals {
     if (this.#queued.get(operation) !== undefined) return null
     if (this.#withdrawn.get(operation) !== undefined) return { refused: withdrawnText }
     if (operation.queued === undefined || ruleOf(operation.name).target === null) return null
-    const target = this.#targetOf(operation)
+    const target = targetKey(this.#replica, operation)
     if (this.#withdrawn.get(target) !== undefined) return { refused: withdrawnText }
     const exists = this.#queued.get(target) !== undefined || this.#replica.placeOf(target) !== null
     return exists ? null : { refused: `There is no queued message ${target.clientId}.` }
@@ -45,7 +44,7 @@ export class Withdrawals {
   /** @returns the numbers of the outbox entries that a queued deletion cancels */
   withdraw(deletion: Operation): number[] {
     const { personNo, channelNo, queued } = deletion
-    const target = this.#targetOf(deletion)
+    const target = targetKey(this.#replica, deletion)
     const n = this.#queued.get(deletion)
     if (n === undefined || target.personNo !== personNo || this.#replica.placeOf(target) !== null) return []
     const candidates = this.#db
@@ -61,10 +60,5 @@ export class Withdrawals {
       .prepare('INSERT OR REPLACE INTO withdrawn (personNo, clientId, deletion) VALUES (?, ?, ?)')
       .run(personNo, target.clientId, n)
     return cancelled.map((row) => row.n)
-  }
-
-  #targetOf({ queued }: Operation): Key {
-    const [sender] = this.#replica.all<{ no: number }>('SELECT no FROM person WHERE id = ?', queued?.from)
-    return { personNo: sender?.no ?? 0, clientId: queued?.id ?? '' }
   }
 }

@@ -33,12 +33,12 @@ export function newestOf(state: RowReader): Pick<Place, 'newest'> {
 /** As the outbox keeps it. */
 export function writerOf(
   state: RowReader,
-  entry: Numbers & { command?: string },
+  entry: Numbers & { command?: string; splitFrom?: unknown },
   session: string | null | undefined,
 ): string | null {
   const found = namedBy(state, entry)
   if (found === undefined || session === undefined) return null
-  const { directKey, ...ids } = found
+  const { directKey, ...ids } = { ...found, splitFrom: entry.splitFrom }
   const named = isPairKey(directKey) ? { ...ids, peer: peerIdOf(directKey, ids.person) } : ids
   const operation = entry.command === undefined ? null : parseOperation(entry.command)
   if (operation?.target == null || operation.queued) return JSON.stringify({ ...named, session })

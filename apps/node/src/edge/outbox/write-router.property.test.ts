@@ -9,7 +9,7 @@ import { cases } from '../../../test/effort.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
 import type { OperationCommand } from '../../state/commands.ts'
-import { decodeOperation, isUrgent, type Operation } from '../../state/operations/codec.ts'
+import { decodeOperation, isUrgent, type Operation, parseOperation } from '../../state/operations/codec.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import type { Answer } from '../link/protocol.ts'
 import { SendQueue } from '../link/send-queue.ts'
@@ -179,7 +179,10 @@ class Site {
       return outbox.keep(whole, [], () => null)
     }
     const { limit, skipped } = question as EdgeThreadCalls['nextBatch']['question']
-    return outbox.nextBatch(limit, skipped)
+    return outbox.nextBatch(limit, skipped, (command) => {
+      const { queued } = parseOperation(command)
+      return queued && outbox.newest(1000).find(({ clientId }) => clientId === queued.id)?.n
+    })
   }
 }
 
@@ -233,20 +236,29 @@ test('a gateway refuses a message of a user over quota, and forwards an urgent o
   expect([forwarded, refused]).toEqual([['urgent'], ['normal']])
 })
 
-test("a channel waits for an author's quota while other channels continue, but an urgent message takes it along", async () => {
+test('an author over quota delays only their own entries, and those that refer to them', async () => {
   const site = new Site()
   site.cut()
   // Person 1 has quota for 2 of them.
   for (let i = 0; i < 4; i++) site.write(1, 1, 'short')
   for (const channelNo of [1, 2]) site.write(2, channelNo, 'short')
   await site.goOn([2], 100)
-  expect(site.stored).toEqual(['m0', 'm1', 'm5'])
+  expect(site.stored).toEqual(['m0', 'm1', 'm4', 'm5'])
+  site.perform({
+    ...decodeOperation([0, 1, 3, 'pin', '', 0, null]),
+    name: 'pin',
+    queued: { from: 'p', id: 'm3' },
+  })
   site.write(3, 1, 'urgent')
-  await site.goOn([], 100)
-  expect(site.stored).toEqual(['m0', 'm1', 'm5', 'm2', 'm3', 'm4', 'm6'])
+  site.write(2, 1, 'short')
+  await site.goOn([2, 3], 100)
+  expect(site.stored.slice(4)).toEqual(['m7', 'm8'])
+  await site.goOn()
+  expect(site.stored.slice(6)).toEqual(['m2', 'm3', 'pin'])
 })
 
 test.each<[string, Partial<Operation>]>([
+  ['an alarm of normal priority', { data: { ack: { withinMs: 1000, from: 'any' } } }],
   ['an all-clear', { data: { alarmKey: 'pump', allClear: true } }],
   ['a cancellation', { name: 'cancelAlarm', target: 1 }],
   ['the acknowledgement of a queued alarm', { name: 'acknowledge', queued: { from: 'p', id: 'm2' } }],
@@ -260,13 +272,18 @@ test.each<[string, Partial<Operation>]>([
   expect(site.stored).toEqual(['m0', 'm1', 'm2', 'answer'])
 })
 
-test('nothing is lost or stuck, and a channel keeps the order that the site showed', async () => {
+test.each([
+  ['a channel keeps its order without a quota', false],
+  ['each author keeps their order in a channel with a quota', true],
+])('nothing is lost or stuck, and %s', async (_, hasQuota) => {
+  const orderOf = ({ channelNo, personNo }: Operation) => `${channelNo} ${hasQuota && personNo}`
   const steps = fc.array(fc.tuple(step, fc.boolean()), { maxLength: 150, size: 'max' })
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
       const site = new Site()
+      site.isBounded = hasQuota
       for (const [[name, ...args], endsTurn] of all) {
-        if (name === 'isBounded' || name === 'isUsedUp') site[name] = args[0] === true
+        if (name === 'isBounded' || name === 'isUsedUp') site[name] = hasQuota && args[0] === true
         else Reflect.apply(site[name], site, args)
         if (endsTurn) await nextTurn()
         const safe = [...site.stored, ...site.outbox.newest(1000).map(({ clientId }) => clientId)]
@@ -275,7 +292,7 @@ test('nothing is lost or stuck, and a channel keeps the order that the site show
       await site.goOn()
       const ids = site.written.map(({ clientId: id }) => id)
       expect([site.waits, site.outbox.counts(), site.told.toSorted()]).toEqual([0, [], ids.toSorted()])
-      for (const [, own] of Map.groupBy(site.written, ({ channelNo }) => channelNo)) {
+      for (const [, own] of Map.groupBy(site.written, orderOf)) {
         const inOrder = own.map(({ clientId: id }) => id)
         expect(site.stored.filter((id) => inOrder.includes(id))).toEqual(inOrder)
         expect(site.shown.filter((id) => inOrder.includes(id))).toEqual(

@@ -21,7 +21,7 @@ export interface WriteRouterOptions {
   whenSilent: (onSilence: () => void) => () => void
 }
 
-/** Where an entry goes that is written at an edge node: home at once, or into the outbox. No entry overtakes a queued entry of its channel. */
+/** Where an entry goes that is written at an edge node: home at once, or into the outbox. `QueuedWrites.precedes` keeps the order. */
 export class WriteRouter {
   readonly #o: WriteRouterOptions
   readonly #inFlight: InFlight

@@ -43,9 +43,10 @@ export function featureFor({ name, queued, data }: Operation): Feature {
   return queued !== undefined && feature === 'base' ? 'genericOperations' : feature
 }
 
-/** Includes the operations that end an alarm, because a delay would let the core escalate it. */
+/** Includes alarms of any priority, and the operations that end an alarm, because a delay would let the core escalate it. */
 export const isUrgent = ({ name, priority, data }: Operation): boolean =>
   priorities[priority] === 'urgent' ||
+  data?.ack !== undefined ||
   name === 'acknowledge' ||
   name === 'cancelAlarm' ||
   data?.allClear === true

@@ -12,9 +12,11 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { Authority } from '../../../data/authority.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
 import type { Attachments, Readiness } from '../../../edge/outbox/attachments.ts'
+import { splitFiles } from '../../../edge/outbox/split-files.ts'
 import { backoffMs } from '../../../platform/jobs/backoff.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { encodeOperation, isUrgent, type Operation } from '../../../state/operations/codec.ts'
 import type { CachedFile } from './cache-index.ts'
 import type { CoreClient } from './core-client.ts'
@@ -74,7 +76,7 @@ export class QueuedFiles implements Attachments {
     const ids = this.#messages.get(keyOf(entry))?.ids ?? []
     this.#messages.delete(keyOf(entry))
     this.#transfers.delete(keyOf(entry))
-    this.#held.delete(`${entry.personNo} ${entry.clientId}`)
+    this.#hold(entry, false)
     const carried = this.carried()
     cache.remove(
       ids.filter((id) => cache.get(id)?.state === 'queued' && !carried.has(id) && !replica.has(id)),
@@ -115,6 +117,16 @@ export class QueuedFiles implements Attachments {
       const preview = uploaded(file.preview)?.id
       return [{ id, name: file.name, size: file.size, type: file.type, ...(preview && { preview }) }]
     })
+  }
+
+  split(entry: Operation): [Operation, Operation] | null {
+    const { directory } = this.#o.core
+    if (!isUrgent(entry) || this.#pinned(entry).length === 0) return null
+    const author = directory.peopleByNo.get(entry.personNo)
+    if (author === undefined || !coreSupports(directory, 'splitMessages')) return null
+    // `needsLink` has held the whole message.
+    this.#hold(entry, false)
+    return splitFiles(entry, author.id)
   }
 
   needsLink(entry: Operation): boolean {

@@ -1,4 +1,3 @@
-import { priorities } from '@holdfast/api/contract/names'
 import { pagerPlatform } from '@holdfast/api/contract/pager-link'
 import type Database from 'better-sqlite3'
 import { encodeEntry, type ReplicatedEntry } from '../../../../edge/link/entry-codec.ts'
@@ -22,6 +21,7 @@ import { sharedWith } from '../../../../state/branches.ts'
 import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
 import { messageKey, seqOf } from '../../../../state/keys.ts'
 import type { MarkRow } from '../../../../state/mark-row.ts'
+import { isUrgentSql } from '../../../../state/operations/urgent-sql.ts'
 import { hasKeySql, idSql, keyOf } from '../../../../state/record-key.ts'
 import { declarationOf } from '../../../../state/settings/table.ts'
 
@@ -84,7 +84,8 @@ export class Feed {
     this.#revision = db.prepare('SELECT revision FROM message WHERE key = ?').pluck()
     this.#urgent = db
       .prepare(
-        'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? ORDER BY key DESC LIMIT 1',
+        `SELECT key FROM message m WHERE key > ? AND key <= ? AND (${isUrgentSql} OR (kind = 1 AND
+           (SELECT data ->> 'ack' FROM message WHERE key = m.key - m.key % 4294967296 + m.target) IS NOT NULL)) ORDER BY key DESC LIMIT 1`,
       )
       .pluck()
     for (const kind of replicatedKinds) {
@@ -196,10 +197,10 @@ export class Feed {
     return this.#db.prepare<[number], string>(entryNameSql).pluck().get(messageKey(channelNo, seq))
   }
 
-  /** The sequence of the last urgent message among the newest entries of a range; null: there is none. */
+  /** The sequence of the last urgent message, alarm or edit of an alarm among the newest entries of a range; null: there is none. */
   lastUrgent(channelNo: number, { after, until }: { after: number; until: number }): number | null {
     const range = [Math.max(after, until - urgentWithin), until].map((seq) => messageKey(channelNo, seq))
-    const key = this.#urgent.get(...range, priorities.indexOf('urgent')) as number | undefined
+    const key = this.#urgent.get(...range) as number | undefined
     return key === undefined ? null : seqOf(key)
   }
 

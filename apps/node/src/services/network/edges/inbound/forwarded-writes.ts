@@ -32,6 +32,7 @@ import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../../../messaging/messages/conversations.ts'
 import { isPostingProgram } from '../../../messaging/tokens/site-programs.ts'
 import { forwarded } from '../link/edge-frames.ts'
+import { signedForms } from './signed-operation.ts'
 
 /** Between two tries to propose an entry that is refused for now. */
 const againMs = 100
@@ -230,8 +231,8 @@ export class ForwardedWrites {
           else void refused(error)
           decided.resolve()
         })
-        // A message with files enters the log only after they are replicated; the rest of the queue must not overtake it.
-        if (waited.writtenAt !== null && operation.files) await decided.promise
+        // A message with files enters the log only after they are replicated; neither the queue nor an all-clear may overtake it.
+        if (operation.files && (waited.writtenAt !== null || operation.data?.alarmKey)) await decided.promise
         return
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error
@@ -293,14 +294,15 @@ export class ForwardedWrites {
       return false
     }
     // The site has let them in by the password that it knew.
-    if (proof !== null && (writer === null || writer.changedAt === person.updatedAt)) {
-      const nonce = await writtenDigest(frameOf(operation, writer?.channel ?? channelId))
-      const device = await sessions.deviceAtEdge({ proof, nonce, isOfEntry: true }).catch(() => null)
-      if (device?.personId === person.id) {
-        this.#believeDevice(device)
-        return true
+    if (proof !== null && (writer === null || writer.changedAt === person.updatedAt))
+      for (const signed of signedForms(operation, writer)) {
+        const nonce = await writtenDigest(frameOf(signed, writer?.channel ?? channelId))
+        const device = await sessions.deviceAtEdge({ proof, nonce, isOfEntry: true }).catch(() => null)
+        if (device?.personId === person.id) {
+          this.#believeDevice(device)
+          return true
+        }
       }
-    }
     if (isOpen && person.can) sessions.demandNetwork(person, this.#o.remote)
     if (isOpen) throw notHeard()
     throw new HoldfastError(

@@ -18,6 +18,7 @@ const writer = z.object({
   session: id.nullable(),
   about: z.string().max(100).optional(),
   refusal: z.string().max(2000).optional(),
+  splitFrom: z.unknown().optional(),
   revision: z
     .object({ seq: z.int().min(0).max(0xffff_ffff), name: z.string().max(100).optional() })
     .optional(),

@@ -47,7 +47,7 @@ import { RelayLinks } from './relay-links.ts'
 import type { TypingPeers } from './typing-peers.ts'
 
 /** Within the JSON of an entry; quotation marks of its text are escaped. */
-const urgentSign = '"priority":"urgent"'
+const urgentSign = /"priority":"urgent"|"ack":|"allClear":/
 
 export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOptions, 'snmpUsers'> {
   log: Log
@@ -106,7 +106,7 @@ export class EdgeLinks implements Part {
         for (const { socket } of this.#links.values()) socket.close(closeCodes.shuttingDown)
       },
       entries: (all) => {
-        const written = all.map(({ channelNo, text }) => ({ channelNo, isUrgent: text.includes(urgentSign) }))
+        const written = all.map(({ channelNo, text }) => ({ channelNo, isUrgent: urgentSign.test(text) }))
         for (const { follower } of lines())
           for (const { channelNo, isUrgent } of written) follower.written(channelNo, isUrgent)
       },
