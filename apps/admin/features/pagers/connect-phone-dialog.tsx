@@ -13,6 +13,7 @@ import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { PagerCoverage } from './pager-coverage.tsx'
 import { PagerStatus } from './pager-status.tsx'
 import css from './pagers.module.css'
 import { SetupSteps } from './setup-steps.tsx'
@@ -67,6 +68,7 @@ function SetupDialog({ added, onClose }: { added: AddedPager; onClose: () => voi
       />
       <ModalBody>
         <SetupSteps pager={added} />
+        <PagerCoverage pager={pager} />
       </ModalBody>
       <ModalFooter className={`hf-dialog-footer ${css.footer}`}>
         <div role="status" className={css.status}>

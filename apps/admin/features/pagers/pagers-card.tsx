@@ -14,6 +14,7 @@ import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { paths } from '../../lib/paths.ts'
+import { PagerCoverage } from './pager-coverage.tsx'
 import { PagerStatus } from './pager-status.tsx'
 import css from './pagers.module.css'
 
@@ -124,6 +125,7 @@ function PagerRow({ pager, onRemove }: { pager: PagerView; onRemove: () => void 
           <Trans>Remove</Trans>
         </Button>
       </div>
+      <PagerCoverage pager={pager} />
     </li>
   )
 }

@@ -41,7 +41,7 @@ test('a member adds, tests and removes a pager, which needs approval and opens n
     expect((await phone.get('/trpc/auth.me', headers)).status).toBe(401)
   await expect(node.login(user, password)).rejects.toMatchObject({ code: 'wrong-credentials' })
   await expect(node.connect({ ...anna, token: password })).rejects.toThrow()
-  for (const call of [bo.api.pagers.test, bo.api.pagers.remove])
+  for (const call of [bo.api.pagers.test, bo.api.pagers.remove, bo.api.pagers.enableOfflineAlert])
     await expect(call.mutate({ id })).rejects.toMatchObject({ code: 'not-found' })
   expect((await anna.api.auth.sessions.query()).map(({ deviceId }) => deviceId)).not.toContain(id)
 

@@ -89,6 +89,8 @@ export interface EscalationTarget {
   displayName: string | null
   /** Always null for a channel that the caller is not in. */
   problem: TargetProblem | null
+  /** The edge nodes that replicate the alarm's channel but cannot reach this target during an outage; absent if there are none. */
+  unreachableFrom?: string[]
 }
 
 export interface AlarmPolicyView {

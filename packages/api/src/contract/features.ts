@@ -65,6 +65,8 @@ export const features = {
 
   /** The state table of alarms: revisions, requests for help and recipients who follow the channel. */
   alarmLifecycle: '0.4.0',
+  /** The core forwards pages of unreplicated channels to the pagers at an edge node. */
+  forwardedPages: '0.4.0',
   jobListing: '0.4.0',
   /** The core accepts a device's signature for both parts of a message that an edge node has split into text and files. */
   splitMessages: '0.4.0',

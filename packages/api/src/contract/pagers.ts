@@ -6,6 +6,19 @@ import { displayNameSchema } from './names.ts'
 export const pagerAdd = z.object({ name: displayNameSchema })
 export type PagerAdd = z.infer<typeof pagerAdd>
 
+export const pagerOfflineAlertMinutes = 5
+export const maxListedChannels = 50
+
+/** An edge node that a pager uses. During an outage, only messages sent at that site ring. */
+export interface PagerSite {
+  name: string
+  /** Up to `maxListedChannels` names of the owner's channels that the edge node does not replicate. They ring only while its link is up. */
+  unreplicated: string[]
+  unreplicatedCount: number
+  /** Those channels never ring, because the edge node or a core node is older than 0.4.0. */
+  needsUpdate: boolean
+}
+
 export interface PagerView {
   /** The device's ID. */
   id: string
@@ -16,9 +29,12 @@ export interface PagerView {
   approvalCode: string
   isConnected: boolean
   lastSeenAt: number | null
+  /** Absent, like `offlineAlertMinutes`, before 0.4.0 and when an edge node answers without the core. */
+  sites?: PagerSite[]
+  offlineAlertMinutes?: number | null
 }
 
-export interface AddedPager extends Pick<PagerView, 'id' | 'url' | 'status' | 'approvalCode'> {
+export interface AddedPager extends Pick<PagerView, 'id' | 'url' | 'status' | 'approvalCode' | 'sites'> {
   /** `url` without the topic. */
   server: string
   topic: string
@@ -33,6 +49,8 @@ export interface PagersApi {
   mine(caller: Caller, origin: Origin): Promise<PagerView[]>
   /** Rings one of the caller's pagers. Fails with `conflict` if it is pending or not connected. */
   test(value: { id: string }, caller: Caller): Promise<void>
+  /** Turns on the offline alert of one of the caller's approved pagers. Only staff can change or remove it. */
+  enableOfflineAlert(value: { id: string }, caller: Caller): Promise<{ minutes: number }>
   /** Revokes one of the caller's pagers. Staff revoke other people's with `devices.revoke`. */
   remove(value: { id: string }, caller: Caller): Promise<void>
 }

@@ -207,6 +207,7 @@ export const policy = {
   'pagers.add': { who: talkers, result: 'talks' },
   'pagers.mine': { who: talkers, result: 'own' },
   'pagers.test': { who: talkers, result: 'own' },
+  'pagers.enableOfflineAlert': { who: talkers, result: 'own' },
   'pagers.remove': { who: talkers, result: 'own' },
   'audit.search': { who: ['owner', 'security', 'auditor'], result: 'shows' },
   'audit.get': { who: ['owner', 'security', 'auditor'], result: 'shows' },

@@ -8,6 +8,9 @@ export const pagers = router({
     .mutation(({ ctx, input }) => ctx.services.pagers.add(input, ctx.caller, ctx.origin)),
   mine: procedure.query(({ ctx }) => ctx.services.pagers.mine(ctx.caller, ctx.origin)),
   test: procedure.input(idInput).mutation(({ ctx, input }) => ctx.services.pagers.test(input, ctx.caller)),
+  enableOfflineAlert: procedure
+    .input(idInput)
+    .mutation(({ ctx, input }) => ctx.services.pagers.enableOfflineAlert(input, ctx.caller)),
   remove: procedure
     .input(idInput)
     .mutation(({ ctx, input }) => ctx.services.pagers.remove(input, ctx.caller)),

@@ -81,6 +81,11 @@ function Steps({ policy, open }: SectionProps) {
                 <div key={target.id}>
                   <bdi>{targetTitle(target)}</bdi>{' '}
                   {target.problem && <span className={css.problem}>{problemTexts[target.problem]}</span>}
+                  {target.unreachableFrom && (
+                    <span className={css.problem}>
+                      {t`Unreachable from ${{ sites: target.unreachableFrom.join(', ') }} during an outage.`}
+                    </span>
+                  )}
                 </div>
               ))}
             </Row>

@@ -143,6 +143,12 @@ async function escalation(
       ],
     },
   )
+  for (const [index, { targets }] of policy.steps.entries())
+    for (const target of targets)
+      if (target.unreachableFrom)
+        note(
+          `Step ${index + 1}: during an outage, an alarm at ${target.unreachableFrom.join(', ')} cannot reach ${targetText(target)}. A site can escalate only to people who are signed in there, by name or in a channel that it replicates.`,
+        )
   if (policy.isSenderDisabled)
     note(
       'No step is posted, because the program Holdfast alarms is suspended or erased. Resume it, or set the steps again if it was erased.',

@@ -19,6 +19,7 @@ import { channelId, demandStore, submitAndTell } from './conversation.ts'
 import { uploadFile } from './files.ts'
 import { readableFile, uploadName } from './local-file.ts'
 import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
+import { sendTextFirst } from './send-text-first.ts'
 import { WaitingEntries } from './waiting-entries.ts'
 
 interface SendFlags extends RemoteFlags, AckFlags {
@@ -100,6 +101,23 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   const reply = flags.reply === undefined ? undefined : await findMessage(client, waiting, to, flags.reply)
   if (channel.startsWith('@'))
     for (const name of directNames(channel)) await tellOfSuspension(remote.api, name)
+  const fields = {
+    ack,
+    alarmKey,
+    allClear,
+    ...(priority === undefined ? {} : { priority }),
+    ...(reply === undefined ? {} : { reply }),
+    ...(flags.markdown && text !== undefined && { format: 'markdown' as const }),
+  }
+  const timeoutMs = (flags.timeout ?? seconds) * 1000
+  // During an outage, uploads are local and the edge node splits the message.
+  if (paths.length > 0 && client.home?.isConnected && (ack || allClear || priority === 'urgent')) {
+    const sendText = (id: string) =>
+      client.send(to, body, { ...fields, id, signal: AbortSignal.timeout(timeoutMs) })
+    await sendTextFirst({ remote, client }, { channel: to, sendText, paths, names, timeoutMs }, flags)
+    if (ack) await tellOfUnreachable(remote.api, to)
+    return
+  }
   if (paths.length > 0 && flags.id !== undefined) {
     const { id } = flags
     // A node before 0.3.0 lacks this call, and detects the duplicate after the upload.
@@ -124,18 +142,13 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     throw error instanceof FileChangedError ? new CommandError(error.message, { cause: error }) : error
   }
   const files = queued?.files?.map(({ id }) => id) ?? uploaded
-  const signal = AbortSignal.timeout((flags.timeout ?? seconds) * 1000)
+  const signal = AbortSignal.timeout(timeoutMs)
   const onDelayed = tellOnce()
   const submit = (id: string) =>
     client.send(to, body, {
       id,
       signal,
-      ack,
-      alarmKey,
-      allClear,
-      ...(priority === undefined ? {} : { priority }),
-      ...(reply === undefined ? {} : { reply }),
-      ...(flags.markdown && text !== undefined && { format: 'markdown' }),
+      ...fields,
       ...(files.length === 0 ? {} : { files, onDelayed }),
     })
   try {

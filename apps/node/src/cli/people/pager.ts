@@ -1,9 +1,14 @@
 import type { Api } from '@holdfast/api/client/api'
 import { subscribeLink } from '@holdfast/api/contract/pager-link'
-import type { AddedPager, PagerView } from '@holdfast/api/contract/pagers'
+import {
+  type AddedPager,
+  type PagerSite,
+  type PagerView,
+  pagerOfflineAlertMinutes,
+} from '@holdfast/api/contract/pagers'
 import { Command } from 'commander'
 import { CommandError } from '../errors.ts'
-import { age, facts, print, printJson, printRows } from '../output.ts'
+import { age, facts, note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 
 export function pagerCommand(): Command {
@@ -18,6 +23,12 @@ export function pagerCommand(): Command {
     )
     .addCommand(remoteCommand('list').description('List your pagers.').action(list))
     .addCommand(named('test', 'Ring one of your pagers.').action(test))
+    .addCommand(
+      named(
+        'offline-alert',
+        `Alert staff when one of your pagers is offline for ${pagerOfflineAlertMinutes} minutes. Only staff can turn this off.`,
+      ).action(enableOfflineAlert),
+    )
     .addCommand(
       named(
         'remove',
@@ -43,6 +54,7 @@ async function setupSteps({
   password,
   status,
   approvalCode,
+  sites = [],
 }: AddedPager): Promise<string[]> {
   const { default: encodeQR } = await import('qr')
   const indented = (lines: string[]) => lines.map((line) => `   ${line}`)
@@ -61,6 +73,9 @@ async function setupSteps({
     ...indented([...encodeQR(subscribeLink(url), 'ascii').trimEnd().split('\n'), subscribeLink(url)]),
     '5. Turn off battery optimisation for ntfy, and turn on "Keep alerting for highest priority" in its settings.',
     `6. Lock the phone and run: holdfast pager test ${id}`,
+    '',
+    `The app does not warn when the phone has no network. For a duty phone, run: holdfast pager offline-alert ${id}`,
+    ...sites.map(outageText),
     ...(status === 'pending' ? ['', pending] : []),
   ]
 }
@@ -77,8 +92,31 @@ async function list(flags: RemoteFlags): Promise<void> {
       { title: 'status', value: statusOf },
       { title: 'last seen', value: (row) => age(row.lastSeenAt), right: true },
       { title: 'url', value: (row) => row.url },
+      {
+        title: 'offline alert',
+        value: ({ offlineAlertMinutes: minutes }) => (minutes ? `${minutes} min` : '-'),
+      },
     ],
   })
+  if (flags.json) return
+  for (const { name, sites = [] } of rows) for (const site of sites) note(`${name}: ${outageText(site)}`)
+}
+
+function outageText({ name, unreplicated, unreplicatedCount, needsUpdate }: PagerSite): string {
+  const local = `While the link of ${name} is down, only messages sent at that site ring.`
+  if (unreplicatedCount === 0) return local
+  const more = unreplicatedCount - unreplicated.length
+  const channels = unreplicated.map((each) => `#${each}`).join(', ') + (more > 0 ? ` and ${more} more` : '')
+  const when = needsUpdate ? 'at all until the edge node and the core are updated' : 'during an outage'
+  return `${local} These channels do not ring ${when}: ${channels}.`
+}
+
+async function enableOfflineAlert(reference: string, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { id, name } = await findPager(remote.api, reference)
+  const { minutes } = await remote.api.pagers.enableOfflineAlert.mutate({ id })
+  if (flags.json) printJson({ id, name, minutes })
+  else print(`Staff are alerted when the pager ${name} is offline for ${minutes} min.`)
 }
 
 function statusOf({ status, approvalCode, isConnected }: PagerView): string {

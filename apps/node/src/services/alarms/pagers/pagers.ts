@@ -1,7 +1,14 @@
 import { approvalCode } from '@holdfast/api/contract/approval-code'
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { AddedPager, PagerAdd, PagersApi, PagerView } from '@holdfast/api/contract/pagers'
+import {
+  type AddedPager,
+  type PagerAdd,
+  type PagersApi,
+  type PagerView,
+  pagerOfflineAlertMinutes,
+} from '@holdfast/api/contract/pagers'
+import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
 import type { Home } from '../../../data/standing.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -14,11 +21,13 @@ import { pagerSessionId } from '../../../state/pager-session.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { credentialHash, newPagerPassword, thumbprintOf, topicOf } from './pager-credential.ts'
 import type { PagerRegistry } from './pager-registry.ts'
+import { pagerSites } from './pager-sites.ts'
 
 export interface PagersOptions {
   directory: Directory
+  db: Database.Database
   proposer: Pick<Proposer, 'propose'>
-  presence: Pick<Presence, 'ofDevice' | 'deviceSeenAt'>
+  presence: Pick<Presence, 'ofDevice' | 'deviceSeenAt' | 'edgesOf'>
   pagers: PagerRegistry
   home: Home | null
 }
@@ -55,11 +64,13 @@ class PagersService implements PagersApi {
     const topic = topicOf(thumbprint)
     const status = isApproved ? 'approved' : 'pending'
     const url = `${server}/${topic}`
-    return { id, url, server, topic, user, password, status, approvalCode: approvalCode(thumbprint) }
+    const device = directory.devices.get(id)
+    const sites = device ? pagerSites(this.#o, device) : []
+    return { id, url, server, topic, user, password, status, approvalCode: approvalCode(thumbprint), sites }
   }
 
   async mine(caller: Caller, origin: Origin): Promise<PagerView[]> {
-    const { directory, presence } = this.#o
+    const { directory, presence, home } = this.#o
     return [...directory.devices.values()]
       .filter((device) => this.#isOwn(device, caller))
       .sort((a, b) => (a.id < b.id ? -1 : 1))
@@ -71,6 +82,10 @@ class PagersService implements PagersApi {
         approvalCode: approvalCode(device.thumbprint),
         isConnected: presence.ofDevice(device) !== 'offline',
         lastSeenAt: presence.deviceSeenAt(device),
+        ...(home === null && {
+          sites: pagerSites(this.#o, device),
+          offlineAlertMinutes: this.#offlineAlertMinutes(device.id),
+        }),
       }))
   }
 
@@ -98,6 +113,24 @@ class PagersService implements PagersApi {
       id,
       reason: 'removed by its owner',
     })
+  }
+
+  async enableOfflineAlert({ id }: { id: string }, caller: Caller): Promise<{ minutes: number }> {
+    this.#own(id, caller)
+    const current = this.#offlineAlertMinutes(id)
+    const minutes = current ?? pagerOfflineAlertMinutes
+    if (current === null)
+      await this.#o.proposer.propose('device.setOfflineAlert', callerActor(caller), {
+        id,
+        minutes,
+        previous: null,
+      })
+    return { minutes }
+  }
+
+  #offlineAlertMinutes(id: string): number | null {
+    const sql = 'SELECT minutes FROM offline_alert WHERE deviceId = ?'
+    return this.#o.db.prepare<[string], number>(sql).pluck().get(id) ?? null
   }
 
   /** A revoked pager has no session. */

@@ -44,3 +44,27 @@ test.each([
   core.follow('e_1', (message: PresenceMessage) => site.heard('core', message))
   expect([site.of(personId), site.reachOf(personId)]).toEqual(['offline', reach])
 })
+
+test.each([
+  ['chat', '0.4.0', null],
+  ['pager', '0.3.0', null],
+  ['pager', '0.4.0', 'pager'],
+])('a %s at an edge node of version %s has the reach %s outside its scope', (kind, version, reach) => {
+  using machine = new TestMachine().setUp().populate()
+  const { edges, channels } = machine.machine.directory
+  const [core, scope] = [presenceOn(machine), new Set<string>()]
+  const channel = [...channels.values()].find((each) => each.kind !== 'direct')!
+  edges.set('e_1', { id: 'e_1', version, channels: scope, groups: null } as unknown as EdgeRecord)
+  const device = {
+    id: null,
+    client: '',
+    away: false,
+    since: 0,
+    ...(kind === 'pager' && { pager: true as const }),
+  }
+  const people = [{ id: personId, seen: null, devices: [device] }]
+  core.heard('e_1', { people, whole: { round: 1, part: 0, last: true } })
+  expect(core.reachOf(personId, channel)).toBe(reach)
+  scope.add(channel.id)
+  expect(core.reachOf(personId, channel)).toBe(kind)
+})

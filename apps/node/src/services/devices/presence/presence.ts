@@ -6,7 +6,8 @@ import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { version } from '../../../platform/version.ts'
 import { commandTypes, type SeenCommand } from '../../../state/commands.ts'
-import type { Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
+import type { ChannelRecord, Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
+import { forwardsPages, isServedAt } from '../../../state/edge-scope.ts'
 import { supports } from '../../../state/feature-gates.ts'
 import {
   type Attendance,
@@ -192,11 +193,21 @@ export class Presence {
     return presenceOf(this.everywhere(personId).filter((each) => each.deviceId === id))
   }
 
-  /** How a person can be rung now, at any node; null: not at all. */
-  reachOf(personId: string): 'pager' | 'chat' | null {
-    const connections = this.everywhere(personId)
+  /** How a message in a channel can ring a person now, at any node; null: not at all. */
+  reachOf(personId: string, channel?: ChannelRecord): 'pager' | 'chat' | null {
+    const connections = this.reportedOf(personId).filter((connection) => {
+      const edge = this.edgeOf(connection)
+      if (edge === undefined || channel === undefined || isServedAt(this.directory, edge, channel))
+        return true
+      return connection.pager && forwardsPages(this.directory, edge)
+    })
     if (connections.length === 0) return null
     return connections.some(({ pager }) => pager) ? 'pager' : 'chat'
+  }
+
+  /** The edge nodes that a device is connected to. */
+  edgesOf({ id, personId }: { id: string; personId: string }): EdgeRecord[] {
+    return this.reportedOf(personId).flatMap((each) => (each.id === id && this.edgeOf(each)) || [])
   }
 
   personSeenAt(person: PersonRecord): number | null {
@@ -230,8 +241,7 @@ export class Presence {
 
   /** A person's connections to all nodes, the oldest first. */
   connectionsOf(personId: string): ObservedConnection[] {
-    const here = [...(this.here.get(personId) ?? [])].map((connection) => this.reported(connection))
-    return [...here, ...this.remote.devicesOf(personId)]
+    return this.reportedOf(personId)
       .map((device) => this.observed(device))
       .sort((a, b) => a.since - b.since)
   }
@@ -272,6 +282,11 @@ export class Presence {
     } finally {
       this.disconnected(page)
     }
+  }
+
+  private reportedOf(personId: string): (PeerDevice | RemoteDevice)[] {
+    const here = [...(this.here.get(personId) ?? [])].map((connection) => this.reported(connection))
+    return [...here, ...this.remote.devicesOf(personId)]
   }
 
   private everywhere(personId: string): Pick<Attendance, 'deviceId' | 'away' | 'pager'>[] {

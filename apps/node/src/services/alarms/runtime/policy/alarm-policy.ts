@@ -16,6 +16,7 @@ import { demandPolicyManager } from '../../../../state/alarm-policy.ts'
 import { callerActor } from '../../../../state/commands.ts'
 import { may, mayRead } from '../../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
+import { withOutageGaps } from './outage-gaps.ts'
 
 const senderName = 'holdfast-alarms'
 
@@ -35,7 +36,8 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
   async get({ channel }: { channel: string }, caller: Caller): Promise<AlarmPolicyView> {
     const directory = this.#directory
     const me = this.#person(caller)
-    const { id } = demandPolicyManager(directory.findChannel(channel), me)
+    const source = demandPolicyManager(directory.findChannel(channel), me)
+    const { id } = source
     const { senderId, steps, templates } = directory.settings.get(`alarms.policy.${id}`)
     const sender = directory.people.get(senderId ?? '')
     return {
@@ -46,7 +48,7 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
         targets: [
           ...people.map((person) => this.#personTarget(person)),
           ...channels.map((target) => this.#channelTarget(target, me, sender)),
-        ],
+        ].map(withOutageGaps(directory, source)),
       })),
       isSenderDisabled: sender !== undefined && sender.status !== 'active',
       templates,

@@ -2,7 +2,7 @@ import { deflateRawSync } from 'node:zlib'
 import type { EdgeCost, EdgesApi } from '@holdfast/api/contract/edges'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../../state/directory.ts'
-import { isUnfinishedImport } from '../../../../state/imports/imported.ts'
+import { isInScope } from '../../../../state/edge-scope.ts'
 import type { Feed } from '../feed/feed.ts'
 
 export type Scope = Pick<EdgeRecord, 'channels' | 'groups' | 'days'>
@@ -24,23 +24,6 @@ export function scopeOf(value: Parameters<EdgesApi['cost']>[0], { edges }: Pick<
   const edge = edges.get(value.id)
   if (edge === undefined) throw new HoldfastError('not-found', 'There is no such edge node.')
   return edge
-}
-
-/** Whether an edge node gets a channel: one that was named, or one in which people of a named group are. */
-export function isInScope(
-  { groups, peopleByNo }: Pick<Directory, 'groups' | 'peopleByNo'>,
-  scope: Omit<Scope, 'days'>,
-  { id, members, archivedAt }: Pick<ChannelRecord, 'id' | 'members' | 'archivedAt'>,
-): boolean {
-  // Once it is finished, its history is backfilled within the link's quota instead of delaying live messages.
-  if (isUnfinishedImport({ archivedAt })) return false
-  if (scope.channels === null && scope.groups === null) return true
-  if (scope.channels?.has(id)) return true
-  const named = [...(scope.groups ?? [])].map((group) => groups.get(group)?.members)
-  return (
-    named.length > 0 &&
-    [...members.keys()].some((no) => named.some((people) => people?.has(peopleByNo.get(no)?.id ?? '')))
-  )
 }
 
 /** What a scope costs on the line, by the traffic of the last days. Files are not included. */
