@@ -263,10 +263,19 @@ export const accountActions: Record<string, ActionWords> = {
     meaning: t`A message asked for acknowledgement. The details show its sequence number and deadline.`,
   },
   'alarm.acknowledged': { title: t`Alarm acknowledged`, meaning: t`The details show its sequence number.` },
-  'alarm.revised': { title: t`Alarm changed`, meaning: t`A new message or an edit asked the recipients to acknowledge again.` },
+  'alarm.revised': {
+    title: t`Alarm changed`,
+    meaning: t`A new message or an edit asked the recipients to acknowledge again.`,
+  },
   'alarm.cleared': { title: t`All-clear recorded`, meaning: t`The details show its sequence number.` },
-  'alarm.help-requested': { title: t`Help requested in an alarm`, meaning: t`The details show its sequence number.` },
-  'alarm.help-withdrawn': { title: t`Request for help withdrawn`, meaning: t`The details show its sequence number.` },
+  'alarm.help-requested': {
+    title: t`Help requested in an alarm`,
+    meaning: t`The details show its sequence number.`,
+  },
+  'alarm.help-withdrawn': {
+    title: t`Request for help withdrawn`,
+    meaning: t`The details show its sequence number.`,
+  },
   'alarm.reminded': { title: t`Alarm reminder sent`, meaning: t`The details show its sequence number.` },
   'alarm.escalated': {
     title: t`Alarm escalated`,

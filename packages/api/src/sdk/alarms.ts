@@ -7,7 +7,12 @@ import { limits } from '../contract/limits.ts'
 import type { Alarm, Recipient, SendOptions } from './api.ts'
 
 /** @throws HoldfastError `bad-request` */
-export function clientSendOptions({ ack, ackFrom = 'all', rollCall, ...options }: SendOptions): ClientSendOptions {
+export function clientSendOptions({
+  ack,
+  ackFrom = 'all',
+  rollCall,
+  ...options
+}: SendOptions): ClientSendOptions {
   const { alarmKey, allClear } = options
   if (alarmKey === '' || (alarmKey?.length ?? 0) > limits.alarmKeyLength || (allClear && !alarmKey))
     throw new HoldfastError('bad-request', `Give an alarmKey of 1 to ${limits.alarmKeyLength} characters.`)
@@ -15,7 +20,10 @@ export function clientSendOptions({ ack, ackFrom = 'all', rollCall, ...options }
     throw new HoldfastError('bad-request', 'A roll call needs a deadline in ack, and waits for everyone.')
   return ack === undefined
     ? options
-    : { ...options, ack: { withinMs: parseDeadline(String(ack)), from: ackFrom, ...(rollCall && { rollCall }) } }
+    : {
+        ...options,
+        ack: { withinMs: parseDeadline(String(ack)), from: ackFrom, ...(rollCall && { rollCall }) },
+      }
 }
 
 export const alarmOf = (view: AlarmView): Alarm => ({

@@ -198,7 +198,11 @@ class ProgramClient implements Holdfast {
     return this.#stored(this.#client.perform({ t: 'react', ...reaction }, options))
   }
 
-  async acknowledge(channel: string, seq: number, { revision, answer, ...options }: AcknowledgeOptions = {}): Promise<void> {
+  async acknowledge(
+    channel: string,
+    seq: number,
+    { revision, answer, ...options }: AcknowledgeOptions = {},
+  ): Promise<void> {
     const reply = { ...(revision && { shown: revision }), ...(answer && { answer }) }
     await this.#stored(
       this.#client.perform({ t: 'acknowledge', channel: this.#find(channel).id, seq, ...reply }, options),

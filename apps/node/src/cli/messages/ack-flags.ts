@@ -41,7 +41,8 @@ export function ackOf(
   { requireAck, ackFrom, rollCall }: AckFlags,
   defaultFrom: AckRequest['from'],
 ): AckRequest | undefined {
-  if (rollCall && ackFrom === 'any') throw new UsageError('A roll call waits for everyone; omit --ack-from any.')
+  if (rollCall && ackFrom === 'any')
+    throw new UsageError('A roll call waits for everyone; omit --ack-from any.')
   if (rollCall && requireAck !== undefined) return { withinMs: requireAck, from: 'all', rollCall }
   if (rollCall) throw new UsageError('--roll-call needs --require-ack, such as --require-ack 10m.')
   if (requireAck !== undefined) return { withinMs: requireAck, from: ackFrom ?? defaultFrom }

@@ -1,5 +1,5 @@
 /** `holdfast channel escalation` and `holdfast channel template`. */
-import { ackOf, rollCallHelp } from './ack-flags.ts'
+
 import type { Api } from '@holdfast/api/client/api'
 import {
   type AlarmPolicyView,
@@ -16,6 +16,7 @@ import { matching, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { ackOf, rollCallHelp } from './ack-flags.ts'
 
 const defaultDelayMs = 5 * 60_000
 

@@ -6,9 +6,9 @@ import { createMessageIds } from '@holdfast/api/client/message-id'
 import { type MessageRef, targetFields } from '@holdfast/api/client/queued'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { clientIdSchema } from '@holdfast/api/contract/names'
 import { type Command, Option } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
-import { clientIdSchema } from '@holdfast/api/contract/names'
 import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { changeTimeoutMs, channelId, demandStore, queuedText } from './conversation.ts'
@@ -38,10 +38,14 @@ const onAlarm = (name: string): Command =>
 export const ackCommand = (): Command =>
   onAlarm('ack')
     .option('--answer <answer>', 'answer to a roll call: safe or help', oneOf(['safe', 'help']))
-    .option('--revision <id>', "fail if the alarm has changed since this revision of 'holdfast alarms --json'", matching(clientIdSchema))
+    .option(
+      '--revision <id>',
+      "fail if the alarm has changed since this revision of 'holdfast alarms --json'",
+      matching(clientIdSchema),
+    )
     .action((reference: string, typed: TypedMessage, flags: AnswerFlags) =>
-    perform('acknowledge', { reference, typed }, flags),
-  )
+      perform('acknowledge', { reference, typed }, flags),
+    )
 
 export const acksCommand = (): Command =>
   onAlarm('acks')
@@ -89,8 +93,12 @@ async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: Answ
   const isShown = t === 'acknowledge' && !flags.json && typeof message === 'number'
   const [view] = isShown ? (await remote.api.alarms.list.query({ channel, seqs: [message] })).alarms : []
   // The sequence names the alarm, whose text may differ from that of the message.
-  if (view?.revision !== undefined && view.revision !== view.id) note(`The alarm was updated. Its current text:\n${view.text}`)
-  const reply = { ...(flags.revision && { shown: flags.revision }), ...(flags.answer && { answer: flags.answer }) }
+  if (view?.revision !== undefined && view.revision !== view.id)
+    note(`The alarm was updated. Its current text:\n${view.text}`)
+  const reply = {
+    ...(flags.revision && { shown: flags.revision }),
+    ...(flags.answer && { answer: flags.answer }),
+  }
   const doneText = flags.answer === 'help' ? 'Requested help.' : doneTexts[t]
   const done = await handOver(client, createMessageIds()(), (id) =>
     client.perform({ t, ...target, ...reply }, { id, signal }),
@@ -144,7 +152,10 @@ function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
     'acknowledged',
     'acknowledgedAt',
     'reachable',
-    'needsHelp', 'silenced', 'viaEscalation', 'hasLeft',
+    'needsHelp',
+    'silenced',
+    'viaEscalation',
+    'hasLeft',
   ] as const
   const rows = recipients.map((each) => ({
     ...{ needsHelp: false, silenced: false, viaEscalation: false, hasLeft: false },
@@ -178,7 +189,8 @@ async function listAlarms(reference: string | undefined, flags: RemoteFlags & { 
   })
   if (total > alarms.length) note(`holdfast: These are the newest ${alarms.length} of ${total} open alarms.`)
   for (const { channelName, channel, seq, id, text, closed } of flags.json ? [] : alarms)
-    if (closed === null && [...text].length > previewLength) print(`\n${channelName ?? channel} ${seq || id}:\n${text.replaceAll(/^/gm, '  ')}`)
+    if (closed === null && [...text].length > previewLength)
+      print(`\n${channelName ?? channel} ${seq || id}:\n${text.replaceAll(/^/gm, '  ')}`)
 }
 
 function preview({ text, grouped }: AlarmView): string {

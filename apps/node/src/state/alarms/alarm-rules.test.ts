@@ -24,15 +24,25 @@ function facility() {
   sql(`INSERT INTO setting (key, value, updatedAt) VALUES ('alarms.sender', '"${idOf('p', cara)}"', 0);
     UPDATE person SET kind = 'service' WHERE no IN (${anna}, ${cara})`)
   const rows = AlarmRows.of(machine.db)
-  const overlay = () => new QueuedAlarms({ rows, directory: machine.machine.directory, conversations: { sentBefore: () => null } })
+  const overlay = () =>
+    new QueuedAlarms({
+      rows,
+      directory: machine.machine.directory,
+      conversations: { sentBefore: () => null },
+    })
   let now = minute
   const perform = (personNo, { channelNo = 1, writtenAt, seen, ...frame }) => {
     const ref = { channel: idOf('c', channelNo), from: idOf('p', personNo), id: `op${++now}` }
-    const operation = { ...operationOf({ ...frame, channel: ref.channel, id: ref.id }, channelNo, personNo), writtenAt, seen }
+    const operation = {
+      ...operationOf({ ...frame, channel: ref.channel, id: ref.id }, channelNo, personNo),
+      writtenAt,
+      seen,
+    }
     const [{ value, refused }] = machine.apply([JSON.parse(operationText(operation))], now).outcomes
     return { ref, operation, channelNo, at: now, seq: value?.seq, code: refused?.[0] }
   }
-  const send = (body, frame = {}, by = anna) => perform(by, { t: 'send', body, ack: any, alarmKey: 'k', ...frame })
+  const send = (body, frame = {}, by = anna) =>
+    perform(by, { t: 'send', body, ack: any, alarmKey: 'k', ...frame })
   const alarm = ({ channelNo, seq }) => rows.ofMessage(channelNo, seq)
   return {
     ...{ machine, rows, overlay, sql, perform, send, alarm },
@@ -40,8 +50,10 @@ function facility() {
       now += ms
     },
     clear: (frame) => send('OK', { ack: undefined, allClear: true, ...frame }),
-    answer: (by, { channelNo, seq, ref }, frame) => perform(by, { t: 'acknowledge', channelNo, seq, shown: ref.id, ...frame }),
-    escalate: ({ ref }, more) => send('Copy', { channelNo: 2, alarmKey: undefined, escalates: { ...ref, step: 1, ...more } }, cara),
+    answer: (by, { channelNo, seq, ref }, frame) =>
+      perform(by, { t: 'acknowledge', channelNo, seq, shown: ref.id, ...frame }),
+    escalate: ({ ref }, more) =>
+      send('Copy', { channelNo: 2, alarmKey: undefined, escalates: { ...ref, step: 1, ...more } }, cara),
     text: (sent) => overlay().withContent(alarm(sent)).content.body,
   }
 }
@@ -73,7 +85,9 @@ test.each([
   answer(ben, send('Pump 1', before))
   wait(minutes * minute)
   const next = send('Pump 1', after)
-  expect([stateOf(alarm(next)), rows.message(1, next.seq).data.repeats]).toEqual(isSilent ? ['taken', true] : ['open', undefined])
+  expect([stateOf(alarm(next)), rows.message(1, next.seq).data.repeats]).toEqual(
+    isSilent ? ['taken', true] : ['open', undefined],
+  )
 })
 
 test('a fault that returns keeps its deadline only if it was cleared recently and unacknowledged', () => {
@@ -100,13 +114,19 @@ test('an all-clear covers subkeys, but neither other keys nor later reports', ()
 
 test('in a storm, different faults stay separate, and the limit expires the least urgent', () => {
   const { send, alarm, rows, sql } = facility()
-  const sent = Array.from({ length: 30 }, (_, n) => send(`Fault ${n}`, { alarmKey: undefined, priority: n === 5 ? 'normal' : 'urgent' }))
+  const sent = Array.from({ length: 30 }, (_, n) =>
+    send(`Fault ${n}`, { alarmKey: undefined, priority: n === 5 ? 'normal' : 'urgent' }),
+  )
   expect(alarm(send('Fault 3', { alarmKey: undefined })).seq).toBe(sent[3].seq)
   expect(rows.open()).toHaveLength(30)
   const columns = 'channelNo, senderNo, priority, at, withinMs, ackFrom, step, grouped, isMixed, reminders'
   sql(`WITH RECURSIVE n(i) AS (SELECT 31 UNION ALL SELECT i + 1 FROM n WHERE i < ${lifecycleLimits.openAlarms})
     INSERT INTO alarm (id, seq, ${columns}) SELECT i, 1000 + i, ${columns} FROM n, alarm WHERE seq = ${sent[0].seq}`)
-  expect([send('Ammonia'), sent[0], sent[5]].map((each) => alarm(each).closed?.reason)).toEqual([undefined, undefined, 'expired'])
+  expect([send('Ammonia'), sent[0], sent[5]].map((each) => alarm(each).closed?.reason)).toEqual([
+    undefined,
+    undefined,
+    'expired',
+  ])
 })
 
 test('an edit reopens a taken alarm, and its previous escalation cannot take it', () => {
@@ -130,7 +150,8 @@ test('the earliest taker is named in the alarm and its escalation', () => {
   const copy = escalate(sent)
   answer(olga, copy)
   answer(ben, sent, { writtenAt: sent.at })
-  for (const each of [sent, copy]) expect(alarm(each)).toMatchObject({ taken: { personNo: ben }, closed: { by: ben } })
+  for (const each of [sent, copy])
+    expect(alarm(each)).toMatchObject({ taken: { personNo: ben }, closed: { by: ben } })
 })
 
 test('the next shift takes an alarm that precedes its history', () => {
@@ -164,7 +185,10 @@ test('a request for help reopens a roll call, and outlasts an edit and an all-cl
   const call = escalate(sent, { help: helpId(alarm(sent).help[0]) })
   const edit = perform(anna, { t: 'edit', seq: sent.seq, body: 'Evacuate west' })
   clear()
-  expect([alarm(sent), alarm(call)]).toMatchObject([{ closed: null, help: [{ personNo: ben }] }, { closed: null }])
+  expect([alarm(sent), alarm(call)]).toMatchObject([
+    { closed: null, help: [{ personNo: ben }] },
+    { closed: null },
+  ])
   answer(ben, sent, { answer: 'safe', shown: edit.ref.id })
   expect([alarm(sent).closed.reason, alarm(call).closed.reason]).toEqual(['all-clear', 'all-clear'])
   expect(answer(ben, sent, { answer: 'help' }).code).toBe('conflict')
@@ -205,7 +229,14 @@ test("a site's queue predicts the state machine", () => {
   const site = facility()
   const comparable = (source, id) => {
     const { alarm, content } = source.withContent(source.get(id))
-    return { ...alarm, seq: 0, revisionSeq: 0, textSeq: 0, text: content.body, answers: source.countAcknowledged(id) }
+    return {
+      ...alarm,
+      seq: 0,
+      revisionSeq: 0,
+      textSeq: 0,
+      text: content.body,
+      answers: source.countAcknowledged(id),
+    }
   }
   const property = fc.property(fc.array(step, { minLength: 20, maxLength: 50 }), (steps) => {
     const [core, queue, sent] = [facility(), site.overlay(), []]
@@ -224,7 +255,8 @@ test("a site's queue predicts the state machine", () => {
       queue.apply({ ...done.operation, at: done.at })
     }
     expect(core.machine.db.prepare('SELECT count(*) FROM alarm').pluck().get()).toBe(queue.alarms.size)
-    for (const id of queue.alarms.keys()) expect(comparable(queue, id)).toEqual(comparable(core.overlay(), id))
+    for (const id of queue.alarms.keys())
+      expect(comparable(queue, id)).toEqual(comparable(core.overlay(), id))
   })
   fc.assert(property, { seed: 7, numRuns: cases(25) })
 })

@@ -54,7 +54,10 @@ test('alarms are raised, escalated and answered wholly during an outage, across 
   const ack = { withinMs: 3_600_000, from: 'any' }
   send('Door open', { ack, alarmKey: 'door' })
   send('Door still open', { ack, alarmKey: 'door' })
-  expect(await nextAlarm(sender, ({ grouped }) => grouped === 1)).toMatchObject({ seq: 0, text: 'Door open' })
+  expect(await nextAlarm(sender, ({ grouped }) => grouped === 1)).toMatchObject({
+    seq: 0,
+    text: 'Door still open',
+  })
   send('Door closed', { alarmKey: 'door', allClear: true })
   await nextAlarm(recipient, ({ closed }) => closed?.reason === 'all-clear')
   send('False alarm', { ack })

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { startCluster } from '../../../../test/cluster-harness.ts'
 import { eventually, startNode } from '../../../../test/harness.ts'
 import { Daemon } from '../../../../test/node-process.ts'
+import { nextId } from '../../../../test/raw-client.ts'
 import { services } from '../../../config/config.ts'
 import { escalatingChannel, messageCounts, nextAlarm, nextRing, perform } from './runtime-fixture.ts'
 
@@ -36,11 +37,16 @@ test('an empty step is skipped at once and raises an alert, as does an unanswere
   await using node = await startNode()
   const { chief, channel, targets } = await escalatingChannel(node)
   const { api } = node.owner
-  await api.alarmPolicy.set.mutate({ channel, steps: targets.map((target) => ({ afterMs: 3_600_000, channels: [target] })) })
+  await api.alarmPolicy.set.mutate({
+    channel,
+    steps: targets.map((target) => ({ afterMs: 3_600_000, channels: [target] })),
+  })
   await api.channels.archive.mutate({ id: targets[0] ?? '' })
   await api.messages.post.mutate({ channel, text: 'Pump 2 stopped', ack: { withinMs: 1000, from: 'any' } })
   const alerts = async () =>
-    (await api.alerts.list.query()).alerts.flatMap(({ code }) => /^(alarm|escalation)-\w+/.exec(code)?.[0] ?? []).sort()
+    (await api.alerts.list.query()).alerts
+      .flatMap(({ code }) => /^(alarm|escalation)-\w+/.exec(code)?.[0] ?? [])
+      .sort()
   await expect.poll(alerts).toEqual(['alarm-unanswered', 'escalation-empty'])
   expect(await messageCounts(node, chief, targets)).toEqual([0, 1])
   const atChief = await node.connect(chief)
@@ -53,13 +59,24 @@ test('a roll call escalates a request for help at once, and the missing names at
   const { anna, ben, chief, channel } = await escalatingChannel(node)
   const { api } = node.owner
   const [atAnna, atChief] = [await node.connect(anna), await node.connect(chief)]
-  const call = (withinMs) => api.messages.post.mutate({ channel, text: 'Evacuate', ack: { withinMs, from: 'all', rollCall: true } })
+  const call = (withinMs) =>
+    api.messages.post.mutate({ channel, text: 'Evacuate', ack: { withinMs, from: 'all', rollCall: true } })
   const { seq } = await call(3_600_000)
   atAnna.send({ t: 'acknowledge', channel, id: nextId(), seq, answer: 'help' })
-  perform(atChief, 'acknowledge', await nextAlarm(atChief, ({ text }) => text.includes('needs help.\n\nEvacuate')))
+  perform(
+    atChief,
+    'acknowledge',
+    await nextAlarm(atChief, ({ text }) => text.includes('needs help.\n\nEvacuate')),
+  )
   const board = async () =>
-    Object.fromEntries((await api.alarms.recipients.query({ channel, seq })).recipients.map((row) => [row.personId, row]))
-  await expect.poll(board).toMatchObject({ [anna.id]: { needsHelp: true }, [ben.id]: { acknowledged: false }, [chief.id]: { viaEscalation: true } })
+    Object.fromEntries(
+      (await api.alarms.recipients.query({ channel, seq })).recipients.map((row) => [row.personId, row]),
+    )
+  await expect.poll(board).toMatchObject({
+    [anna.id]: { needsHelp: true },
+    [ben.id]: { acknowledged: false },
+    [chief.id]: { viaEscalation: true },
+  })
 
   atAnna.send({ t: 'acknowledge', channel, id: nextId(), seq: (await call(1000)).seq, answer: 'safe' })
   const { text } = await nextAlarm(atChief, ({ text }) => text.includes('No answer from 1 of 2'))
