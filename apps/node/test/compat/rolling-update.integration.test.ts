@@ -63,11 +63,36 @@ describe.each(releasesWithinSkew)('from $version', (release) => {
       }
     }
 
+    const recipient = await first.newPerson()
+    const duty = await first.newChannel([recipient])
+    /** The 2 versions have different rules for these operations, so an ungated rule would change the state chain. */
+    const useAlarms = async (updated: number) => {
+      if (!supports(release.version, 'alarms')) return
+      const [sender, answerer] = [await first.connect(first.owner), await first.connect(recipient)]
+      const ack = { withinMs: 3_600_000, from: 'any' }
+      const alarmKey = `boiler-${updated}`
+      await sender.say(duty, `Unanswered ${updated}`, { ack })
+      const { seq, id: shown } = await sender.say(duty, '72 C', { ack, alarmKey })
+      await sender.say(duty, '118 C', { ack: { ...ack, from: 'all', rollCall: true }, alarmKey })
+      await client.perform({ t: 'edit', channel: duty, seq, body: '73 C' })
+      answerer.send({ t: 'acknowledge', channel: duty, id: alarmKey, seq, shown })
+      await answerer.next(updated === nodes.length ? 'error' : 'ack', ({ id }) => id === alarmKey)
+      await sender.say(duty, 'Normal', { alarmKey, allClear: true })
+      for (const node of nodes)
+        await expect
+          .poll(async () =>
+            (await cluster.api(node).alarms.list.query()).alarms.map(({ text }) => text).reverse(),
+          )
+          .toEqual(Array.from({ length: updated + 1 }, (_, n) => `Unanswered ${n}`))
+    }
+
     await expectWritable(0)
+    await useAlarms(0)
     for (const [index, node] of nodes.entries()) {
       node.program = undefined
       await node.restart()
       await expectWritable(index + 1)
+      await useAlarms(index + 1)
     }
     isWriting = false
     await writing

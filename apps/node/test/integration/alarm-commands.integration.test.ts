@@ -28,6 +28,7 @@ test('send, ack, acks and alarms', async () => {
     '10m',
     '--alarm-key',
     'drill',
+    '--roll-call',
   )
   expect(err).toMatch(/\d of 3 recipients cannot be rung now/)
   const seq = out.trim()
@@ -43,6 +44,14 @@ test('send, ack, acks and alarms', async () => {
   expect(await asSender('acks', channel, seq, '--csv')).toMatch(/^person,displayName,.*\r\n(.+\r\n){3}$/)
   await expect(asAnn('acks', channel, seq, '--cancel')).rejects.toThrow('sender')
   expect(await asSender('acks', channel, seq, '--remind')).toContain('Reminded')
+  const [{ revision }] = await asAnn.json('alarms', channel)
+  const correction = 'Muster at the north gate of the cold store, and NOT at assembly point 1'
+  await asSender('send', channel, correction, '--require-ack', '10m', '--alarm-key', 'drill')
+  expect(await asAnn('alarms')).toContain(correction)
+  await expect(asAnn('ack', channel, seq, '--revision', revision)).rejects.toThrow('has changed')
+  expect((await asAnn.result('ack', channel, seq, '--answer', 'help')).err).toContain(correction)
+  expect(await asSender('acks', channel, seq)).toContain('NEEDS HELP')
+  await asAnn('ack', channel, seq, '--answer', 'safe')
   await asSender('send', channel, 'Over', '--alarm-key', 'drill', '--all-clear')
   expect(await asAnn.json('alarms', channel)).toEqual([])
   expect(await asAnn('alarms', '--all')).toContain('cleared')
@@ -84,7 +93,8 @@ test('the TypeScript and Python SDKs', async () => {
 import holdfast, json, sys
 url, ca, channel, *tokens = sys.argv[1:]
 program, person = [holdfast.Client(url, token, ca=ca) for token in tokens]
-seq = program.send(channel, "Hot", ack="10m", alarm_key="p4")["seq"]
+seq = program.send(channel, "Hot", ack="10m", alarm_key="p4", roll_call=True)["seq"]
+assert program.alarms(channel)[0]["ack"]["rollCall"]
 person.acknowledge(channel, seq)
 program.remind(channel, seq)
 acknowledged = [each["person"] for each in program.acks(channel, seq) if each["acknowledged"]]

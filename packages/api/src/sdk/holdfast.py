@@ -90,7 +90,7 @@ class Client:
         self._begins_now, self._names, self._told = begin == "now", {}, None
 
     def send(self, channel, text, priority=None, reply=None, id=None, files=(), timeout=None, format=None,
-             ack=None, ack_from="all", alarm_key=None, all_clear=False):
+             ack=None, ack_from="all", alarm_key=None, all_clear=False, roll_call=False):
         """Posts a text into a channel, by its name. Returns {"seq": …} when a node has stored it for good.
 
         During an outage, an edge node queues it and returns {"seq": 0, "pending": True}.
@@ -101,6 +101,7 @@ class Client:
 
         `ack="10m"` asks "all" recipients or "any" one (`ack_from`) for acknowledgement; the default priority is then "urgent" instead
         of "normal". Your messages with one `alarm_key` belong to one alarm, which `all_clear=True` closes.
+        With `roll_call=True`, everyone answers "I am safe" or "I need help".
         """
         if all_clear and not alarm_key:
             raise Refused("all_clear needs the alarm_key of the alarm.", "bad-request")
@@ -110,6 +111,10 @@ class Client:
         value |= {"files": list(files)} if files else {}
         value |= {"format": format} if format else {}
         value |= {"ack": {"withinMs": _deadline_ms(ack), "from": ack_from}} if ack is not None else {}
+        if roll_call:
+            if ack is None or ack_from != "all":
+                raise Refused("A roll call needs a deadline in ack, and waits for everyone.", "bad-request")
+            value["ack"]["rollCall"] = True
         value |= {"alarmKey": alarm_key} if alarm_key else {}
         value |= {"allClear": True} if all_clear else {}
         return self._insist(lambda node: self._call(node, "messages.post", value), timeout)

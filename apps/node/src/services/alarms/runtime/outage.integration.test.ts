@@ -87,7 +87,7 @@ test('alarms are raised, escalated and answered wholly during an outage, across 
   expect((await ben.api.alarms.list.query({ channel, state: 'all' })).alarms).toMatchObject([
     { text: 'Gas leak', step: 2, takenBy: { person: ben.id }, closed: { reason: 'acknowledged' } },
     { text: 'False alarm', closed: { reason: 'cancelled' } },
-    { text: 'Door open', grouped: 1, closed: { reason: 'all-clear' } },
+    { text: 'Door still open', grouped: 1, closed: { reason: 'all-clear' } },
   ])
   for (const person of [ben, chief]) await expect.poll(() => openAt(edge, person)).toEqual([])
 })

@@ -83,7 +83,7 @@ test('a roll call escalates a request for help at once, and the missing names at
   expect(text).toContain(`: ${(await board())[ben.id].displayName}.`)
 })
 
-test('a storm of 100 alarms a second is grouped, and acknowledgements cause a linear number of frames', async () => {
+test('a storm of 100 alarms a second stays separate, and acknowledgements cause a linear number of frames', async () => {
   await using node = await startNode()
   const people = await Promise.all(Array.from({ length: 8 }, (_, i) => node.newPerson({ name: `user${i}` })))
   const channel = await node.newChannel(people)
@@ -96,7 +96,11 @@ test('a storm of 100 alarms a second is grouped, and acknowledgements cause a li
     await sleep(10)
   }
   await Promise.all(sent)
-  const newest = await nextAlarm(sender, ({ grouped }) => grouped === 180)
+  const newest = await nextAlarm(sender, ({ text }) => text === 'Sensor 199')
+  expect(await people[0].api.alarms.list.query({ waiting: true, offset: 199 })).toMatchObject({
+    total: 200,
+    alarms: [{ text: 'Sensor 0' }],
+  })
   perform(sender, 'remind', newest)
   for (const client of clients) await nextRing(client)
   for (const [i, client] of clients.entries()) {
@@ -106,8 +110,8 @@ test('a storm of 100 alarms a second is grouped, and acknowledgements cause a li
   for (const client of clients) {
     await nextAlarm(client, ({ closed }) => closed !== null)
     await client.ping()
-    // 20 alarms opened; 1 was taken, answered by this user, and closed.
-    expect(client.all('alarm').filter(({ ring }) => !ring).length).toBeLessThanOrEqual(23)
+    // 200 alarms opened; 1 was taken, answered by this user, and closed.
+    expect(client.all('alarm').filter(({ ring }) => !ring).length).toBeLessThanOrEqual(203)
   }
 })
 
