@@ -34,6 +34,7 @@ test('an owner finds an alert behind the bell, mutes it, and adds a mail rule', 
   await expect(page.getByText('Mail is sent through 127.0.0.1')).toBeVisible()
   await page.getByRole('button', { name: 'Add rule' }).click()
   await dialog.getByRole('textbox', { name: 'Name' }).fill('On call')
+  await expect(dialog.getByRole('checkbox', { name: 'Ring as an alarm' })).toBeChecked()
   await dialog.getByRole('radio', { name: 'Send mail' }).check()
   await dialog.getByLabel('Recipients').fill('ops@site')
   await dialog.getByRole('button', { name: 'Save' }).click()

@@ -45,6 +45,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'backup-copy-overdue': 'operating/backup-copies#copy-backups-to-a-server-or-another-node',
   'backup-missing': 'operating/backup#set-up-backups',
   'backup-stick': 'operating/backup-copies#download-a-backup-or-copy-it-to-a-stick',
+  'built-in-program': 'operating/integrations#built-in-programs',
   chain: 'operating/cluster#check-the-status',
   clock: 'operating/clock',
   copy: 'operating/disaster-recovery#two-copies-of-a-node',
@@ -71,6 +72,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'set-aside': 'operating/disaster-recovery#undelivered-messages',
   'site-disconnected': 'reference/edge-queue#what-works-during-an-outage',
   'state-went-back': 'operating/disaster-recovery#a-node-was-rolled-back',
+  'token-expiry': 'operating/integrations#tokens',
   unfit: 'operating/cluster#check-the-status',
   unreturned: 'operating/disaster-recovery#undelivered-messages',
 }

@@ -1,6 +1,7 @@
 'use client'
 
 import { type AlertRuleView, deliveryAlertCode } from '@holdfast/api/contract/alerts'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { t } from '@lingui/core/macro'
 import { Button, Flex, Title } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
@@ -56,7 +57,21 @@ export function NotificationsTab() {
       title: t`Levels`,
       cell: (row) => levelChoices.find(({ value }) => value === row.minLevel)?.label,
     },
-    { key: 'target', title: t`Sends to`, modifier: 'breakWord', cell: targetText },
+    {
+      key: 'target',
+      title: t`Sends to`,
+      modifier: 'breakWord',
+      cell: (row) => (
+        <>
+          {targetText(row)}
+          <div className="hf-subtle">
+            {row.ackWithinMs
+              ? t`Rings, deadline ${{ deadline: formatDeadline(row.ackWithinMs) }}`
+              : t`Does not ring`}
+          </div>
+        </>
+      ),
+    },
     { key: 'status', title: t`Status`, modifier: 'breakWord', cell: status },
   ]
   const relay = config?.relay ?? null

@@ -20,7 +20,8 @@ function remedyPage({ code, node }: Subject): PageLink {
   const base = baseCode(code)
   if (base.startsWith('backup')) return { label: t`Open backups`, path: paths.backups() }
   if (/^(audit-|checkpoint-|owner-code)/.test(base)) return { label: t`Open audit log`, path: paths.audit() }
-  if (base.startsWith('webhook-')) return { label: t`Open programs`, path: paths.settings('tokens') }
+  if (/^(webhook-|token-|built-in-)/.test(base))
+    return { label: t`Open programs`, path: paths.settings('tokens') }
   if (base.startsWith('directory-')) return { label: t`Open directory`, path: paths.directory() }
   if (clusterCodes.test(base)) return { label: t`Open cluster`, path: paths.cluster() }
   switch (base) {

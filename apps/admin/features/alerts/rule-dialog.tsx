@@ -5,11 +5,13 @@ import {
   type AlertRuleView,
   alertLimits,
   alertRule,
+  alertRuleDefaults,
   recipientsSchema,
 } from '@holdfast/api/contract/alerts'
+import { formatDeadline, parseDeadline } from '@holdfast/api/contract/deadline'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
-import { RadioField, SelectField } from '../../components/forms/choice-field.tsx'
+import { CheckboxField, RadioField, SelectField } from '../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { NumberField } from '../../components/forms/number-field.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
@@ -23,14 +25,20 @@ export const levelChoices = [
   { value: 'info', label: t`Notices, warnings and alerts` },
 ] as const
 
-const defaultDelaySeconds = 30
+const defaultDeadlineMs = 10 * 60_000
 const { recipients } = alertLimits
 
 const addresses = (text: string): string[] => text.split(/[\s,;]+/).filter(Boolean)
 
 const schema = alertRule
-  .omit({ target: true })
-  .extend({ kind: z.enum(['channel', 'mail']), channel: z.string(), to: z.string() })
+  .omit({ target: true, ackWithinMs: true })
+  .extend({
+    kind: z.enum(['channel', 'mail']),
+    channel: z.string(),
+    to: z.string(),
+    rings: z.boolean(),
+    deadline: z.string(),
+  })
   .refine(({ kind, channel }) => kind !== 'channel' || channel !== '', {
     path: ['channel'],
     message: t`Choose a channel`,
@@ -38,6 +46,15 @@ const schema = alertRule
   .refine(({ kind, to }) => kind !== 'mail' || recipientsSchema.safeParse(addresses(to)).success, {
     path: ['to'],
     message: t`Enter 1 to ${recipients} mail addresses, separated by commas`,
+  })
+  .transform(({ rings, deadline, ...form }, context) => {
+    try {
+      return { ...form, ackWithinMs: rings && form.kind === 'channel' ? parseDeadline(deadline) : null }
+    } catch {
+      const message = t`Enter a deadline such as 30s, 10m, 2h or 1d, up to 7d.`
+      context.addIssue({ code: 'custom', path: ['deadline'], message })
+      return z.NEVER
+    }
   })
 
 interface RuleDialogProps {
@@ -51,8 +68,10 @@ export function RuleDialog({ config, rule, onClose }: RuleDialogProps) {
   const withVersion = useConfigVersion(config.version)
   const values: z.input<typeof schema> = {
     name: rule?.name ?? '',
-    minLevel: rule?.minLevel ?? 'warning',
-    delaySeconds: rule?.delaySeconds ?? defaultDelaySeconds,
+    minLevel: rule?.minLevel ?? alertRuleDefaults.minLevel,
+    delaySeconds: rule?.delaySeconds ?? alertRuleDefaults.delaySeconds,
+    rings: rule === null || Boolean(rule.ackWithinMs),
+    deadline: formatDeadline(rule?.ackWithinMs ?? defaultDeadlineMs),
     kind: rule?.target.kind ?? 'channel',
     channel: rule?.target.kind === 'channel' ? (rule.target.channel?.id ?? '') : '',
     to: rule?.target.kind === 'mail' ? rule.target.to.join(', ') : '',
@@ -107,6 +126,18 @@ export function RuleDialog({ config, rule, onClose }: RuleDialogProps) {
           help={t`Separate addresses with commas.`}
           isRequired
         />
+      )}
+      {form.watch('kind') === 'channel' && (
+        <>
+          <CheckboxField
+            field={form.field('rings')}
+            label={t`Ring as an alarm`}
+            description={t`Each alert rings the members’ pagers until someone acknowledges it or it is resolved.`}
+          />
+          {form.watch('rings') && (
+            <TextField field={form.field('deadline')} label={t`Acknowledgement deadline`} isRequired />
+          )}
+        </>
       )}
       <NumberField
         field={form.field('delaySeconds')}

@@ -62,7 +62,12 @@ const columns: Column<ProgramView>[] = [
     cell: ({ networks }) =>
       networks.length === 0 ? t`any` : <span className="hf-code">{networks.join(', ')}</span>,
   },
-  { key: 'used', title: t`Last used`, cell: ({ tokens }) => <RelativeTime at={lastUse(tokens)} /> },
+  {
+    key: 'used',
+    title: t`Last used`,
+    cell: ({ tokens, isBuiltIn }) =>
+      isBuiltIn && tokens.length === 0 ? '–' : <RelativeTime at={lastUse(tokens)} />,
+  },
   { key: 'until', title: t`Expires`, cell: (program) => <End program={program} /> },
 ]
 
@@ -79,10 +84,10 @@ function Purpose({ program: { can, pushTo, waiting } }: { program: ProgramView }
   )
 }
 
-function End({ program: { status, tokens } }: { program: ProgramView }) {
+function End({ program: { status, tokens, isBuiltIn } }: { program: ProgramView }) {
   const [newest] = tokens
   if (status !== 'active') return t`Suspended`
-  if (newest === undefined) return t`No token`
+  if (newest === undefined) return isBuiltIn ? t`Built in` : t`No token`
   return newest.expiresAt === null ? t`Never` : <RelativeTime at={newest.expiresAt} />
 }
 
@@ -98,7 +103,9 @@ export function TokensTab() {
   const [snmpDevice, setSnmpDevice] = useState<ProgramView | null>(null)
   const [ruledDevice, setRuledDevice] = useState<ProgramView | null>(null)
   const actionsOf = (program: ProgramView) => [
-    ...(may('tokens.rotate') ? [{ title: t`New token…`, onClick: () => setRotating(program) }] : []),
+    ...(may('tokens.rotate') && !program.isBuiltIn
+      ? [{ title: t`New token…`, onClick: () => setRotating(program) }]
+      : []),
     ...(may('tokens.setPushCa') && /^https:/i.test(program.pushTo ?? '')
       ? [{ title: t`Trusted CA…`, onClick: () => setTrusting(program) }]
       : []),

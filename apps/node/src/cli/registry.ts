@@ -30,6 +30,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'list the open alerts of all nodes',
     load: async () => (await import('./node/alerts.ts')).alertsCommand(),
   },
+  'alert-rule': {
+    summary: 'send alerts to a channel, as alarms or by mail',
+    load: async () => (await import('./node/alert-rule.ts')).alertRuleCommand(),
+  },
   login: {
     summary: 'sign in to a node and save the session',
     load: async () => (await import('./session/login.ts')).loginCommand(),

@@ -72,6 +72,8 @@ export interface Status {
   /** Entries handed to connections since the start. */
   deliveries: number
   peopleOnline: number
+  /** Open alerts about unreachable nodes and disconnected sites, which are not in the node's own list. */
+  absenceAlerts: number
   disk: DiskSpace
   /** The newest audit event. */
   audit: { seq: number; hash: string }
@@ -85,6 +87,7 @@ const nothing: Status = {
   connections: 0,
   deliveries: 0,
   peopleOnline: 0,
+  absenceAlerts: 0,
   disk: { freeBytes: 0, totalBytes: 0 },
   audit: { seq: 0, hash: '' },
 }

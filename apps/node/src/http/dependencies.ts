@@ -11,6 +11,7 @@ import type { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import type { Files } from '../services/files/files.ts'
 import type { SiteFiles } from '../services/files/site/site-files.ts'
 import type { Budgets } from '../services/messaging/budgets/budgets.ts'
+import type { RefusedPosts } from '../services/messaging/tokens/refused-posts.ts'
 import type { KeptBackup } from '../services/operations/backup/kept-backups.ts'
 import type { CoreProxy, WorkerProxy } from './proxy/upstream.ts'
 import type { ScrapeAlert } from './server/scrape-alert.ts'
@@ -139,6 +140,7 @@ export interface HttpDependencies {
   isGeneratedMetricsToken?: (token: string) => boolean
   /** Hears whether each request for /metrics was served. */
   scrapes?: Pick<ScrapeAlert, 'served' | 'refused'>
+  refusedPosts?: Pick<RefusedPosts, 'accepted' | 'refused'>
   /** The facility's domain; null: it has none. */
   domain: () => string | null
   /** What /.well-known/holdfast answers: facility, node, protocol versions, CA fingerprint, paths. */

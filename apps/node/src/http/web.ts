@@ -15,6 +15,7 @@ import type { Presence } from '../services/devices/presence/presence.ts'
 import type { SessionGuard } from '../services/identity/auth/session-guard.ts'
 import type { SetupService } from '../services/identity/auth/setup.ts'
 import type { Budgets } from '../services/messaging/budgets/budgets.ts'
+import { RefusedPosts } from '../services/messaging/tokens/refused-posts.ts'
 import type { EdgeLinks } from '../services/network/edges/link/edge-links.ts'
 import { isMetricsToken } from '../services/operations/node-config/metrics-token.ts'
 import type { NodeJobs } from '../services/operations/overview/node-jobs.ts'
@@ -34,7 +35,7 @@ import { ScrapeAlert } from './server/scrape-alert.ts'
 export interface WebOptions {
   core: StateView & { log: Log }
   config: Config
-  values: Pick<NodeValues, 'read'>
+  values: Pick<NodeValues, 'read' | 'note'>
   parts: Parts
   sessions: SessionGuard
   setup: SetupService
@@ -72,12 +73,14 @@ export class Web implements Part {
   readonly #o: WebOptions
   readonly #routes: WebRoutes
   readonly #scrapes: ScrapeAlert
+  readonly #refusedPosts: RefusedPosts
   #server: HttpServer | null = null
 
   constructor(options: WebOptions, routes: WebRoutes) {
     this.#o = options
     this.#routes = routes
     this.#scrapes = new ScrapeAlert(options.core.alerts, options.config.metricsTokenFile !== null)
+    this.#refusedPosts = new RefusedPosts({ ...options.core, values: options.values })
     const revalidate = () => this.#revalidate()
     this.committed = {
       session: (ids) => {
@@ -92,7 +95,7 @@ export class Web implements Part {
   }
 
   get jobs() {
-    return this.#server?.jobs ?? []
+    return [...(this.#server?.jobs ?? []), ...this.#refusedPosts.jobs]
   }
 
   async start(): Promise<void> {
@@ -197,6 +200,7 @@ export class Web implements Part {
       metricsToken,
       isGeneratedMetricsToken: (token) => isMetricsToken(this.#o.values, token),
       scrapes: this.#scrapes,
+      refusedPosts: this.#refusedPosts,
       domain: () => directory.settings.get('domain'),
       wellKnown: () => ({
         holdfast: version,

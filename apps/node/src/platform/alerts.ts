@@ -30,3 +30,25 @@ export class Alerts {
     return [...this.standing.values()].sort((a, b) => rank[a.level] - rank[b.level] || a.since - b.since)
   }
 }
+
+export type Finding = Omit<Alert, 'since'>
+
+/** The alerts of a periodic check, which reports all of its findings each time. */
+export class AlertSet {
+  readonly #alerts: Pick<Alerts, 'raise' | 'clear'>
+  #codes = new Set<string>()
+
+  constructor(alerts: Pick<Alerts, 'raise' | 'clear'>) {
+    this.#alerts = alerts
+  }
+
+  replace(findings: readonly Finding[]): void {
+    const codes = new Set(findings.map(({ code }) => code))
+    for (const code of this.#codes) if (!codes.has(code)) this.#alerts.clear(code)
+    for (const { level, code, message } of findings) this.#alerts.raise(level, code, message)
+    this.#codes = codes
+  }
+}
+
+/** A time in the text of an alert. */
+export const utc = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`

@@ -35,6 +35,7 @@ import { Retention } from '../services/messaging/messages/retention.ts'
 import { undeliveredAlertPart } from '../services/messaging/messages/undelivered-alert.ts'
 import { NoticesService } from '../services/messaging/notices/notices.ts'
 import { Outgoing } from '../services/messaging/tokens/outgoing.ts'
+import { programAlertsPart } from '../services/messaging/tokens/program-alerts.ts'
 import { TokensService } from '../services/messaging/tokens/tokens.ts'
 import { coreCourier } from '../services/network/edges/courier/core-courier.ts'
 import type { edgesParts } from '../services/network/edges/edges-parts.ts'
@@ -88,6 +89,7 @@ export function coreParts(
     oidcPart(shared),
     new TokensService(shared),
     new Outgoing(shared),
+    programAlertsPart(shared),
     new GrantsService(shared),
     new NoticesService(core),
     new NodeRestart(shared, options),

@@ -36,7 +36,7 @@ import { certificatesPart } from '../services/network/ca/certificates-part.ts'
 import { Announced } from '../services/network/discovery/announced.ts'
 import { EdgeTrust } from '../services/network/enrolment/edge-trust.ts'
 import { EdgeWays } from '../services/network/topology/edge-ways.ts'
-import { shareAlerts } from '../services/operations/alerts/node-alerts.ts'
+import { edgeAlertsPart } from '../services/operations/alerts/edge-alerts.ts'
 import { defineNodeFolders } from '../services/operations/backup/targets/node-folder.ts'
 import { edgeMachinePart } from '../services/operations/machine/machine-part.ts'
 import { nodeConfigPart } from '../services/operations/node-config/node-config.ts'
@@ -95,7 +95,6 @@ export async function edge(
   })
   const trust = new EdgeTrust(core, log, home)
   shared.nodeCalls.identifyAsEdge(edgeId)
-  shareAlerts(shared)
   const site: SiteFiles | null = isGateway ? null : new SiteFiles(shared, log)
   const line = linePart(shared)
   const requests = new CoreRequests({
@@ -146,6 +145,7 @@ export async function edge(
     new Announced(shared),
     new EdgeWays({ clock, authorities, kind: 'edge', edgeId, line: log, members }),
     line,
+    edgeAlertsPart(shared),
     edgeCallsPart(shared, log),
     shared.trial,
     // Home counts the messages itself.

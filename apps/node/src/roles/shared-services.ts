@@ -25,6 +25,7 @@ import { Budgets, budgetFactors } from '../services/messaging/budgets/budgets.ts
 import { messageServices } from '../services/messaging/messages/message-services.ts'
 import { SnmpUsers } from '../services/messaging/tokens/snmp-users.ts'
 import { TypingPeers } from '../services/network/edges/link/typing-peers.ts'
+import { EdgeAlertChanges } from '../services/operations/alerts/edge-alerts.ts'
 import { NodeJobs } from '../services/operations/overview/node-jobs.ts'
 import { Overview } from '../services/operations/overview/overview.ts'
 import { NodeSettingsFile } from '../services/operations/settings/node-settings.ts'
@@ -126,6 +127,7 @@ export function sharedServices(
     /** The `AlarmFeed` of this process. */
     alarmFeed: new AlarmRinger(machineClock),
     edgeCalls: new EdgeCalls(),
+    edgeAlerts: new EdgeAlertChanges(standing.peers),
     snmpUsers: new SnmpUsers(core),
     typing: new TypingPeers(peers),
     nodeSettings: new NodeSettingsFile(core.values, () => void parts.tell('nodeSettings')),

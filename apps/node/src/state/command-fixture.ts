@@ -134,6 +134,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'person.unlock': byId(personId),
   'person.erase': byId(personId),
   'person.eraseAndKeepName': byId(personId),
+  'person.resumeBuiltIn': fc.constant({}),
   'person.scrubErased': fc.constant({}),
   'person.endSessions': byId(personId),
   'person.setPassword': fc.record({

@@ -1,4 +1,4 @@
-import type { SessionRecord } from './directory.ts'
+import type { Directory, SessionRecord } from './directory.ts'
 
 /** The session id of a device's alarm, which is authorized by any valid token of its program. */
 export const deviceSession = ''
@@ -18,4 +18,19 @@ export function newestToken(
     )
       newest = session
   return newest
+}
+
+/** Each program's last issued token, valid or expired, by the program's ID. A program whose tokens were revoked has none. */
+export function lastIssuedTokens({
+  sessions,
+  people,
+}: Pick<Directory, 'sessions' | 'people'>): Map<string, SessionRecord> {
+  const tokens = new Map<string, SessionRecord>()
+  for (const session of sessions.values())
+    if (
+      people.get(session.personId)?.can &&
+      session.createdAt >= (tokens.get(session.personId)?.createdAt ?? 0)
+    )
+      tokens.set(session.personId, session)
+  return tokens
 }

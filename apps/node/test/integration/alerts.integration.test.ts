@@ -11,7 +11,9 @@ import { expect, onTestFinished, test } from 'vitest'
 import { createAuthority, createKeyPair, issueNodeCertificate } from '../../src/trust/ca.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { runCommand } from '../command.ts'
+import { startEdge } from '../edge-harness.ts'
 import { eventually, type Person, sharedNode, startNode, type TestNode, testPassword } from '../harness.ts'
+import { terminal } from '../terminal.ts'
 
 const shared = sharedNode()
 const siteCa = await createAuthority({ facility: 'Site', permitted: null, nowMs: Date.now() })
@@ -212,4 +214,36 @@ test("a cluster mails each node's alert once, also after a failover", async () =
   const { alerts } = await cluster.api(late!.node).alerts.list.query()
   expect(alerts).toContainEqual(expect.objectContaining({ code: 'metrics-refused', node: early!.name }))
   expect([leader!, early!, late!].map((each) => mailed(each).length)).toEqual([1, 1, 1])
+})
+
+test("a rule rings for its test, a refused post and an edge node's alert, and the remedy clears the alarm", async () => {
+  await using node = await startNode()
+  const { api } = node.owner
+  await using edge = await startEdge(node)
+  const channel = await node.newChannel([])
+  const run = await terminal(node, node.owner.name)
+  await run('alert-rule', 'set', 'On call', '--channel', channel, '--require-ack', '10m')
+  expect(await run('alert-rule', 'set', 'On call', '--delay', '0', '--min-level', 'info')).toContain(
+    'yes, deadline 10m',
+  )
+  expect(await run('token', 'list')).toMatch(/holdfast-alerts .* built in/)
+  const rings = async (word: string) =>
+    (await api.alarms.list.query({})).alarms.some(({ text }) => text.includes(word))
+  await run('alert-rule', 'test', 'On call')
+  await eventually('the test rings', () => rings('Test of the notification rule'))
+
+  const { token, program } = await api.tokens.create.mutate({
+    name: 'ups',
+    channels: [channel],
+    can: ['post'],
+  })
+  await api.people.suspend.mutate({ id: program.id })
+  await node.http().call(`/hooks/${channel}/${token}`, { method: 'POST', body: 'On battery' })
+  await eventually('the refused post rings', () => rings('webhook-refused:ups'))
+  await api.tokens.revoke.mutate({ program: program.id })
+  await edge.node.http().call('/metrics', {})
+  await eventually("the edge node's alert rings", () => rings('metrics-refused on pier'))
+  await eventually('the all-clear', async () => !(await rings('webhook-refused:ups')))
+  expect(await run('alert-rule', 'set', 'On call', '--no-require-ack')).not.toContain('deadline')
+  expect(await run('alert-rule', 'remove', 'On call')).toContain('Removed')
 })

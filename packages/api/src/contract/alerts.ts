@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { idSchema, lineSchema } from './names.ts'
+import { ackRequestSchema } from './operations.ts'
 import type { Alert } from './overview.ts'
 import { pushCaSchema } from './tokens.ts'
 
@@ -24,14 +25,23 @@ export const severity = (level: Alert['level']): number => alertLevels.indexOf(l
 /** A code without its suffix: `device-offline` of `device-offline:d_0m…`. */
 export const baseCode = (code: string): string => code.split(':', 1)[0] ?? code
 
+/** A new code changes the keys in replicated settings, so it needs a version gate in the node's state/alert-key.ts. */
 const facilityCodes: ReadonlySet<string> = new Set([
+  'alarm-flood',
+  'alarm-unanswered',
   'audit-forwarding',
   'backup-copy-overdue',
   'backup-missing',
+  'built-in-program',
   'device-offline',
   'devices-offline',
   'directory-sync-failing',
   'directory-sync-held',
+  'escalation-empty',
+  'token-expiry',
+  'undelivered',
+  'webhook-backlog-lost',
+  'webhook-stopped',
 ])
 
 /** Whether the alert is about the whole facility. The leader raises it, so its node changes with the leader. */
@@ -85,11 +95,18 @@ export const mailAddressSchema = z
 
 export const recipientsSchema = z.array(mailAddressSchema).min(1).max(alertLimits.recipients)
 
+export const alertRuleDefaults = { minLevel: 'warning', delaySeconds: 30 } as const
+
 export const alertRule = z.object({
   name: lineSchema(60).min(1),
   minLevel: z.enum(alertLevels),
   /** An alert is sent once it has lasted this long, and its all-clear once it has been gone this long. */
   delaySeconds: z.int().min(0).max(alertLimits.delaySeconds),
+  /**
+   * Only for a channel: each alert is an alarm that any member must acknowledge within this time. Null: ordinary messages.
+   * Absent when saving: unchanged.
+   */
+  ackWithinMs: ackRequestSchema.shape.withinMs.nullish(),
   target: z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('channel'), channel: idSchema }),
     z.object({ kind: z.literal('mail'), to: recipientsSchema }),

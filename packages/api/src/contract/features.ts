@@ -67,6 +67,12 @@ export const features = {
   alarmLifecycle: '0.4.0',
   /** The core forwards pages of unreplicated channels to the pagers at an edge node. */
   forwardedPages: '0.4.0',
+  /** Rules that post alarms, and mutes of the newer facility-wide alerts that survive a failover. */
+  alertAlarms: '0.4.0',
+  /** The programs that post alerts and escalations cannot be disabled. */
+  builtInPrograms: '0.4.0',
+  /** An edge node announces changes of its alerts. An older core closes the link at that frame. */
+  edgeAlertReports: '0.4.0',
   jobListing: '0.4.0',
   /** The core accepts a device's signature for both parts of a message that an edge node has split into text and files. */
   splitMessages: '0.4.0',

@@ -113,6 +113,8 @@ export interface ProgramView {
   name: string
   displayName: string
   status: 'active' | 'suspended' | 'erased'
+  /** The nodes post alerts or escalations as this program. It needs no token. */
+  isBuiltIn?: true
   can: readonly Ability[]
   networks: readonly string[]
   channels: { id: string; name: string }[]
@@ -126,7 +128,7 @@ export interface ProgramView {
   snmpUser: SnmpUserView | null
   /** Null: its alarms are ordinary messages. */
   alarmRule: DeviceRule | null
-  /** Newest first; empty: the program cannot come in. */
+  /** Newest first. The newest stays listed after its expiry, until it is rotated or revoked. */
   tokens: TokenView[]
 }
 

@@ -28,7 +28,7 @@ export const withAckFlags = (command: Command, defaultFrom: AckRequest['from']):
     )
     .option('--roll-call', rollCallHelp)
 
-function deadline(text: string): number {
+export function deadline(text: string): number {
   try {
     return parseDeadline(text)
   } catch (error) {

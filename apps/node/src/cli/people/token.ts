@@ -140,7 +140,11 @@ async function list(flags: RemoteFlags): Promise<void> {
       { title: 'webhook URL', value: (row) => row.pushTo },
       { title: 'queued', value: (row) => (row.pushTo === null ? '' : row.waiting), right: true },
       { title: 'tokens', value: (row) => row.tokens.length, right: true },
-      { title: 'last used', value: (row) => age(lastUse(row)), right: true },
+      {
+        title: 'last used',
+        value: (row) => (row.isBuiltIn && row.tokens.length === 0 ? '' : age(lastUse(row))),
+        right: true,
+      },
       { title: 'expires', value: endOf },
       { title: 'SNMPv3 user', value: (row) => row.snmpUser?.name ?? null },
       { title: 'alarm rule', value: (row) => (row.alarmRule ? ruleText(row.alarmRule) : null) },
@@ -151,11 +155,12 @@ async function list(flags: RemoteFlags): Promise<void> {
 const lastUse = ({ tokens }: ProgramView): number | null =>
   Math.max(0, ...tokens.map(({ usedAt }) => usedAt ?? 0)) || null
 
-function endOf({ tokens, status }: ProgramView): string {
+function endOf({ tokens, status, isBuiltIn }: ProgramView): string {
   const [newest] = tokens
   if (status !== 'active') return status
-  if (newest === undefined) return 'revoked'
-  return newest.expiresAt === null ? '' : dateTime(newest.expiresAt)
+  if (newest === undefined) return isBuiltIn ? 'built in' : 'revoked'
+  if (newest.expiresAt === null) return ''
+  return `${dateTime(newest.expiresAt)}${newest.expiresAt <= Date.now() ? ' (expired)' : ''}`
 }
 
 async function revoke(name: string, flags: RemoteFlags & { token?: string }): Promise<void> {

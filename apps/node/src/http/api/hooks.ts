@@ -33,17 +33,23 @@ export async function handleHook(
   refusals: HookRefusals,
   retries: HookRetries,
 ): Promise<void> {
-  if (!methodAllowed(request, response, ['POST']))
-    return refusals.log(request, null, { code: 'bad-method', message: `Use POST, not ${request.method}.` })
   const [channel = '', inPath] = path.slice(hooksPrefix.length).split('/').map(decodePath)
+  const token = inPath ?? headerToken(request)
+  if (!methodAllowed(request, response, ['POST']))
+    return refusals.log(
+      request,
+      null,
+      { code: 'bad-method', message: `Use POST, not ${request.method}.` },
+      isProbe(request) ? null : token,
+    )
   await answerCall(admission, {
     request,
     response,
     onward,
     isLocal: localPosts(dependencies, () => [channel]),
     ...bodyLimit(request),
-    caller: () => postingProgram(dependencies, request, inPath ?? headerToken(request)),
-    refused: (caller, error) => refusals.log(request, caller, error),
+    caller: () => postingProgram(dependencies, request, token),
+    refused: (caller, error) => refusals.log(request, caller, error, token),
     work: async (caller, bytes) => {
       const message = await messageOf(request, channel, bytes)
       const { sourceId, post } = message
@@ -63,6 +69,10 @@ export async function handleHook(
     },
   })
 }
+
+/** Browsers, link previews and connection tests open the URL without a message. */
+const isProbe = (request: IncomingMessage): boolean =>
+  ['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '') && !queryOf(request).has('text')
 
 async function postMessage(
   dependencies: HttpDependencies,
@@ -93,7 +103,9 @@ export async function postAs(
   // The token may have been revoked while the body came.
   const lapse = dependencies.lapseOf(caller)
   if (lapse !== null) throw lapse
-  return await dependencies.services.messages.post(post, caller)
+  const posted = await dependencies.services.messages.post(post, caller)
+  dependencies.refusedPosts?.accepted(caller.personId)
+  return posted
 }
 
 /** The program whose token it is. @throws HoldfastError why it may not come in */

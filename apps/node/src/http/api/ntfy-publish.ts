@@ -49,14 +49,18 @@ export async function handlePublish(
   if (onward instanceof HoldfastError) throw onward
   // A cache must not answer a GET in place of the node.
   response.setHeader('Cache-Control', 'no-store')
+  let token: string | null = null
   await answerCall(admission, {
     request,
     response,
     onward,
     isLocal: localPosts(dependencies, (body) => [topic ?? topicIn(body)]),
     ...bodyLimit(request),
-    caller: async () => postingProgram(dependencies, request, tokenOf(dependencies, request)),
-    refused: (caller, error) => refusals.log(request, caller, error),
+    caller: async () => {
+      token = tokenOf(dependencies, request)
+      return postingProgram(dependencies, request, token)
+    },
+    refused: (caller, error) => refusals.log(request, caller, error, token),
     errorAnswer,
     work: async (caller, bytes) => {
       const { post, echo } = ntfyPublication({

@@ -1,5 +1,6 @@
 /** Notification rules, the mail relay, mutes, and the record of sent notifications. */
-import { type AlertMute, type AlertRule, alertKey, alertLimits } from '@holdfast/api/contract/alerts'
+import { type AlertMute, type AlertRule, alertLimits } from '@holdfast/api/contract/alerts'
+import { legacyAlertKey, storedAlertKey } from '../alert-key.ts'
 import {
   maxNotifiedPerRule,
   type NotifiedChanges,
@@ -102,11 +103,13 @@ const setRelay: Handler<{ version: number; relay: StoredRelay | null }> = (
 }
 
 const mute: Handler<AlertMute> = (applying, { node, code, minutes }, actor) => {
-  const key = alertKey({ node, code })
+  const { directory } = applying
   const until = applying.at + minutes * 60_000
-  const mutes = Object.entries({ ...applying.directory.settings.get('alerts.mutes'), [key]: until }).filter(
-    ([, end]) => end > applying.at,
-  )
+  const mutes = Object.entries({
+    ...directory.settings.get('alerts.mutes'),
+    [legacyAlertKey({ node, code })]: 0,
+    [storedAlertKey(directory, { node, code })]: until,
+  }).filter(([, end]) => end > applying.at)
   if (mutes.length > alertLimits.mutes)
     refuse('too-many', `At most ${alertLimits.mutes} alerts can be muted.`)
   storeSetting(applying, 'alerts.mutes', Object.fromEntries(mutes))

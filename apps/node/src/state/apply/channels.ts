@@ -5,6 +5,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { ChannelKind, MemberRole } from '@holdfast/api/contract/names'
 import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import { keepAlertSender } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import { admit } from '../conversation.ts'
 import { directKeyOf, groupKeyOf } from '../direct-pairs.ts'
@@ -263,6 +264,7 @@ export const addMembers: Handler<MembersPayload> = (applying, p, actor) => {
 const removeMembers: Handler<MembersPayload> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
   demandManager(applying, channel, { actor, byRole: p.byRole })
+  for (const member of p.members) keepAlertSender(applying.directory, p.id, member)
   changeMembers(applying, { channels: [p.id], actor }, () => {
     for (const member of p.members)
       applying.run('DELETE FROM channel_member WHERE channelId = ? AND personId = ?', p.id, member)
@@ -285,6 +287,8 @@ export const setMemberRole: Handler<{ id: string; person: string; role: MemberRo
   demandManager(applying, channel, { actor, byRole: p.byRole })
   const person = personOf(applying, p.person)
   if (!channel.members.has(person.no)) refuse('not-found', `${person.name} is not a member of this channel.`)
+  if (channel.kind === 'announcement' && p.role === 'member')
+    keepAlertSender(applying.directory, p.id, p.person)
   applying.run(
     'INSERT INTO channel_member (channelId, personId, role, addedAt) VALUES (?, ?, ?, ?) ON CONFLICT (channelId, personId) DO UPDATE SET role = excluded.role',
     p.id,

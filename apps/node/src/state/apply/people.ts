@@ -8,6 +8,7 @@ import {
   type Role,
 } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import { builtInPrograms, keepBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
@@ -179,6 +180,7 @@ const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
   const person = personOf(applying, id)
   mayChange(applying, actor, person)
   if (person.status !== 'active') refuse('conflict', `${person.name} is already suspended.`)
+  keepBuiltIn(applying.directory, person)
   keepAnOwner(applying, person)
   dropGivenPowers(applying, person)
   applying.run("UPDATE person SET status = 'suspended', updatedAt = ? WHERE id = ?", applying.at, id)
@@ -201,6 +203,12 @@ const resume: Handler<{ id: string }> = (applying, { id }, actor) => {
   applying.run('UPDATE identity SET suspendedBySync = 0 WHERE personId = ?', id)
   applying.changed('person', id)
   applying.audit(actor, { action: 'person.resumed', target: id, detail: { name: person.name } })
+}
+
+/** Version 0.3 let staff suspend a built-in program. */
+const resumeBuiltIn: Handler<Record<string, never>> = (applying, _payload, actor) => {
+  for (const { id, status } of builtInPrograms(applying.directory))
+    if (status === 'suspended') resume(applying, { id }, actor)
 }
 
 const unlock: Handler<{ id: string }> = (applying, { id }, actor) => {
@@ -229,6 +237,7 @@ const nameHash = (name: string): string => createHash('sha256').update(name).dig
 const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   const person = personOf(applying, id)
   mayChange(applying, actor, person)
+  keepBuiltIn(applying.directory, person)
   keepAnOwner(applying, person)
   endSessions(applying, id)
   dropConnectionRecords(applying, id)
@@ -356,6 +365,7 @@ export const personHandlers = {
   'person.setRole': { apply: setRole, by: 'person' },
   'person.suspend': { apply: suspend, by: 'person' },
   'person.resume': { apply: resume, by: 'person' },
+  'person.resumeBuiltIn': { apply: resumeBuiltIn, by: 'node', feature: 'builtInPrograms' },
   'person.unlock': { apply: unlock, by: 'person' },
   'person.erase': { apply: erase, by: 'person' },
   'person.eraseAndKeepName': { apply: eraseAndKeepName, by: 'person', feature: 'reservedNames' },

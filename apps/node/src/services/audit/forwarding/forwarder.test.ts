@@ -55,11 +55,11 @@ it('sends a backlog in batches, as the leader only, and writes nothing when idle
   expect(state.saves.map(({ position }) => position)).toEqual([10_000, 10_005])
 })
 
-it('repeats a failed batch with backoff, saves the failure once and raises an alert after 5 minutes', async () => {
+it('repeats a failed batch with backoff, saves the failure once and raises an alert', async () => {
   const { state, alerts, run } = setUp(3)
   state.problem = { code: 'closed', message: 'Closed.' }
   await run(forwardingLimits.alertAfterMs / 1000)
-  expect([alerts.list().length, state.saves.length, state.sent.length]).toEqual([0, 1, 14])
+  expect([alerts.list().length, state.saves.length, state.sent.length]).toEqual([0, 1, 6])
   await run(1)
   expect(alerts.list()).toMatchObject([
     { code: 'audit-forwarding', message: expect.stringContaining('Closed.') },

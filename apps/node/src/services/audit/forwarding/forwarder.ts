@@ -13,7 +13,8 @@ export const forwardingLimits = {
   /** Events per connection, and so the most that one failure repeats. */
   batchEvents: 10_000,
   retry: { firstMs: 1000, maxMs: 30_000 },
-  alertAfterMs: 5 * 60_000,
+  /** With the send timeout and a rule's default delay, staff are notified within 2 minutes. */
+  alertAfterMs: 45_000,
 } as const
 
 const alertCode = 'audit-forwarding'

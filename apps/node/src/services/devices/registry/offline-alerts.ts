@@ -13,6 +13,7 @@ export const maxOfflineAlerts = 100
 interface Watched extends Row<'device', 'id' | 'personId' | 'name' | 'lastSeenAt'> {
   decidedAt: number
   minutes: number
+  owner: string
 }
 
 interface OfflineAlertsOptions {
@@ -35,7 +36,8 @@ export class OfflineAlerts {
   constructor(options: OfflineAlertsOptions) {
     this.#o = options
     this.#watched = options.db.prepare(
-      `SELECT id, personId, name, lastSeenAt, decidedAt, minutes
+      `SELECT id, personId, name, lastSeenAt, decidedAt, minutes,
+         (SELECT displayName FROM person WHERE person.id = personId) AS owner
        FROM offline_alert CROSS JOIN device ON id = deviceId WHERE status = 'approved'`,
     )
   }
@@ -54,7 +56,7 @@ export class OfflineAlerts {
     for (const device of overdue.slice(0, maxOfflineAlerts))
       messages.set(
         codeOf(device),
-        `The device ${device.name} has been offline for more than ${device.minutes} min.`,
+        `The device ${device.name} of ${device.owner} has been offline for more than ${device.minutes} min.`,
       )
     if (overdue.length > maxOfflineAlerts)
       messages.set(

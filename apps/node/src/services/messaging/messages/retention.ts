@@ -9,6 +9,7 @@ import { unscrubbedPeople } from '../../../state/erased.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import { messageKey } from '../../../state/keys.ts'
+import { lastIssuedTokens } from '../../../state/newest-token.ts'
 import { UntrackedSessions } from '../../identity/auth/untracked-sessions.ts'
 
 const sweepEveryMs = 60_000
@@ -91,7 +92,10 @@ export class Retention {
   }
 
   private async sweepSessions(certain: number): Promise<void> {
+    // A program's expired token is kept, because it distinguishes an expiry from a revocation.
+    const kept = lastIssuedTokens(this.directory)
     const ids = [...this.directory.sessions.values()]
+      .filter((session) => kept.get(session.personId) !== session)
       .filter((session) => this.untracked.lifeOf(session).expiresAt <= certain)
       .map((session) => session.id)
     if (ids.length > 0)

@@ -3,7 +3,7 @@ import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { maxRejections, Outgoing, type OutgoingOptions, pollMs } from './outgoing.ts'
-import { skippedAlertMs, stuckAfterMs } from './webhook-alerts.ts'
+import { skippedAlertMs, stuckAfterMs, WebhookAlerts } from './webhook-alerts.ts'
 
 /** A webhook with 2 waiting messages. Its receiver gives `answers` in order (0: no connection), and then 200. */
 function webhook(answers: number[], { leads = true, imported = '' } = {}) {
@@ -121,4 +121,41 @@ test('a follower reports the stall, and sends the backlog after a failover witho
   await pass(2 * pollMs)
   expect(state.taken).toEqual(['one', 'two'])
   expect(alerts()).toEqual([])
+})
+
+test('a suspended or removed webhook is an alert, until it is repaired or revoked', async () => {
+  const { pass, alerts, machine, id } = webhook([])
+  const after = async (command: string, payload: object) => {
+    machine.control(command, payload)
+    await pass(pollMs)
+    return alerts().join()
+  }
+  const membership = (n: number) => ({ id: idOf('c', n), members: [id], groups: [], byRole: true })
+  expect(await after('person.suspend', { id })).toMatch(/^webhook-stopped:pager: .*suspended/)
+  expect(await after('person.resume', { id })).toBe('')
+  expect(await after('channel.removeMembers', membership(1))).toContain('in no channel')
+  expect(await after('channel.addMembers', membership(2))).toContain('removed from 1 of its channels')
+  expect(await after('token.revoke', { program: id })).toBe('')
+})
+
+test.each([
+  [503, true],
+  [200, false],
+])('retention after status %i raises an alert: %s', async (status, isLost) => {
+  const { pass, alerts, machine } = webhook(times(100, status))
+  await pass(pollMs)
+  const channel = machine.machine.directory.channels.get(idOf('c', 1))!
+  channel.floor = channel.head + 1
+  await pass(pollMs)
+  expect(alerts().join().includes('webhook-backlog-lost:pager')).toBe(isLost)
+})
+
+test('an open alert does not hide a second stuck webhook', async () => {
+  const { clock, alerts } = startJobs({})
+  const webhooks = new WebhookAlerts(alerts, clock)
+  for (const names of [['a'], ['a', 'b'], ['a', 'b']]) {
+    webhooks.update(names.map((name) => ({ name, waiting: 1, delivered: 0, error: null })))
+    await clock.advance(stuckAfterMs)
+  }
+  expect(alerts.list().map(({ code }) => code)).toEqual(['webhook-stuck', 'webhook-stuck:b'])
 })

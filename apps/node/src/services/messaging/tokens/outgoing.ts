@@ -19,6 +19,7 @@ import { newestToken } from '../../../state/newest-token.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { Conversations } from '../messages/conversations.ts'
 import type { MarkCollector } from '../messages/mark-collector.ts'
+import { StoppedWebhooks } from './stopped-webhooks.ts'
 import { type Backlog, WebhookAlerts } from './webhook-alerts.ts'
 import { WebhookClient } from './webhook-client.ts'
 import { idempotencyKeyOf, webhookBody } from './webhook-message.ts'
@@ -66,11 +67,19 @@ export class Outgoing implements Part {
     },
     person: () => this.#follow(),
   }
-  readonly jobs = [new Job({ name: 'webhook-backlogs', everyMs: pollMs, run: () => this.#updateAlerts() })]
+  readonly jobs = [
+    new Job({
+      name: 'webhook-backlogs',
+      everyMs: pollMs,
+      runsAtStart: true,
+      run: () => this.#updateAlerts(),
+    }),
+  ]
   readonly #o: OutgoingOptions
   /** By the ID of the program. */
   readonly #lines = new Map<string, Line>()
   readonly #alerts: WebhookAlerts
+  readonly #stopped: StoppedWebhooks
   readonly #newClient: () => Line['client']
   #isStopped = true
 
@@ -78,6 +87,7 @@ export class Outgoing implements Part {
     this.#o = options
     this.#newClient = newClient
     this.#alerts = new WebhookAlerts(options.alerts, options.clock)
+    this.#stopped = new StoppedWebhooks(options)
   }
 
   start(): void {
@@ -91,10 +101,11 @@ export class Outgoing implements Part {
   }
 
   #updateAlerts(): void {
+    this.#stopped.check()
     this.#alerts.update([...this.#lines.keys()].flatMap((id) => this.#backlog(id) ?? []))
   }
 
-  /** Null for a webhook that was turned off by suspending its program or revoking its tokens. */
+  /** Null for a revoked webhook, and for a suspended or expired one, which has a more specific alert. */
   #backlog(id: string): Backlog | null {
     const { directory, views, clock } = this.#o
     const program = directory.people.get(id)

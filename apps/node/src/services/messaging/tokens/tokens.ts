@@ -14,6 +14,7 @@ import type {
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { newId } from '../../../platform/random.ts'
+import { isBuiltIn } from '../../../state/built-in-programs.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
 import { endless } from '../../../state/session-life.ts'
@@ -174,6 +175,7 @@ export class TokensService implements Part, TokensApi {
       name,
       displayName,
       status,
+      ...(isBuiltIn(this.#directory, id) && { isBuiltIn: true }),
       can,
       networks,
       channels,

@@ -1,8 +1,9 @@
 /** Alerts for outgoing webhooks. A stall shows in the replicated receipts, so every node reports it, not only the sender. */
-import type { Alerts } from '../../../platform/alerts.ts'
+import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 
-export const stuckAfterMs = 120_000
+/** With a rule's default delay, staff are notified within 2 minutes. */
+export const stuckAfterMs = 60_000
 export const skippedAlertMs = 24 * 3_600_000
 
 export interface Backlog {
@@ -19,36 +20,49 @@ export class WebhookAlerts {
   readonly #clock: Pick<Clock, 'monotonic'>
   /** By program name: the receipts, and since when they have not changed. */
   #progress = new Map<string, { delivered: number; sinceMs: number }>()
+  readonly #stuck: AlertSet
+  /** The webhooks that `webhook-stuck` named when it was raised, while they stay stuck. Null: it is not open. */
+  #firstStuck: string[] | null = null
   #skipped = { count: 0, atMs: 0 }
 
   constructor(alerts: Pick<Alerts, 'raise' | 'clear'>, clock: Pick<Clock, 'monotonic'>) {
     this.#alerts = alerts
     this.#clock = clock
+    this.#stuck = new AlertSet(alerts)
   }
 
   update(backlogs: readonly Backlog[]): void {
     const now = this.#clock.monotonic()
     const previous = this.#progress
     this.#progress = new Map()
-    const stuck: string[] = []
+    const stuck = new Map<string, string>()
     for (const { name, waiting, delivered, error } of backlogs) {
       if (waiting === 0) continue
       const known = previous.get(name)
       const sinceMs = known?.delivered === delivered ? known.sinceMs : now
       this.#progress.set(name, { delivered, sinceMs })
       if (now - sinceMs >= stuckAfterMs)
-        stuck.push(`${name} (${waiting} waiting${error === null ? '' : `; ${error}`})`)
+        stuck.set(name, `${name} (${waiting} waiting${error === null ? '' : `; ${error}`})`)
     }
-    if (stuck.length === 0) this.#alerts.clear('webhook-stuck')
-    else
-      this.#alerts.raise(
-        'warning',
-        'webhook-stuck',
-        `Outgoing webhooks cannot deliver: ${stuck.join(', ')}. The messages are kept and retried. Check the receiver and its certificate.`,
-      )
+    this.#reportStuck(stuck)
     if (now - this.#skipped.atMs < skippedAlertMs) return
     this.#skipped.count = 0
     this.#alerts.clear('webhook-skipped')
+  }
+
+  /** A change of an alert's text notifies nobody, so a webhook that gets stuck later also has an alert of its own. */
+  #reportStuck(stuck: ReadonlyMap<string, string>): void {
+    const finding = (code: string, detail: string): Finding => ({
+      level: 'warning',
+      code,
+      message: `Outgoing webhooks cannot deliver: ${detail}. The messages are kept and retried. Check the receiver and its certificate.`,
+    })
+    const first = (this.#firstStuck ?? [...stuck.keys()]).filter((name) => stuck.has(name))
+    this.#firstStuck = stuck.size === 0 ? null : first
+    const findings = stuck.size === 0 ? [] : [finding('webhook-stuck', [...stuck.values()].join(', '))]
+    for (const [name, detail] of stuck)
+      if (!first.includes(name)) findings.push(finding(`webhook-stuck:${name}`, detail))
+    this.#stuck.replace(findings)
   }
 
   /** @param detail names the program, the message and the answer */

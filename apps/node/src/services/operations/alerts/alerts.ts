@@ -7,10 +7,12 @@ import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { within } from '../../../platform/within.ts'
+import { legacyAlertKey, storedAlertKey } from '../../../state/alert-key.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import { pendingApprovals } from './approvals.ts'
-import { AlertCollector, type OpenAlert } from './collector.ts'
+import { AlertCollector, absenceCodes, type OpenAlert } from './collector.ts'
 import { Delivery, type DeliveryOptions } from './delivery.ts'
+import type { EdgeAlertChanges } from './edge-alerts.ts'
 import { AlertHistory } from './history.ts'
 import { shareAlerts } from './node-alerts.ts'
 import { type Duty, RuleNotifier } from './notifier.ts'
@@ -26,6 +28,7 @@ export interface AlertsOptions
   nodeCalls: Pick<NodeCalls, 'handle'>
   standing: Pick<Standing, 'leads' | 'readOnly'>
   edges: Pick<EdgesApi, 'list'>
+  edgeAlerts: Pick<EdgeAlertChanges, 'flush'>
   isReachable: (nodeId: string) => boolean
 }
 
@@ -39,6 +42,7 @@ export class AlertsService implements Part {
   readonly #delivery: Delivery
   readonly #notifiers = new Map<string, { target: string; notifier: RuleNotifier }>()
   #configVersion = 0
+  #absenceAlerts = 0
   readonly jobs = [new Job({ name: 'alert-rules', everyMs: stepMs, run: () => this.#step() })]
 
   constructor(options: AlertsOptions) {
@@ -73,6 +77,10 @@ export class AlertsService implements Part {
     }
   }
 
+  status() {
+    return { absenceAlerts: this.#absenceAlerts }
+  }
+
   async stop(): Promise<void> {
     await within(
       stopWaitMs,
@@ -93,7 +101,8 @@ export class AlertsService implements Part {
   }
 
   #mutedUntil(alert: OpenAlert): number | null {
-    const until = this.#o.directory.settings.get('alerts.mutes')[alertKey(alert)] ?? 0
+    const mutes = this.#o.directory.settings.get('alerts.mutes')
+    const until = mutes[alertKey(alert)] ?? mutes[legacyAlertKey(alert)] ?? 0
     return until > this.#o.clock.now() ? until : null
   }
 
@@ -101,9 +110,11 @@ export class AlertsService implements Part {
     const { directory, standing } = this.#o
     const { rules } = directory.settings.get('alerts.config')
     const duty: Duty = standing.leads() ? 'all' : standing.readOnly() === null ? 'none' : 'own'
+    for (const id of this.#o.edgeAlerts.flush()) this.#collector.invalidate(id)
     if (rules.length > 0 && duty === 'all') void this.#collector.refresh()
     const collected = this.#collector.current()
     this.#history.observe(collected)
+    this.#absenceAlerts = collected.alerts.filter(({ code }) => absenceCodes.has(code)).length
     this.#followConfig(rules)
     for (const rule of rules) void this.#notifiers.get(rule.id)?.notifier.step(rule, collected, duty)
   }
@@ -127,6 +138,7 @@ export class AlertsService implements Part {
         alerts,
         recorded: () => directory.settings.get(`alerts.notified.${id}`),
         record: (changes) => proposer.propose('alert.notified', systemActor, { rule: id, changes }),
+        keyOf: (alert) => storedAlertKey(directory, alert),
         isMuted: (alert) => this.#mutedUntil(alert) !== null,
         deliver: async (rule, notification) => {
           const rejected = await this.#delivery.send(rule, notification)

@@ -16,8 +16,10 @@ export const collectorLimits = {
   graceMs: 30_000,
   /** Age at which a cluster member's alerts are fetched again. */
   memberMaxAgeMs: 5000,
-  /** The same for an edge node, whose link may be narrow or metered. */
+  /** The same for an edge node, whose link may be narrow or metered. It announces changes in between. */
   edgeMaxAgeMs: 5 * 60_000,
+  /** An edge node that gave no answer is asked again after this time. */
+  edgeRetryMs: 45_000,
   /** A caller waits this long for other nodes. Later answers serve the next caller. */
   waitMs: 2000,
   alertsPerNode: 300,
@@ -27,7 +29,7 @@ export const collectorLimits = {
 } as const
 
 /** Alerts that are derived here, and that no node reports about itself. */
-const absenceCodes: ReadonlySet<string> = new Set(['node-unreachable', 'site-disconnected'])
+export const absenceCodes: ReadonlySet<string> = new Set(['node-unreachable', 'site-disconnected'])
 
 export const reported = z.array(
   z.object({
@@ -72,6 +74,8 @@ interface Source {
 
 interface Fetched {
   askedAt: number
+  /** The node has announced a change since it was asked. */
+  isStale?: boolean
   alerts: Alert[] | null
   pending: Promise<void> | null
 }
@@ -93,6 +97,12 @@ export class AlertCollector {
   /** Asks the connected nodes whose last answer is too old. Never rejects. */
   async refresh(): Promise<void> {
     await within(collectorLimits.waitMs, Promise.all(this.#sources().map((source) => this.#ask(source))))
+  }
+
+  /** Has an edge node asked again as soon as a member would be. */
+  invalidate(nodeId: string): void {
+    const entry = this.#fetched.get(nodeId)
+    if (entry !== undefined) entry.isStale = true
   }
 
   /** The alerts as last fetched. Sends nothing. */
@@ -167,7 +177,12 @@ export class AlertCollector {
     const ageMs = clock.monotonic() - entry.askedAt
     // A silent node delays only the first callers.
     if (entry.pending !== null) return ageMs < collectorLimits.waitMs ? entry.pending : null
-    if (ageMs < maxAgeMs) return null
+    const isDue =
+      ageMs >= maxAgeMs ||
+      (entry.isStale && ageMs >= collectorLimits.memberMaxAgeMs) ||
+      (entry.alerts === null && ageMs >= collectorLimits.edgeRetryMs)
+    if (!isDue) return null
+    entry.isStale = false
     entry.askedAt = clock.monotonic()
     entry.pending = fetch(id)
       .then((answer) => answer.slice(0, maxAlerts))

@@ -54,7 +54,7 @@ export class Delivery {
     )
   }
 
-  async #post(channelId: string, { id, text, isSevere }: Notification): Promise<void> {
+  async #post(channelId: string, { id, text, isSevere, alarm }: Notification): Promise<void> {
     const { directory, messages } = this.#o
     const sender = directory.people.get(directory.settings.get('alerts.config').senderId ?? '')
     const channel = directory.channels.get(channelId)
@@ -65,7 +65,7 @@ export class Delivery {
       )
     const { name, displayName, role } = sender
     await messages.post(
-      { channel: channelId, id: `alert-${id}`, text, priority: isSevere ? 'high' : 'normal' },
+      { channel: channelId, id: `alert-${id}`, text, priority: isSevere ? 'high' : 'normal', ...alarm },
       { sessionId: '', personId: sender.id, name, displayName, role, deviceId: null, remote: '' },
     )
   }

@@ -1,5 +1,9 @@
+import { createHash } from 'node:crypto'
+import { type AlertRule, alertKey } from '@holdfast/api/contract/alerts'
+import type { MessagePost } from '@holdfast/api/contract/messages'
 import type { Alert } from '@holdfast/api/contract/overview'
 import { oneLine } from '@holdfast/api/contract/printable'
+import { utc } from '../../../platform/alerts.ts'
 import type { OpenAlert } from './collector.ts'
 
 export interface AlertEvent {
@@ -14,11 +18,11 @@ export interface Notification {
   subject: string
   text: string
   isSevere: boolean
+  /** Only of a rule that rings. */
+  alarm?: Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear' | 'priority'>
 }
 
 const levelWords: Record<Alert['level'], string> = { alert: 'Alert', warning: 'Warning', info: 'Notice' }
-
-const utc = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 
 const heading = ({ kind, alert }: AlertEvent): string =>
   `${kind === 'open' ? levelWords[alert.level] : 'Resolved'}: ${alert.code} on ${alert.node}`
@@ -34,12 +38,39 @@ function paragraph(event: AlertEvent): string {
 }
 
 /** One notification for all events, so that a burst of alerts is one mail. */
-export function notificationText(events: readonly AlertEvent[]): Omit<Notification, 'id'> {
+function notificationText(events: readonly AlertEvent[]): Omit<Notification, 'id'> {
   const [first] = events
   const more = events.length > 1 ? ` and ${events.length - 1} more` : ''
   return {
     subject: first === undefined ? '' : oneLine(`${heading(first)}${more}`),
     text: events.map(paragraph).join('\n\n'),
     isSevere: events.some(({ kind, alert }) => kind === 'open' && alert.level === 'alert'),
+  }
+}
+
+const digest = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32)
+
+function alarmOf({ kind, alert }: AlertEvent, withinMs: number): NonNullable<Notification['alarm']> {
+  const alarmKey = `alert-${digest(alertKey(alert))}`
+  switch (kind) {
+    case 'open':
+      return { priority: 'urgent', ack: { withinMs, from: 'any' }, alarmKey, occurrence: String(alert.since) }
+    case 'resolved':
+      return { alarmKey, allClear: true }
+    case 'missed':
+      // The fault is over, so it rings without a deadline or escalation.
+      return { priority: 'urgent' }
+  }
+}
+
+/** @param events exactly 1 if the rule rings */
+export function notificationOf({ id, ackWithinMs }: AlertRule, events: readonly AlertEvent[]): Notification {
+  const [first] = events
+  const facts = events.map(({ kind, alert }) => [kind, alertKey(alert), alert.level, alert.since])
+  return {
+    id: digest([id, facts]),
+    ...notificationText(events),
+    ...(ackWithinMs && first && { alarm: alarmOf(first, ackWithinMs) }),
   }
 }

@@ -1,27 +1,32 @@
-import type { AlertRule } from '@holdfast/api/contract/alerts'
+import { type AlertRule, alertKey } from '@holdfast/api/contract/alerts'
 import { expect, test } from 'vitest'
 import { Alerts } from '../../../platform/alerts.ts'
+import { legacyAlertKey } from '../../../state/alert-key.ts'
 import { type Notified, withChanges } from '../../../state/alert-settings.ts'
 import type { Collected, OpenAlert } from './collector.ts'
+import type { Notification } from './notification.ts'
 import { type Duty, RuleNotifier } from './notifier.ts'
 
-const rule: AlertRule = {
+const mailRule: AlertRule = {
   id: 'ar_1',
   name: 'Ops',
   minLevel: 'warning',
   delaySeconds: 30,
   target: { kind: 'mail', to: ['ops@site'] },
 }
+const ringing: AlertRule = { ...mailRule, ackWithinMs: 600_000, target: { kind: 'channel', channel: 'c_1' } }
 const disk: OpenAlert = { level: 'warning', code: 'disk', message: 'Low on space.', since: 0, node: 'a' }
 const [opened, resolved] = ['Warning: disk on a', 'Resolved: disk on a']
 
-function facility() {
+function facility(rule = mailRule) {
   let nowMs = 0
   let recorded: Record<string, Notified> = {}
   const clock = { now: () => nowMs, monotonic: () => nowMs }
   const world = {
     sent: [] as string[],
     texts: [] as string[],
+    alarms: [] as Notification['alarm'][],
+    keyOf: alertKey,
     attempts: 0,
     isRelayUp: true,
     isWritable: true,
@@ -38,12 +43,14 @@ function facility() {
         if (!world.isWritable) throw new Error('read-only')
         recorded = withChanges(recorded, changes)
       },
+      keyOf: (alert) => world.keyOf(alert),
       isMuted: () => world.isMuted,
-      deliver: async (_rule, { subject, text }) => {
+      deliver: async (_rule, { subject, text, alarm }) => {
         world.attempts += 1
         if (!world.isRelayUp) throw new Error('Connection refused.')
         world.sent.push(subject)
         world.texts.push(text)
+        world.alarms.push(alarm)
       },
     })
     const run = async (
@@ -167,4 +174,54 @@ test('a burst is batched, and leaves room for other alerts', async () => {
   expect(world.sent).toHaveLength(40)
   await run(40, [...devices, disk])
   expect(world.sent.slice(40)).toEqual([opened])
+})
+
+test('a ringing rule posts 1 alarm per alert, ignores a changed text, and clears each alarm by its key', async () => {
+  const { world, start } = facility(ringing)
+  const { run } = start()
+  const stuck = { ...disk, code: 'webhook-stuck' }
+  await run(40, [disk, stuck, { ...stuck, node: 'b' }])
+  await run(40, [disk, { ...stuck, message: '7 waiting' }])
+  await run(40, [stuck])
+  const [first, second] = world.alarms.map((alarm) => alarm?.alarmKey)
+  const ack = { withinMs: 600_000, from: 'any' }
+  expect(world.alarms).toMatchObject([{ ack }, { ack }, { alarmKey: first, allClear: true }])
+  expect(second).not.toBe(first)
+})
+
+test('a lost quorum is posted afterwards, also by another node', async () => {
+  const { world, start } = facility(ringing)
+  const { run } = start()
+  world.isWritable = false
+  await run(100, [{ ...disk, code: 'quorum' }], { duty: 'own' })
+  expect(world.attempts).toBe(0)
+  world.isWritable = true
+  await run(1, [], { duty: 'none' })
+  await start().run(40, [], { ownNode: 'b' })
+  expect(world.texts).toEqual([expect.stringContaining('ended before it could be delivered')])
+  expect(world.alarms).toEqual([{ priority: 'urgent' }])
+})
+
+test('an alert that begins and ends between 2 retries is reported', async () => {
+  const { world, start } = facility()
+  const { run } = start()
+  world.isRelayUp = false
+  await run(350, [disk])
+  await run(40, [disk, { ...disk, code: 'clock' }])
+  world.isRelayUp = true
+  await run(400, [disk])
+  expect(world.texts.join()).toContain('Resolved: clock')
+})
+
+test('the update of the last node neither repeats nor resolves an alert', async () => {
+  const { world, start } = facility()
+  const { run } = start()
+  const token = { ...disk, code: 'token-expiry:ups' }
+  world.keyOf = legacyAlertKey
+  await run(40, [token])
+  world.keyOf = alertKey
+  await run(400, [token])
+  expect(world.sent).toHaveLength(1)
+  await run(400, [])
+  expect(world.sent).toHaveLength(2)
 })

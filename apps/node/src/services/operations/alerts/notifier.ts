@@ -1,5 +1,4 @@
-import { createHash } from 'node:crypto'
-import { type AlertRule, alertKey, deliveryAlertCode, severity } from '@holdfast/api/contract/alerts'
+import { type AlertRule, baseCode, deliveryAlertCode, severity } from '@holdfast/api/contract/alerts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { backoffMs } from '../../../platform/jobs/backoff.ts'
@@ -10,7 +9,7 @@ import {
   withChanges,
 } from '../../../state/alert-settings.ts'
 import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
-import { type AlertEvent, type Notification, notificationText } from './notification.ts'
+import { type AlertEvent, type Notification, notificationOf } from './notification.ts'
 
 export const notifierLimits = {
   /** A node raises its alerts again after a start, those of offline devices within 125 s. Until then, a missing alert gets no all-clear. */
@@ -18,14 +17,14 @@ export const notifierLimits = {
   /** The all-clear delay doubles with each recurrence within this time, up to `maxClearDelayMs`. */
   flapWindowMs: 3_600_000,
   maxClearDelayMs: 3_600_000,
-  retry: { firstMs: 5000, maxMs: 5 * 60_000 },
+  retry: { mail: { firstMs: 5000, maxMs: 5 * 60_000 }, channel: { firstMs: 5000, maxMs: 20_000 } },
   /** With 500 characters each, they fit into one message. */
   eventsPerNotification: 10,
   /** Entries that alerts with a suffix, of which there may be hundreds, leave to the others. */
   reservedEntries: 100,
 } as const
 
-/** `all`: this node leads. `own`: it has no quorum, so no leader can speak for it, and it mails its own alerts. */
+/** `all`: this node leads. `own`: it has no quorum, so no leader can speak for it, and it mails its own alerts or keeps them for a channel. */
 export type Duty = 'all' | 'own' | 'none'
 
 export interface NotifierOptions {
@@ -34,6 +33,7 @@ export interface NotifierOptions {
   /** The rule's replicated record of notifications. */
   recorded: () => Record<string, Notified>
   record: (changes: NotifiedChanges) => Promise<unknown>
+  keyOf: (alert: OpenAlert) => string
   isMuted: (alert: OpenAlert) => boolean
   deliver: (rule: AlertRule, notification: Notification) => Promise<void>
 }
@@ -50,7 +50,7 @@ export class RuleNotifier {
   readonly #o: NotifierOptions
   readonly #episodes = new Map<string, Episode>()
   readonly #flaps = new Map<string, { count: number; at: number }>()
-  /** Sent, but not yet in the replicated record, which is read-only without a quorum or on a full disk. */
+  /** Sent or owed, but not yet in the replicated record, which is read-only without a quorum or on a full disk. */
   #unrecorded: NotifiedChanges = {}
   #sending: Promise<void> | null = null
   #recording: Promise<void> | null = null
@@ -64,16 +64,19 @@ export class RuleNotifier {
 
   /** Resolves when the work that is under way has ended. Never rejects. */
   async step(rule: AlertRule, collected: Collected, duty: Duty): Promise<void> {
-    if (duty === 'none' || (duty === 'own' && rule.target.kind !== 'mail')) {
+    if (duty === 'none') {
       this.#episodes.clear()
       this.#succeeded(rule.id)
     } else {
+      this.#migrateKeys()
       const events = this.#due(rule, collected, duty)
+      this.#owe(events)
+      const canSend = duty === 'all' || rule.target.kind === 'mail'
       if (events.length === 0) {
         // An undelivered alert that has ended is still owed, as an all-clear.
         const isOwing = Object.values(this.#notified()).some(({ isSent }) => !isSent)
         if (!isOwing) this.#succeeded(rule.id)
-      } else if (this.#o.clock.monotonic() >= this.#retryAt)
+      } else if (canSend && this.#o.clock.monotonic() >= this.#retryAt)
         this.#sending ??= this.#send(rule, events).finally(() => {
           this.#sending = null
         })
@@ -105,8 +108,23 @@ export class RuleNotifier {
     return withChanges(this.#o.recorded(), this.#unrecorded)
   }
 
+  /** Some keys change when the last core node is updated. */
+  #migrateKeys(): void {
+    for (const [key, alert] of Object.entries(this.#notified()))
+      if (key !== this.#o.keyOf(alert))
+        Object.assign(this.#unrecorded, { [key]: null, [this.#o.keyOf(alert)]: alert })
+  }
+
+  /** An alert that was due is reported even if it ends before it can be delivered. */
+  #owe(events: readonly AlertEvent[]): void {
+    const notified = this.#notified()
+    for (const { alert } of events)
+      if (notified[this.#o.keyOf(alert)] === undefined)
+        this.#unrecorded[this.#o.keyOf(alert)] = { ...alert, isSent: false }
+  }
+
   #due(rule: AlertRule, collected: Collected, duty: Duty): AlertEvent[] {
-    const { settleMs, flapWindowMs, reservedEntries, eventsPerNotification } = notifierLimits
+    const { settleMs, flapWindowMs, reservedEntries } = notifierLimits
     const now = this.#o.clock.monotonic()
     const delayMs = rule.delaySeconds * 1000
     const notified = this.#notified()
@@ -116,7 +134,7 @@ export class RuleNotifier {
     for (const alert of collected.alerts) {
       if (alert.code === deliveryAlertCode(rule.id)) continue
       if (duty === 'own' && alert.node !== collected.ownNode) continue
-      const key = alertKey(alert)
+      const key = this.#o.keyOf(alert)
       open.add(key)
       const startedAt = this.#episodes.get(key)?.startedAt ?? now
       this.#episodes.set(key, { startedAt, presentUntil: now })
@@ -124,6 +142,9 @@ export class RuleNotifier {
       const isNews = known === undefined || !known.isSent || severity(alert.level) > severity(known.level)
       const isWanted = severity(alert.level) >= severity(rule.minLevel) && !this.#o.isMuted(alert)
       if (!isNews || !isWanted || now - startedAt < delayMs) continue
+      // Every member reports a stuck webhook, which must ring only once.
+      if (rule.ackWithinMs && baseCode(alert.code) === 'webhook-stuck' && alert.node !== collected.ownNode)
+        continue
       if (known === undefined) {
         if (entries >= maxNotifiedPerRule - (alert.code.includes(':') ? reservedEntries : 0)) continue
         entries += 1
@@ -138,12 +159,14 @@ export class RuleNotifier {
     for (const [key, alert] of Object.entries(notified)) {
       if (duty !== 'all' || open.has(key)) continue
       const episode = this.#episodes.get(key)
+      // A node that answers the leader knows at once whether it has a quorum.
+      const waitMs = alert.code === 'quorum' ? 0 : settleMs
       if (episode === undefined || isUndecided(alert, collected))
-        this.#episodes.set(key, { startedAt: now - delayMs, presentUntil: now + settleMs })
+        this.#episodes.set(key, { startedAt: now - delayMs, presentUntil: now + waitMs })
       else if (now - episode.presentUntil >= this.#clearDelayMs(key, delayMs))
         events.push({ kind: alert.isSent ? 'resolved' : 'missed', alert })
     }
-    return events.slice(0, eventsPerNotification)
+    return events
   }
 
   #clearDelayMs(key: string, delayMs: number): number {
@@ -151,22 +174,22 @@ export class RuleNotifier {
     return backoffMs(backoff, 1 + (this.#flaps.get(key)?.count ?? 0))
   }
 
-  async #send(rule: AlertRule, events: AlertEvent[]): Promise<void> {
+  async #send(rule: AlertRule, due: AlertEvent[]): Promise<void> {
+    const events = due.slice(0, notifierLimits.eventsPerNotification)
+    // Each alarm is acknowledged and cleared by itself.
+    for (const batch of rule.ackWithinMs ? events.map((event) => [event]) : [events]) {
+      await this.#sendBatch(rule, batch)
+      if (this.#isClosed || this.#failures > 0) return
+    }
+  }
+
+  async #sendBatch(rule: AlertRule, events: AlertEvent[]): Promise<void> {
     const { clock, alerts, deliver } = this.#o
-    const facts = events.map(({ kind, alert }) => [kind, alertKey(alert), alert.level, alert.since])
-    const id = createHash('sha256')
-      .update(JSON.stringify([rule.id, facts]))
-      .digest('hex')
-      .slice(0, 32)
     try {
-      await deliver(rule, { id, ...notificationText(events) })
+      await deliver(rule, notificationOf(rule, events))
     } catch (error) {
       if (this.#isClosed) return
-      const notified = this.#notified()
-      for (const { alert } of events)
-        if (notified[alertKey(alert)] === undefined)
-          this.#unrecorded[alertKey(alert)] = { ...alert, isSent: false }
-      this.#retryAt = clock.monotonic() + backoffMs(notifierLimits.retry, ++this.#failures)
+      this.#retryAt = clock.monotonic() + backoffMs(notifierLimits.retry[rule.target.kind], ++this.#failures)
       const message = `The notification rule "${rule.name}" cannot deliver, and keeps retrying. ${(error as Error).message}`
       alerts.raise('warning', deliveryAlertCode(rule.id), message)
       return
@@ -174,7 +197,7 @@ export class RuleNotifier {
     if (this.#isClosed) return
     this.#succeeded(rule.id)
     for (const { kind, alert } of events) {
-      const key = alertKey(alert)
+      const key = this.#o.keyOf(alert)
       this.#unrecorded[key] = kind === 'open' ? { ...alert, isSent: true } : null
       if (kind === 'open') continue
       this.#episodes.delete(key)

@@ -7,10 +7,12 @@ import type {
 } from '@holdfast/api/contract/alerts'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { features } from '@holdfast/api/contract/features'
 import type { Authority } from '../../../data/authority.ts'
 import { newId } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { admit, may } from '../../../state/conversation.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { caFingerprints } from '../../../trust/certificate-problem.ts'
 import type { Delivery } from './delivery.ts'
 
@@ -61,11 +63,32 @@ export class AlertRules {
       directory.personNamed(senderName) !== undefined
     await proposer.propose('alert.saveRule', callerActor(caller), {
       version,
-      rule: { ...rule, id: id ?? newId('ar') },
+      rule: { ...this.#withDeadline(rule, id), id: id ?? newId('ar') },
       isNew: id === undefined,
       newSender: { id: senderId, name: isTaken ? `${senderName}-${senderId.slice(-5)}` : senderName },
     })
     return this.config(caller)
+  }
+
+  /** A client that does not know `ackWithinMs` must not silence the rule that it edits. */
+  #withDeadline(
+    { ackWithinMs, ...rule }: AlertRuleSave['rule'],
+    id: string | undefined,
+  ): AlertRuleSave['rule'] {
+    const { directory } = this.#o
+    if (ackWithinMs === null) return rule
+    if (ackWithinMs === undefined) {
+      const kept = directory.settings.get('alerts.config').rules.find((each) => each.id === id)?.ackWithinMs
+      return kept && rule.target.kind === 'channel' ? { ...rule, ackWithinMs: kept } : rule
+    }
+    if (rule.target.kind !== 'channel')
+      throw new HoldfastError('bad-request', 'Only a rule that posts to a channel can ring.')
+    if (!coreSupports(directory, 'alertAlarms'))
+      throw new HoldfastError(
+        'conflict',
+        `A rule that rings needs version ${features.alertAlarms} on every core node; update them first.`,
+      )
+    return { ...rule, ackWithinMs }
   }
 
   async removeRule(value: AlertRuleRemove, caller: Caller): Promise<AlertConfig> {
@@ -89,12 +112,15 @@ export class AlertRules {
     if (this.#testing.has(id)) throw new HoldfastError('busy', 'A test of this rule is still running.')
     this.#testing.add(id)
     try {
-      const text = `Test of the notification rule "${rule.name}", sent by ${caller.name}. No action is needed.`
+      const { ackWithinMs: withinMs } = rule
+      const action = withinMs ? 'Acknowledge it to end the test.' : 'No action is needed.'
+      const text = `Test of the notification rule "${rule.name}", sent by ${caller.name}. ${action}`
       const rejected = await this.#delivery.send(rule, {
         id: newId('m'),
         subject: 'Test',
         text,
         isSevere: false,
+        ...(withinMs && { alarm: { priority: 'urgent', ack: { withinMs, from: 'any' } } }),
       })
       if (rejected.length > 0)
         throw new HoldfastError(

@@ -40,7 +40,7 @@ export function prometheusText(input: PrometheusInput): string {
       sample.eventLoopP99Ms / 1000,
     ],
     ['holdfast_disk_free_bytes', 'gauge', "Free space on the data folder's disk.", parts.disk.freeBytes],
-    ['holdfast_alerts', 'gauge', 'Active alerts.', alerts.list().length],
+    ['holdfast_alerts', 'gauge', 'Active alerts.', alerts.list().length + parts.absenceAlerts],
     ['process_resident_memory_bytes', 'gauge', 'Resident memory.', sample.rssBytes],
   ]
   return [

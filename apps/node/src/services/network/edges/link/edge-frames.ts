@@ -5,6 +5,7 @@ import type { EdgeFrame } from '../../../../edge/link/protocol.ts'
 import { parseJson } from '../../../../platform/parse-json.ts'
 import { callKind } from '../../../cluster/nodes/call-protocol.ts'
 import { presenceKind, typingKind } from '../../../devices/presence/presence-peers.ts'
+import { alertsChangedKind } from '../../../operations/alerts/edge-alerts.ts'
 import { loadKind } from '../../../operations/overview/loads.ts'
 import { topologyKind } from '../../topology/reports.ts'
 
@@ -47,7 +48,7 @@ export const spoken = z.discriminatedUnion('t', [
   z.object({ t: z.literal('ask'), n: z.int().min(0) }),
   z.object({
     t: z.literal('tell'),
-    kind: z.enum([presenceKind, typingKind, topologyKind, loadKind, callKind]),
+    kind: z.enum([presenceKind, typingKind, topologyKind, loadKind, callKind, alertsChangedKind]),
     payload: z.unknown(),
   }),
   edgeCertify.extend({ t: z.literal('certify'), n: z.int().min(0) }),

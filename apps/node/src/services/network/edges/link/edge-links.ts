@@ -20,6 +20,7 @@ import { presenceKind, typingSchema } from '../../../devices/presence/presence-p
 import type { Budgets } from '../../../messaging/budgets/budgets.ts'
 import type { Conversations } from '../../../messaging/messages/conversations.ts'
 import type { LostEntries } from '../../../messaging/messages/lost-entries.ts'
+import type { EdgeAlertChanges } from '../../../operations/alerts/edge-alerts.ts'
 import type { Loads } from '../../../operations/overview/loads.ts'
 import { topologyKind } from '../../topology/reports.ts'
 import type { Topology } from '../../topology/topology.ts'
@@ -58,6 +59,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   typing: TypingPeers
   loads: Loads
   edgeCalls: EdgeCalls
+  edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
   alerts: Alerts
   logger: Logger

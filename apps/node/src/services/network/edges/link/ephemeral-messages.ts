@@ -4,6 +4,7 @@ import { callKind } from '../../../cluster/nodes/call-protocol.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import { presenceMessageSchema, typingKind, typingSchema } from '../../../devices/presence/presence-peers.ts'
+import { alertsChangedKind, type EdgeAlertChanges } from '../../../operations/alerts/edge-alerts.ts'
 import { type Loads, loadKind } from '../../../operations/overview/loads.ts'
 import { topologyKind } from '../../topology/reports.ts'
 import type { Topology } from '../../topology/topology.ts'
@@ -15,17 +16,19 @@ interface Hearers {
   typing: TypingPeers
   topology: Pick<Topology, 'heard'>
   loads: Loads
+  edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
   edgeCalls: Pick<EdgeCalls, 'heard'>
 }
 
 /** An edge node tells how it reaches the nodes at home; who is there and who types, of people who have signed in there; a gateway its load. */
 export function told(
-  { presence, typing, topology, loads, edgeCalls }: Hearers,
+  { presence, typing, topology, loads, edgeCalls, edgeAlerts }: Hearers,
   { edge, follower }: { edge: EdgeRecord; follower: Replicator },
   { kind, payload }: Pick<TellFrame, 'kind' | 'payload'>,
 ): void {
   if (kind === topologyKind) topology.heard(edge.id, payload)
   else if (kind === callKind) edgeCalls.heard(edge.id, payload)
+  else if (kind === alertsChangedKind) edgeAlerts.heard(edge.id)
   else if (kind === loadKind) {
     if (edge.isGateway) loads.heard(edge.id, payload)
   } else if (kind === typingKind) {

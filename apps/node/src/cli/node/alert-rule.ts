@@ -1,0 +1,163 @@
+/** `holdfast alert-rule`: the notification rules. */
+import {
+  type AlertConfig,
+  type AlertRule,
+  type AlertRuleView,
+  alertLevels,
+  alertLimits,
+  alertRuleDefaults,
+} from '@holdfast/api/contract/alerts'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { Command } from 'commander'
+import { integer, names, oneOf } from '../arguments.ts'
+import { CommandError, UsageError } from '../errors.ts'
+import { deadline } from '../messages/ack-flags.ts'
+import { note, print, printJson, printRows } from '../output.ts'
+import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+
+interface RuleFlags extends RemoteFlags {
+  channel?: string
+  mail?: string[]
+  minLevel?: AlertRule['minLevel']
+  delay?: number
+  /** ms */
+  requireAck?: number | false
+}
+
+const named = (name: string, description: string): Command =>
+  remoteCommand(name).description(description).argument('<rule>', 'name or id of the rule')
+
+export function alertRuleCommand(): Command {
+  const { minLevel, delaySeconds } = alertRuleDefaults
+  return new Command('alert-rule')
+    .addCommand(remoteCommand('list').description('List the notification rules.').action(list))
+    .addCommand(
+      named('set', 'Add a notification rule, or change the given options of an existing one.')
+        .option('--channel <name>', 'post to this channel')
+        .option('--mail <addresses>', 'send mail to these addresses, separated by commas', names)
+        .option(
+          '--require-ack <deadline>',
+          'ring: post each alert as an alarm with this deadline, such as 10m',
+          deadline,
+        )
+        .option('--no-require-ack', 'post ordinary messages')
+        .option(
+          '--min-level <level>',
+          `lowest level to send: ${alertLevels.join(', ')}; default: ${minLevel}`,
+          oneOf(alertLevels),
+        )
+        .option(
+          '--delay <seconds>',
+          `do not send shorter alerts; default: ${delaySeconds}`,
+          integer(0, alertLimits.delaySeconds),
+        )
+        .action(set),
+    )
+    .addCommand(named('test', 'Send a test notification. It rings if the rule does.').action(test))
+    .addCommand(named('remove', 'Remove a notification rule.').action(remove))
+}
+
+function findRule({ rules }: AlertConfig, reference: string): AlertRuleView | undefined {
+  const found = rules.filter(({ id, name }) => id === reference || name === reference)
+  if (found.length > 1)
+    throw new CommandError(
+      `${found.length} rules are named "${reference}". Use an id: ${found.map(({ id }) => id).join(', ')}.`,
+    )
+  return found[0]
+}
+
+function ruleOf(config: AlertConfig, reference: string): AlertRuleView {
+  const rule = findRule(config, reference)
+  if (rule === undefined)
+    throw new CommandError(`There is no rule "${reference}". See: holdfast alert-rule list`)
+  return rule
+}
+
+function targetOf(
+  { channel, mail }: RuleFlags,
+  config: AlertConfig,
+  previous?: AlertRuleView['target'],
+): AlertRule['target'] {
+  if (mail !== undefined && channel !== undefined)
+    throw new UsageError('Specify --channel or --mail, not both.')
+  if (mail !== undefined) return { kind: 'mail', to: mail }
+  if (channel !== undefined) {
+    const wanted = channel.replace(/^#/, '').normalize().toLowerCase()
+    const found = config.channels.find(({ id, name }) => id === wanted || name.toLowerCase() === wanted)
+    if (found === undefined) throw new CommandError(`There is no channel ${channel} in which you may post.`)
+    return { kind: 'channel', channel: found.id }
+  }
+  if (previous === undefined) throw new UsageError('A new rule needs --channel or --mail.')
+  if (previous.kind === 'mail') return previous
+  if (previous.channel === null)
+    throw new CommandError("You are not in the rule's channel. Join it, or specify --channel.")
+  return { kind: 'channel', channel: previous.channel.id }
+}
+
+const targetText = ({ target }: AlertRuleView): string =>
+  target.kind === 'mail' ? target.to.join(', ') : (target.channel?.name ?? 'a channel that you are not in')
+
+function printRules(rules: AlertRuleView[], { json }: RemoteFlags): void {
+  printRows(rules, {
+    json,
+    empty: 'No one is notified of alerts. Add a rule: holdfast alert-rule set',
+    columns: [
+      { title: 'name', value: (row) => row.name },
+      { title: 'lowest level', value: (row) => row.minLevel },
+      { title: 'delay', value: (row) => `${row.delaySeconds} s`, right: true },
+      { title: 'sends to', value: targetText },
+      {
+        title: 'rings',
+        value: (row) => (row.ackWithinMs ? `yes, deadline ${formatDeadline(row.ackWithinMs)}` : 'no'),
+      },
+    ],
+  })
+}
+
+async function list(flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  printRules((await remote.api.alerts.config.query()).rules, flags)
+}
+
+async function set(reference: string, flags: RuleFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const config = await remote.api.alerts.config.query()
+  const previous = findRule(config, reference)
+  const base = previous ?? { ...alertRuleDefaults, name: reference }
+  const rule = {
+    name: base.name,
+    minLevel: flags.minLevel ?? base.minLevel,
+    delaySeconds: flags.delay ?? base.delaySeconds,
+    ackWithinMs: flags.requireAck === false ? null : flags.requireAck,
+    target: targetOf(flags, config, previous?.target),
+  }
+  const { rules } = await remote.api.alerts.saveRule.mutate({
+    version: config.version,
+    id: previous?.id,
+    rule,
+  })
+  const saved = previous ? rules.filter(({ id }) => id === previous.id) : rules.slice(-1)
+  printRules(saved, flags)
+  if (flags.requireAck && !saved[0]?.ackWithinMs)
+    note('The rule does not ring, because the node is too old. Update it first.')
+}
+
+async function test(reference: string, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const rule = ruleOf(await remote.api.alerts.config.query(), reference)
+  await remote.api.alerts.test.mutate({ id: rule.id })
+  if (flags.json) printJson(rule)
+  else
+    print(
+      `Sent a test to ${targetText(rule)}.${rule.ackWithinMs ? ' It rings until someone acknowledges it.' : ''}`,
+    )
+}
+
+async function remove(reference: string, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const config = await remote.api.alerts.config.query()
+  const rule = ruleOf(config, reference)
+  await remote.api.alerts.removeRule.mutate({ version: config.version, id: rule.id })
+  if (flags.json) printJson(rule)
+  else print(`Removed the rule "${rule.name}".`)
+}

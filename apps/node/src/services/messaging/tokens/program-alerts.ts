@@ -1,0 +1,97 @@
+import type { Part } from '../../../data/part.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import { AlertSet, type Alerts, type Finding, utc } from '../../../platform/alerts.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
+import { builtInPrograms } from '../../../state/built-in-programs.ts'
+import { systemActor } from '../../../state/commands.ts'
+import { may } from '../../../state/conversation.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
+import { lastIssuedTokens } from '../../../state/newest-token.ts'
+
+export const programCheckMs = 5000
+/** A short-lived token warns only in the last third of its lifetime, so that a rotation clears the warning. */
+const expiryWarningMs = 14 * 86_400_000
+const namedUses = 5
+
+interface Options {
+  directory: Directory
+  proposer: Pick<Proposer, 'propose'>
+  alerts: Pick<Alerts, 'raise' | 'clear'>
+  clock: Pick<Clock, 'now'>
+  leads: () => boolean
+}
+
+/** On the leader, reports programs that cannot work or soon will not, before a message is lost. */
+export function programAlertsPart({ directory, proposer, alerts, clock, leads }: Options): Part {
+  const raised = new AlertSet(alerts)
+  const check = () =>
+    raised.replace(leads() ? [...expiringTokens(directory, clock.now()), ...blockedBuiltIns(directory)] : [])
+  const resume = async () => {
+    const isSuspended = builtInPrograms(directory).some(({ status }) => status === 'suspended')
+    if (isSuspended && coreSupports(directory, 'builtInPrograms'))
+      await proposer.propose('person.resumeBuiltIn', systemActor, {})
+  }
+  return {
+    name: 'program-alerts',
+    jobs: [
+      new Job({
+        name: 'built-in-programs',
+        everyMs: programCheckMs,
+        leaderOnly: true,
+        runsAtStart: true,
+        run: resume,
+      }),
+      new Job({ name: 'program-alerts', everyMs: programCheckMs, run: check }),
+    ],
+  }
+}
+
+function* expiringTokens(directory: Directory, now: number): Generator<Finding> {
+  for (const [id, { createdAt, expiresAt }] of lastIssuedTokens(directory)) {
+    const program = directory.people.get(id)
+    const warnAt = expiresAt - Math.min(expiryWarningMs, (expiresAt - createdAt) / 3)
+    if (program?.status !== 'active' || now < warnAt) continue
+    const { name, pushTo } = program
+    const hasExpired = now >= expiresAt
+    const effect =
+      pushTo === null ? 'its messages and connections are refused' : 'its outgoing webhook has stopped'
+    const fact = hasExpired ? `expired at ${utc(expiresAt)}, so ${effect}` : `expires at ${utc(expiresAt)}`
+    yield {
+      level: hasExpired ? 'alert' : 'warning',
+      code: `token-expiry:${name}`,
+      message: `The token of the program ${name} ${fact}. Create a new one with 'holdfast token rotate ${name}', or revoke it if the program is obsolete.`,
+    }
+  }
+}
+
+function* blockedBuiltIns({ settings, people, channels }: Directory): Generator<Finding> {
+  const isBlocked = (senderId: string | null, channelId: string) => {
+    const [sender, channel] = [people.get(senderId ?? ''), channels.get(channelId)]
+    if (sender?.status !== 'active') return true
+    // A direct conversation is closed by its recipient's suspension, which is no fault of the program.
+    return channel === undefined || (channel.kind !== 'direct' && !may('send', channel, sender))
+  }
+  const config = settings.get('alerts.config')
+  const rules = config.rules.filter(
+    ({ target }) => target.kind === 'channel' && isBlocked(config.senderId, target.channel),
+  )
+  const sources = [...channels.values()].filter(({ id, kind, archivedAt }) => {
+    if (kind === 'direct' || archivedAt !== null) return false
+    const { senderId, steps } = settings.get(`alarms.policy.${id}`)
+    return steps.some(({ targets }) => targets.some((target) => isBlocked(senderId, target)))
+  })
+  if (rules.length > 0) yield blocked('alerts', 'these notification rules', rules)
+  if (sources.length > 0) yield blocked('alarms', 'the escalation steps of these channels', sources)
+}
+
+function blocked(program: string, subject: string, uses: readonly { name: string | null }[]): Finding {
+  const names = uses.slice(0, namedUses).map(({ name }) => name)
+  if (uses.length > namedUses) names.push(`${uses.length - namedUses} more`)
+  return {
+    level: 'alert',
+    code: `built-in-program:${program}`,
+    message: `The program "Holdfast ${program}" cannot post for ${subject}: ${names.join(', ')}. Resume it if it is suspended. Otherwise save them again, without archived channels.`,
+  }
+}

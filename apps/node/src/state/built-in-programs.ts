@@ -1,0 +1,31 @@
+/** The programs in whose name the nodes post alerts and escalations. */
+import { refuse } from './applying.ts'
+import type { Directory, PersonRecord } from './directory.ts'
+import { coreSupports } from './feature-gates.ts'
+
+export const builtInPrograms = ({ settings, people }: Directory): PersonRecord[] =>
+  [settings.get('alarms.sender'), settings.get('alerts.config').senderId].flatMap(
+    (id) => people.get(id ?? '') ?? [],
+  )
+
+export const isBuiltIn = (directory: Directory, personId: string): boolean =>
+  builtInPrograms(directory).some(({ id }) => id === personId)
+
+export function keepBuiltIn(directory: Directory, { id, name }: PersonRecord): void {
+  if (coreSupports(directory, 'builtInPrograms') && isBuiltIn(directory, id))
+    refuse(
+      'conflict',
+      `${name} is a built-in program and cannot be suspended or erased. To stop its posts, remove the notification rules or escalation steps.`,
+    )
+}
+
+/** A rule whose program has lost its channel could not report that. */
+export function keepAlertSender(directory: Directory, channelId: string, personId: string): void {
+  const { senderId, rules } = directory.settings.get('alerts.config')
+  if (personId !== senderId || !coreSupports(directory, 'builtInPrograms')) return
+  if (rules.some(({ target }) => target.kind === 'channel' && target.channel === channelId))
+    refuse(
+      'conflict',
+      'The built-in program "Holdfast alerts" posts in this channel. Remove its rule under Alerts > Notifications first.',
+    )
+}
