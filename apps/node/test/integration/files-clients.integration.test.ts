@@ -62,4 +62,22 @@ test('regression: the command copes with unusual names, a GPS location and a fil
   truncateSync(log, 0)
   expect(await sending).toMatchObject({ code: 1, err: expect.stringContaining('pump.log changed') })
   await eventually('the upload is removed', async () => uploads().length === 0)
+
+  // An alarm is sent although its upload fails, and repeating the command adds the file once.
+  truncateSync(log, 200_000_000)
+  const alarm = (id: string) =>
+    holdfast('send', channel, 'Leak', '--require-ack', '1h', '--id', id, '--file', log)
+  isOver = false
+  const failing = alarm('leak').finally(() => {
+    isOver = true
+  })
+  while (!isOver && uploads().length === 0) await turn()
+  truncateSync(log, 0)
+  expect(await failing).toMatchObject({ code: 1, out: '2\n', err: expect.stringContaining('--id leak') })
+  for (let i = 0; i < 2; i++) expect(await alarm('leak')).toMatchObject({ code: 0, out: '2\n' })
+  const { entries } = await node.owner.api.messages.page.query({ channel, after: 1 })
+  expect(entries).toMatchObject([
+    { body: 'Leak\n\n1 file follows: pump.log', priority: 'urgent' },
+    { target: 2, files: [{ name: 'pump.log' }] },
+  ])
 })

@@ -15,6 +15,7 @@ export interface OutboxPumpOptions {
 export class OutboxPump {
   readonly #o: OutboxPumpOptions
   #timer: ReturnType<typeof setTimeout> | undefined
+  #isPausedForFiles = false
 
   constructor(options: OutboxPumpOptions) {
     this.#o = options
@@ -32,8 +33,13 @@ export class OutboxPump {
   }
 
   /** The node was too busy for a message, so many times: nothing is written for a while. */
-  refused(times: number): void {
-    this.#pause(Math.min(clientBounds.busyMaxMs, clientBounds.busyMs * 2 ** Math.min(times, 10)))
+  refused(times: number, hasFiles = false): void {
+    this.#pause(Math.min(clientBounds.busyMaxMs, clientBounds.busyMs * 2 ** Math.min(times, 10)), hasFiles)
+  }
+
+  /** An alarm or urgent message does not wait for the backoff of another message's files. */
+  expedite(): void {
+    if (this.#isPausedForFiles) this.stop()
   }
 
   /** The node reads nothing for so long: what is written now would only wait elsewhere. */
@@ -54,7 +60,8 @@ export class OutboxPump {
     this.#timer = undefined
   }
 
-  #pause(ms: number): void {
+  #pause(ms: number, isForFiles = false): void {
+    this.#isPausedForFiles = isForFiles && (this.#timer === undefined || this.#isPausedForFiles)
     if (this.#timer !== undefined) return
     this.#timer = setTimeout(() => {
       this.#timer = undefined

@@ -6,6 +6,7 @@ import { ConnectionStoppedError } from './errors.ts'
 import type { Acknowledgement, OnDelayed, Outbox, Submission } from './outbox.ts'
 import { OutboxPump } from './outbox-pump.ts'
 import { faultOf } from './outgoing.ts'
+import { isTimeCritical } from './text-first.ts'
 
 type Link = Pick<Connection, 'write' | 'writable' | 'mayBeStoredElsewhere' | 'quorumLost'>
 
@@ -33,6 +34,7 @@ export class Sender {
     } catch (error) {
       return Promise.reject(error)
     }
+    if (frame.t === 'send' && isTimeCritical(frame)) this.pump.expedite()
     this.pump.flush()
     return settled
   }
@@ -47,7 +49,7 @@ export class Sender {
     const outcome = this.#outbox.refuse(id, frame, isBehind || isElsewhere)
     // This may bring in another node, which is given everything again.
     if (isElsewhere) this.#connection.quorumLost(new HoldfastError(frame.code, frame.message))
-    if (outcome.kept) this.pump.refused(outcome.refusals)
+    if (outcome.kept) this.pump.refused(outcome.refusals, 'files' in (this.#outbox.find(id) ?? {}))
   }
 
   stop(error: ConnectionStoppedError): void {

@@ -56,6 +56,14 @@ test('a small file is one request', async () => {
   expect(asked).toEqual([['POST', `${first}/files/uploads`, size]])
 })
 
+test('regression: an upload is retried after a browser’s network error, which is an event', async () => {
+  const { asked, httpStack } = network(() => {
+    if (asked.length === 1) throw new Event('error')
+    return { status: 201, headers: { location: '/files/uploads/f_1', 'upload-offset': '1' } }
+  })
+  expect(await upload(Buffer.alloc(1), { ...about, urls: [first], httpStack })).toBe('f_1')
+})
+
 test('regression: a node that falls silent is left, and the upload begins again at the next one, which is told', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   onTestFinished(() => void vi.useRealTimers())

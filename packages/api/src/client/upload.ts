@@ -273,8 +273,8 @@ function uploadTo(
 /** What the node answered instead of taking it; null: nothing that a node says. */
 function refusalOf({ originalResponse, causingError }: DetailedError): HoldfastError | null {
   if (causingError instanceof HoldfastError) return causingError
-  // The library has no error code for a source that is shorter than `size`.
-  if (causingError?.message.includes('the source is done after'))
+  // The library has no error code for a source that is shorter than `size`. A browser's network error is an event, not an Error.
+  if (causingError instanceof Error && causingError.message.includes('the source is done after'))
     return new FileChangedError(undefined, { cause: causingError })
   return originalResponse ? refusalIn(originalResponse) : null
 }

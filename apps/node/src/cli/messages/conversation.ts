@@ -3,7 +3,7 @@
 import type { Acknowledgement, ChangeOptions, Client } from '@holdfast/api/client'
 import type { Api } from '@holdfast/api/client/api'
 import { MissingEntryError } from '@holdfast/api/client/errors'
-import { handOver } from '@holdfast/api/client/hand-over'
+import { handOver, type Waiting } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { MessageRef } from '@holdfast/api/client/queued'
 import { formatDeadline } from '@holdfast/api/contract/deadline'
@@ -134,9 +134,18 @@ export async function submitAndTell(
 ): Promise<void> {
   const waited = client.home?.waiting ?? 0
   const done = await handOver(client, id ?? createMessageIds()(), submit)
-  if (json) return printJson(done)
-  if (!('pending' in done)) return print(String(done.seq))
-  print(queuedText)
+  printSent(client, done, { json, waited })
+}
+
+/** @param waited the number of messages that the edge node had queued before this one */
+export function printSent(
+  client: Client,
+  done: Acknowledgement | Waiting,
+  { json, waited }: { json: boolean | undefined; waited: number },
+): void {
+  if (json) printJson(done)
+  else print('pending' in done ? queuedText : String(done.seq))
+  if (json || !('pending' in done)) return
   const { home } = client
   // This one is there, although the node may not have said so yet.
   if (home?.isConnected === false)

@@ -55,7 +55,11 @@ const cancelMs = 3000
  * @returns its id
  * @throws CommandError when it cannot be read, FileChangedError when it shrinks, InterruptedError
  */
-export async function uploadFile({ access }: Remote, path: string, { retries = true } = {}): Promise<string> {
+export async function uploadFile(
+  { access }: Remote,
+  path: string,
+  { retries = true, signal }: { retries?: boolean; signal?: AbortSignal } = {},
+): Promise<string> {
   const file = await readableFile(path)
   const begun = new BegunUpload(path, file)
   const [{ upload }, { uploadStack }] = await Promise.all([
@@ -100,7 +104,7 @@ export async function uploadFile({ access }: Remote, path: string, { retries = t
       },
       onBreak: (reason) =>
         retries || reason === undefined ? line.broke(reason) : interrupted.abort(new CommandError(reason)),
-      signal: interrupted.signal,
+      signal: signal ? AbortSignal.any([signal, interrupted.signal]) : interrupted.signal,
     })
     begun.forget()
     return id

@@ -1,43 +1,71 @@
-import type { Client } from '@holdfast/api/client'
-import { handOver } from '@holdfast/api/client/hand-over'
-import type { MessageRef } from '@holdfast/api/client/queued'
-import { filesClientId } from '../../edge/outbox/split-files.ts'
-import { note } from '../output.ts'
-import type { Remote } from '../remote.ts'
-import { submitAndTell } from './conversation.ts'
-import { uploadFile } from './files.ts'
+/** Sends an alarm or urgent message with files: as 1 message if that is quick, otherwise as its text and a reply with the files. */
 
-interface TextFirst {
-  channel: string
-  sendText: (id: string) => ReturnType<Client['send']>
-  paths: readonly string[]
-  /** The text of the reply. */
-  names: string
-  timeoutMs: number
+import { setTimeout } from 'node:timers/promises'
+import type { Acknowledgement, Client, SendOptions } from '@holdfast/api/client'
+import type { Waiting } from '@holdfast/api/client/hand-over'
+import { withFileNotice } from '@holdfast/api/client/text-first'
+import { fileNames } from '@holdfast/api/contract/file-name'
+import { filesClientId } from '../../edge/outbox/split-files.ts'
+import { CommandError, InterruptedError } from '../errors.ts'
+import { note } from '../output.ts'
+
+/** Scripts expect the files in the message whose sequence is printed, so upload and replication get this long. */
+const filesGraceMs = 2000
+
+type Sent = Acknowledgement | Waiting
+
+export interface UrgentMessage {
+  /** Undefined: the message consists of its files. */
+  text: string | undefined
+  files: readonly { name: string }[]
+  options: SendOptions & { id: string }
+  /** Resolves when the node has stored or queued the message. */
+  submit: (body: string, options: UrgentMessage['options']) => Promise<Sent>
+  /** Uploads the files and returns their IDs. */
+  upload: () => Promise<string[]>
+  /** An own message that an earlier run has stored or queued. */
+  find: (id: string) => Promise<{ sent: Sent; hasFiles: boolean } | null>
+  /** Called once, when the node has the text. */
+  onSent: (sent: Sent) => void
 }
 
-/** Sends a message's text, and then its files in a reply. An upload at an edge node can wait for the link or its file quota. */
-export async function sendTextFirst(
-  { remote, client }: { remote: Remote; client: Client },
-  { channel, sendText, paths, names, timeoutMs }: TextFirst,
-  flags: Parameters<typeof submitAndTell>[2],
-): Promise<void> {
-  let id = ''
-  let reply: MessageRef = 0
-  const submit = async (textId: string) => {
-    id = filesClientId(textId)
-    // A queued message is acknowledged only after the outage.
-    reply = { from: client.person?.id ?? '', id: textId }
-    const stored = await sendText(textId)
-    reply = stored.seq
-    return stored
+export async function sendTextFirst(client: Client, message: UrgentMessage): Promise<void> {
+  const { text, files, options, submit, find, onSent } = message
+  const { id } = options
+  const names = fileNames(files)
+  let uploading: Promise<string[]> | undefined
+  const upload = () => (uploading ??= message.upload())
+  const sendWhole = async (): Promise<Sent | null> => {
+    const late = new AbortController()
+    const whole = upload().then((ids) =>
+      submit(text ?? names, { ...options, files: ids, signal: late.signal }),
+    )
+    // After a failure, the text or the reply reports the error.
+    const settled = whole.catch((error) => (error instanceof InterruptedError ? Promise.reject(error) : null))
+    const sent = await Promise.race([settled, setTimeout(filesGraceMs, null, { ref: false })])
+    late.abort()
+    return sent
   }
-  await submitAndTell(client, submit, flags)
-  if (flags.id !== undefined && (await remote.api.messages.sent.query({ channel, id }).catch(() => null)))
-    return
+
+  const earlier = await find(id)
+  if (earlier && (earlier.hasFiles || (await find(filesClientId(id))))) return onSent(earlier.sent)
+  // An edge node may queue a message until its files have crossed the link.
+  const whole = earlier === null && client.home === null ? await sendWhole() : null
+  if (whole !== null) return onSent(whole)
+  const notice = `${files.length === 1 ? '1 file follows' : `${files.length} files follow`}: ${names}`
+  // The ID is that of the cancelled attempt, so only one of the two is stored.
+  const sent = earlier?.sent ?? (await submit(withFileNotice(text ?? '', notice), options))
+  onSent(sent)
   note('holdfast: the text is sent; its files follow in a reply.')
-  const files: string[] = []
-  for (const path of paths) files.push(await uploadFile(remote, path, { retries: true }))
-  const signal = AbortSignal.timeout(timeoutMs)
-  await handOver(client, id, () => client.send(channel, names, { id, signal, files, reply }))
+  try {
+    const ids = await upload()
+    const reply = 'seq' in sent ? sent.seq : { from: client.person?.id ?? '', id }
+    await submit(names, { id: filesClientId(id), priority: 'high', reply, files: ids })
+  } catch (cause) {
+    if (cause instanceof InterruptedError || !(cause instanceof Error)) throw cause
+    throw new CommandError(
+      `The text was sent without its files. ${cause.message} To send only the files, repeat the command with --id ${id}`,
+      { cause },
+    )
+  }
 }

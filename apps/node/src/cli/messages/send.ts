@@ -1,6 +1,10 @@
+import type { Acknowledgement } from '@holdfast/api/client'
 import type { Api } from '@holdfast/api/client/api'
 import { ConnectionStoppedError } from '@holdfast/api/client/errors'
+import { handOver, type Waiting } from '@holdfast/api/client/hand-over'
+import { createMessageIds } from '@holdfast/api/client/message-id'
 import { faultOf } from '@holdfast/api/client/outgoing'
+import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { FileChangedError } from '@holdfast/api/client/upload-errors'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { fileNames } from '@holdfast/api/contract/file-name'
@@ -15,11 +19,11 @@ import { directNames, findPerson } from '../resolve.ts'
 import { readStdin } from '../secrets.ts'
 import { type AckFlags, ackOf, withAckFlags } from './ack-flags.ts'
 import { tellOfUnreachable } from './alarms.ts'
-import { channelId, demandStore, submitAndTell } from './conversation.ts'
+import { channelId, demandStore, printSent } from './conversation.ts'
 import { uploadFile } from './files.ts'
 import { readableFile, uploadName } from './local-file.ts'
 import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
-import { sendTextFirst } from './send-text-first.ts'
+import { sendTextFirst, type UrgentMessage } from './send-text-first.ts'
 import { WaitingEntries } from './waiting-entries.ts'
 
 interface SendFlags extends RemoteFlags, AckFlags {
@@ -68,7 +72,7 @@ export function sendCommand(): Command {
     )
     .addHelpText(
       'after',
-      '\nPrints the sequence number once the node has durably stored the message. If the command fails and the message may\nhave been sent, repeat it with the same --id: the message will not be stored twice.\nAn interrupted upload resumes when you send the file again.\nOn an edge node whose link is down, the message is queued and the command prints a notice instead of a number.',
+      '\nPrints the sequence number once the node has durably stored the message. If the command fails and the message may\nhave been sent, repeat it with the same --id: the message will not be stored twice.\nAn interrupted upload resumes when you send the file again.\nAn alarm or urgent message waits at most 2 s for its files, and not at all on an edge node; they then follow as a reply.\nOn an edge node whose link is down, the message is queued and the command prints a notice instead of a number.',
     )
     .action(send)
 }
@@ -79,8 +83,8 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   if (allClear && alarmKey === undefined)
     throw new UsageError('--all-clear needs the --alarm-key of the alarm.')
   const paths = flags.file ?? []
-  const names = fileNames(paths.map((path) => ({ name: uploadName(path) })))
-  const body = text === '-' ? (await readStdin()).replace(/\r?\n$/, '') : (text ?? names)
+  const files = paths.map((path) => ({ name: uploadName(path) }))
+  const body = text === '-' ? (await readStdin()).replace(/\r?\n$/, '') : (text ?? fileNames(files))
   const fault = faultOf({ t: 'send', channel: '', id: flags.id ?? '-', body })
   if (fault !== null) throw new UsageError(fault)
   // What is wrong with the last file is said before the first one is uploaded.
@@ -101,7 +105,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   const reply = flags.reply === undefined ? undefined : await findMessage(client, waiting, to, flags.reply)
   if (channel.startsWith('@'))
     for (const name of directNames(channel)) await tellOfSuspension(remote.api, name)
-  const fields = {
+  const options = {
     ack,
     alarmKey,
     allClear,
@@ -110,53 +114,68 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     ...(flags.markdown && text !== undefined && { format: 'markdown' as const }),
   }
   const timeoutMs = (flags.timeout ?? seconds) * 1000
-  // During an outage, uploads are local and the edge node splits the message.
-  if (paths.length > 0 && client.home?.isConnected && (ack || allClear || priority === 'urgent')) {
-    const sendText = (id: string) =>
-      client.send(to, body, { ...fields, id, signal: AbortSignal.timeout(timeoutMs) })
-    await sendTextFirst({ remote, client }, { channel: to, sendText, paths, names, timeoutMs }, flags)
-    if (ack) await tellOfUnreachable(remote.api, to)
-    return
-  }
-  if (paths.length > 0 && flags.id !== undefined) {
-    const { id } = flags
+  const waited = client.home?.waiting ?? 0
+  const onSent = (sent: Acknowledgement | Waiting) => printSent(client, sent, { json: flags.json, waited })
+  const findQueued = (id?: string) =>
+    waiting.of(to).find((each) => each.id === id && each.from === client.person?.id)
+  const findStored = async (id: string): Promise<Acknowledgement | null> => {
+    if (paths.length === 0 || flags.id === undefined) return null
     // A node before 0.3.0 lacks this call, and detects the duplicate after the upload.
     const sent = await remote.api.messages.sent.query({ channel: to, id }).catch(() => null)
-    if (sent !== null)
-      return submitAndTell(client, async () => ({ id, channel: to, ...sent, duplicate: true }), flags)
+    return sent && { id, channel: to, ...sent, duplicate: true }
   }
-  const isOutage = client.home?.isConnected === false
-  if (isOutage && sizes.some((size) => size > limits.queuedFileBytes))
-    throw new CommandError(
-      `Files over ${limits.queuedFileBytes / 1024 ** 2} MB cannot be sent while the link to the core is down. Send the text alone, or try again when the link is restored.`,
-    )
-  const queued = waiting.of(to).find(({ id, from }) => id === flags.id && from === client.person?.id)
+  const find: UrgentMessage['find'] = async (id) => {
+    const queued = findQueued(id)
+    if (queued)
+      return { sent: { id, channel: to, at: queued.at, pending: true }, hasFiles: 'files' in queued }
+    const sent = await findStored(id)
+    if (sent === null) return null
+    const [entry] = (await client.history(to, { before: sent.seq + 1, limit: 1 })).entries
+    // A deleted message needs no files.
+    return { sent, hasFiles: entry?.id !== id || 'deleted' in entry || 'files' in entry }
+  }
   const uploaded: string[] = []
   const withdraw = () => Promise.allSettled(uploaded.map((id) => remote.api.files.remove.mutate({ id })))
-  try {
-    for (const path of queued ? [] : paths)
-      uploaded.push(await uploadFile(remote, path, { retries: !isOutage }))
-  } catch (error) {
-    if (error instanceof HoldfastError) await withdraw()
-    // Its code would make it a usage error.
-    throw error instanceof FileChangedError ? new CommandError(error.message, { cause: error }) : error
+  const ended = new AbortController()
+  const upload = async (): Promise<string[]> => {
+    const isOutage = client.home?.isConnected === false
+    if (isOutage && sizes.some((size) => size > limits.queuedFileBytes))
+      throw new CommandError(
+        `Files over ${limits.queuedFileBytes / 1024 ** 2} MB cannot be sent while the link to the core is down. Send the text alone, or try again when the link is restored.`,
+      )
+    try {
+      for (const path of paths)
+        uploaded.push(await uploadFile(remote, path, { retries: !isOutage, signal: ended.signal }))
+      return uploaded
+    } catch (error) {
+      if (error instanceof HoldfastError) await withdraw()
+      // Its code would make it a usage error.
+      throw error instanceof FileChangedError ? new CommandError(error.message, { cause: error }) : error
+    }
   }
-  const files = queued?.files?.map(({ id }) => id) ?? uploaded
-  const signal = AbortSignal.timeout(timeoutMs)
-  const onDelayed = tellOnce()
-  const submit = (id: string) =>
-    client.send(to, body, {
-      id,
-      signal,
-      ...fields,
-      ...(files.length === 0 ? {} : { files, onDelayed }),
-    })
+  const id = flags.id ?? createMessageIds()()
+  let timeout: AbortSignal | undefined
+  const submit: UrgentMessage['submit'] = (content, fields) => {
+    timeout = AbortSignal.timeout(timeoutMs)
+    const sending = { signal: timeout, ...(fields.files && { onDelayed: tellOnce() }), ...fields }
+    return handOver(client, fields.id, () => client.send(to, content, sending))
+  }
   try {
-    await submitAndTell(client, submit, flags)
+    if (paths.length > 0 && isTimeCritical(options)) {
+      const message = { text: text === undefined ? undefined : body, files, options: { ...options, id } }
+      await sendTextFirst(client, { ...message, submit, upload, find, onSent })
+    } else {
+      const stored = await findStored(id)
+      if (stored !== null) return onSent(stored)
+      const queued = findQueued(id)
+      const ids = queued ? (queued.files ?? []).map((file) => file.id) : await upload()
+      onSent(await submit(body, { ...options, id, ...(ids.length > 0 && { files: ids }) }))
+    }
   } catch (error) {
+    ended.abort()
     // Only a refusal makes sure that no message carries them.
-    const isUnsure = signal.aborted || error instanceof ConnectionStoppedError
-    if (error instanceof HoldfastError && !isUnsure) await withdraw()
+    const isRefusal = timeout?.aborted === false && !(error instanceof ConnectionStoppedError)
+    if (error instanceof HoldfastError && isRefusal) await withdraw()
     throw error
   }
   if (ack) await tellOfUnreachable(remote.api, to)
