@@ -216,6 +216,27 @@ test('the stored copy follows deletions, membership, policy, expiry and revocati
     await expect(message(page, 'Written before the expiry')).toHaveCount(1)
   })
 
+  await test.step('so does a session that is older than the facility now allows', async () => {
+    await node.stop()
+    await queue(page, pumps, 'Written before the new limit')
+    await expect.poll(() => stored(page)).toContain('Written before the new limit')
+    await page.evaluate(() => {
+      const session = JSON.parse(localStorage.getItem('holdfast-stored-session') ?? '')
+      session.times.createdAt -= 100 * 86_400_000
+      localStorage.setItem('holdfast-stored-session', JSON.stringify(session))
+    })
+    await page.close()
+    await node.start()
+    await asOwner(node, (call) => call('people.endSessions', { id: ana.id }))
+    page = await context.newPage()
+    await page.goto(`${node.url}/messages`)
+    await expect(page.getByLabel('Login name')).toBeVisible()
+    await expect.poll(() => stored(page)).not.toContain('Pump 3 is down.')
+    await signIn(context, node, ana)
+    await openChannel(page, node, pumps)
+    await expect(message(page, 'Written before the new limit')).toHaveCount(1)
+  })
+
   await test.step('a full store is reported and loses nothing', async () => {
     await page.evaluate(() => {
       IDBObjectStore.prototype.put = () => {

@@ -2,7 +2,7 @@ import './zod-without-eval.ts'
 import { withinBudget } from '@holdfast/api/client/patience'
 import type { AppRouter } from '@holdfast/api/router'
 import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query'
-import { createTRPCClient, createWSClient, httpLink, splitLink, wsLink } from '@trpc/client'
+import { createTRPCClient, createWSClient, httpLink, splitLink, TRPCClientError, wsLink } from '@trpc/client'
 import { createTRPCOptionsProxy } from '@trpc/tanstack-react-query'
 import { learnNodeTime } from './clock.ts'
 import { failureOf, signedOutCodes } from './errors.ts'
@@ -30,7 +30,8 @@ const reconnectMaxMs = 5_000
 export function noteFailure(error: unknown): void {
   const failure = failureOf(error)
   if (failure.code === 'unreachable') markUnreachable()
-  else if (signedOutCodes.has(failure.code)) reportSessionEnd(failure.code)
+  else if (signedOutCodes.has(failure.code))
+    reportSessionEnd(failure.code, error instanceof TRPCClientError ? error.data?.cutoffs : undefined)
   else if (failure.code === 'no-quorum') noteReadOnly(failure.text)
 }
 

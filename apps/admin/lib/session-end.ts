@@ -1,9 +1,11 @@
 /** Carries the news that a session has ended from the calls, which know no router, to the shell, which does. */
-type Listener = (reason: string) => void
+import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
+
+type Listener = (reason: string, cutoffs?: SessionCutoffs) => void
 const listeners = new Set<Listener>()
 
-export function reportSessionEnd(reason: string): void {
-  for (const listener of listeners) listener(reason)
+export function reportSessionEnd(reason: string, cutoffs?: SessionCutoffs): void {
+  for (const listener of listeners) listener(reason, cutoffs)
 }
 
 /** Calls `listener` with the error code each time a call is refused because there is no session any more. */

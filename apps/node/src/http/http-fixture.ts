@@ -76,6 +76,7 @@ function fakeServices(seen: Seen): Services {
         seen.logins++
         return { ...login, token: testToken, expiresAt: Date.now() + 3600_000 }
       },
+      signedInAt: () => null,
       storeUntil: () => null,
       logout: async () => {
         seen.logouts++

@@ -1,3 +1,4 @@
+import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { Directory, SessionRecord } from './directory.ts'
 import { facilitySettings } from './facility-settings.ts'
@@ -12,6 +13,16 @@ export const endless = 8.64e15
 /** Whether it is a program's or a pager's credential. Such a session is no sign-in: it has no idle timeout and survives a restore. */
 export const isToken = ({ people }: Pick<Directory, 'people'>, session: SessionRecord): boolean =>
   (people.get(session.personId)?.can ?? null) !== null || isPagerSession(session)
+
+export function sessionCutoffs(directory: Directory, now: number, restoredAt: number | null): SessionCutoffs {
+  const { sessionDays, sessionIdleDays } = facilitySettings(directory)
+  // A restore under a clock that was ahead must not make every revocation look like an expiry.
+  const restored = restoredAt !== null && restoredAt <= now ? restoredAt : 0
+  return {
+    createdBefore: Math.max(restored, now - sessionDays * dayMs),
+    usedBefore: now - sessionIdleDays * dayMs,
+  }
+}
 
 /** From when until when a session is good, ms since 1970. A token may rest for years: an alarm is rare. */
 export function sessionLife(

@@ -42,6 +42,13 @@ test('a backup under load has every message acknowledged before it began, and is
   // Sessions have ended; the password is what it was.
   await expect(restored.api(node.owner.token).auth.me.query()).rejects.toThrow(/A backup was restored on/)
   const owner = await restored.signIn(ownerName)
+  // A browser keeps its unsent messages if its session is older than the restore, and only then.
+  const { cutoffs } = await restored
+    .api(node.owner.token)
+    .auth.me.query()
+    .catch((error) => error.data)
+  expect((await node.owner.api.auth.me.query()).signedInAt).toBeLessThan(cutoffs.createdBefore)
+  expect((await owner.api.auth.me.query()).signedInAt).toBeGreaterThan(cutoffs.createdBefore)
   const reader = await restored.signIn(anna.name)
   const { channels } = await (await restored.raw()).authenticate(reader.token)
   expect(channels).toMatchObject([{ id: channel, pins: [1] }])

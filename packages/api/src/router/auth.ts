@@ -39,6 +39,7 @@ export const auth = router({
     ...ctx.caller,
     others: ctx.services.others?.() ?? [],
     storeUntil: ctx.services.auth.storeUntil(ctx.caller),
+    signedInAt: ctx.services.auth.signedInAt(ctx.caller),
     providers: ctx.services.auth.providers(ctx.caller),
   })),
   changePassword: procedure

@@ -7,6 +7,7 @@ import { codeForFirstRelease, isFirstReleaseAgent } from '../contract/old-client
 import type { Action } from '../contract/policy.ts'
 import { dependsOnInput } from '../contract/results.ts'
 import type { Services } from '../contract/services.ts'
+import { SessionEndedError } from '../contract/session-expiry.ts'
 
 export interface Context {
   /** What the parts of this process answer; an area that none of them has is not served. */
@@ -73,7 +74,8 @@ const t = initTRPC.context<Context>().create({
     const { code, message, retryAfterMs } = toHoldfastError(error, shape.data.httpStatus)
     const { code: status, httpStatus, path } = shape.data
     const holdfast = isFirstReleaseAgent(ctx?.origin.userAgent ?? '') ? codeForFirstRelease(code) : code
-    return { ...shape, message, data: { code: status, httpStatus, path, holdfast, retryAfterMs } }
+    const expiry = error.cause instanceof SessionEndedError && { cutoffs: error.cause.cutoffs }
+    return { ...shape, message, data: { code: status, httpStatus, path, holdfast, retryAfterMs, ...expiry } }
   },
 })
 

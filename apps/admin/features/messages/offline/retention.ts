@@ -4,17 +4,18 @@
  * | Event | History | Drafts and unsent messages |
  * |---|---|---|
  * | sign-out, revocation, another person's sign-in | deleted | deleted |
- * | the session expires | deleted | kept for the same person's next sign-in |
+ * | the session expires, also by a restore or a shorter lifetime | deleted | kept for the same person's next sign-in |
  * | policy forbids storage | deleted | moved into the tab |
  */
 import type { Caller } from '@holdfast/api/contract/calls'
+import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
 import { clockOffsetMs } from '../../../lib/clock.ts'
 import { noteWrite, removeAllRows, removeHistory, setStoreEnabled } from './message-store.ts'
 import { type OutboxContents, readOutbox } from './stored-outbox.ts'
 import { mayStore, type StoredSession, sessionKey, storedSession, writeItem } from './stored-session.ts'
 
-/** `storeUntil` is absent in the response of a node before version 0.3.0. */
-type Me = Caller & { storeUntil?: number | null }
+/** `storeUntil` is absent in the response of a node before version 0.3.0, and `signedInAt` before 0.4.0. */
+type Me = Caller & { storeUntil?: number | null; signedInAt?: number | null }
 
 /** The outbox as it was when policy forbade storage, until the tab has taken it over. */
 let evicted: { person: string; contents: Promise<OutboxContents> } | null = null
@@ -40,7 +41,7 @@ export function onSignIn(person: string): void {
 
 /** The node has confirmed the session. */
 export function onSessionConfirmed(me: Me): void {
-  const { personId: person, storeUntil = null } = me
+  const { personId: person, storeUntil = null, signedInAt = null } = me
   onSignIn(person)
   const stored = storedSession()
   if (me.deviceMissing) void removeStoredMessages()
@@ -52,18 +53,25 @@ export function onSessionConfirmed(me: Me): void {
   } else if (me.mustChange || me.factorDue?.isOver) {
     if (stored !== null) expire(stored)
   } else {
-    const isSaved = save({ person, me, until: storeUntil - clockOffsetMs() })
+    const times = signedInAt !== null && { createdAt: signedInAt, usedAt: Date.now() + clockOffsetMs() }
+    const isSaved = save({ person, me, until: storeUntil - clockOffsetMs(), ...(times && { times }) })
     setStoreEnabled(mayStore(person))
     noteWrite('session', isSaved)
   }
 }
 
-/** The node reports expiry and revocation alike. A session that ends before its time was revoked. */
-export function onSessionRefused(): void {
+function hasExpired({ until, times }: StoredSession, cutoffs: SessionCutoffs | undefined): boolean {
+  if (Date.now() >= until) return true
+  if (times === undefined || cutoffs === undefined) return false
+  return times.createdAt <= cutoffs.createdBefore || times.usedAt <= cutoffs.usedBefore
+}
+
+/** A session that has not provably expired counts as revoked. */
+export function onSessionRefused(_reason: string, cutoffs?: SessionCutoffs): void {
   const stored = storedSession()
   if (stored === null || stored.me === null) return
   // A session opened at an edge node during an outage ends by design when the link is restored.
-  if (Date.now() >= stored.until || stored.me.accountRole !== undefined) expire(stored)
+  if (hasExpired(stored, cutoffs) || stored.me.accountRole !== undefined) expire(stored)
   else void removeStoredMessages()
 }
 

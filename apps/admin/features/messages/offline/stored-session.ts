@@ -14,6 +14,8 @@ export interface StoredSession {
   me: Caller | null
   /** The session's expiry, in ms since 1970 by this computer's clock. */
   until: number
+  /** The session's creation and last confirmation, by the node's clock. Absent before version 0.4.0. */
+  times?: { createdAt: number; usedAt: number }
 }
 
 export function readItem(key: string): string | null {

@@ -213,6 +213,10 @@ export class AuthService implements AuthApi {
     return { recoveryCodes: codes.map(({ code }) => code) }
   }
 
+  signedInAt(caller: Caller): number | null {
+    return this.lifecycle.signedInAt(caller)
+  }
+
   storeUntil(caller: Caller): number | null {
     return this.lifecycle.storeUntil(caller)
   }

@@ -2,6 +2,7 @@ import { deviceRequired, mustChangePassword, proofMs } from '@holdfast/api/contr
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { factorRequired } from '@holdfast/api/contract/factors'
+import { type SessionCutoffs, SessionEndedError } from '@holdfast/api/contract/session-expiry'
 import type { Home } from '../../../data/standing.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
 import { addressesOf, Networks } from '../../../platform/networks.ts'
@@ -9,7 +10,7 @@ import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../..
 import { offlineLeaseMs } from '../../../state/facility-settings.ts'
 import { factorDue } from '../../../state/factor-demand.ts'
 import { newestToken } from '../../../state/newest-token.ts'
-import { sessionLife } from '../../../state/session-life.ts'
+import { sessionCutoffs, sessionLife } from '../../../state/session-life.ts'
 import type { DpopExpectation, DpopVerifier } from '../../../trust/dpop.ts'
 import { hashToken, isSessionToken, looksLikeProgramToken, verifierOf } from '../../../trust/tokens.ts'
 import type { SecurityEvents } from '../../audit/security-events.ts'
@@ -94,7 +95,7 @@ export class SessionGuard {
     clock: Pick<FacilityTime, 'isOver' | 'now'>
     /** Resolves when this node knows what every node had acknowledged before the call. */
     catchUp?: () => Promise<void>
-    /** When this node began with a backup, ms since 1970; null: it did not. */
+    /** When a core node was restored from a backup, ms since 1970; null: none was. */
     restoredAt?: () => number | null
     /** Told of every session that is shown, and on which device. */
     use?: Pick<SessionUse, 'used' | 'shown'>
@@ -245,16 +246,19 @@ export class SessionGuard {
       return new HoldfastError('device-revoked', 'This device was revoked.')
     const life = session && (this.untracked?.lifeOf(session) ?? sessionLife(this.directory, session))
     if (life === undefined || this.clock.isOver(life))
-      return (person?.can ?? null) === null
-        ? new HoldfastError('session-ended', 'This session has ended; sign in again.')
-        : unknownToken()
+      return (person?.can ?? null) === null ? unknownSession(null, this.cutoffs()) : unknownToken()
     if (person?.status !== 'active') return new HoldfastError('session-ended', 'This account is suspended.')
     return null
   }
 
+  private cutoffs(): SessionCutoffs {
+    return sessionCutoffs(this.directory, this.clock.now(), this.restoredAt())
+  }
+
   /** A session that another node has just opened may not be known here yet, so the newest is waited for before refusing. */
   private async sessionOf(token: string, remote: string): Promise<SessionRecord> {
-    const unknown = () => (looksLikeProgramToken(token) ? unknownToken() : unknownSession(this.restoredAt()))
+    const unknown = () =>
+      looksLikeProgramToken(token) ? unknownToken() : unknownSession(this.restoredAt(), this.cutoffs())
     if (!isSessionToken(token)) throw unknown()
     return await this.find(hashToken(token), unknown, remote)
   }
@@ -266,7 +270,7 @@ export class SessionGuard {
    */
   async find(
     tokenHash: string,
-    unknown = () => unknownSession(this.restoredAt()),
+    unknown = () => unknownSession(this.restoredAt(), this.cutoffs()),
     remote = '',
   ): Promise<SessionRecord> {
     const { sessionsByHash } = this.directory
@@ -407,10 +411,10 @@ export class SessionGuard {
 const unknownToken = () =>
   new HoldfastError('session-ended', 'This token is invalid: it is revoked, expired or incomplete.')
 
-function unknownSession(restoredAt: number | null): HoldfastError {
+function unknownSession(restoredAt: number | null, cutoffs: SessionCutoffs): HoldfastError {
   const restored =
     restoredAt === null
       ? ''
       : ` A backup was restored on ${new Date(restoredAt).toISOString().slice(0, 10)}, which ended all earlier sessions.`
-  return new HoldfastError('session-ended', `This session has ended; sign in again.${restored}`)
+  return new SessionEndedError(`This session has ended; sign in again.${restored}`, cutoffs)
 }

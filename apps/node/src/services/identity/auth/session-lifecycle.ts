@@ -81,6 +81,10 @@ export class SessionLifecycle {
     }
   }
 
+  signedInAt({ sessionId }: Caller): number | null {
+    return this.#o.directory.sessions.get(sessionId)?.createdAt ?? null
+  }
+
   storeUntil({ sessionId }: Caller): number | null {
     const { directory } = this.#o
     const session = directory.sessions.get(sessionId)

@@ -53,7 +53,7 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     clock,
     catchUp: () => log.readIndex(),
     home,
-    restoredAt: () => beganAt(db, folder.identity.nodeId),
+    restoredAt: () => Math.max(0, ...[...directory.nodes.keys()].map((id) => beganAt(db, id) ?? 0)) || null,
   })
   const newest = () => sessions.newest()
   const passkeys = new Passkeys({
