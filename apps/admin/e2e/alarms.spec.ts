@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test'
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { runHoldfast, startNode } from './node.ts'
-import { addChannel, addTalker, message, openChannel } from './talk.ts'
+import { addChannel, addTalker, chooseAlarm, message, openChannel } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 
 const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /to acknowledge/ })
@@ -36,8 +36,7 @@ test('a roll call rings until it is acknowledged, and its sender follows the ans
   await openChannel(sigrid.page, node, channel)
   const field = sigrid.page.getByRole('textbox', { name: `Message ${channel.name}` })
   await field.fill('Evacuate berth 4')
-  await sigrid.page.getByRole('button', { name: 'Ask for acknowledgement' }).press('Enter')
-  await expect(sigrid.page.getByRole('button', { name: 'Priority: Urgent' })).toBeVisible()
+  await chooseAlarm(sigrid.page, 'Everyone')
   await sigrid.page.getByRole('combobox', { name: 'Deadline' }).selectOption('1 h')
   await expect(sigrid.page.getByText(/Cannot be rung now \(2 of 3\).*Maximiliane/)).toBeVisible()
   await expectAccessibleAtBothWidths(sigrid.page)
@@ -144,8 +143,7 @@ test('an alarm that is queued at a site rings and is taken there', async ({
   await expect(ana.getByText('Link to the core is down').first()).toBeVisible()
 
   await ana.locator('textarea').fill('Close valve 3')
-  await ana.getByRole('button', { name: 'Ask for acknowledgement' }).click()
-  await ana.getByRole('combobox', { name: 'Acknowledgement from' }).selectOption('Anyone')
+  await chooseAlarm(ana, 'Anyone')
   await ana.locator('textarea').press('Enter')
   await expect(banner(ben)).toContainText('Close valve 3')
   await ben.reload()

@@ -6,6 +6,7 @@ import {
   addTalker,
   chooseAccountItem,
   chooseAction,
+  chooseAlarm,
   message,
   openChannel,
   sendAll,
@@ -288,9 +289,7 @@ test('messages can be used by everybody, in both themes and on a narrow screen',
   await signIn(context, node)
   await openChannel(page, node, channel)
   await write(page, channel.name, 'A message with https://link.example in it')
-  const priority = page.getByRole('button', { name: 'Priority: Normal' })
-  await priority.click()
-  await page.getByRole('menuitemradio', { name: /Urgent/ }).click()
+  await chooseAlarm(page, 'Urgent')
   await write(page, channel.name, 'Everybody out')
   await expect(message(page, 'Everybody out')).toContainText('Urgent')
   await expectAccessible(page)

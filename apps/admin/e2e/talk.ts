@@ -62,6 +62,12 @@ export async function chooseAction(target: Locator, name: string): Promise<void>
   await target.getByRole('menuitem', { name, exact: true }).click()
 }
 
+/** Chooses an item of the composer's Alarm control. */
+export async function chooseAlarm(page: Page, name: string): Promise<void> {
+  await page.getByRole('button', { name: /^Alarm(:|$)/ }).click()
+  await page.getByRole('menuitemradio', { name: new RegExp(`^${name}`) }).click()
+}
+
 /** Chooses an item of the account menu. */
 export async function chooseAccountItem(page: Page, name: string): Promise<void> {
   await page.getByRole('button', { name: /^Account menu for/ }).click()

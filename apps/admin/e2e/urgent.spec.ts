@@ -2,7 +2,16 @@ import type { Page } from '@playwright/test'
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { runHoldfast, startNode, type TestNode } from './node.ts'
-import { addChannel, addTalker, chooseAction, message, openChannel, sendAll, write } from './talk.ts'
+import {
+  addChannel,
+  addTalker,
+  chooseAction,
+  chooseAlarm,
+  message,
+  openChannel,
+  sendAll,
+  write,
+} from './talk.ts'
 
 const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /urgent message/i })
 const button = (page: Page, name: string) => banner(page).getByRole('button', { name })
@@ -164,8 +173,7 @@ test('urgent messages alert at an edge node during an outage', async ({ page, co
   await expect(banner(page)).toContainText('Before the outage')
   await core.stop()
   await expect(sender.getByText('Link to the core is down').first()).toBeVisible()
-  await sender.getByRole('button', { name: 'Priority: Normal' }).click()
-  await sender.getByRole('menuitemradio', { name: /Urgent/ }).click()
+  await chooseAlarm(sender, 'Urgent')
   await sender.getByRole('textbox', { name: /^Message / }).fill('Man overboard')
   await sender.keyboard.press('Enter')
   await expect(banner(page)).toContainText('Man overboard')

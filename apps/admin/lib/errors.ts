@@ -56,7 +56,7 @@ export const errorTitles: Record<ErrorCode | 'unreachable', string> = {
 /** Codes after which there is no session any more. */
 export const signedOutCodes: ReadonlySet<string> = new Set(['unauthenticated', 'session-ended'])
 
-const unreachableText = t`The browser received no response and will retry automatically. If the problem persists, check the network.`
+const unreachableText = t`The browser received no response. Check the network, then try again.`
 
 function isErrorCode(code: unknown): code is ErrorCode {
   return typeof code === 'string' && code in errorTitles

@@ -67,6 +67,23 @@ test('a few files are uploaded at a time, and the next one when there is room', 
   expect(uploads.at('channel').map(({ id }) => id)).toEqual([null, 'f_b', null, null, null])
 })
 
+test('the file of an alarm does not wait for earlier uploads', async () => {
+  const { uploads, tried, attach } = await page()
+  await attach('channel', 'a', 'b', 'c', 'd')
+  uploads.prioritize('alarm')
+  await attach('alarm', 'note')
+  expect(tried.map(({ name }) => name)).toEqual(['a', 'b', 'c', 'note'])
+})
+
+test('a reconnect resumes stalled and failed uploads', async () => {
+  const { uploads, tried, attach, refuse } = await page()
+  await attach('channel', 'a', 'b')
+  await refuse('b', 'The node is not responding.')
+  uploads.resume()
+  await setTimeout()
+  expect(tried.slice(2).map(({ begun }) => begun?.address)).toEqual(['/files/uploads/a', '/files/uploads/b'])
+})
+
 test('a message gets what was attached to it, when the last of it is there, and not what is attached after it', async () => {
   const { uploads, attach, finish } = await page()
   await attach('channel', 'a', 'b')

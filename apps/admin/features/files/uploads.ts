@@ -14,6 +14,8 @@ import type { KeptUpload, UploadShelf } from './upload-shelf.ts'
 
 /** More would share the same line, and the first would be there later. */
 const uploadsAtOnce = 3
+/** The files of a high-priority message may exceed that, so that large uploads do not block them. */
+const priorityUploadsAtOnce = uploadsAtOnce + 1
 /** How often progress is shown. */
 const progressMs = 250
 
@@ -29,6 +31,7 @@ export class Uploads {
   readonly #removeFile: (id: string) => void
   readonly #listeners = new Set<() => void>()
   readonly #running = new Map<number, AbortController>()
+  readonly #priorityPlaces = new Set<string>()
   #places: ReadonlyMap<string, readonly FileUpload[]> = new Map()
   #nextKey = Date.now()
   #restored: Promise<void> | null = null
@@ -107,6 +110,18 @@ export class Uploads {
     this.#pump()
   }
 
+  /** After a reconnect: restarts running uploads at the node's offset, because they may be in a backoff or on a dead connection. */
+  resume(): void {
+    for (const key of [...this.#running.keys()]) this.#halt(key, 'paused')
+    this.retry()
+  }
+
+  /** Uploads the files of a place before all others. */
+  prioritize(place: string): void {
+    this.#priorityPlaces.add(place)
+    this.#pump()
+  }
+
   pause(key: number, isPaused: boolean): void {
     if (isPaused) this.#halt(key, 'paused')
     this.#change(key, { isPaused, rate: null })
@@ -139,6 +154,7 @@ export class Uploads {
 
   /** Gives up what is at a place. */
   drop(place: string): void {
+    this.#priorityPlaces.delete(place)
     this.#forget(this.at(place))
     this.#set(place, [])
     this.#pump()
@@ -169,8 +185,13 @@ export class Uploads {
 
   #pump(): void {
     if (this.#isStopped) return
-    for (const file of [...this.#places.values()].flat()) {
-      if (this.#running.size >= uploadsAtOnce) return
+    for (const place of this.#priorityPlaces) this.#startDue(this.at(place), priorityUploadsAtOnce)
+    this.#startDue([...this.#places.values()].flat(), uploadsAtOnce)
+  }
+
+  #startDue(files: readonly FileUpload[], limit: number): void {
+    for (const file of files) {
+      if (this.#running.size >= limit) return
       const isDue = file.id === null && file.failure === null && !file.isPaused
       if (isDue && !this.#running.has(file.key)) void this.#run(file)
     }

@@ -9,7 +9,7 @@ interface ComposerToolsProps {
   /** Inserts text at the caret and focuses the field. */
   insert: (text: string) => void
   attach: (files: File[]) => void
-  /** Sends a file as a message of its own, and leaves the draft as it is. */
+  /** Sends a file as a message of its own, with the draft's priority and deadline. The draft's text stays. */
   sendFile: (file: File) => void
 }
 

@@ -1,34 +1,26 @@
 'use client'
 import type { MessageRef } from '@holdfast/api/client/queued'
-import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
-import type { Priority } from '@holdfast/api/contract/names'
 import { plural, t } from '@lingui/core/macro'
-import { CheckDoubleIcon } from '@patternfly/react-icons/dist/esm/icons/check-double-icon'
 import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
-import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { PaperPlaneIcon } from '@patternfly/react-icons/dist/esm/icons/paper-plane-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
-import { type KeyboardEvent, lazy, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react'
-import { OnDemand } from '../../components/on-demand.tsx'
+import { type KeyboardEvent, type ReactNode, type RefObject, useEffect, useRef } from 'react'
+import { SendOptions } from './alarms/send-options.tsx'
 import css from './composer.module.css'
+import type { Urgency } from './draft.ts'
 import { isInputMethodKey } from './input-method.ts'
 import { typingMs } from './live-state.ts'
 import { Quote } from './quote.tsx'
 import { IconButton } from './ui/icon-button.tsx'
-import { Menu, MenuItem } from './ui/menu.tsx'
-import { Tag } from './ui/tag.tsx'
+import { AlarmControl } from './writing/alarm-control.tsx'
 import { WritingAids } from './writing/writing-aids.tsx'
-
-const SendOptions = lazy(async () => ({ default: (await import('./alarms/send-options.tsx')).SendOptions }))
-
-const defaultAck: AckRequest = { withinMs: 600_000, from: 'all' }
 
 export type ComposerMode =
   | { kind: 'new' }
   | { kind: 'reply'; message: MessageRef; author: string; text: string; data: MessageData | undefined }
-  | { kind: 'edit'; message: MessageRef; text: string }
+  | { kind: 'edit'; message: MessageRef; text: string; isAlarm: boolean }
 
 interface ComposerProps {
   /** ID of the channel, whose members can be mentioned. */
@@ -36,6 +28,7 @@ interface ComposerProps {
   /** The field's name and placeholder. */
   label: string
   text: string
+  urgency: Urgency | undefined
   mode: ComposerMode
   inputRef: RefObject<HTMLTextAreaElement | null>
   autoFocus: boolean
@@ -44,60 +37,16 @@ interface ComposerProps {
   /** The buttons beside the field, given a function that inserts text at the caret. */
   tools: (insert: (text: string) => void) => ReactNode
   onText: (text: string) => void
-  onSend: (text: string, priority: Priority, ack: AckRequest | undefined) => void
+  onUrgency: (urgency: Urgency | undefined) => void
+  onSend: (text: string) => void
   onCancelMode: () => void
   onEditLast: () => void
   onTyping: () => void
 }
 
-const priorityTexts: Record<Priority, { label: string; description: string }> = {
-  normal: { label: t`Normal`, description: t`Standard delivery.` },
-  high: { label: t`High`, description: t`Highlighted in the channel.` },
-  urgent: { label: t`Urgent`, description: t`Alerts every recipient with a banner and sound.` },
-}
-
 const limitKb = limits.bodyBytes / 1024
 const encoder = new TextEncoder()
 const bytesOf = (text: string) => (text.length * 3 <= limits.bodyBytes ? 0 : encoder.encode(text).length)
-
-function PrioritySelect({
-  priority,
-  onSelect,
-}: {
-  priority: Priority
-  onSelect: (priority: Priority) => void
-}) {
-  const { label } = priorityTexts[priority]
-  return (
-    <Menu
-      label={t`Priority`}
-      trigger={(button) => (
-        <IconButton
-          label={t`Priority: ${{ priority: label }}`}
-          icon={
-            priority === 'normal' ? (
-              <ExclamationCircleIcon />
-            ) : (
-              <Tag tone={priority === 'urgent' ? 'danger' : 'warning'}>{label}</Tag>
-            )
-          }
-          {...button}
-        />
-      )}
-    >
-      {(Object.keys(priorityTexts) as Priority[]).map((each) => (
-        <MenuItem
-          key={each}
-          isChecked={each === priority}
-          description={priorityTexts[each].description}
-          onSelect={() => onSelect(each)}
-        >
-          {priorityTexts[each].label}
-        </MenuItem>
-      ))}
-    </Menu>
-  )
-}
 
 function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void }) {
   if (mode.kind === 'new') return null
@@ -119,10 +68,7 @@ function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void 
 
 /** Where a message is written. Enter sends, Shift+Enter begins a line, Escape leaves a reply or an edit. */
 export function Composer(props: ComposerProps) {
-  const { text, mode, inputRef } = props
-  const [chosenPriority, setPriority] = useState<Priority>()
-  const [ack, setAck] = useState<AckRequest>()
-  const priority = chosenPriority ?? (ack ? 'urgent' : 'normal')
+  const { text, urgency, mode, inputRef } = props
   const lastTyping = useRef(0)
   const bytes = bytesOf(text)
   const excessBytes = bytes - limits.bodyBytes
@@ -136,9 +82,7 @@ export function Composer(props: ComposerProps) {
 
   const send = () => {
     if (!maySend) return
-    props.onSend(text, priority, ack)
-    setPriority(undefined)
-    setAck(undefined)
+    props.onSend(text)
     inputRef.current?.focus()
   }
   const onKeyDown = (event: KeyboardEvent<HTMLTextAreaElement>) => {
@@ -174,7 +118,23 @@ export function Composer(props: ComposerProps) {
   return (
     <div className={css.composer}>
       <div className={css.composerBox}>
+        {mode.kind !== 'edit' && urgency && (
+          <SendOptions
+            channel={props.channel}
+            urgency={urgency}
+            onChange={props.onUrgency}
+            onClear={() => {
+              props.onUrgency(undefined)
+              inputRef.current?.focus()
+            }}
+          />
+        )}
         <Context mode={mode} onCancel={props.onCancelMode} />
+        {mode.kind === 'edit' && mode.isAlarm && (
+          <p className={css.notice} role="status">
+            {t`Saving a change rings again and asks for a new acknowledgement, unless the alarm was cancelled, cleared or has expired.`}
+          </p>
+        )}
         {hasFiles && <div className={css.attached}>{props.attached}</div>}
         <textarea
           enterKeyHint="send"
@@ -193,16 +153,7 @@ export function Composer(props: ComposerProps) {
         <WritingAids channel={props.channel} text={text} inputRef={inputRef} />
         <div className={css.composerBar}>
           {mode.kind !== 'edit' && props.tools(insert)}
-          {mode.kind !== 'edit' && <PrioritySelect priority={priority} onSelect={setPriority} />}
-          {mode.kind !== 'edit' && (
-            <IconButton
-              className={css.ack}
-              label={t`Ask for acknowledgement`}
-              icon={<CheckDoubleIcon />}
-              aria-pressed={ack !== undefined}
-              onClick={() => setAck(ack ? undefined : defaultAck)}
-            />
-          )}
+          {mode.kind !== 'edit' && <AlarmControl urgency={urgency} onChange={props.onUrgency} />}
           <IconButton
             className={css.send}
             label={mode.kind === 'edit' ? t`Save` : t`Send`}
@@ -213,11 +164,6 @@ export function Composer(props: ComposerProps) {
             onClick={send}
           />
         </div>
-        {mode.kind !== 'edit' && (ack || priority === 'urgent') && (
-          <OnDemand>
-            <SendOptions channel={props.channel} ack={ack} onAck={setAck} />
-          </OnDemand>
-        )}
         {isTooLong && (
           <p className={css.tooLong} role="alert">
             {plural(excessBytes, {

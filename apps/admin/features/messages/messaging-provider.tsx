@@ -30,6 +30,8 @@ import { MessagingContext, useLiveOr } from './use-messaging.tsx'
 const backoffBaseMs = 250
 const backoffMaxMs = 5_000
 
+const isCluster = () => queryClient.getQueryData(trpc.auth.me.queryKey())?.others.length !== 0
+
 interface Stores {
   messaging: Messaging
   urgent: UrgentInbox
@@ -63,7 +65,10 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
   useEffect(() => {
     uploads.start()
     const ending = onRecovery(() => uploads.retry())
+    const onOnline = () => uploads.resume()
+    window.addEventListener('online', onOnline)
     return () => {
+      window.removeEventListener('online', onOnline)
       ending()
       uploads.stop()
     }
@@ -79,7 +84,11 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
       ...(key === null ? {} : { deviceKey: key }),
     })
-    const made = new Messaging(client, { unsent: new Unsent(personId, sessionStorage, outbox), uploads })
+    const made = new Messaging(client, {
+      unsent: new Unsent(personId, sessionStorage, outbox),
+      uploads,
+      isCluster,
+    })
     releaseEvicted()
     const urgent = new UrgentInbox({ client, live: made, personId, storage: localStorage })
     const alarms = new AlarmStore({ client, list: (query) => api.alarms.list.query(query) })
@@ -91,6 +100,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       for (const { provisional, peer } of client.channels.values())
         if (provisional && peer) void api.channels.direct.mutate({ person: peer.id }).catch(() => {})
     }
+    let wasDisconnected = false
     const endings = [
       () => window.removeEventListener('storage', onStorage),
       urgent.start(),
@@ -102,6 +112,10 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
         if (error !== undefined) void queryClient.invalidateQueries(trpc.auth.me.pathFilter())
         // Something may have been refused while there was no connection.
         if (state === 'live') void queryClient.invalidateQueries(trpc.messages.setAside.pathFilter())
+      }),
+      client.on('state', ({ state }) => {
+        if (state === 'live' && wasDisconnected) uploads.resume()
+        wasDisconnected = state === 'waiting' || (wasDisconnected && state !== 'live')
       }),
       // Files go home first. The line may also have come back while there was no connection.
       client.on('notice', ({ home }) => {

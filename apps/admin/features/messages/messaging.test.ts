@@ -55,6 +55,7 @@ test('regression: a message whose files are being copied says what hinders it, a
   }
   const withdrawn: string[] = []
   const uploads = {
+    at: () => [{ id: 'f_1' }],
     move: () => true,
     arrived: async () => [{ id: 'f_1' }],
     withdraw: (place: string) => withdrawn.push(place),

@@ -9,10 +9,8 @@ import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { NewOperation } from '@holdfast/api/client/outbox'
 import { type PinOptions, setPinned } from '@holdfast/api/client/pin'
 import type { MessageRef } from '@holdfast/api/client/queued'
-import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
-import type { Priority } from '@holdfast/api/contract/names'
 import { messageOf } from '../../lib/error-text.ts'
 import { noteReadOnly } from '../../lib/read-only.ts'
 import type { Uploads } from '../files/uploads.ts'
@@ -25,6 +23,7 @@ import {
   readThrough,
   showPage,
 } from './conversation.ts'
+import { type Draft, type SavedDraft, sendsOf } from './draft.ts'
 import {
   dropConversation,
   expireTyping,
@@ -59,17 +58,10 @@ const typingTickMs = 1_000
 /** In a channel in which somebody writes all the time, the rest is a step away. */
 const newestTries = 3
 
-export interface Draft {
-  body: string
-  priority: Priority
-  reply: MessageRef | null
-  /** Asks the recipients for acknowledgement. */
-  ack?: AckRequest | undefined
-  format?: 'markdown' | undefined
-  /** The place of its uploads, by default the channel. */
-  place?: string
-  /** Files that the node already has, instead of uploads. */
-  fileIds?: string[]
+interface MessagingOptions {
+  unsent: Unsent
+  uploads: Uploads
+  isCluster?: () => boolean
 }
 
 /** What becomes of a change at a site whose line is cut. */
@@ -86,6 +78,7 @@ export class Messaging {
   storedConversation: ((channel: string) => Conversation | undefined) | null = null
   readonly #client: Client
   readonly #unsent: Unsent
+  readonly #isCluster: () => boolean
   readonly #listeners = new Set<() => void>()
   readonly #nextId = createMessageIds()
   /** Channel ids by when they were opened, oldest first. */
@@ -102,7 +95,8 @@ export class Messaging {
   /** Whether the channel list comes from the browser's store. */
   #showsStored = false
 
-  constructor(client: Client, { unsent, uploads }: { unsent: Unsent; uploads: Uploads }) {
+  constructor(client: Client, { unsent, uploads, isCluster = () => false }: MessagingOptions) {
+    this.#isCluster = isCluster
     this.uploads = uploads
     this.#client = client
     this.#unsent = unsent
@@ -308,13 +302,18 @@ export class Messaging {
     return entry?.seq === seq ? entry : null
   }
 
-  /** Sends a message with what is attached to the channel's next one. It goes when its files are there; later ones do not wait. */
+  /** Sends a draft with its attachments. Later messages do not wait for their upload. */
   send(channel: string, { place = channel, ...draft }: Draft): void {
-    const id = this.#nextId()
-    const withFiles = draft.fileIds === undefined && this.uploads.move(place, id)
-    // A draft is Markdown unless it has the field `format`, as a forwarded plain text does.
-    const send: PendingSend = { format: 'markdown', ...draft, id, withFiles, at: Date.now(), failure: null }
-    void this.#submit(channel, send)
+    const sends = sendsOf(draft, {
+      files: draft.fileIds === undefined ? this.uploads.at(place) : [],
+      from: this.#state.me?.id ?? '',
+      nextId: this.#nextId,
+      replicatesFiles: this.#state.link.state !== 'live' || this.#client.home !== null || this.#isCluster(),
+    })
+    for (const send of sends) {
+      if (send.withFiles) this.uploads.move(place, send.id)
+      void this.#submit(channel, send)
+    }
   }
 
   /** Sends a failed message again under the same id, so that it cannot be stored twice. */
@@ -354,12 +353,12 @@ export class Messaging {
     return setPinned(this.#client, pin, options)
   }
 
-  draft(channel: string): string {
+  draft(channel: string): SavedDraft {
     return this.#unsent.draft(channel)
   }
 
-  keepDraft(channel: string, text: string): void {
-    this.#unsent.setDraft(channel, text)
+  keepDraft(channel: string, draft: SavedDraft): void {
+    this.#unsent.setDraft(channel, draft)
   }
 
   /** Notes entries that the user has had on the screen, and marks the channel read up to the first entry that was not shown. */
@@ -399,6 +398,7 @@ export class Messaging {
   async #submit(channel: string, send: PendingSend): Promise<void> {
     const { id, body, priority, reply, format, ack, withFiles, fileIds = [] } = send
     this.#update((state) => ({ ...state, sends: begin(state.sends, channel, send) }))
+    if (withFiles && priority !== 'normal') this.uploads.prioritize(id)
     try {
       const files = withFiles === true ? (await this.uploads.arrived(id)).map((file) => file.id) : fileIds
       // Another connection has taken over what waits.

@@ -33,12 +33,16 @@ function memory(): Storage {
 test('drafts and messages on their way outlive the page, and are nobody else’s', () => {
   const storage = memory()
   const before = new Unsent('ana', storage)
-  before.setDraft(channel, 'half a sentence')
+  const draft = {
+    text: 'half a sentence',
+    urgency: { priority: 'urgent', ack: { from: 'any', withinMs: 60_000 } },
+  } as const
+  before.setDraft(channel, draft)
   before.setSends(waiting)
   const after = new Unsent('ana', storage)
-  expect(after.draft(channel)).toBe('half a sentence')
+  expect(after.draft(channel)).toEqual(draft)
   expect(after.sends).toEqual(waiting)
-  expect(new Unsent('ben', storage).draft(channel)).toBe('')
+  expect(new Unsent('ben', storage).draft(channel)).toEqual({ text: '' })
   expect(storage).toHaveLength(0)
   expect(new Unsent('ana', storage).sends.size).toBe(0)
 })
@@ -47,7 +51,7 @@ test('after a sign-out nothing is written again, not even by a connection that e
   const storage = memory()
   vi.stubGlobal('sessionStorage', storage)
   const kept = new Unsent('ana', storage)
-  kept.setDraft(channel, 'half a sentence')
+  kept.setDraft(channel, { text: 'half a sentence' })
   forgetUnsent()
   kept.setSends(waiting)
   expect(storage).toHaveLength(0)

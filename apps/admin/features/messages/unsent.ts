@@ -3,6 +3,7 @@
  * a reload or an ended session, and in the stored outbox if policy allows it, so that they survive closing the tab.
  * Signing out removes them, and so does another person's sign-in.
  */
+import { isEmptyDraft, type SavedDraft, type Urgency } from './draft.ts'
 import type { StoredOutbox } from './offline/stored-outbox.ts'
 import { merge, type PendingSend, type Sends } from './sends.ts'
 
@@ -11,6 +12,8 @@ const storageKey = 'holdfast-unsent'
 interface Kept {
   person: string
   drafts: Record<string, string>
+  /** By the keys of `drafts`. Absent in the data of version 0.3.0. */
+  urgencies?: Record<string, Urgency | undefined>
   sends: Record<string, readonly PendingSend[]>
 }
 
@@ -32,19 +35,25 @@ export class Unsent {
     this.#kept = kept?.person === person ? kept : { person, drafts: {}, sends: {} }
     if (kept !== null && kept.person !== person) storage.removeItem(storageKey)
     if (outbox === undefined) return
-    for (const { key, text } of outbox.initial.drafts) this.#kept.drafts[key] ??= text
+    for (const { key, ...draft } of outbox.initial.drafts)
+      if (isEmptyDraft(this.draft(key))) this.#keep(key, draft)
     this.setSends(merge(this.sends, outbox.initial.sends))
   }
 
-  draft(channel: string): string {
-    return this.#kept.drafts[channel] ?? ''
+  draft(key: string): SavedDraft {
+    return { text: this.#kept.drafts[key] ?? '', urgency: this.#kept.urgencies?.[key] }
   }
 
-  setDraft(channel: string, text: string): void {
-    if (text === '') delete this.#kept.drafts[channel]
-    else this.#kept.drafts[channel] = text
-    this.#outbox?.setDraft(channel, text)
+  setDraft(key: string, draft: SavedDraft): void {
+    this.#keep(key, draft)
+    this.#outbox?.setDraft(key, draft)
     this.#write()
+  }
+
+  #keep(key: string, { text, urgency }: SavedDraft): void {
+    if (text === '') delete this.#kept.drafts[key]
+    else this.#kept.drafts[key] = text
+    this.#kept.urgencies = { ...this.#kept.urgencies, [key]: urgency }
   }
 
   get sends(): Sends {

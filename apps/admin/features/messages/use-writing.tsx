@@ -1,12 +1,10 @@
 'use client'
 /** Writing below a list of messages, for a channel and for a thread: the composer, the actions on messages, and their dialogs. */
 import { type MessageRef, queuedRevision, refOf } from '@holdfast/api/client/queued'
-import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
-import type { Priority } from '@holdfast/api/contract/names'
 import { withdrawnText } from '@holdfast/api/contract/protocol'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -20,6 +18,7 @@ import { isViewable } from '../files/viewable.ts'
 import { channelTitle } from './channel-looks.tsx'
 import { Composer, type ComposerMode } from './composer.tsx'
 import { ComposerTools } from './composer-tools.tsx'
+import type { SavedDraft } from './draft.ts'
 import { noneWaiting, type WaitingMessage } from './live-state.ts'
 import css from './messages.module.css'
 import type { AnyMessage } from './queued.tsx'
@@ -58,10 +57,12 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
   const [opened, setOpened] = useState<FileView | null>(null)
   const input = useRef<HTMLTextAreaElement>(null)
 
-  const onDraft = (text: string) => {
-    setDraft(text)
-    messaging.keepDraft(place, text)
+  const onDraft = (change: Partial<SavedDraft>) => {
+    const next = { ...messaging.draft(place), ...change }
+    setDraft(next)
+    messaging.keepDraft(place, next)
   }
+  const urgency = draft.urgency ?? { priority: 'normal' }
   const actions = useMemo(
     () => ({
       reply: (entry: AnyMessage) =>
@@ -73,7 +74,12 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
           data: entry.data,
         }),
       edit: (entry: AnyMessage) => {
-        setMode({ kind: 'edit', message: refOf(entry), text: entry.body })
+        setMode({
+          kind: 'edit',
+          message: refOf(entry),
+          text: entry.body,
+          isAlarm: entry.data?.ack !== undefined,
+        })
         setChanged(entry.body)
       },
       remove: setRemoving,
@@ -114,21 +120,22 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
     }
   }
   const reply = mode.kind === 'reply' ? mode.message : (thread?.root ?? null)
-  const send = (text: string, priority: Priority, ack: AckRequest | undefined) => {
+  const send = (text: string) => {
     setMode({ kind: 'new' })
     if (mode.kind === 'edit') {
       void change(mode, text)
       return
     }
     const body = text.trim() === '' ? fileNames(attached) : text
-    messaging.send(id, { body, priority, ack, reply, place })
-    onDraft('')
+    messaging.send(id, { body, ...urgency, reply, place })
+    onDraft({ text: '', urgency: undefined })
     onSent?.()
   }
   const sendFile = (file: File) => {
     const own = `${place} single`
     messaging.uploads.add(own, [file])
-    messaging.send(id, { body: fileNames(messaging.uploads.at(own)), priority: 'normal', reply, place: own })
+    messaging.send(id, { body: fileNames(messaging.uploads.at(own)), ...urgency, reply, place: own })
+    onDraft({ urgency: undefined })
     setMode({ kind: 'new' })
     onSent?.()
   }
@@ -157,7 +164,9 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
         <Composer
           channel={id}
           label={thread ? t`Reply in thread` : t`Message ${{ channel: title }}`}
-          text={mode.kind === 'edit' ? changed : draft}
+          text={mode.kind === 'edit' ? changed : draft.text}
+          urgency={draft.urgency}
+          onUrgency={(chosen) => onDraft({ urgency: chosen })}
           mode={mode}
           inputRef={input}
           autoFocus={autoFocus}
@@ -167,7 +176,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
           tools={(insert) => (
             <ComposerTools channel={channel} insert={insert} attach={attach} sendFile={sendFile} />
           )}
-          onText={mode.kind === 'edit' ? setChanged : onDraft}
+          onText={mode.kind === 'edit' ? setChanged : (text) => onDraft({ text })}
           onSend={send}
           onCancelMode={() => setMode({ kind: 'new' })}
           onEditLast={editLast}

@@ -1,11 +1,17 @@
 'use client'
-import type { AckRequest } from '@holdfast/api/contract/alarm-state'
+import { isTimeCritical } from '@holdfast/api/client/text-first'
+import type { Priority } from '@holdfast/api/contract/names'
 import { plural, t } from '@lingui/core/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
+import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useQuery } from '@tanstack/react-query'
 import { trpc } from '../../../lib/api.ts'
 import { formatDuration, formatList, formatNumber } from '../../../lib/format.ts'
-import css from './lists.module.css'
+import type { Urgency } from '../draft.ts'
+import { IconButton } from '../ui/icon-button.tsx'
+import { Tag } from '../ui/tag.tsx'
+import css from '../writing/alarm-control.module.css'
+import { toneOf, urgencyTexts } from '../writing/alarm-control.tsx'
 
 const deadlinesMs = [1, 2, 5, 10, 15, 30, 60, 240, 480, 1440].map((minutes) => minutes * 60_000)
 const shownNames = 3
@@ -13,32 +19,32 @@ const pollMs = 10_000
 
 interface SendOptionsProps {
   channel: string
-  /** Undefined: the message is urgent, but not an alarm. */
-  ack: AckRequest | undefined
-  onAck: (ack: AckRequest) => void
+  urgency: Urgency
+  onChange: (urgency: Urgency) => void
+  onClear: () => void
 }
 
-/** In the composer: the terms of the acknowledgement, and the members who cannot be rung. */
-export function SendOptions({ channel, ack, onAck }: SendOptionsProps) {
+/** In the composer: the state of the Alarm control, the alarm's terms, and the members who cannot be rung. */
+export function SendOptions({ channel, urgency, onChange, onClear }: SendOptionsProps) {
+  const { ack, priority } = urgency
+  const { label, description } = urgencyTexts(urgency)
   return (
-    <div className={css.sendOptions}>
+    <div className={css.options} data-tone={toneOf(urgency)}>
+      <div className={css.summary}>
+        <p>
+          <Tag tone={toneOf(urgency)}>{ack && !ack.rollCall ? t`Alarm` : label}</Tag> {description}
+        </p>
+        <IconButton icon={<TimesIcon />} label={t`No alarm`} onClick={onClear} />
+      </div>
       {ack && (
-        <div className={css.terms}>
-          <label>
-            {t`Acknowledgement from`}
-            <select
-              value={ack.from}
-              onChange={(event) => onAck({ ...ack, from: event.target.value as AckRequest['from'] })}
-            >
-              <option value="all">{t`Everyone`}</option>
-              <option value="any">{t`Anyone`}</option>
-            </select>
-          </label>
+        <>
           <label>
             {t`Deadline`}
             <select
               value={ack.withinMs}
-              onChange={(event) => onAck({ ...ack, withinMs: Number(event.target.value) })}
+              onChange={(event) =>
+                onChange({ priority, ack: { ...ack, withinMs: Number(event.target.value) } })
+              }
             >
               {deadlinesMs.map((ms) => (
                 <option key={ms} value={ms}>
@@ -47,11 +53,24 @@ export function SendOptions({ channel, ack, onAck }: SendOptionsProps) {
               ))}
             </select>
           </label>
-        </div>
+          <label>
+            {t`Priority`}
+            <select
+              value={priority}
+              onChange={(event) => onChange({ ack, priority: event.target.value as Priority })}
+            >
+              <option value="urgent">{t`Urgent`}</option>
+              <option value="high">{t`High`}</option>
+              <option value="normal">{t`Normal`}</option>
+            </select>
+          </label>
+        </>
       )}
-      <p role="status">
-        <Unreachable channel={channel} />
-      </p>
+      {isTimeCritical(urgency) && (
+        <p role="status">
+          <Unreachable channel={channel} />
+        </p>
+      )}
     </div>
   )
 }
@@ -73,8 +92,8 @@ function Unreachable({ channel }: { channel: string }) {
   )
   const [count, total] = [formatNumber(data.total), formatNumber(data.recipients)]
   return (
-    <span className={css.unreachable}>
+    <>
       <ExclamationTriangleIcon /> {t`Cannot be rung now (${count} of ${total}): ${names}`}
-    </span>
+    </>
   )
 }

@@ -2,6 +2,7 @@
  * Drafts and unsent messages in the message store, shared by all tabs. Every tab submits the whole outbox in the order of
  * the message ids, which grow with time. The node stores an id once, so no tab has to be elected.
  */
+import { isEmptyDraft, type SavedDraft } from '../draft.ts'
 import type { PendingSend, Sends } from '../sends.ts'
 import { noteWrite, readRows, writeRows } from './message-store.ts'
 
@@ -15,9 +16,8 @@ export interface SendRow {
   send: PendingSend
 }
 
-interface DraftRow {
+interface DraftRow extends SavedDraft {
   key: string
-  text: string
 }
 
 export interface OutboxContents {
@@ -73,11 +73,11 @@ export class StoredOutbox {
     return { added, removed: [...before.keys()].filter((id) => !ids.has(id)) }
   }
 
-  setDraft(key: string, text: string): void {
-    if (text === '') this.#drafts.delete(key)
+  setDraft(key: string, draft: SavedDraft): void {
+    if (isEmptyDraft(draft)) this.#drafts.delete(key)
     else if (this.#drafts.size < storedDraftsMax) this.#drafts.add(key)
     else if (!this.#drafts.has(key)) return
-    void writeRows(this.#person, 'draft', [[key, text === '' ? null : { key, text }]])
+    void writeRows(this.#person, 'draft', [[key, isEmptyDraft(draft) ? null : { key, ...draft }]])
   }
 
   /** Writes only this tab's changes, which leaves the rows of other tabs intact. */

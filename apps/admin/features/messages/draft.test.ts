@@ -1,0 +1,30 @@
+import { createMessageIds } from '@holdfast/api/client/message-id'
+import { limits } from '@holdfast/api/contract/limits'
+import { expect, test } from 'vitest'
+import { type Draft, sendsOf } from './draft.ts'
+
+const photo = { id: null, name: 'leak.jpg', type: 'image/jpeg' }
+const alarm: Draft = { body: 'Leak', priority: 'normal', ack: { from: 'any', withinMs: 60_000 }, reply: 7 }
+const context = { files: [photo], from: 'ana', nextId: createMessageIds(), replicatesFiles: false }
+
+test('the text of an alarm is sent first, and its files are a reply that is no alarm', () => {
+  const [text, files] = sendsOf(alarm, context)
+  expect(text).toMatchObject({ ...alarm, body: 'Leak\n\n1 file follows: leak.jpg', withFiles: false })
+  expect(files).toMatchObject({ body: 'leak.jpg', reply: { from: 'ana', id: text?.id }, withFiles: true })
+  expect(files?.ack).toBeUndefined()
+})
+
+test('an urgent voice note is announced, and a text of the maximum length stays valid', () => {
+  const note = { id: null, name: 'Voice note (3 s).webm', type: 'audio/webm' }
+  const [text] = sendsOf({ body: note.name, priority: 'urgent', reply: null }, { ...context, files: [note] })
+  expect(text).toMatchObject({ body: 'A voice note follows.', priority: 'urgent' })
+  const body = 'a'.repeat(limits.bodyBytes)
+  expect(sendsOf({ ...alarm, body }, context)[0]?.body).toBe(body)
+})
+
+test('files stay with an ordinary message, and with an alarm that they cannot delay', () => {
+  const uploaded = { ...context, files: [{ ...photo, id: 'f_1' }] }
+  expect(sendsOf({ ...alarm, ack: undefined }, context)).toMatchObject([{ withFiles: true }])
+  expect(sendsOf(alarm, uploaded)).toMatchObject([{ ...alarm, withFiles: true }])
+  expect(sendsOf(alarm, { ...uploaded, replicatesFiles: true })).toHaveLength(2)
+})
