@@ -70,7 +70,7 @@ test('a manager sets escalation steps and a template, and a member raises the al
       `#${channel.name}`,
       /^Evacuate now/,
       '2',
-      /^Everyone must acknowledge within 10.min/,
+      /^Roll call: everyone must answer within 10.min/,
     ])
     await expect(button(page, 'Raise alarm')).toBeEnabled()
     await expectAccessible(page)
@@ -79,6 +79,7 @@ test('a manager sets escalation steps and a template, and a member raises the al
       element.click()
     })
     await expect(message(ana.page, 'Evacuate now')).toHaveCount(1)
+    await expect(message(ana.page, 'Evacuate now').getByRole('button', { name: 'I am safe' })).toBeVisible()
     await expect(message(page, 'Evacuate now')).toHaveCount(1)
     await page.getByRole('button', { name: 'Channel menu' }).click()
     await expect(page.getByRole('menuitem', { name: 'Leave this channel' })).toBeVisible()

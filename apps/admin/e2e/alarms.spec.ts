@@ -19,7 +19,7 @@ async function expectAccessibleAtBothWidths(page: Page) {
   }
 }
 
-test('a roll call rings until it is acknowledged, and its sender follows the answers', async ({
+test('an alarm for everyone rings until it is acknowledged, and its sender follows the answers', async ({
   browser,
   node,
 }) => {
@@ -73,6 +73,7 @@ test('a roll call rings until it is acknowledged, and its sender follows the ans
   const download = sigrid.page.waitForEvent('download')
   await panel.getByRole('button', { name: 'Export CSV' }).click()
   const csv = await readFile(await (await download).path(), 'utf8')
+  expect(csv).toMatch(/reachable\W+needsHelp\W+silenced\W+viaEscalation\W+hasLeft/)
   expect(csv).toContain("'=Maximiliane")
   expect(csv).toMatch(/Ingrid Holm.*true.*true.*true/)
 
@@ -98,13 +99,17 @@ test('several alarms share one banner, and each is taken or cleared', async ({ b
   await post('Tank level high', { ack, alarmKey: 'tank' })
   await post('Pump failed', { ack, alarmKey: 'pump' })
   await post('Pump still failed', { ack, alarmKey: 'pump' })
-  await expect(banner(page)).toContainText(/4 alarms to acknowledge.*Pump failed.*1 more message grouped/)
+  await expect(banner(page)).toContainText(/^Smoke in the store4 alarms to acknowledge/)
+  await banner(page).getByRole('button', { name: 'Pump still failed' }).click()
+  await expect(banner(page)).toContainText(/^Pump still failed.*Alarm updated/)
   await expect(page.getByRole('alert').filter({ hasText: /urgent message/i })).toHaveCount(0)
   await expect(message(page, 'Smoke')).toContainText('Overdue')
-  await expect(message(page, 'Pump still').getByRole('button', acknowledge)).toBeInViewport()
 
-  await message(page, 'Pump still').getByRole('button', acknowledge).press('Enter')
+  await expect(message(page, 'Pump failed')).toContainText('Current text of this alarmPump still failed')
+  await message(page, 'Pump failed').getByRole('button', acknowledge).press('Enter')
   await expect(message(sigrid.page, 'Pump failed')).toContainText(/Taken by .Ingrid Holm. at/)
+  await post('Pump runs', { alarmKey: 'pump', allClear: true })
+  await expect(message(page, 'Pump failed')).toContainText(/Taken by.*All-clear at/)
   await post('Tank level normal', { alarmKey: 'tank', allClear: true })
   await expect(message(page, 'Tank level high')).toContainText('All-clear at')
 
@@ -113,8 +118,7 @@ test('several alarms share one banner, and each is taken or cleared', async ({ b
   const closed = page.getByRole('region', { name: 'Recently closed' }).getByRole('listitem')
   await expect(closed).toHaveCount(2)
   await expectAccessibleAtBothWidths(page)
-  await page.getByRole('button', { name: 'Acknowledge all' }).click()
-  await page.getByRole('dialog').getByRole('button', { name: 'Acknowledge all' }).click()
+  await page.getByRole('button', { name: 'Acknowledge all on screen (2)' }).click()
   await expect(closed).toHaveCount(4)
   await expect(banner(page)).toHaveCount(0)
   expect([...sigrid.faults, ...ingrid.faults]).toEqual([])

@@ -5,19 +5,9 @@ import { join } from 'node:path'
 import { type BrowserContext, chromium, type Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test, watch } from './fixtures.ts'
+import { stored } from './message-store.ts'
 import { startNode, type TestNode } from './node.ts'
 import { addChannel, chooseAction, message, openChannel, sendAll, write } from './talk.ts'
-
-/** Everything in the message store, as text. */
-const stored = (page: Page) =>
-  page.evaluate(async () => {
-    const result = <T>(request: IDBRequest<T>) =>
-      new Promise<T>((resolve) => request.addEventListener('success', () => resolve(request.result)))
-    const database = await result(indexedDB.open('holdfast-messages'))
-    const rows = await result(database.transaction('rows').objectStore('rows').getAll())
-    database.close()
-    return JSON.stringify(rows)
-  })
 
 /** The builds whose chat page is cached. */
 const cachedBuilds = (page: Page) =>

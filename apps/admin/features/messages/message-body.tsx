@@ -41,7 +41,10 @@ export function MessageBody({ text, data }: BodyProps) {
       {forward.comment !== '' && <FoldedText text={forward.comment} data={data} />}
       <ForwardedQuote quote={forward}>
         {forward.text !== '' && (
-          <FoldedText text={forward.text} data={data?.format && { format: data.format }} />
+          <FoldedText
+            text={forward.text}
+            data={{ ...(data?.format && { format: data.format }), ...(data?.ack && { ack: data.ack }) }}
+          />
         )}
       </ForwardedQuote>
     </>
@@ -50,7 +53,8 @@ export function MessageBody({ text, data }: BodyProps) {
 
 function FoldedText({ text, data }: BodyProps) {
   const [open, setOpen] = useState(false)
-  const folded = fold(text)
+  // An alarm can be acknowledged below its message, so it is never folded.
+  const folded = data?.ack ? text : fold(text)
   const isLong = folded.length < text.length
   const nodes = useTree({ body: isLong && !open ? `${folded}…` : text, data })
   return (

@@ -10,7 +10,8 @@ import { removeFile, sendFile } from '../files/send-file.ts'
 import { UploadShelf } from '../files/upload-shelf.ts'
 import { Uploads } from '../files/uploads.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
-import { AlarmStore } from './alarms/alarm-store.ts'
+import { AlarmStore } from './alarms/store/alarm-store.ts'
+import { storeAnswers, storeOpenAlarms } from './alarms/store/stored-alarms.ts'
 import { AlarmsContext } from './alarms/use-alarms.ts'
 import type { LiveState } from './live-state.ts'
 import { Messaging } from './messaging.ts'
@@ -105,6 +106,8 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       () => window.removeEventListener('storage', onStorage),
       urgent.start(),
       alarms.start(),
+      storeAnswers({ person: personId, alarms }),
+      storeOpenAlarms({ person: personId, client, alarms }),
       followProfiles(client),
       connectStore({ person: personId, client, messaging: made, outbox }),
       // A lost connection means a cut line or an ended session; asking who is signed in tells which.

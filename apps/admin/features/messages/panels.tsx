@@ -7,7 +7,9 @@ import { closePanel } from './ui/panel-address.ts'
 /** The side panels by their name in `?panel=NAME`. Each is `lazy`, renders a `SidePanel`, and gets the open channel. */
 const panels: Record<string, ComponentType<{ channel: ChannelState | undefined }>> = {
   // name: lazy(async () => ({ default: (await import('./folder/name-panel.tsx')).NamePanel })),
-  alarm: lazy(async () => ({ default: (await import('./alarms/recipients-panel.tsx')).RecipientsPanel })),
+  alarm: lazy(async () => ({
+    default: (await import('./alarms/board/recipients-panel.tsx')).RecipientsPanel,
+  })),
   mentions: lazy(async () => ({ default: (await import('./writing/mentions-panel.tsx')).MentionsPanel })),
   saved: lazy(async () => ({ default: (await import('./preferences/saved-panel.tsx')).SavedPanel })),
   thread: lazy(async () => ({ default: (await import('./threads/thread-panel.tsx')).ThreadPanel })),

@@ -8,6 +8,8 @@ import type { StoredOutbox } from './offline/stored-outbox.ts'
 import { merge, type PendingSend, type Sends } from './sends.ts'
 
 const storageKey = 'holdfast-unsent'
+/** Holds the unsent answers to alarms (alarms/store/stored-alarms.ts). */
+export const tabAnswersKey = 'holdfast-unsent-answers'
 
 interface Kept {
   person: string
@@ -81,6 +83,7 @@ export class Unsent {
 export function forgetUnsent(): void {
   signIn += 1
   sessionStorage.removeItem(storageKey)
+  sessionStorage.removeItem(tabAnswersKey)
 }
 
 function read(storage: Storage): Kept | null {

@@ -7,6 +7,7 @@ import { confirmLeave } from '../../components/unsaved-changes.ts'
 import { queryClient } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { paths } from '../../lib/paths.ts'
+import { AlarmsContext } from '../messages/alarms/use-alarms.ts'
 import { signOut } from '../messages/offline/offline-session.ts'
 import { confirmSignOut } from '../messages/offline/sign-out-question.tsx'
 import { countUnsent } from '../messages/sends.ts'
@@ -19,6 +20,7 @@ export function useSignOut(): () => void {
   const toasts = useToasts()
   const { sessionId } = useSession()
   const messaging = useContext(MessagingContext)
+  const alarms = useContext(AlarmsContext)
   const run = async () => {
     try {
       // Nothing more is sent, even if the node returns during the sign-out.
@@ -32,7 +34,8 @@ export function useSignOut(): () => void {
   }
   return () =>
     confirmLeave(() => {
-      const unsent = messaging === null ? 0 : countUnsent(messaging.state.sends)
+      const unsent =
+        messaging === null ? 0 : countUnsent(messaging.state.sends) + (alarms?.answers.unsent.size ?? 0)
       if (unsent > 0) confirmSignOut({ unsent, run })
       else void run()
     })

@@ -57,7 +57,7 @@ function Steps({ policy, open }: SectionProps) {
     <section className={css.section}>
       <h2>{t`Escalation`}</h2>
       <p className={css.help}>
-        {t`If nobody acknowledges an alarm by its deadline, these people and channels get a copy of it, step by step.`}
+        {t`If an alarm is still open at its deadline, these people and channels get a copy of it, step by step.`}
       </p>
       {policy.isSenderDisabled && (
         <Alert

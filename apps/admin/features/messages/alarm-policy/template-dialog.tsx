@@ -1,7 +1,6 @@
 'use client'
 import { type AlarmPolicyView, alarmTemplate } from '@holdfast/api/contract/alarm-policy'
 import { prioritySchema } from '@holdfast/api/contract/names'
-import { ackRequestSchema } from '@holdfast/api/contract/operations'
 import { t } from '@lingui/core/macro'
 import { Button, TextArea } from '@patternfly/react-core'
 import * as z from 'zod'
@@ -17,7 +16,7 @@ import { savePolicy } from './use-policy.ts'
 const fields = z.object({
   text: alarmTemplate.shape.text,
   deadline: minutesAsMs,
-  from: ackRequestSchema.shape.from,
+  from: z.enum(['any', 'all', 'rollCall']),
   priority: prioritySchema,
 })
 type Values = z.input<typeof fields> & { name: string }
@@ -25,8 +24,9 @@ type Values = z.input<typeof fields> & { name: string }
 const blank: Values = { name: '', text: '', deadline: 10, from: 'all', priority: 'urgent' }
 const rollCall: Values = {
   ...blank,
+  from: 'rollCall',
   name: t`Evacuation roll call`,
-  text: t`Evacuate now and go to your assembly point. Acknowledge this alarm when you are safe.`,
+  text: t`Evacuate now and go to your assembly point. Answer when you are safe.`,
 }
 
 /** Edits the template at `index`, or adds it. */
@@ -41,9 +41,16 @@ export function TemplateDialog(props: { policy: AlarmPolicyView; index: number; 
         t`This channel already has a template with this name.`,
       ),
     }),
-    values: saved ? { ...saved, deadline: saved.ack.withinMs / minuteMs, from: saved.ack.from } : blank,
+    values: saved
+      ? {
+          ...saved,
+          deadline: saved.ack.withinMs / minuteMs,
+          from: saved.ack.rollCall && saved.ack.from === 'all' ? ('rollCall' as const) : saved.ack.from,
+        }
+      : blank,
     send: async ({ deadline, from, ...rest }) => {
-      const template = { ...rest, ack: { withinMs: deadline, from } }
+      const terms = from === 'rollCall' ? ({ from: 'all', rollCall: true } as const) : { from }
+      const template = { ...rest, ack: { withinMs: deadline, ...terms } }
       await savePolicy(policy, { templates: policy.templates.toSpliced(index, 1, template) })
       onClose()
       return undefined
@@ -81,6 +88,7 @@ export function TemplateDialog(props: { policy: AlarmPolicyView; index: number; 
         label={t`Acknowledgement from`}
         options={[
           { value: 'all', label: t`Everyone` },
+          { value: 'rollCall', label: t`Everyone, as a roll call: “I am safe” or “I need help”` },
           { value: 'any', label: t`Any one recipient` },
         ]}
       />

@@ -1,46 +1,38 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { type ReactNode, useRef } from 'react'
+import type { ComponentProps, ReactNode } from 'react'
 import { AlarmState } from './alarm-state.tsx'
-import { type Alarm, isWaiting } from './alarm-store.ts'
 import css from './alarms.module.css'
-import { useAlarmActions } from './use-alarm-actions.ts'
+import { AnswerButtons } from './answer-buttons.tsx'
+import type { Alarm } from './store/alarm.ts'
 
-export const acknowledgeLabel = ({ isAnswering }: Alarm): string =>
-  isAnswering ? t`Acknowledging…` : t`Acknowledge`
+/** The whole text. Each line has its own direction. */
+export const AlarmText = ({ alarm }: { alarm: Alarm }) => (
+  <p className={css.text} dir="auto">
+    {alarm.text || <i>{t`This message is no longer available.`}</i>}
+  </p>
+)
 
-/** An alarm's state, with Acknowledge for a waiting recipient, and further buttons as `children`. */
-export function AlarmCard({
-  alarm,
-  tabIndex,
-  children,
-}: {
-  alarm: Alarm
-  tabIndex?: number
+interface AlarmCardProps extends ComponentProps<typeof AnswerButtons> {
+  /** The alarm's text, unless it stands directly above the card. */
+  text: ReactNode
+  /** The sender and channel, outside a conversation. */
+  origin?: ReactNode
+  /** Further buttons. */
   children?: ReactNode
-}) {
-  const { acknowledge } = useAlarmActions()
-  const card = useRef<HTMLDivElement>(null)
+}
+
+export function AlarmCard({ text, origin, children, ...props }: AlarmCardProps) {
+  const { alarm } = props
   const tone = alarm.closed !== null ? 'closed' : alarm.priority === 'urgent' ? 'urgent' : 'open'
   return (
-    <div ref={card} tabIndex={-1} className={css.card} data-tone={tone}>
-      <AlarmState alarm={alarm} />
+    <div tabIndex={-1} className={css.card} data-tone={tone} data-listed={origin !== undefined}>
+      <div className={css.state}>
+        {text}
+        <AlarmState alarm={alarm} origin={origin} />
+      </div>
       <div className={css.buttons}>
-        {isWaiting(alarm) && (
-          <button
-            type="button"
-            tabIndex={tabIndex}
-            className={css.primary}
-            disabled={alarm.isAnswering}
-            onClick={() => {
-              // The button is about to disappear.
-              card.current?.focus({ preventScroll: true })
-              void acknowledge(alarm)
-            }}
-          >
-            {acknowledgeLabel(alarm)}
-          </button>
-        )}
+        <AnswerButtons {...props} />
         {children}
       </div>
     </div>

@@ -1,11 +1,13 @@
 'use client'
 import { plural, t } from '@lingui/core/macro'
+import type { ReactNode } from 'react'
 import { useNow } from '../../../components/use-now.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { formatDateTime, formatDuration, formatNumber, formatTime } from '../../../lib/format.ts'
 import { dayKey } from '../timeline.ts'
-import type { Alarm } from './alarm-store.ts'
 import css from './alarms.module.css'
+import { answerLabel } from './answer-buttons.tsx'
+import { type Alarm, isRevised, isRollCall } from './store/alarm.ts'
 
 /** The time of day, with the date unless it is today. */
 export const shortTime = (at: number): string =>
@@ -16,6 +18,9 @@ const isolated = (name: string) => `\u2068${name}\u2069`
 
 export const groupedText = (count: number): string =>
   plural(count, { one: '# more message grouped', other: '# more messages grouped' })
+
+export const helpText = (count: number): string =>
+  plural(count, { one: '# person needs help', other: '# people need help' })
 
 /** The role `timer` keeps screen readers from announcing every tick. */
 export function Countdown({ alarm }: { alarm: Alarm }) {
@@ -32,13 +37,15 @@ export function Countdown({ alarm }: { alarm: Alarm }) {
   )
 }
 
-function headline({ closed, ack, takenBy }: Alarm): string {
+function headline(alarm: Alarm): string {
+  const { closed, ack, takenBy } = alarm
+  if (closed === null && isRollCall(alarm)) return t`Roll call`
   if (closed === null)
     return ack.from === 'all' ? t`Waiting for everyone to acknowledge` : t`Waiting for anyone to acknowledge`
   const time = shortTime(closed.at)
   switch (closed.reason) {
     case 'acknowledged': {
-      const by = closed.by ?? takenBy
+      const by = takenBy ?? closed.by
       if (ack.from === 'all' || by === null) return t`Acknowledged at ${time}`
       return takenText(by)
     }
@@ -56,20 +63,39 @@ function headline({ closed, ack, takenBy }: Alarm): string {
 const takenText = ({ displayName, at }: NonNullable<Alarm['takenBy']>) =>
   t`Taken by ${{ name: isolated(displayName) }} at ${{ time: shortTime(at) }}`
 
-/** An alarm's state in 2 lines. Only the sender and managers receive live counts, so only they see them. */
-export function AlarmState({ alarm }: { alarm: Alarm }) {
-  const { closed, ack, step, grouped } = alarm
+function OwnAnswer({ alarm }: { alarm: Alarm }) {
+  if (alarm.unsent !== null) return <b>{t`Not sent yet: ${{ answer: answerLabel(alarm, alarm.unsent) }}`}</b>
+  if (alarm.needsHelp) return <b>{t`You asked for help`}</b>
+  if (alarm.mine !== 'acknowledged') return null
+  return <span>{isRollCall(alarm) ? t`You reported that you are safe` : t`You acknowledged`}</span>
+}
+
+/** Only the sender and managers receive live counts, so only they see them. */
+export function AlarmState({ alarm, origin }: { alarm: Alarm; origin: ReactNode }) {
+  const { closed, ack, step, grouped, takenBy, clearedAt, canManage, helpRequests = 0 } = alarm
   const [count, total] = [formatNumber(alarm.acknowledged), formatNumber(alarm.recipients)]
+  const isClosedByAllClear = closed?.reason === 'all-clear'
   return (
-    <div className={css.state}>
+    <div className={css.facts}>
       <strong>{headline(alarm)}</strong>
-      <div className={css.facts}>
-        {closed === null && <Countdown alarm={alarm} />}
-        {alarm.canManage && ack.from === 'all' && <span>{t`${count} of ${total} acknowledged`}</span>}
-        {alarm.mine === 'acknowledged' && <span>{t`You acknowledged`}</span>}
-        {step > 0 && <span>{t`Escalation step ${step}`}</span>}
-        {grouped > 0 && <span>{groupedText(grouped)}</span>}
-      </div>
+      {closed === null && isRevised(alarm) && <b>{t`Alarm updated`}</b>}
+      {closed === null && <Countdown alarm={alarm} />}
+      {isClosedByAllClear && ack.from === 'any' && (
+        <span>{takenBy ? takenText(takenBy) : t`Not acknowledged`}</span>
+      )}
+      {!isClosedByAllClear && clearedAt !== undefined && (
+        <span>{t`All-clear at ${{ time: shortTime(clearedAt) }}`}</span>
+      )}
+      {canManage && helpRequests > 0 && <b>{helpText(helpRequests)}</b>}
+      {canManage && ack.from === 'all' && (
+        <span>
+          {isRollCall(alarm) ? t`${count} of ${total} answered` : t`${count} of ${total} acknowledged`}
+        </span>
+      )}
+      <OwnAnswer alarm={alarm} />
+      {step > 0 && <span>{t`Escalation step ${step}`}</span>}
+      {grouped > 0 && <span>{groupedText(grouped)}</span>}
+      {origin}
     </div>
   )
 }

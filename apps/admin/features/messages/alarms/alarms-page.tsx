@@ -2,7 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { useQuery } from '@tanstack/react-query'
-import { type ReactNode, useContext, useState } from 'react'
+import { memo, useCallback, useContext, useMemo, useRef, useState } from 'react'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { formatNumber } from '../../../lib/format.ts'
 import { BackButton } from '../back-button.tsx'
@@ -10,31 +10,43 @@ import { ConnectionBanner } from '../connection-banner.tsx'
 import frame from '../frame/frame.module.css'
 import { Loading } from '../frame/nothing-open.tsx'
 import layout from '../messages.module.css'
-import { Confirm } from '../ui/confirm.tsx'
-import { showDialog } from '../ui/dialogs.tsx'
-import { showMessage } from '../ui/panel-address.ts'
-import { AlarmCard } from './alarm-card.tsx'
-import { shortTime } from './alarm-state.tsx'
-import type { Alarm } from './alarm-store.ts'
+import { useLive } from '../use-messaging.tsx'
+import { showRecipients } from './addresses.ts'
 import buttons from './alarms.module.css'
+import { ListedAlarm } from './listed-alarm.tsx'
 import css from './lists.module.css'
-import { ManageButtons } from './manage-buttons.tsx'
-import { showRecipients, useAlarmActions } from './use-alarm-actions.ts'
+import { type Alarm, contentKey, isRollCall, isWaiting, strictestFirst } from './store/alarm.ts'
 import { AlarmsContext, useAlarms } from './use-alarms.ts'
+import { type OnScreenListener, useOnScreen } from './use-on-screen.ts'
 
 const pageAlarms = 50
+
+/** "I am safe" is never part of a batch. */
+const isBatchable = (alarm: Alarm) => isWaiting(alarm) && !isRollCall(alarm)
 
 /** The open alarms of the user's channels, and the recently closed ones below them. */
 export function AlarmsPage({ onBack }: { onBack: () => void }) {
   const store = useContext(AlarmsContext)
   const { all, waiting, connects } = useAlarms((state) => state)
-  const open = all.filter(({ closed }) => closed === null)
+  const isConnected = useLive(({ link }) => link.state === 'live')
+  const open = useMemo(
+    () => [...new Set([...waiting, ...strictestFirst(all.filter(({ closed }) => closed === null))])],
+    [all, waiting],
+  )
   const closed = all.filter((alarm) => alarm.closed !== null).slice(0, pageAlarms)
   const recent = useQuery({
     queryKey: ['recent alarms', connects],
-    queryFn: async () => (await store?.load({ state: 'all' }))?.size ?? 0,
+    queryFn: async () => (await store?.load({ state: 'all' }))?.alarms.length ?? 0,
     gcTime: 0,
   })
+  const [onScreen, setOnScreen] = useState<readonly string[]>([])
+  const report = useCallback<OnScreenListener>((content, isOnScreen) => {
+    setOnScreen((known) => {
+      if (known.includes(content) === isOnScreen) return known
+      return isOnScreen ? [...known, content] : known.filter((each) => each !== content)
+    })
+  }, [])
+  const batchable = waiting.filter(isBatchable)
   return (
     <>
       <header className={layout.top}>
@@ -44,16 +56,14 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
         </div>
       </header>
       <ConnectionBanner />
-      {recent.isError && <FailureAlert error={recent.error} onRetry={() => void recent.refetch()} />}
+      {recent.isError && (isConnected || all.length === 0) && (
+        <FailureAlert error={recent.error} onRetry={() => void recent.refetch()} />
+      )}
       {all.length > 0 ? (
         <div className={css.page}>
-          <Section
-            title={t`Open (${{ count: formatNumber(open.length) }})`}
-            alarms={[...new Set([...waiting, ...open])]}
-            action={waiting.length > 1 && <AcknowledgeAll alarms={waiting} />}
-          />
+          <Section title={t`Open (${{ count: formatNumber(open.length) }})`} alarms={open} report={report} />
           {open.length === 0 && <p className={css.hint}>{t`No open alarms`}</p>}
-          {closed.length > 0 && <Section title={t`Recently closed`} alarms={closed} />}
+          {closed.length > 0 && <Section title={t`Recently closed`} alarms={closed} report={report} />}
         </div>
       ) : recent.isPending ? (
         <Loading label={t`Loading…`} />
@@ -66,31 +76,21 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
           </div>
         )
       )}
+      {batchable.length > 1 && (
+        <Batch alarms={batchable.filter((alarm) => onScreen.includes(contentKey(alarm)))} />
+      )}
     </>
   )
 }
 
-function Section({ title, alarms, action }: { title: string; alarms: Alarm[]; action?: ReactNode }) {
+function Section({ title, alarms, report }: { title: string; alarms: Alarm[]; report: OnScreenListener }) {
   const [count, setCount] = useState(pageAlarms)
   return (
     <section aria-label={title}>
-      <header className={css.sectionTop}>
-        <h3>{title}</h3>
-        <div className={buttons.buttons}>{action}</div>
-      </header>
+      <h3>{title}</h3>
       <ul className={css.alarms}>
-        {alarms.slice(0, count).map((alarm) => (
-          <li key={alarm.key}>
-            <AlarmSummary alarm={alarm} />
-            <AlarmCard alarm={alarm}>
-              {alarm.canManage && (
-                <button type="button" onClick={() => showRecipients(alarm)}>
-                  {t`Recipients`}
-                </button>
-              )}
-              <ManageButtons alarm={alarm} />
-            </AlarmCard>
-          </li>
+        {alarms.slice(0, count).map((alarm, index) => (
+          <Row key={alarm.key} alarm={alarm} position={index} report={report} />
         ))}
       </ul>
       {alarms.length > count && (
@@ -102,39 +102,41 @@ function Section({ title, alarms, action }: { title: string; alarms: Alarm[]; ac
   )
 }
 
-/** An alarm's sender and text, as a button that opens its message. */
-export function AlarmSummary({ alarm }: { alarm: Alarm }) {
+const Row = memo(function Row({
+  alarm,
+  position,
+  report,
+}: {
+  alarm: Alarm
+  position: number
+  report: OnScreenListener
+}) {
+  const row = useRef<HTMLLIElement>(null)
+  useOnScreen(row, isBatchable(alarm) ? contentKey(alarm) : null, report)
   return (
-    <button
-      type="button"
-      className={css.summary}
-      onClick={() => showMessage(alarm.channel, alarm.seq || null)}
-    >
-      <small>
-        <bdi>{alarm.senderName}</bdi>
-        <bdi>{alarm.channelName ?? t`Direct message`}</bdi>
-        <time>{shortTime(alarm.at)}</time>
-      </small>
-      <span dir="auto">{alarm.text || <i>{t`This message is no longer available.`}</i>}</span>
-    </button>
+    <li ref={row}>
+      <ListedAlarm alarm={alarm} position={position}>
+        {alarm.canManage && (
+          <button type="button" onClick={() => showRecipients(alarm)}>
+            {t`Recipients`}
+          </button>
+        )}
+      </ListedAlarm>
+    </li>
   )
-}
+})
 
-/** Acknowledges the alarms that were listed at the click, and none that arrives later. */
-function AcknowledgeAll({ alarms }: { alarms: readonly Alarm[] }) {
-  const { acknowledge } = useAlarmActions()
-  const run = async () => {
-    for (const alarm of alarms) if (!(await acknowledge(alarm))) return
+function Batch({ alarms }: { alarms: readonly Alarm[] }) {
+  const store = useContext(AlarmsContext)
+  const acknowledge = () => {
+    for (const alarm of alarms) store?.answers.send(alarm, 'acknowledge')
   }
-  const ask = () =>
-    showDialog((close) => (
-      <Confirm title={t`Acknowledge all alarms?`} confirm={t`Acknowledge all`} run={run} onClose={close}>
-        <p>{t`Alarms that wait for anyone are closed in your name, and do not escalate.`}</p>
-      </Confirm>
-    ))
   return (
-    <button type="button" onClick={ask}>
-      {t`Acknowledge all`}
-    </button>
+    <footer className={`${css.batch} ${buttons.buttons}`}>
+      <p>{t`Alarms that wait for anyone are closed in your name, and do not escalate.`}</p>
+      <button type="button" data-kind="primary" aria-disabled={alarms.length === 0} onClick={acknowledge}>
+        {t`Acknowledge all on screen (${{ count: formatNumber(alarms.length) }})`}
+      </button>
+    </footer>
   )
 }

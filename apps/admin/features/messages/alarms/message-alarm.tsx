@@ -4,14 +4,15 @@ import { t } from '@lingui/core/macro'
 import { useContext, useEffect } from 'react'
 import { Tag } from '../ui/tag.tsx'
 import { useMessaging } from '../use-messaging.tsx'
-import { AlarmCard } from './alarm-card.tsx'
-import type { AlarmMessage } from './alarm-store.ts'
+import { useSpokenText } from '../writing/use-tree.ts'
+import { showRecipients } from './addresses.ts'
+import { AlarmCard, AlarmText } from './alarm-card.tsx'
 import css from './alarms.module.css'
-import { showRecipients } from './use-alarm-actions.ts'
+import { type AlarmMessage, isRevised } from './store/alarm.ts'
 import { AlarmsContext, useAlarms } from './use-alarms.ts'
 
 interface MessageAlarmProps {
-  entry: AlarmMessage & Pick<Entry, 'data'>
+  entry: AlarmMessage & Pick<Entry, 'body' | 'data'>
   tabIndex: number
 }
 
@@ -34,10 +35,11 @@ function LiveAlarm({ entry, tabIndex }: MessageAlarmProps) {
   const store = useContext(AlarmsContext)
   const messaging = useMessaging()
   const connects = useAlarms((state) => state.connects)
+  const text = useSpokenText(entry)
   const alarm = useAlarms(({ all }) => {
     const own = store?.of(entry)
     if (own !== undefined || entry.seq !== undefined) return own
-    // A queued message cannot be looked up. It has joined the sender's alarm with the same key, or else the newest.
+    // A queued message cannot be looked up. It has joined the sender's alarm with the same key or text.
     const { conversations, waiting } = messaging.state
     const messages = [
       ...(conversations.get(entry.channel)?.entries ?? []),
@@ -54,17 +56,33 @@ function LiveAlarm({ entry, tabIndex }: MessageAlarmProps) {
     const groups = all.filter(({ channel, from }) => channel === entry.channel && from === entry.from)
     const hasKey = ({ id }: AlarmMessage) =>
       earlier.some((each) => each.id === id && each.data?.alarmKey === key)
-    return (key === undefined ? undefined : groups.find(hasKey)) ?? groups.find(({ grouped }) => grouped > 0)
+    return (
+      groups.find(({ revision }) => revision === entry.id) ??
+      (key === undefined ? undefined : groups.find(hasKey)) ??
+      // A core without revisions also groups different texts.
+      groups.find((each) => each.grouped > 0 && (each.text === text || each.revision === undefined))
+    )
   })
   // biome-ignore lint/correctness/useExhaustiveDependencies: the alarm may have closed before a connect
   useEffect(() => store?.lookUp(entry), [store, entry, connects])
   if (alarm === undefined) return <AckRequested />
   const step = entry.data?.escalates?.step
+  const isOutdated = text === null ? isRevised(alarm) : text.trim() !== alarm.text.trim()
+  const currentText = isOutdated && (alarm.text !== '' || alarm.closed === null) && (
+    <div className={css.current}>
+      <small>{t`Current text of this alarm`}</small>
+      <AlarmText alarm={alarm} />
+    </div>
+  )
   return (
     <>
       {step !== undefined && <Note>{t`Escalation step ${step}`}</Note>}
-      {alarm.id !== entry.id && <Note>{t`Grouped with an earlier alarm`}</Note>}
-      <AlarmCard alarm={alarm} tabIndex={tabIndex}>
+      {alarm.id !== entry.id && (
+        <Note>
+          {entry.data?.repeats ? t`Repeat of an acknowledged alarm` : t`Grouped with an earlier alarm`}
+        </Note>
+      )}
+      <AlarmCard alarm={alarm} text={currentText} tabIndex={tabIndex}>
         {alarm.canManage && (
           <button type="button" tabIndex={tabIndex} onClick={() => showRecipients(alarm)}>
             {t`Recipients`}

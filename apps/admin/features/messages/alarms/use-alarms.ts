@@ -1,6 +1,6 @@
 'use client'
 import { createContext, useContext, useSyncExternalStore } from 'react'
-import { type AlarmStore, type AlarmsState, noAlarms } from './alarm-store.ts'
+import { type AlarmStore, type AlarmsState, noAlarms } from './store/alarm-store.ts'
 
 export const AlarmsContext = createContext<AlarmStore | null>(null)
 

@@ -2,7 +2,7 @@
 import { inStore, openStore } from '@holdfast/api/client/browser-store'
 import { mayStore } from './stored-session.ts'
 
-export type Kind = 'history' | 'send' | 'draft'
+export type Kind = 'history' | 'send' | 'draft' | 'alarms' | 'answer'
 /** `off`: policy forbids storage, or nobody is signed in. `failed`: the browser's storage is full or unavailable. */
 export type StoreStatus = 'on' | 'off' | 'failed'
 
@@ -96,7 +96,8 @@ export async function writeRows(
 }
 
 export async function removeHistory(person: string): Promise<void> {
-  await transact('readwrite', (rows) => rows.delete(rangeOf(person, 'history'))).catch(() => {})
+  for (const kind of ['history', 'alarms'] as const)
+    await transact('readwrite', (rows) => rows.delete(rangeOf(person, kind))).catch(() => {})
 }
 
 export async function removeAllRows(): Promise<void> {

@@ -1,11 +1,14 @@
 /** The alarm for urgent messages and the chime for others. The tones are synthesized, so nothing has to be downloaded. */
 import { claim } from '../notifications/tabs.ts'
+import { overrideSilentMode } from './audio-session.ts'
 
 const alarm = { tonesHz: [880, 660, 880, 660], toneSeconds: 0.22, volume: 0.3 }
 const chime = { tonesHz: [784, 1047], toneSeconds: 0.1, volume: 0.12 }
 const vibrationMs = [300, 100, 300, 100, 300]
 /** An audio context that has not started within this time is blocked by the browser's autoplay policy. */
 const startMs = 500
+/** Covers the start of the audio context and the tones. */
+const playbackMs = 3_000
 
 let context: AudioContext | null = null
 
@@ -40,6 +43,7 @@ let chimesUntil = 0
  */
 export async function playAlarm(key: string, silentMs: number): Promise<boolean> {
   if (navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(vibrationMs)
+  overrideSilentMode(playbackMs)
   if (!(await enableSound()) || context === null) return false
   // Alarms in quick succession would add up to a louder noise.
   if ((await claim(`alarm ${key}`, silentMs)) && context.currentTime >= playsUntil)

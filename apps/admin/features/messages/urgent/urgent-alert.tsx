@@ -2,30 +2,33 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
-import { useRouter } from 'next/navigation'
-import { type ReactNode, useContext, useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react'
-import { closeOverlays } from '../../../components/overlays.ts'
-import { confirmLeave } from '../../../components/unsaved-changes.ts'
+import { useContext, useEffect, useEffectEvent, useRef } from 'react'
 import { useNow } from '../../../components/use-now.ts'
-import { useOnTop } from '../../../components/use-on-top.ts'
 import { queryClient, trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useDirectory } from '../../people/use-directory.ts'
-import { AlarmBanner, useAlarmRings } from '../alarms/alarm-banner.tsx'
+import { AlarmBanner, AlarmBar } from '../alarms/banner/alarm-banner.tsx'
+import { AlarmNotices, hasNotices } from '../alarms/banner/alarm-notices.tsx'
+import { useAlarmRings } from '../alarms/banner/use-alarm-rings.ts'
+import { useBannerSize } from '../alarms/banner/use-banner-size.ts'
 import { useAlarms } from '../alarms/use-alarms.ts'
 import { channelTitle } from '../channel-looks.tsx'
 import { unreadText } from '../live-state.ts'
 import { announceUrgent } from '../notifications/system-notifications.ts'
 import { useLiveOr } from '../use-messaging.tsx'
 import { usePlainText } from '../writing/use-tree.ts'
+import { Banners, SoundBlocked } from './banners.tsx'
+import { shorten } from './shorten.ts'
 import css from './urgent.module.css'
 import type { UrgentMessage } from './urgent-inbox.ts'
 import { useAlarm } from './use-alarm.ts'
+import { useOpen } from './use-open.ts'
 import { UrgentContext, useUrgent } from './use-urgent.ts'
 
 /** The banner shows and reads out this much; the conversation has the whole text. */
-const shownCharacters = 300
+const shownCharacters = 200
+const shownLines = 3
 /** A message that is opened within this time, in any tab, gets no desktop notification. */
 const settleMs = 1_000
 /** An older message is shown with its date. */
@@ -35,43 +38,36 @@ const recentMs = 12 * 3600_000
 export function UrgentAlert() {
   const newest = useUrgent(({ messages }) => messages.at(-1))
   const isSoundBlocked = useAlarm(useUrgent(({ sounding }) => sounding))
-  const alarm = useAlarms(({ waiting }) => waiting[0])
+  const alarmKey = useAlarms(({ waiting, helpNotice }) =>
+    [waiting.reduce((at, { askedAt }) => Math.max(at, askedAt), 0) || '', helpNotice?.key].join(''),
+  )
+  const showsNotices = useAlarms(hasNotices)
   const isRingBlocked = useAlarmRings()
-  if (newest === undefined && alarm === undefined) return null
+  const layout = useBannerSize()
+  const { size, reveal } = layout
+  if (newest === undefined && size === 'none' && !showsNotices) return null
   return (
-    <Banners>
-      {alarm && <AlarmBanner alarm={alarm} isSoundBlocked={isRingBlocked} />}
-      {newest && <UrgentBanner message={newest} isSoundBlocked={isSoundBlocked} />}
+    <Banners isFullScreen={size === 'full-screen'} alarmKey={alarmKey}>
+      <AlarmNotices reveal={reveal} />
+      {size === 'bar' && <AlarmBar onExpand={layout.expand} />}
+      {(size === 'banner' || size === 'full-screen') && (
+        <AlarmBanner layout={layout} isSoundBlocked={isRingBlocked} />
+      )}
+      {newest && <UrgentBanner message={newest} isSoundBlocked={isSoundBlocked} reveal={reveal} />}
     </Banners>
   )
 }
 
-function Banners({ children }: { children: ReactNode }) {
-  const banner = useOnTop()
-  // The page, dialogs and toasts move down by the banner's height, so that it covers nothing.
-  useLayoutEffect(() => {
-    const element = banner.current
-    if (element === null) return
-    const { style } = document.documentElement
-    const observer = new ResizeObserver(() =>
-      style.setProperty('--hf-urgent-height', `${element.offsetHeight}px`),
-    )
-    observer.observe(element)
-    return () => {
-      observer.disconnect()
-      style.removeProperty('--hf-urgent-height')
-    }
-  }, [banner])
-
-  return (
-    <div ref={banner} className={css.banners}>
-      {children}
-    </div>
-  )
-}
-
-function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isSoundBlocked: boolean }) {
-  const router = useRouter()
+function UrgentBanner({
+  message,
+  isSoundBlocked,
+  reveal,
+}: {
+  message: UrgentMessage
+  isSoundBlocked: boolean
+  reveal: () => void
+}) {
+  const openUrl = useOpen()
   const inbox = useContext(UrgentContext)
   const count = useUrgent(({ messages }) => messages.length)
   const isSounding = useUrgent(({ sounding }) => sounding !== null)
@@ -84,12 +80,10 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
 
   const url =
     message.seq === null ? paths.messages(message.channel) : paths.message(message.channel, message.seq)
-  const open = () =>
-    confirmLeave(() => {
-      closeOverlays()
-      inbox?.request(message)
-      router.push(url)
-    })
+  const open = () => {
+    reveal()
+    openUrl(url, () => inbox?.request(message))
+  }
   const notify = useEffectEvent(() => {
     if (!isSounding) return
     const text = isDirect ? t`From ${{ name: title }}` : t`In ${{ name: title }}`
@@ -108,12 +102,12 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
   }, [message.key])
 
   const body = usePlainText(message)
-  const isCut = body.length > shownCharacters
+  const shown = shorten(body, shownCharacters, shownLines)
   return (
     <div role="alert" className={css.banner}>
       <ExclamationTriangleIcon className={css.icon} />
       <div className={css.text}>
-        <p className={css.heading}>
+        <p>
           <Heading
             count={count}
             sender={sender ?? (isDirect ? title : '…')}
@@ -121,15 +115,14 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
             time={now - message.at < recentMs ? formatTime(message.at) : formatDateTime(message.at)}
           />
         </p>
-        <p className={css.body}>{isCut ? `${body.slice(0, shownCharacters).toWellFormed()}…` : body}</p>
-        {isSoundBlocked && (
-          <p className={css.detail}>
-            <Trans>The browser is blocking sound. Click or tap the page to allow it.</Trans>
-          </p>
-        )}
+        <p className={css.body} dir="auto">
+          {shown}
+        </p>
+        {shown !== body && <p className={css.detail}>{t`Shortened. Open the message to read all of it.`}</p>}
+        {isSoundBlocked && <SoundBlocked />}
       </div>
       <div className={css.actions}>
-        <button ref={openButton} type="button" className={css.primary} onClick={open}>
+        <button ref={openButton} type="button" data-kind="primary" onClick={open}>
           <Trans>Open message</Trans>
         </button>
         {isSounding && (

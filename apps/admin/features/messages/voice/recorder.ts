@@ -1,4 +1,5 @@
 import { t } from '@lingui/core/macro'
+import { reserveMicrophone } from '../urgent/audio-session.ts'
 import { voiceNoteFile, voiceNoteMaxSeconds } from './voice-note.ts'
 
 /** Safari before 18.4 records only MP4. */
@@ -19,8 +20,13 @@ export async function record(): Promise<Recording> {
   const mimeType = formats.find((format) => globalThis.MediaRecorder?.isTypeSupported(format))
   if (mimeType === undefined || navigator.mediaDevices === undefined)
     throw new DOMException('', 'NotSupportedError')
-  const stream = await navigator.mediaDevices.getUserMedia({ audio: true })
+  const endReservation = reserveMicrophone()
+  const stream = await navigator.mediaDevices.getUserMedia({ audio: true }).catch((error) => {
+    endReservation()
+    throw error
+  })
   const release = () => {
+    endReservation()
     for (const track of stream.getTracks()) track.stop()
   }
   try {

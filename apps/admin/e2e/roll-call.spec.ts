@@ -1,0 +1,99 @@
+import type { Page } from '@playwright/test'
+import { addPerson, mutate, signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { stored } from './message-store.ts'
+import { addChannel, addTalker, chooseAction, message, openChannel, write } from './talk.ts'
+import { countTones, playedTones } from './tones.ts'
+
+const text =
+  'Ammonia leak at the cold store on berth 3.\nClose all doors and vents, then go up to assembly point 12 at the north gate. Do NOT use assembly point 1.'
+const ack = { withinMs: 600_000, from: 'all', rollCall: true }
+const alert = (page: Page, hasText: string) => page.getByRole('alert').filter({ hasText })
+const banner = (page: Page) => alert(page, 'to acknowledge')
+const choose = (page: Page, name: string) => page.getByRole('alert').getByRole('button', { name }).click()
+
+test('a roll call fills a phone, and a request for help rings its sender', async ({ browser, node }) => {
+  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
+  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+  const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
+  const { page } = ingrid
+  const phone = { width: 390, height: 844 }
+  await page.setViewportSize(phone)
+  await sigrid.page.addInitScript(countTones)
+  for (const each of [page, sigrid.page]) await openChannel(each, node, channel)
+  await page.keyboard.press('Control+k')
+  await expect(page.getByRole('dialog')).toBeVisible()
+  await mutate(sigrid.page.request, node, 'messages.post', { channel: channel.id, text, ack })
+  await expect.poll(() => banner(page).boundingBox()).toEqual({ x: 0, y: 0, ...phone })
+  // biome-ignore lint/performance/useDomNodeTextContent: the rendered line break is under test
+  expect(await banner(page).getByRole('paragraph').first().innerText()).toBe(text)
+  await expectAccessible(page)
+
+  await choose(page, 'Silence')
+  await write(page, channel.name, 'The stairs are blocked.')
+  await message(sigrid.page, 'Ammonia').getByRole('button', { name: 'Recipients' }).click()
+  const group = (name: string) => sigrid.page.getByRole('list', { name })
+  await expect(group('Missing')).toContainText('Ingrid Holm')
+
+  await choose(page, 'Show alarm')
+  await choose(page, 'I need help')
+  await expect(alert(sigrid.page, '1 person needs help')).toBeVisible()
+  await expect.poll(() => playedTones(sigrid.page)).toBeGreaterThanOrEqual(4)
+  await expect(group('Need help')).toContainText('Ingrid Holm')
+  await expectAccessible(sigrid.page)
+  await choose(page, 'Change answer')
+  await page.getByRole('button', { name: 'I am safe' }).click()
+  await expect(group('Safe')).toContainText('Ingrid Holm')
+  await expect(alert(sigrid.page, 'needs help')).toHaveCount(0)
+  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
+})
+
+test('an offline answer survives its tab, and covers only the displayed text', async ({
+  browser,
+  context,
+  node,
+}) => {
+  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
+  const ingrid = await addPerson(node)
+  const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
+  await signIn(context, node, ingrid)
+  await mutate(sigrid.page.request, node, 'messages.post', {
+    channel: channel.id,
+    text: 'Go to the SOUTH exit',
+    ack,
+  })
+  const openTab = async ({ isOffline }: { isOffline: boolean }) => {
+    const tab = await context.newPage()
+    if (isOffline) {
+      await tab.routeWebSocket(/./, (socket) => socket.close())
+      await tab.route('**/trpc/**', (route) => route.abort())
+    }
+    await tab.goto(`${node.url}/messages?id=${channel.id}`)
+    return tab
+  }
+  const answerOffline = async (online: Page, shown: string) => {
+    await expect.poll(() => stored(online)).toMatch(new RegExp(`${shown}.*"conversations"`))
+    await online.close()
+    const tab = await openTab({ isOffline: true })
+    await expect(banner(tab)).toContainText(shown)
+    await choose(tab, 'I am safe')
+    await tab.reload()
+    await expect(alert(tab, '1 answer not sent yet')).toBeVisible()
+    await tab.close()
+  }
+  await answerOffline(await openTab({ isOffline: false }), 'SOUTH')
+
+  await openChannel(sigrid.page, node, channel)
+  await chooseAction(message(sigrid.page, 'SOUTH'), 'Edit')
+  await sigrid.page.locator('textarea').fill('Go to the WEST exit')
+  await sigrid.page.keyboard.press('Enter')
+  await expect(message(sigrid.page, 'WEST')).toContainText('Alarm updated')
+  const page = await openTab({ isOffline: false })
+  await expect(alert(page, 'not recorded')).toContainText('The alarm has changed')
+  await expect(banner(page)).toContainText(/^Go to the WEST exit.*Alarm updated/)
+  await expect(message(sigrid.page, 'WEST')).toContainText('0 of 2 answered')
+
+  await answerOffline(page, 'WEST')
+  await openTab({ isOffline: false })
+  await expect(message(sigrid.page, 'WEST')).toContainText('1 of 2 answered')
+})

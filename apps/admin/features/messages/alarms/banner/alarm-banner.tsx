@@ -1,0 +1,137 @@
+'use client'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
+import { useLayoutEffect, useRef, useState } from 'react'
+import { paths } from '../../../../lib/paths.ts'
+import { SoundBlocked } from '../../urgent/banners.tsx'
+import { shorten } from '../../urgent/shorten.ts'
+import css from '../../urgent/urgent.module.css'
+import { useOpen } from '../../urgent/use-open.ts'
+import { useLiveOr } from '../../use-messaging.tsx'
+import { messageUrl } from '../addresses.ts'
+import { Countdown, groupedText, shortTime } from '../alarm-state.tsx'
+import { AnswerButtons } from '../answer-buttons.tsx'
+import { GuardedButton } from '../guarded-button.tsx'
+import { type Alarm, contentKey, isRevised } from '../store/alarm.ts'
+import { useAlarms } from '../use-alarms.ts'
+import type { BannerSize } from './use-banner-size.ts'
+
+const previewsMax = 2
+const previewCharacters = 80
+/** A longer text gets a smaller font. */
+const shortCharacters = 200
+
+const countText = (count: number) =>
+  plural(count, { one: '# alarm to acknowledge', other: '# alarms to acknowledge' })
+
+/** Has no answers, because it shows no text. */
+export function AlarmBar({ onExpand }: { onExpand: () => void }) {
+  const { waiting, isSilenced } = useAlarms((state) => state)
+  return (
+    <div role="alert" className={`${css.banner} ${css.bar}`} data-tone={waiting[0]?.priority}>
+      <BellIcon className={css.icon} />
+      <p className={css.text}>
+        <strong>{countText(waiting.length)}</strong>
+        {isSilenced && ` · ${t`Silenced`}`}
+      </p>
+      <div className={css.actions}>
+        <button type="button" onClick={onExpand}>{t`Show alarm`}</button>
+      </div>
+    </div>
+  )
+}
+
+/** The strictest alarm, or the one that the user chose. The answers follow the text, so a long text must be scrolled to its end. */
+export function AlarmBanner({ layout, isSoundBlocked }: { layout: BannerSize; isSoundBlocked: boolean }) {
+  const { waiting, isSilenced, refusal } = useAlarms((state) => state)
+  const isOffline = useLiveOr(false, ({ link }) => link.state !== 'live')
+  const open = useOpen()
+  const [strictest] = waiting
+  // A choice ends when another alarm becomes the strictest.
+  const [choice, setChoice] = useState<{ key: string; insteadOf: string }>()
+  const wanted = choice?.insteadOf === strictest?.key ? choice?.key : refusal?.key
+  const alarm = waiting.find(({ key }) => key === wanted) ?? strictest
+  const banner = useRef<HTMLDivElement>(null)
+  const content = alarm && contentKey(alarm)
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each text starts at its beginning
+  useLayoutEffect(() => void banner.current?.scrollTo(0, 0), [content])
+  if (alarm === undefined || strictest === undefined) return null
+  const count = waiting.length
+  const previews = [
+    ...new Set([strictest, ...waiting.toSorted((a, b) => b.askedAt - a.askedAt || b.at - a.at)]),
+  ]
+    .filter((each) => each !== alarm)
+    .slice(0, previewsMax)
+  return (
+    <div
+      ref={banner}
+      role="alert"
+      tabIndex={-1}
+      className={`${css.banner} ${css.alarm}`}
+      data-tone={alarm.priority}
+    >
+      <BellIcon className={css.icon} />
+      <div className={css.text}>
+        <p className={css.body} dir="auto" data-long={alarm.text.length > shortCharacters}>
+          {alarm.text || t`This message is no longer available.`}
+        </p>
+        <p>
+          <strong>{countText(count)}</strong> · <Origin alarm={alarm} />
+        </p>
+        <p className={css.detail}>
+          {isRevised(alarm) && <span className={css.badge}>{t`Alarm updated`}</span>}
+          <Countdown alarm={alarm} />
+          {alarm.grouped > 0 && <span aria-live="off"> · {groupedText(alarm.grouped)}</span>}
+        </p>
+        {isOffline && <p className={css.detail}>{t`Not connected. This alarm may have changed.`}</p>}
+        {isSoundBlocked && <SoundBlocked />}
+      </div>
+      <div className={css.actions}>
+        <AnswerButtons alarm={alarm} />
+        <GuardedButton onClick={layout.silence}>
+          {isSilenced && layout.size === 'banner' ? t`Silenced` : t`Silence for 1 min`}
+        </GuardedButton>
+        <GuardedButton
+          onClick={() => {
+            layout.reveal()
+            open(count > 1 ? paths.alarms() : messageUrl(alarm))
+          }}
+        >
+          {count > 1 ? t`View all` : t`Open message`}
+        </GuardedButton>
+      </div>
+      {count > 1 && (
+        <div className={css.previews}>
+          <span>{t`Also waiting:`}</span>
+          {previews.map(({ key, text }) => (
+            <button
+              key={key}
+              type="button"
+              dir="auto"
+              onClick={() => {
+                setChoice({ key, insteadOf: strictest.key })
+                banner.current?.focus()
+              }}
+            >
+              {shorten(text, previewCharacters, 1) || '…'}
+            </button>
+          ))}
+        </div>
+      )}
+    </div>
+  )
+}
+
+function Origin({ alarm: { senderName: sender, channelName: channel, at } }: { alarm: Alarm }) {
+  const time = shortTime(at)
+  return channel === null ? (
+    <Trans>
+      From <bdi>{sender}</bdi>, {time}
+    </Trans>
+  ) : (
+    <Trans>
+      From <bdi>{sender}</bdi> in <bdi>{channel}</bdi>, {time}
+    </Trans>
+  )
+}

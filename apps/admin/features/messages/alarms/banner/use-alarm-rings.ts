@@ -1,0 +1,50 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import { useContext, useEffect, useEffectEvent, useState } from 'react'
+import {
+  announceMessage,
+  announceUrgent,
+  closeNotifications,
+} from '../../notifications/system-notifications.ts'
+import { onSoundEnabled, playAlarm } from '../../urgent/alarm-sound.ts'
+import { useOpen } from '../../urgent/use-open.ts'
+import { useLiveOr } from '../../use-messaging.tsx'
+import { messageUrl } from '../addresses.ts'
+import { type Alarm, isRevised } from '../store/alarm.ts'
+import { AlarmsContext, useAlarms } from '../use-alarms.ts'
+
+/** All alarms share one notification and one claim on the sound. */
+const tag = 'alarms'
+/** Below the ringer's shortest gap and the node's shortest repeat interval. */
+const claimMs = 3_000
+/** Without a connection, the node's repeats do not arrive. */
+const offlineRepeatMs = 60_000
+
+export const originText = ({ channelName, senderName }: Alarm): string =>
+  channelName === null ? t`From ${{ name: senderName }}` : t`In ${{ name: channelName }}`
+
+/** Plays the sound and shows the desktop notification for each ring. @returns whether the browser blocks the sound */
+export function useAlarmRings(): boolean {
+  const store = useContext(AlarmsContext)
+  const hasWaiting = useAlarms(({ waiting }) => waiting.length > 0)
+  const isOffline = useLiveOr(false, ({ link }) => link.state !== 'live')
+  const open = useOpen()
+  const [isBlocked, setIsBlocked] = useState(false)
+  const ring = useEffectEvent((alarm: Alarm) => {
+    const url = messageUrl(alarm)
+    const title = isRevised(alarm) ? t`Alarm updated` : t`Acknowledgement requested`
+    const notification = { title, text: originText(alarm), url, onOpen: () => open(url) }
+    if (alarm.priority !== 'urgent') return void announceMessage({ ...notification, tag: alarm.channel })
+    void playAlarm(tag, claimMs).then((hasPlayed) => setIsBlocked(!hasPlayed))
+    void announceUrgent({ ...notification, tag })
+  })
+  useEffect(() => store?.onRing((alarm) => ring(alarm)), [store])
+  useEffect(() => (isBlocked ? onSoundEnabled(() => setIsBlocked(false)) : undefined), [isBlocked])
+  useEffect(() => (hasWaiting ? () => void closeNotifications(tag) : undefined), [hasWaiting])
+  useEffect(() => {
+    if (!isOffline || !hasWaiting) return
+    const timer = setInterval(() => store?.repeatUrgent(), offlineRepeatMs)
+    return () => clearInterval(timer)
+  }, [store, isOffline, hasWaiting])
+  return isBlocked
+}

@@ -1,0 +1,56 @@
+import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
+
+/** In the order of the board. */
+export const statuses = ['help', 'missing', 'answered', 'escalation', 'left'] as const
+export type Status = (typeof statuses)[number]
+
+export function statusOf({ needsHelp, viaEscalation, acknowledged, hasLeft }: AlarmRecipient): Status {
+  if (needsHelp) return 'help'
+  if (viaEscalation) return 'escalation'
+  if (acknowledged) return 'answered'
+  return hasLeft ? 'left' : 'missing'
+}
+
+export type RecipientFilter = 'all' | 'waiting' | 'acknowledged' | 'unreachable'
+
+export const filters: Record<RecipientFilter, (recipient: AlarmRecipient) => boolean> = {
+  all: () => true,
+  waiting: (each) => statusOf(each) === 'missing',
+  acknowledged: ({ acknowledged }) => acknowledged,
+  unreachable: (each) => statusOf(each) === 'missing' && each.reachable === null,
+}
+
+export interface Selection {
+  filter: RecipientFilter
+  search: string
+  /** Null: the unknown site. Undefined: all sites. */
+  site?: string | null | undefined
+}
+
+const { compare } = new Intl.Collator(undefined, { numeric: true })
+
+const compareSites = (a: { site: string | null }, b: { site: string | null }) =>
+  Number(a.site === null) - Number(b.site === null) || compare(a.site ?? '', b.site ?? '')
+
+/** The selected recipients of each status, by site and name. */
+export function byStatus(recipients: readonly AlarmRecipient[], { filter, search, site }: Selection) {
+  const wanted = search.trim().toLowerCase()
+  const selected = recipients
+    .filter((each) => filters[filter](each) && (site === undefined || each.site === site))
+    .filter((each) => `${each.displayName} ${each.person}`.toLowerCase().includes(wanted))
+    .sort((a, b) => compareSites(a, b) || compare(a.displayName, b.displayName))
+  const groups = Map.groupBy(selected, statusOf)
+  return statuses
+    .map((status) => ({ status, people: groups.get(status) ?? [] }))
+    .filter(({ people }) => people.length > 0)
+}
+
+/** The answers and expected answers of each site, the unknown site last. */
+export function siteCounts(recipients: readonly AlarmRecipient[]) {
+  return [...Map.groupBy(recipients, ({ site }) => site)]
+    .map(([site, people]) => {
+      const answered = people.filter((each) => each.acknowledged && !each.viaEscalation).length
+      return { site, answered, total: answered + people.filter(filters.waiting).length }
+    })
+    .sort(compareSites)
+}

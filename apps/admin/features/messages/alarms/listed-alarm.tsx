@@ -1,0 +1,39 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import type { ReactNode } from 'react'
+import { changeQuery } from '../../../lib/page-query.ts'
+import { messageUrl } from './addresses.ts'
+import { AlarmCard, AlarmText } from './alarm-card.tsx'
+import { shortTime } from './alarm-state.tsx'
+import css from './lists.module.css'
+import { ManageButtons } from './manage-buttons.tsx'
+import type { Alarm } from './store/alarm.ts'
+
+/** An alarm outside its conversation. */
+export function ListedAlarm({
+  alarm,
+  position,
+  children,
+}: {
+  alarm: Alarm
+  position?: number
+  children?: ReactNode
+}) {
+  const origin = (
+    <button
+      type="button"
+      className={css.origin}
+      title={t`Open message`}
+      onClick={() => changeQuery(messageUrl(alarm))}
+    >
+      <bdi>{alarm.senderName}</bdi> · <bdi>{alarm.channelName ?? t`Direct message`}</bdi> ·{' '}
+      <time>{shortTime(alarm.at)}</time>
+    </button>
+  )
+  return (
+    <AlarmCard alarm={alarm} position={position} text={<AlarmText alarm={alarm} />} origin={origin}>
+      {children}
+      <ManageButtons alarm={alarm} />
+    </AlarmCard>
+  )
+}

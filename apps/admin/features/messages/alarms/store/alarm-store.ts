@@ -1,0 +1,383 @@
+/**
+ * The alarms in the user's channels.
+ *
+ * 1. The open alarms are loaded after each connect and after joining a channel, and `alarm` frames keep them current.
+ * 2. The alarms of other messages (closed, or joined by a grouped message) are looked up by sequence, in batches.
+ * 3. A response never replaces a frame that arrived after its request.
+ */
+import type { Client } from '@holdfast/api/client'
+import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
+import type { AlarmsApi, AlarmsQuery } from '@holdfast/api/contract/alarms'
+import { limits } from '@holdfast/api/contract/limits'
+import { type Alarm, type AlarmMessage, type Answer, contentKey, isWaiting, strictestFirst } from './alarm.ts'
+import { type AnswerClient, AnswerOutbox, type UnsentAnswer } from './answer-outbox.ts'
+import { Ringer } from './ringer.ts'
+
+const retryMs = 5_000
+/** Lets the frame of a new alarm arrive first, which saves the lookup. */
+const batchMs = 150
+/** The pause between lookups, which limits the requests during an alarm storm. */
+const pauseMs = 1_000
+const closedMax = 1_000
+const lookupsMax = 5_000
+/** The open alarms that one query loads. */
+const loadedMax = 10_000
+/** With more alarms than this, the frames within `publishMs` are rendered together. */
+const stormAlarms = 50
+const publishMs = 200
+/** A smaller change of a deadline is network latency, and must not reorder the alarms. */
+const jitterMs = 2_000
+
+export interface Refusal {
+  key: string
+  error: unknown
+}
+
+export interface AlarmsState {
+  /** Newest first. */
+  all: readonly Alarm[]
+  /** The open alarms that the user has not answered, strictest first. */
+  waiting: readonly Alarm[]
+  /** The newest alarm with new requests for help. */
+  helpNotice: Alarm | undefined
+  unsent: readonly Answer[]
+  /** The latest answer that the node has refused. */
+  refusal: Refusal | null
+  isSilenced: boolean
+  isMinimized: boolean
+  /** Counts the loads of the open alarms. Frames may have been missed before each. */
+  connects: number
+}
+
+export const noAlarms: AlarmsState = {
+  all: [],
+  waiting: [],
+  helpNotice: undefined,
+  unsent: [],
+  refusal: null,
+  isSilenced: false,
+  isMinimized: false,
+  connects: 0,
+}
+
+/** An action of the user that applies to all tabs. */
+export type TabAction =
+  | { kind: 'silence' }
+  | { kind: 'dismiss-refusal' }
+  | { kind: 'dismiss-help'; key: string }
+  | { kind: 'answer'; answer: UnsentAnswer }
+
+interface AlarmStoreOptions {
+  client: AnswerClient & Pick<Client, 'channels'>
+  list: (query: Partial<AlarmsQuery>) => ReturnType<AlarmsApi['list']>
+}
+
+export class AlarmStore {
+  readonly answers: AnswerOutbox
+  tellOtherTabs: ((action: TabAction) => void) | undefined
+  readonly #o: AlarmStoreOptions
+  readonly #listeners = new Set<() => void>()
+  readonly #ringListeners = new Set<(alarm: Alarm) => void>()
+  readonly #alarms = new Map<string, Alarm>()
+  /** By alarm key: the value of `#changes` at its last frame. */
+  readonly #changedAt = new Map<string, number>()
+  /** By "channel sequence": the key of the message's alarm, or null if it has none. */
+  readonly #lookedUp = new Map<string, string | null>()
+  readonly #wanted = new Map<string, AlarmMessage & { seq: number }>()
+  readonly #ringer = new Ringer({
+    waiting: () => this.#waiting(),
+    changed: () => this.#publish(),
+    ring: (alarm) => {
+      for (const listener of this.#ringListeners) listener(alarm)
+    },
+  })
+  /** The channels whose open alarms were requested; null before the first connect. */
+  #loadedChannels: Set<string> | null = null
+  #isRestored = false
+  #refusal: Refusal | null = null
+  #publishing: ReturnType<typeof setTimeout> | undefined
+  #changes = 0
+  #connects = 0
+  #lookup: ReturnType<typeof setTimeout> | undefined
+  #retry: ReturnType<typeof setTimeout> | undefined
+  #isStopped = false
+  #state = noAlarms
+
+  constructor(options: AlarmStoreOptions) {
+    this.#o = options
+    this.answers = new AnswerOutbox(options.client, {
+      queued: ({ alarm }) => {
+        if (this.#refusal?.key === alarmId(alarm)) this.#refusal = null
+        this.#update(alarmId(alarm))
+      },
+      sent: ({ alarm, shown }) =>
+        this.#update(alarmId(alarm), this.of(alarm)?.revision === shown ? { mine: 'acknowledged' } : {}),
+      refused: ({ alarm }, error) => {
+        this.#refusal = { key: alarmId(alarm), error }
+        this.#update(alarmId(alarm))
+        this.#reloadAfter(batchMs)
+      },
+    })
+  }
+
+  get state(): AlarmsState {
+    return this.#state
+  }
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** Reports each ring; returns the function that ends this. */
+  onRing(listener: (alarm: Alarm) => void): () => void {
+    this.#ringListeners.add(listener)
+    return () => this.#ringListeners.delete(listener)
+  }
+
+  /** Follows the connection; returns the function that stops it. */
+  start(): () => void {
+    const { client } = this.#o
+    const endings = [
+      client.on('state', ({ state }) => {
+        if (state === 'live' || state === 'read-only') void this.#loadOpen()
+      }),
+      client.on('alarm', ({ alarm, ring }) => {
+        this.#changedAt.set(alarmId(alarm), ++this.#changes)
+        this.#put(alarm, ring === true)
+        this.#publishSoon()
+      }),
+      // A grouped message causes no frame, but changes its alarm's count.
+      client.on('entry', (entry) => {
+        if (entry.kind === 'text' && entry.data?.ack) this.lookUp(entry)
+      }),
+      client.on('channel', () => {
+        const loaded = this.#loadedChannels
+        for (const id of loaded ?? []) if (!client.channels.has(id)) loaded?.delete(id)
+        if (loaded !== null && loaded.size < client.channels.size) this.#reloadAfter(batchMs)
+        this.#publishSoon()
+      }),
+    ]
+    return () => {
+      this.#isStopped = true
+      clearTimeout(this.#lookup)
+      clearTimeout(this.#retry)
+      clearTimeout(this.#publishing)
+      this.#ringer.stop()
+      for (const end of endings) end()
+    }
+  }
+
+  /** The alarm that a message has opened or joined, if it is known. */
+  of(message: AlarmMessage): Alarm | undefined {
+    return this.#alarms.get(alarmId(message)) ?? this.#alarms.get(this.#lookedUp.get(placeOf(message)) ?? '')
+  }
+
+  /** Asks the node for the alarm of a stored message, unless it is known. */
+  lookUp({ channel, from, id, seq }: AlarmMessage): void {
+    if (!seq) return
+    const message = { channel, from, id, seq }
+    if (this.of(message) || this.#lookedUp.has(placeOf(message)) || this.#wanted.size >= lookupsMax) return
+    this.#wanted.set(placeOf(message), message)
+    this.#lookup ??= setTimeout(() => void this.#lookUpBatch(), batchMs)
+  }
+
+  /** Loads alarms into the store. */
+  async load(query: Partial<AlarmsQuery>): ReturnType<AlarmsApi['list']> {
+    const since = this.#changes
+    const page = await this.#o.list(query)
+    const now = performance.now()
+    for (const { forSeq, ...view } of page.alarms) {
+      const key = alarmId(view)
+      if (forSeq !== undefined) this.#lookedUp.set(placeOf({ channel: view.channel, seq: forSeq }), key)
+      if ((this.#changedAt.get(key) ?? 0) <= since) this.#put(view, false, now)
+    }
+    this.#publish()
+    return page
+  }
+
+  /** Shows the browser's stored alarms until the node lists its own. */
+  restore(views: readonly AlarmView[]): void {
+    if (this.#connects > 0 || this.#isRestored || this.#isStopped) return
+    this.#isRestored = true
+    for (const view of views) if (!this.#alarms.has(alarmId(view))) this.#put(view, false)
+    this.#publish()
+  }
+
+  /** Applies an action in this tab and the others. */
+  perform(action: TabAction): void {
+    this.apply(action)
+    this.tellOtherTabs?.(action)
+  }
+
+  apply(action: TabAction): void {
+    if (action.kind === 'silence') this.#ringer.silence()
+    else if (action.kind === 'answer') this.answers.adopt(action.answer)
+    else if (action.kind === 'dismiss-help') this.#update(action.key, { newHelpRequests: 0 })
+    else {
+      this.#refusal = null
+      this.#publish()
+    }
+  }
+
+  repeatUrgent(): void {
+    const [strictest] = this.#state.waiting
+    if (strictest?.priority === 'urgent') this.#ringer.repeat(strictest)
+    this.#publish()
+  }
+
+  #unsentFor(view: AlarmView): Answer | null {
+    const unsent = this.answers.unsent.get(alarmId(view))
+    return unsent !== undefined && unsent.shown === view.revision ? unsent.answer : null
+  }
+
+  #update(key: string, change: Partial<Alarm> = {}): void {
+    const known = this.#alarms.get(key)
+    if (known) this.#alarms.set(key, { ...known, ...change, unsent: this.#unsentFor(known) })
+    this.#publishSoon()
+  }
+
+  #put(view: AlarmView, isRing: boolean, now = performance.now()): void {
+    const key = alarmId(view)
+    const known = this.#alarms.get(key)
+    const dueAt = now + view.remainingMs
+    const help = othersNeedingHelp(view)
+    const moreHelp = Math.max(0, help - (known ? othersNeedingHelp(known) : 0))
+    const alarm: Alarm = {
+      ...view,
+      key,
+      dueAt: known && Math.abs(known.dueAt - dueAt) < jitterMs ? known.dueAt : dueAt,
+      askedAt: known?.askedAt ?? now,
+      unsent: this.#unsentFor(view),
+      newHelpRequests: Math.min(help, (known?.newHelpRequests ?? 0) + moreHelp),
+    }
+    this.#alarms.set(key, alarm)
+    if (!isWaiting(alarm) || this.#o.client.channels.get(alarm.channel)?.archived) return
+    if (known === undefined || !isWaiting(known) || contentKey(known) !== contentKey(alarm)) {
+      alarm.askedAt = now
+      // Below urgent, the user's notification rules apply, so the sound is left to the message or the node's ring.
+      this.#ringer.asked(alarm, isRing || alarm.priority === 'urgent')
+    } else if (isRing) this.#ringer.repeat(alarm)
+  }
+
+  #reloadAfter(ms: number): void {
+    clearTimeout(this.#retry)
+    if (!this.#isStopped) this.#retry = setTimeout(() => void this.#loadOpen(), ms)
+  }
+
+  /** Adds the keys of all pages to `keys`. `shifted`: an alarm closed between 2 pages, so another may have been skipped. */
+  async #loadPages(
+    query: Partial<AlarmsQuery>,
+    keys: Set<string>,
+  ): Promise<'complete' | 'shifted' | 'truncated'> {
+    let [offset, previousTotal, hasShifted] = [0, 0, false]
+    while (offset < loadedMax && !this.#isStopped) {
+      const { alarms, total = 0 } = await this.load({ ...query, offset })
+      for (const alarm of alarms) keys.add(alarmId(alarm))
+      hasShifted ||= total < previousTotal
+      previousTotal = total
+      offset += alarms.length
+      if (offset >= total || alarms.length === 0) return hasShifted ? 'shifted' : 'complete'
+    }
+    return 'truncated'
+  }
+
+  async #loadOpen(): Promise<void> {
+    clearTimeout(this.#retry)
+    const since = this.#changes
+    const open = new Set<string>()
+    const channels = new Set(this.#o.client.channels.keys())
+    this.#loadedChannels = channels
+    try {
+      let result = await this.#loadPages({ state: 'open' }, open)
+      if (result === 'truncated') result = await this.#loadPages({ state: 'open', waiting: true }, open)
+      // A later load may include further channels.
+      if (this.#loadedChannels !== channels) return
+      if (result === 'shifted') return this.#reloadAfter(retryMs)
+      // These have closed meanwhile. A message on the screen looks its alarm up again.
+      for (const [key, { closed }] of this.#alarms)
+        if (closed === null && !open.has(key) && (this.#changedAt.get(key) ?? 0) <= since) this.#forget(key)
+      for (const [place, key] of this.#lookedUp)
+        if (!this.#alarms.has(key ?? '')) this.#lookedUp.delete(place)
+      this.#connects += 1
+      this.#publish()
+    } catch {
+      this.#reloadAfter(retryMs)
+    }
+  }
+
+  /** One request for each channel, with its newest wanted messages. */
+  async #lookUpBatch(): Promise<void> {
+    for (const [place, message] of this.#wanted) if (this.of(message)) this.#wanted.delete(place)
+    this.#lookup = this.#wanted.size === 0 || this.#isStopped ? undefined : this.#lookup
+    if (this.#lookup === undefined) return
+    let waitMs = pauseMs
+    for (const [channel, wanted] of Map.groupBy(this.#wanted.values(), (message) => message.channel)) {
+      const batch = wanted.slice(-limits.pageEntries)
+      try {
+        if (this.#o.client.channels.has(channel))
+          await this.load({ channel, state: 'all', seqs: batch.map(({ seq }) => seq) })
+        for (const place of batch.map(placeOf)) {
+          this.#wanted.delete(place)
+          if (!this.#lookedUp.has(place)) this.#lookedUp.set(place, null)
+        }
+      } catch {
+        waitMs = retryMs
+      }
+    }
+    for (const oldest of this.#lookedUp.keys()) {
+      if (this.#lookedUp.size <= lookupsMax) break
+      this.#lookedUp.delete(oldest)
+    }
+    if (!this.#isStopped) this.#lookup = setTimeout(() => void this.#lookUpBatch(), waitMs)
+  }
+
+  #forget(key: string): void {
+    this.#alarms.delete(key)
+    this.#changedAt.delete(key)
+  }
+
+  #visible(): Alarm[] {
+    // The client knows no channels before it has connected.
+    const showsStored = this.#isRestored && this.#loadedChannels === null
+    return [...this.#alarms.values()].filter(
+      ({ channel }) => showsStored || this.#o.client.channels.has(channel),
+    )
+  }
+
+  #waiting(): Alarm[] {
+    const { channels } = this.#o.client
+    return strictestFirst(
+      this.#visible().filter((alarm) => isWaiting(alarm) && !channels.get(alarm.channel)?.archived),
+    )
+  }
+
+  #publishSoon(): void {
+    if (this.#state.all.length <= stormAlarms) this.#publish()
+    else this.#publishing ??= setTimeout(() => this.#publish(), publishMs)
+  }
+
+  #publish(): void {
+    clearTimeout(this.#publishing)
+    this.#publishing = undefined
+    const closed = [...this.#alarms.values()].filter((alarm) => alarm.closed !== null)
+    for (const { key } of closed.slice(0, -closedMax)) this.#forget(key)
+    const all = this.#visible().sort((a, b) => b.at - a.at || b.seq - a.seq)
+    this.#state = {
+      all,
+      waiting: this.#waiting(),
+      helpNotice: all.find(({ newHelpRequests }) => newHelpRequests > 0),
+      unsent: Array.from(this.answers.unsent.values(), ({ answer }) => answer),
+      refusal: this.#refusal,
+      isSilenced: this.#ringer.isSilenced,
+      isMinimized: this.#ringer.isMinimized,
+      connects: this.#connects,
+    }
+    for (const listener of this.#listeners) listener()
+  }
+}
+
+const othersNeedingHelp = ({ canManage, closed, helpRequests = 0, needsHelp }: AlarmView): number =>
+  canManage && closed === null ? Math.max(0, helpRequests - (needsHelp ? 1 : 0)) : 0
+
+const placeOf = ({ channel, seq }: Pick<AlarmMessage, 'channel' | 'seq'>) => `${channel} ${seq}`

@@ -1,0 +1,92 @@
+import type { Alarm } from './alarm.ts'
+
+export const silenceMs = 60_000
+/** New alarms within the gap share 1 ring at its end. The gap doubles while they keep arriving. */
+const gap = { minMs: 4_000, maxMs: 32_000 }
+
+interface RingerOptions {
+  /** Strictest first. */
+  waiting(): readonly Alarm[]
+  ring(alarm: Alarm): void
+  changed(): void
+}
+
+/** Decides when this tab rings: it groups the rings of a storm and keeps the user's silence. */
+export class Ringer {
+  /** From a silence until the next ring or new alarm, a phone shows a bar instead of the full screen. */
+  isMinimized = false
+  readonly #o: RingerOptions
+  /** Keys of the alarms whose ring was deferred. */
+  readonly #deferred = new Set<string>()
+  #gap: ReturnType<typeof setTimeout> | undefined
+  #silence: ReturnType<typeof setTimeout> | undefined
+
+  constructor(options: RingerOptions) {
+    this.#o = options
+  }
+
+  get isSilenced(): boolean {
+    return this.#silence !== undefined
+  }
+
+  /** An alarm is new, revised or reopened. */
+  asked(alarm: Alarm, rings: boolean): void {
+    this.#endSilence()
+    this.isMinimized = false
+    if (!rings) return
+    if (this.#gap !== undefined) this.#deferred.add(alarm.key)
+    else {
+      this.#ring(alarm)
+      if (alarm.priority === 'urgent') this.#startGap(gap.minMs)
+    }
+  }
+
+  /** The node has already grouped repeats and reminders. */
+  repeat(alarm: Alarm): void {
+    if (this.isSilenced) this.#deferred.add(alarm.key)
+    else this.#ring(alarm)
+  }
+
+  silence(): void {
+    this.stop()
+    this.isMinimized = true
+    for (const { key, priority } of this.#o.waiting()) if (priority === 'urgent') this.#deferred.add(key)
+    this.#silence = setTimeout(() => {
+      this.#endSilence()
+      this.#ringDeferred()
+    }, silenceMs)
+    this.#o.changed()
+  }
+
+  stop(): void {
+    this.#endSilence()
+    clearTimeout(this.#gap)
+    this.#gap = undefined
+  }
+
+  #endSilence(): void {
+    clearTimeout(this.#silence)
+    this.#silence = undefined
+  }
+
+  #startGap(ms: number): void {
+    this.#gap = setTimeout(() => {
+      this.#gap = undefined
+      if (this.#ringDeferred()?.priority === 'urgent') this.#startGap(Math.min(ms * 2, gap.maxMs))
+    }, ms)
+  }
+
+  #ringDeferred(): Alarm | undefined {
+    const alarm = this.#o.waiting().find(({ key }) => this.#deferred.has(key))
+    this.#deferred.clear()
+    if (alarm) this.#ring(alarm)
+    this.#o.changed()
+    return alarm
+  }
+
+  #ring(alarm: Alarm): void {
+    if (alarm.priority === 'urgent') this.#deferred.clear()
+    this.isMinimized = false
+    this.#o.ring(alarm)
+  }
+}

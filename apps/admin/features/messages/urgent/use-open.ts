@@ -1,0 +1,18 @@
+'use client'
+import { useRouter } from 'next/navigation'
+import { closeOverlays } from '../../../components/overlays.ts'
+import { confirmLeave } from '../../../components/unsaved-changes.ts'
+import { changeQuery } from '../../../lib/page-query.ts'
+import { paths } from '../../../lib/paths.ts'
+
+/** Opens an address of the chat from a banner or notification. Within the chat, this needs no connection. */
+export function useOpen() {
+  const router = useRouter()
+  return (url: string, onOpen?: () => void) =>
+    confirmLeave(() => {
+      closeOverlays()
+      onOpen?.()
+      if (window.location.pathname === paths.messages()) changeQuery(url)
+      else router.push(url)
+    })
+}
