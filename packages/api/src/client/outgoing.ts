@@ -28,7 +28,7 @@ export function messageFrame(
     ...(typeof reply === 'object' && { queued: { from: reply.from, id: reply.id } }),
     ...(files === undefined ? {} : { files: [...files] }),
     ...(format && { format }),
-    ...(ack && { ack: { withinMs: ack.withinMs, from: ack.from } }),
+    ...(ack && { ack: { withinMs: ack.withinMs, from: ack.from, ...(ack.rollCall && { rollCall: true }) } }),
     ...(alarmKey === undefined ? {} : { alarmKey }),
     ...(allClear && { allClear }),
   }
