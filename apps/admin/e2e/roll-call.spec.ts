@@ -72,6 +72,7 @@ test('an offline answer survives its tab, and covers only the displayed text', a
     return tab
   }
   const answerOffline = async (online: Page, shown: string) => {
+    await expect(banner(online)).toContainText(shown)
     await expect.poll(() => stored(online)).toMatch(new RegExp(`${shown}.*"conversations"`))
     await online.close()
     const tab = await openTab({ isOffline: true })
