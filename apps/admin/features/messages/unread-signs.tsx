@@ -68,12 +68,12 @@ export function NewsSignal() {
   useEffect(() => () => setAppBadge(0), [])
   useEffect(() => (isWatched ? announceFocus() : undefined), [isWatched])
   const announce = useEffectEvent((message: NewMessage) => {
-    const { channel, seq, isMention, isHighPriority } = message
+    const { channel, seq, target, isMention, isHighPriority } = message
     // A queued message has no read receipt that would tell that it is on the screen.
     const isOpen = isAtMessages && new URLSearchParams(window.location.search).get('id') === channel.id
     if (seq === null && isOpen && isWatched) return
     const { title, text } = newsText(message)
-    const url = seq === null ? paths.messages(channel.id) : paths.message(channel.id, seq)
+    const url = seq === null ? paths.messages(channel.id) : paths.message(channel.id, target ?? seq)
     const onOpen = () => confirmLeave(() => router.push(url))
     void announceMessage({ title, text, tag: channel.id, url, onOpen })
     const isImportant = channel.kind === 'direct' || isMention || isHighPriority

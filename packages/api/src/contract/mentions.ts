@@ -13,7 +13,19 @@ export interface Mentions {
   channel?: true
   /** The ID behind each name in the text, for highlighting. */
   names?: Record<string, string>
+  /** ID of the person whose message this one answers. Never a program. */
+  repliedTo?: string
+  /** For each person ID, group ID or `channel` that an edit has added: the client ID of that edit. */
+  added?: Record<string, string>
 }
+
+/** The IDs of the people and groups that are addressed, and `channel`. */
+export const mentionTargets = ({ people = [], groups = [], channel, repliedTo }: Mentions = {}): string[] => [
+  ...people,
+  ...groups,
+  ...(channel ? [channelMention] : []),
+  ...(repliedTo ? [repliedTo] : []),
+]
 
 /** A user with the IDs of their groups, such as `client.person`. */
 export interface MentionedUser {
@@ -21,7 +33,7 @@ export interface MentionedUser {
   groups?: readonly string[] | undefined
 }
 
-/** Whether a stored or queued message of somebody else mentions the user: directly, by group or by `@channel`. */
+/** Whether a stored or queued message of somebody else mentions the user: directly, by group, by `@channel` or as a reply. */
 export function mentionsUser(
   entry: { from: string; kind: string; data?: { mentions?: Mentions } | undefined },
   user: MentionedUser | null | undefined,
@@ -30,9 +42,23 @@ export function mentionsUser(
   if (!mentions || !user || entry.kind !== 'text' || entry.from === user.id) return false
   return (
     mentions.channel === true ||
+    mentions.repliedTo === user.id ||
     (mentions.people?.includes(user.id) ?? false) ||
     (mentions.groups?.some((id) => user.groups?.includes(id)) ?? false)
   )
+}
+
+/** Whether this entry is the first of its message to mention the user: the message itself, or the edit that added the mention. */
+export function addsMention(
+  entry: Parameters<typeof mentionsUser>[0] & { id: string },
+  user: MentionedUser,
+): boolean {
+  const { added, ...mentions } = entry.data?.mentions ?? {}
+  if (added === undefined || entry.from === user.id) return mentionsUser(entry, user)
+  const edits = mentionTargets(mentions)
+    .filter((id) => id === channelMention || id === user.id || user.groups?.includes(id))
+    .map((id) => added[id])
+  return edits.includes(undefined) ? entry.kind === 'text' : entry.kind === 'edit' && edits.includes(entry.id)
 }
 
 export interface FoundMention<Target> {

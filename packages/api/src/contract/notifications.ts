@@ -10,6 +10,7 @@ export interface Recipient {
   level?: NotifyLevel | undefined
   /** Whether the channel is a one-to-one conversation, where every message counts as a mention. */
   isDirect: boolean
+  /** Of an edit: whether it adds the mention (`addsMention`). */
   isMentioned: boolean
   quietHours?: QuietHours | null | undefined
 }
@@ -21,12 +22,13 @@ export function notifies(
     from: string
     priority?: Priority | undefined
     deleted?: true
-    data?: Pick<MessageData, 'imported'> | undefined
+    data?: Pick<MessageData, 'imported' | 'repeats'> | undefined
   },
   { personId, level = 'all', isDirect, isMentioned, quietHours }: Recipient,
   now: number,
 ): boolean {
-  if (isChange(entry.kind) || entry.deleted || entry.data?.imported || entry.from === personId) return false
+  if (entry.kind === 'edit' ? !isMentioned : isChange(entry.kind) || entry.data?.repeats) return false
+  if (entry.deleted || entry.data?.imported || entry.from === personId) return false
   if (entry.priority === 'urgent') return true
   if (level === 'none' || (level === 'mentions' && !isDirect && !isMentioned)) return false
   return !quietHours || !isQuiet(quietHours, now)

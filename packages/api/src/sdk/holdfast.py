@@ -438,7 +438,7 @@ def _strange(answer):
 
 def _mentions(entry, me, groups):
     named = entry.get("data", {}).get("mentions", {})
-    is_addressed = named.get("channel", False) or me in named.get("people", []) or any(id in groups for id in named.get("groups", []))
+    is_addressed = named.get("channel", False) or named.get("repliedTo") == me or me in named.get("people", []) or any(id in groups for id in named.get("groups", []))
     return is_addressed and entry["kind"] == "text" and entry["from"] != me
 
 

@@ -62,3 +62,16 @@ test('a queued message is announced when it is written, and not again after a re
   receive({ id: 'older', seq: 1 }, { id: 'new', seq: 2 })
   expect(settled()).toEqual([])
 })
+
+test('a reply and the edit that adds a mention are announced; a later edit and a repeat are not', () => {
+  const { receive, settled } = watching({ notify: 'mentions' })
+  receive({ seq: 1, data: { mentions: { repliedTo: 'anna' } } })
+  expect(settled()).toEqual([1])
+  const edit = { kind: 'edit', data: { mentions: { groups: ['crew'], added: { crew: 'e1' } } } }
+  receive(
+    { ...edit, seq: 2, id: 'e1' },
+    { ...edit, seq: 3, id: 'e2' },
+    { seq: 4, data: { ...mention.data, repeats: true } },
+  )
+  expect(settled()).toEqual([2])
+})

@@ -1,6 +1,6 @@
 /** Decides which incoming messages are announced. Urgent ones are left to `UrgentAlert`. */
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
-import { mentionsUser } from '@holdfast/api/contract/mentions'
+import { addsMention } from '@holdfast/api/contract/mentions'
 import { notifies } from '@holdfast/api/contract/notifications'
 import type { LiveState, WaitingMessage } from '../live-state.ts'
 import { isOneToOne, preferencesOf } from '../preferences/preferences.ts'
@@ -14,6 +14,8 @@ export interface NewMessage {
   channel: ChannelState
   /** Null while it is queued at an edge node. */
   seq: number | null
+  /** Of an edit: the sequence of its message. */
+  target?: number | undefined
   isMention: boolean
   isHighPriority: boolean
 }
@@ -39,7 +41,7 @@ export function watchNewMessages(source: MessageSource, announce: (message: NewM
     const channel = state.channels.get(entry.channel)
     const key = `${entry.from} ${entry.id}`
     if (queued.has(key) || 'refused' in entry || entry.priority === 'urgent' || !channel || !me) return
-    const isMention = mentionsUser(entry, me)
+    const isMention = addsMention(entry, me)
     const level = preferencesOf(state, channel.id).notify
     const isDirect = isOneToOne(channel)
     if (
@@ -53,10 +55,11 @@ export function watchNewMessages(source: MessageSource, announce: (message: NewM
       // An edge node repeats its whole queue to each new connection.
       if (state.link.state !== 'live') return
     }
+    const target = entry.kind === 'edit' ? entry.target : undefined
     const earlier = due.get(channel.id)
     if (earlier === undefined) setTimeout(settle, settleMs, channel.id)
     if (isMention || !earlier?.isMention)
-      due.set(channel.id, { seq, isMention, isHighPriority: entry.priority === 'high' })
+      due.set(channel.id, { seq, target, isMention, isHighPriority: entry.priority === 'high' })
   })
   return () => {
     stop()

@@ -59,6 +59,7 @@ export class AlarmReach {
       isDirect: channel?.kind === 'direct' && !isDirectGroup(channel),
       isMentioned: mentionsUser(entry, { id: personId, groups: directory.groupIdsOf(personId) }),
     }
-    return notifies(entry, recipient, clock.now())
+    // An open alarm rings even if its text is that of an edited repeat.
+    return notifies({ ...entry, data: undefined }, recipient, clock.now())
   }
 }

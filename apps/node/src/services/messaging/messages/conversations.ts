@@ -48,7 +48,7 @@ import {
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { MarkCollector } from './mark-collector.ts'
-import { withMessageData } from './message-data.ts'
+import { type Target, withMessageData } from './message-data.ts'
 
 /** A participant, for as long as their connection lasts; each protocol keeps its own. */
 export interface Participant {
@@ -353,11 +353,21 @@ export class Conversations {
       : null
   }
 
+  /** Of a message that is still queued at this site, only the sender is known. */
+  private targetOf({ name, channelNo, target, queued }: Operation): Target | undefined {
+    if (name !== 'send' && name !== 'edit') return undefined
+    if (queued === undefined)
+      return target === null ? undefined : this.target.get(messageKey(channelNo, target))
+    const sender = this.options.directory.people.get(queued.from)?.no ?? 0
+    const row = this.sent.get(sender, queued.id, kindNumber('text')) as { key: number } | undefined
+    return row === undefined ? { sender, data: null } : this.target.get(row.key)
+  }
+
   private propose(by: Participant, operation: Operation, settled: Settled): void {
     const refusal = this.options.refusal()
     if (refusal) throw refusal
     const { budgets, audience, log, directory } = this.options
-    const command = operationText(withMessageData(directory, operation))
+    const command = operationText(withMessageData(directory, operation, this.targetOf(operation)))
     budgets.spend('storedBytes', by.personId, command.length)
     const recipients = ruleOf(operation.name).isPrivate ? 1 : audience(operation.channelNo)
     budgets.spend('frames', by.personId, (command.length * recipients) / bytesPerFrame)

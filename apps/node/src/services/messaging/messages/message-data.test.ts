@@ -50,7 +50,7 @@ test('a forward mentions people only in its comment, also after an edit', () => 
     text: '@channel\n\n@cara @ops',
   })
   for (const name of ['send', 'edit'] as const)
-    expect(withMessageData(core.machine.directory, { ...send(body), name }).data).toEqual({
+    expect(withMessageData(core.machine.directory, { ...send(body), name }).data).toMatchObject({
       mentions: { people: [idOf('p', 3)], names: { ben: idOf('p', 3) } },
     })
 })

@@ -1,19 +1,58 @@
 /** Completes the `data` of a message or an edit before it is proposed. */
 import { ownText } from '@holdfast/api/contract/forwarding'
 import { limits } from '@holdfast/api/contract/limits'
-import { channelMention, findMentions, type Mentions } from '@holdfast/api/contract/mentions'
+import { channelMention, findMentions, type Mentions, mentionTargets } from '@holdfast/api/contract/mentions'
 import { carriesMessageData } from '@holdfast/api/contract/operations'
 import type { Directory } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import type { Operation } from '../../../state/operations/codec.ts'
+import type { TargetRow } from '../../../state/operations/target.ts'
+
+/** The message that an operation answers or edits. */
+export type Target = Pick<TargetRow, 'sender' | 'data'>
 
 /** Adds the mentions. While a core node runs an older version, it drops all data instead, so that the text is still sent. */
-export function withMessageData(directory: Directory, operation: Operation): Operation {
+export function withMessageData(directory: Directory, operation: Operation, target?: Target): Operation {
   const { name, body, data } = operation
-  if ((data === undefined && !body.includes('@')) || !carriesMessageData(name)) return operation
+  if ((data === undefined && target === undefined && !body.includes('@')) || !carriesMessageData(name))
+    return operation
   if (!coreSupports(directory, 'messageData')) return { ...operation, data: undefined }
-  const mentions = resolveMentions(directory, operation)
+  const named = resolveMentions(directory, operation)
+  const mentions =
+    name === 'edit' ? afterEdit(named, operation, target) : withReply(named, directory, operation, target)
   return mentions === undefined ? operation : { ...operation, data: { ...data, mentions } }
+}
+
+/** A program is left out, because 2 programs that answer mentions would answer each other forever. */
+function withReply(
+  named: Mentions | undefined,
+  directory: Directory,
+  { personNo }: Operation,
+  target?: Target,
+): Mentions | undefined {
+  const author = directory.peopleByNo.get(target?.sender ?? 0)
+  return author?.kind === 'person' && author.no !== personNo ? { ...named, repliedTo: author.id } : named
+}
+
+/** Records the edit that added each mention, so that it notifies once, even if further edits follow before a pager reconnects. */
+function afterEdit(
+  named: Mentions | undefined,
+  { clientId }: Operation,
+  target?: Target,
+): Mentions | undefined {
+  const previous: Mentions = JSON.parse(target?.data ?? '{}').mentions ?? {}
+  const known = new Set(mentionTargets(previous))
+  const added = mentionTargets(named).flatMap((id) => {
+    const edit = known.has(id) ? previous.added?.[id] : clientId
+    return edit === undefined ? [] : [[id, edit]]
+  })
+  const { repliedTo } = previous
+  if (named === undefined && repliedTo === undefined) return undefined
+  return {
+    ...named,
+    ...(repliedTo && { repliedTo }),
+    ...(added.length > 0 && { added: Object.fromEntries(added) }),
+  }
 }
 
 /** A group is stored by its ID, so the size of a message does not depend on the number of people that it addresses. */
