@@ -12,11 +12,15 @@ const addresses = 40
 const heard: Heard[] = []
 
 /** Takes what one connection receives. */
-function listener(): (chunk: string) => void {
+function listener(isPager = false): (chunk: string) => void {
   const reader = new NumberReader()
+  let last = -1
   return (chunk) => {
     const now = micros()
     for (const n of reader.read(chunk)) {
+      // The notice of an alarm's end repeats its text.
+      if (isPager && n === last) continue
+      last = n
       const known = heard[n]
       if (known === undefined) heard[n] = { count: 1, lastAt: now }
       else {
@@ -60,7 +64,7 @@ function subscribe(port: number, { name, secret, topic }: Listener, localAddress
     const greet = (bytes: Buffer) => {
       if (/^HTTP\/1\.1 [^2]/.test(bytes.toString('latin1'))) reject(new Error(bytes.toString()))
       if (!bytes.includes('"event":"open"')) return
-      const received = listener()
+      const received = listener(true)
       socket.off('data', greet).on('data', (later: Buffer) => received(later.toString('latin1')))
       resolve()
     }

@@ -22,7 +22,7 @@ export interface NtfyEvent {
   priority?: number
   sequence_id?: string
   click?: string
-  actions?: { url: string; method: string; headers: Record<string, string> }[]
+  actions?: { label: string; url: string; method: string; headers: Record<string, string> }[]
 }
 
 export interface Credential {
@@ -38,12 +38,26 @@ export const basic = (user: string, password: string) => ({
 export const parseEvents = (lines: string): NtfyEvent[] =>
   lines.split('\n').flatMap((line) => (line === '' ? [] : JSON.parse(line)))
 
+/** The notifications that these events leave on a phone. */
+export function visibleAfter(events: readonly NtfyEvent[]): NtfyEvent[] {
+  const visible = new Map<string | undefined, NtfyEvent>()
+  for (const each of events)
+    if (each.event === 'message') visible.set(each.sequence_id, each)
+    else visible.delete(each.sequence_id)
+  return [...visible.values()]
+}
+
 export class EventLog {
   readonly events: NtfyEvent[] = []
   isClosed = false
 
   get messages(): NtfyEvent[] {
     return this.events.filter(({ event }) => event === 'message')
+  }
+
+  /** The messages that make a sound, without the welcome. */
+  get rings(): NtfyEvent[] {
+    return this.messages.filter(({ title, priority = 3 }) => priority >= 3 && title !== 'Holdfast')
   }
 
   until(wanted: string | ((event: NtfyEvent) => boolean)): Promise<NtfyEvent> {

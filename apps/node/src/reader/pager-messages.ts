@@ -1,6 +1,6 @@
 /** Reads the messages that may ring a user's pager: urgent messages, alarms, direct messages and mentions. */
 
-import { mentionsUser } from '@holdfast/api/contract/mentions'
+import { addsMention } from '@holdfast/api/contract/mentions'
 import { priorities } from '@holdfast/api/contract/names'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
@@ -10,12 +10,15 @@ import type { PagerMessagesQuestion } from './protocol.ts'
 
 /** The newest entries that are examined in each channel. */
 const scannedEntries = 50_000
+/** The same with `until`: in all channels together, and at least in each. */
+const scannedEarlier = { total: 10_000, perChannel: 200 } as const
 /** A pager shows less than this, even after Markdown is removed. */
 const bodyLength = 8192
 
 const urgent = priorities.indexOf('urgent')
 
-interface Candidate extends Row<'message', 'key' | 'at' | 'priority' | 'data'> {
+interface Candidate extends Row<'message', 'key' | 'at' | 'priority' | 'data' | 'kind'> {
+  id: string
   from: string
 }
 
@@ -29,9 +32,11 @@ export class PagerMessages {
       'SELECT key, at FROM message WHERE key > ? AND key <= ? ORDER BY key DESC LIMIT 1',
     )
     this.#candidates = db.prepare(
-      `SELECT m.key, m.at, m.priority, m.data, p.id AS "from" FROM message m CROSS JOIN person p ON p.no = m.sender
-       WHERE m.key > ? AND m.key <= ? AND m.kind = 0 AND m.body <> ''
-         AND (? OR m.priority = ${urgent} OR instr(m.data, '"mentions":') > 0 OR instr(m.data, '"ack":') > 0)
+      `SELECT m.key, m.at, m.priority, m.kind, m.clientId AS id, coalesce(t.data, m.data) AS data, p.id AS "from"
+       FROM message m LEFT JOIN message t ON m.kind = 1 AND t.key = m.key - m.key % 4294967296 + m.target
+         CROSS JOIN person p ON p.no = m.sender
+       WHERE m.key > ? AND m.key <= ? AND (m.kind = 1 OR (m.kind = 0 AND m.body <> ''
+         AND (? OR m.priority = ${urgent} OR instr(m.data, '"mentions":') > 0 OR instr(m.data, '"ack":') > 0)))
        ORDER BY m.key DESC`,
     )
     this.#entry = db.prepare(
@@ -39,39 +44,65 @@ export class PagerMessages {
     )
   }
 
-  /** @returns the JSON texts of the newest `limit` messages, oldest first */
-  read({ user, channels, from, limit }: PagerMessagesQuestion): string[] {
+  /** @returns JSON texts, oldest first: the newest `limit` of each class, so that chat cannot displace urgent messages */
+  read({ user, channels, from, until, limit }: PagerMessagesQuestion): string[] {
+    const scan =
+      until === undefined
+        ? scannedEntries
+        : Math.max(scannedEarlier.perChannel, Math.floor(scannedEarlier.total / channels.length))
     const found = channels.flatMap(({ id, channelNo, after, isDirect }) => {
-      const own: { id: string; key: number; at: number }[] = []
-      const range = this.#range(messageKey(channelNo, after), messageKey(channelNo + 1, 0) - 1, from)
-      if (range === null) return own
-      for (const row of this.#candidates.iterate(...range, Number(isDirect))) {
-        const data = row.data === null ? undefined : JSON.parse(row.data)
-        const isForAll = isDirect || row.priority === urgent || data?.ack !== undefined
-        if (row.from === user.id || !(isForAll || mentionsUser({ ...row, kind: 'text', data }, user)))
-          continue
-        if (own.push({ id, key: row.key, at: row.at }) === limit) break
+      const own: { id: string; key: number; at: number; type: PageClass }[] = []
+      const low = messageKey(channelNo, after)
+      const head = this.#newestUpTo.get(low, messageKey(channelNo + 1, 0) - 1)
+      if (head === undefined || head.at < from) return own
+      const high =
+        until === undefined || head.at <= until ? head.key : this.#lastBefore(low, head.key, until + 1)
+      const start = this.#lastBefore(Math.max(low, high - scan), high, from)
+      const hasRoom = quota(limit)
+      for (const row of this.#candidates.iterate(start, high, Number(isDirect))) {
+        const type = classOf(row, user, isDirect)
+        if (type !== null && hasRoom(type)) own.push({ id, key: row.key, at: row.at, type })
       }
       return own
     })
-    const newest = found.sort((a, b) => a.at - b.at || a.key - b.key).slice(-limit)
-    return newest.flatMap(({ id, key }) => {
+    const hasRoom = quota(limit)
+    const newest = found.sort((a, b) => b.at - a.at || b.key - a.key).filter(({ type }) => hasRoom(type))
+    const length = until === undefined ? bodyLength : 1
+    return newest.reverse().flatMap(({ id, key }) => {
       const row = this.#entry.get(key)
-      return row === undefined ? [] : storedEntryText({ ...row, body: row.body.slice(0, bodyLength) }, id)
+      if (row === undefined) return []
+      return storedEntryText(
+        { ...row, body: row.body.slice(0, length), targetBody: row.targetBody?.slice(0, length) ?? null },
+        id,
+      )
     })
   }
 
-  /** Narrows the keys (`low`, `high`] to the entries from a time on. Times have no index, but never decrease within a channel. */
-  #range(low: number, high: number, from: number): [number, number] | null {
-    const newest = this.#newestUpTo.get(low, high)
-    if (newest === undefined || newest.at < from) return null
-    let [before, within] = [Math.max(low, newest.key - scannedEntries), newest.key]
+  /** The key in [`low`, `high`] after which the entries from a time on begin. Times have no index, but never decrease within a channel. */
+  #lastBefore(low: number, high: number, time: number): number {
+    let [before, within] = [low, high + 1]
     while (within - before > 1) {
       const middle = before + Math.floor((within - before) / 2)
       const row = this.#newestUpTo.get(before, middle)
-      if (row === undefined || row.at < from) before = middle
+      if (row === undefined || row.at < time) before = middle
       else within = middle
     }
-    return [before, newest.key]
+    return before
   }
+}
+
+type PageClass = 'alarm' | 'urgent' | 'chat'
+
+function classOf(row: Candidate, user: PagerMessagesQuestion['user'], isDirect: boolean): PageClass | null {
+  const data = row.data === null ? undefined : JSON.parse(row.data)
+  const kind = row.kind === 0 ? 'text' : 'edit'
+  if (row.from === user.id || (kind === 'text' && data?.repeats)) return null
+  if (data?.ack !== undefined) return 'alarm'
+  if (row.priority === urgent) return 'urgent'
+  return (isDirect && kind === 'text') || addsMention({ ...row, kind, data }, user) ? 'chat' : null
+}
+
+function quota(limit: number): (type: PageClass) => boolean {
+  const counts = { alarm: 0, urgent: 0, chat: 0 }
+  return (type) => ++counts[type] <= limit
 }

@@ -69,6 +69,8 @@ export interface PagerMessagesQuestion extends MentionsQuestion {
   channels: (MentionsQuestion['channels'][number] & { isDirect: boolean })[]
   /** Milliseconds since 1970, inclusive. */
   from: number
+  /** Inclusive. Asks for messages that were already delivered: the scan is shorter, and the texts are cut to 1 character. */
+  until?: number
 }
 export interface StatsAnswer {
   messages: number

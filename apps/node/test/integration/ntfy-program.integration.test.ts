@@ -66,7 +66,7 @@ describe('the ntfy program', () => {
     const shapes = (events: NtfyEvent[]) => events.map((event) => shape({ ...event }))
     for (const [ours, theirs] of [live, sockets]) {
       await Promise.all([ours.until('Fire'), theirs.until('Fire')])
-      expect(shapes(ours.events)).toEqual(shapes(theirs.events))
+      expect(shapes(ours.events.filter(({ title }) => title !== 'Holdfast'))).toEqual(shapes(theirs.events))
     }
     expect(live[0].type).toBe(live[1].type)
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { startEdge } from '../edge-harness.ts'
 import { eventually, type Person, sharedNode, type TestNode } from '../harness.ts'
-import { type NtfyEvent, Phone } from '../pager-client.ts'
+import { type NtfyEvent, Phone, visibleAfter } from '../pager-client.ts'
 
 const shared = sharedNode()
 const ack = { withinMs: 20_000, from: 'all' } as const
@@ -19,8 +19,11 @@ async function setUp(node: TestNode = shared.node) {
 }
 
 const texts = (events: NtfyEvent[]) => events.map(({ message }) => message)
-const counted = (events: NtfyEvent[]) =>
-  events.reduce((sum, { title = '' }) => sum + Number(/^(\d+) new messages$/.exec(title)?.[1] ?? 1), 0)
+const slow = { withinMs: 600_000, from: 'any' } as const
+const titled =
+  (pattern: RegExp) =>
+  ({ title = '' }: NtfyEvent) =>
+    pattern.test(title)
 
 test('rings by the notification rules, and a poll returns the same events', async () => {
   const { node, person, channel, post, phone } = await setUp()
@@ -40,24 +43,24 @@ test('rings by the notification rules, and a poll returns the same events', asyn
   await post('é'.repeat(3000), { priority: 'urgent' })
   await Promise.all([live, socket].map((log) => log.until(({ message }) => message?.endsWith('é…') === true)))
 
-  expect(live.messages.slice(0, 3)).toMatchObject([
+  expect(live.rings.slice(0, 3)).toMatchObject([
     { message: 'urgent', priority: 5, click: `${node.url}/messages?id=${channel}&seq=${seq}` },
     { message: `@${person.name} mention`, priority: 4, title: expect.stringMatching(/ in #channel\d+$/) },
     { message: 'direct', priority: 3 },
   ])
-  expect(socket.messages).toEqual(live.messages)
-  expect(await phone.poll(welcome!.id)).toEqual(live.messages)
-  expect(await phone.poll(live.messages[1]!.id)).toEqual(live.messages.slice(2))
-  const resumed = await phone.stream(live.messages[2]!.id)
+  expect(socket.rings).toEqual(live.rings)
+  expect(await phone.poll(welcome!.id)).toEqual(live.rings)
+  expect(await phone.poll(live.rings[1]!.id)).toEqual(live.rings.slice(2))
+  const resumed = await phone.stream(live.rings[2]!.id)
   await resumed.until(({ event }) => event === 'message')
-  expect(resumed.messages).toEqual(live.messages.slice(3))
+  expect(resumed.rings).toEqual(live.rings.slice(3))
 
   const client = node.sdk(person)
   await client.perform({ t: 'prefer', channel, notify: 'none' })
   await post(`@${person.name} muted`)
   await post('urgent despite muting', { priority: 'urgent' })
   await live.until('urgent despite muting')
-  expect(live.messages).toHaveLength(5)
+  expect(live.rings).toHaveLength(5)
 })
 
 test('an alarm repeats until its button is pressed; a replay, a forged token and a revoked pager change nothing', async () => {
@@ -80,10 +83,10 @@ test('an alarm repeats until its button is pressed; a replay, a forged token and
     expect(await phone.press(alarm, headers)).toMatchObject({ status: 401, code: 40101 })
   expect(await phone.press(repeat)).toEqual({ status: 200, success: true, duplicate: false })
   expect(await phone.press(alarm)).toEqual({ status: 200, success: true, duplicate: true })
-  await cleared(live.messages.findLast(({ message }) => message === 'Fire')!)
+  await cleared(live.rings.findLast(({ message }) => message === 'Fire')!)
   const [, ended, open] = await phone.poll()
   expect([ended?.priority, ended?.actions, open?.priority, open?.actions?.length]).toEqual([
-    3,
+    2,
     undefined,
     5,
     1,
@@ -98,21 +101,117 @@ test('an alarm repeats until its button is pressed; a replay, a forged token and
   expect(await person.api.pagers.mine.query()).toEqual([])
 })
 
-test('a storm of 100 alarms is grouped, live and on resume', async () => {
-  const { node, channel, phone } = await setUp()
-  const [welcome] = await phone.poll()
+test('each button in a storm covers exactly its texts, and the next alarms follow', async () => {
+  const { node, person, channel, phone } = await setUp()
+  const client = node.sdk(node.owner)
+  await Promise.all(Array.from({ length: 100 }, (_, n) => client.send(channel, `Sensor ${n}`, { ack: slow })))
+  const live = await phone.stream()
+  const pressed = new Set<NtfyEvent>()
+  for (const seen: string[] = []; seen.length < 100; ) {
+    const next = await live.until((event) => event.actions !== undefined && !pressed.has(event))
+    pressed.add(next)
+    seen.push(...next.message!.match(/Sensor \d+/g)!)
+    expect(await phone.press(next)).toMatchObject({ status: 200 })
+    const { alarms } = await person.api.alarms.list.query({})
+    expect(new Set([...seen, ...alarms.map(({ text }) => text)]).size).toBe(100)
+    expect(alarms).toHaveLength(100 - seen.length)
+  }
+  expect(live.rings).toHaveLength(10)
+})
+
+test('changed text replaces an alarm and outdates its button; the taker is named, and a repeat is silent', async () => {
+  const { node, person, channel, post, phone } = await setUp()
+  const live = await phone.stream()
+  const keyed = { ack: slow, alarmKey: 'gate' }
+  const { seq } = await post('Gate 4', keyed)
+  const first = await live.until('Gate 4')
+  await node.sdk(node.owner).perform({ t: 'edit', channel, seq, body: 'Gate 9' })
+  await live.until('Gate 9')
+  expect(await phone.press(first)).toMatchObject({ status: 409 })
+  await live.until(titled(/^Reminder/))
+  expect(texts(visibleAfter(live.events)).slice(1)).toEqual(['Gate 9'])
+  live.close()
+  await post('Gate 12', keyed)
+  const resumed = await phone.stream(live.events.at(-1)!.id)
+  expect(await phone.press(await resumed.until('Gate 12'))).toMatchObject({ status: 200 })
+  const notice = await resumed.until(titled(new RegExp(`^Taken by ${person.name}`, 'i')))
+  expect([notice.priority, notice.click]).toEqual([2, undefined])
+  await post('Gate 12', keyed)
+  await post('End', { priority: 'urgent' })
+  await resumed.until('End')
+  expect(texts([...live.rings, ...resumed.rings])).toEqual(['Gate 4', 'Gate 9', 'Gate 9', 'Gate 12', 'End'])
+})
+
+test('a request for help rings the sender of a roll call, and can be withdrawn and repeated', async () => {
+  const [sender, member] = [await setUp(), await setUp()]
+  const channel = await shared.node.newChannel([sender.person, member.person])
+  const [atSender, atMember] = [await sender.phone.stream(), await member.phone.stream()]
+  await sender.person.api.messages.post.mutate({
+    channel,
+    text: 'Evacuate',
+    ack: { ...slow, from: 'all', rollCall: true },
+  })
+  const call = await atMember.until('Evacuate')
+  expect(call.actions?.map(({ label }) => label)).toEqual(['I am safe', 'I need help'])
+  await member.phone.press(call, call.actions![1]!.headers)
+  await atSender.until(titled(new RegExp(`^${member.person.name}.* needs help`, 'i')))
+  await member.phone.press(call)
+  await atSender.until(titled(/withdrawn/))
+  await member.phone.press(call, call.actions![1]!.headers)
+  await eventually('the second request rings', () => atSender.rings.length === 2)
+})
+
+test('a reply and a mention in an edit ring once, live and in a poll', async () => {
+  const { node, person, channel, post, phone } = await setUp()
   const live = await phone.stream()
   const client = node.sdk(node.owner)
-  const sent = Array.from({ length: 100 }, (_, n) =>
-    client.send(channel, `Sensor ${n}`, { ack: { ...ack, withinMs: 600_000 } }),
+  const question = await person.api.messages.post.mutate({ channel, text: 'May I restart pump 2?' })
+  const reply = await post('No', { reply: question.seq })
+  await client.perform({ t: 'edit', channel, seq: reply.seq, body: 'No, wait' })
+  const { seq } = await post('Check it')
+  for (const body of [`@${person.name} check`, `@${person.name} check it`])
+    await client.perform({ t: 'edit', channel, seq, body })
+  await post('End', { priority: 'urgent' })
+  await live.until('End')
+  expect(texts(live.rings)).toEqual(['No', `@${person.name} check`, 'End'])
+  expect((await phone.poll()).map(({ id }) => id)).toEqual(live.messages.map(({ id }) => id))
+  const { mentions } = await person.api.messages.mentions.query({})
+  expect(mentions.map((each) => each.seq)).toEqual([seq, reply.seq])
+})
+
+test('another node limits and clears the chat on a phone; an alarm taken at a site does not ring at the core', async () => {
+  const { node, person, channel, pager, post, phone } = await setUp()
+  await using edge = await startEdge(node, { name: 'dock' })
+  const sender = await eventually('the site is ready', () =>
+    edge.node.signIn(node.owner.name).catch(() => null),
   )
-  await Promise.all(sent)
-  await eventually('every alarm is counted', () => counted(live.messages) === 100)
-  expect(live.messages.length).toBeLessThan(12)
-  expect(live.messages.at(-1)).toMatchObject({ priority: 5, actions: [{}] })
-  const missed = await phone.poll(welcome!.id)
-  expect([missed.length, counted(missed)]).toEqual([5, 100])
-  expect(await phone.poll(live.messages.at(-1)!.id)).toEqual([])
+  const atSite = new Phone(edge.node, pager)
+  const first = await atSite.stream()
+  for (let n = 0; n < 8; n++) await post(`@channel ${n}`)
+  const { id } = await first.until('@channel 7')
+  first.close()
+  const live = await phone.stream(id)
+  const { seq } = await post('@channel 8')
+  await live.until('@channel 8')
+  const chat = () => texts(visibleAfter([...first.events, ...live.events])).slice(1)
+  expect(chat()).toEqual(['@channel 6', '@channel 7', '@channel 8'])
+  const reader = node.sdk(person)
+  await reader.send(channel, 'Seen')
+  reader.markRead(channel, seq)
+  await eventually('read messages are cleared', () => chat().length === 0)
+
+  const [site, client] = [await atSite.stream(), edge.node.sdk(sender)]
+  await client.send(channel, 'before the outage')
+  edge.line.cut()
+  await eventually('the link is down', () => edge.node.log.includes('the link to the core is down'))
+  const stored = ['Taken', 'Open'].map((text) => client.send(channel, text, { ack: slow }))
+  await atSite.press(await site.until('Taken'))
+  edge.line.repair()
+  await Promise.all(stored)
+  expect([await live.until('Taken'), await live.until('Open')]).toMatchObject([
+    { priority: 2 },
+    { priority: 5 },
+  ])
 })
 
 test('a test rings, a fifth stream replaces the oldest, and the policy leaves the text out', async () => {
@@ -127,6 +226,7 @@ test('a test rings, a fifth stream replaces the oldest, and the policy leaves th
   await post('Secret', { ack })
   await live!.until(({ title }) => title === 'Reminder: Alarm')
   expect(JSON.stringify([live!.events, await phone.poll()])).not.toMatch(/Secret|olga|#channel/i)
+  expect(live!.rings.at(-1)?.actions).toBeUndefined()
   await setPagerText(node, true)
 })
 
@@ -148,7 +248,7 @@ test("a site rings during an outage, only once, and resumes with the core's olde
   const stored = client.send(channel, 'at the site', { ack: { ...ack, withinMs: 600_000 } })
   const alarm = await away.until('at the site')
   away.close()
-  expect((await phone.poll()).at(-1)).toEqual(alarm)
+  expect((await phone.poll()).at(-1)).toEqual({ ...alarm, sequence_id: alarm.id })
   expect(await phone.press(alarm)).toMatchObject({ status: 200, duplicate: false })
   expect(await phone.press(alarm)).toMatchObject({ status: 200, duplicate: true })
   await live.until(({ event }) => event === 'message_clear')
@@ -160,12 +260,7 @@ test("a site rings during an outage, only once, and resumes with the core's olde
   )
   await post('after the outage', { priority: 'urgent' })
   await live.until('after the outage')
-  expect(texts(live.messages)).toEqual([
-    'before the outage',
-    'at the site',
-    'at the core',
-    'after the outage',
-  ])
+  expect(texts(live.rings)).toEqual(['before the outage', 'at the site', 'at the core', 'after the outage'])
   expect(texts(await phone.poll(alarm.id))).toEqual(['at the core', 'after the outage'])
   const atCore = new Phone(node, pager)
   expect((await atCore.poll()).map(({ id }) => id)).toContain(alarm.id)
@@ -190,7 +285,7 @@ test('an alarm that ended during an outage does not wake a pager at the site aft
   await post('Fire', { ack })
   edge.line.repair()
   const [ended, open] = [await live.until('Pump'), await live.until('Fire')]
-  expect([ended.priority, ended.actions, open.priority]).toEqual([3, undefined, 5])
+  expect([ended.priority, ended.actions, open.priority]).toEqual([2, undefined, 5])
 })
 
 async function setPagerText({ owner }: TestNode, pagerText: boolean): Promise<void> {

@@ -5,7 +5,7 @@ import { startCluster } from '../cluster-harness.ts'
 import { startEdge } from '../edge-harness.ts'
 import { eventually, startNode, type TestNode } from '../harness.ts'
 import { Daemon } from '../node-process.ts'
-import { Phone } from '../pager-client.ts'
+import { Phone, visibleAfter } from '../pager-client.ts'
 import { tempFolder } from '../terminal.ts'
 
 const ack = { withinMs: 600_000, from: 'all' } as const
@@ -32,7 +32,10 @@ test('a cursor and a button from a stopped cluster member work at another one', 
   const phone = new Phone(third, pager)
   const resumed = await phone.stream(fire.id)
   await resumed.until('Flood')
-  expect(resumed.messages).toHaveLength(1)
+  expect(visibleAfter([...live.events, ...resumed.events]).slice(1)).toMatchObject([
+    { message: 'Fire', title: expect.stringMatching(/^Reminder/) },
+    { message: 'Flood' },
+  ])
   expect(await phone.press(fire)).toMatchObject({ status: 200, duplicate: false })
   expect(await new Phone(first, pager).press(fire)).toMatchObject({ status: 200, duplicate: true })
 })
@@ -61,5 +64,5 @@ test('a pager works through a relay and at a gateway, with messaging in a worker
   expect(await atGateway.poll('latest')).toMatchObject([{ id: fire.id }])
   expect(await atGateway.press(fire)).toMatchObject({ status: 200, duplicate: false })
   expect(await phone.press(fire)).toMatchObject({ status: 200, duplicate: true })
-  await live.until(({ event, sequence_id }) => event === 'message_clear' && sequence_id === fire.id)
+  await live.until(({ event, sequence_id }) => event === 'message_clear' && sequence_id === fire.sequence_id)
 })

@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { WebSocketServer } from 'ws'
+import { DeadPeers } from '../../platform/dead-peers.ts'
 import { guardSocket } from '../../platform/socket-guard.ts'
 import { verifyAckToken } from '../../services/alarms/pagers/feed/ack-token.ts'
 import type { PagerFeed } from '../../services/alarms/pagers/feed/pager-feed.ts'
@@ -24,6 +25,8 @@ const maxIncomingBytes = 64
 type Options = Pick<HttpDependencies, 'clock' | 'closed' | 'logger' | 'budgets'>
 
 export class NtfySubscribe {
+  readonly #deadPeers = new DeadPeers()
+  readonly job = this.#deadPeers.job
   readonly #feed: PagerFeed
   readonly #o: Options
   readonly #streams: PagerStreams
@@ -83,6 +86,7 @@ export class NtfySubscribe {
           for (const event of polled) webSocket.send(event)
           return webSocket.close(1000)
         }
+        this.#deadPeers.watch(request.socket)
         this.#streams.open(stream, {
           send: (event) => webSocket.send(event),
           bufferedBytes: () => webSocket.bufferedAmount,
@@ -155,6 +159,7 @@ export class NtfySubscribe {
     // `X-Accel-Buffering` stops nginx from holding events back.
     response.writeHead(200, { 'Content-Type': streamType, Connection: 'close', 'X-Accel-Buffering': 'no' })
     response.flushHeaders()
+    this.#deadPeers.watch(socket)
     this.#streams.open(request, {
       // `response.write` would frame the chunk with 4 writes and a callback, for each of thousands of pagers.
       send: response.chunkedEncoding
@@ -168,12 +173,12 @@ export class NtfySubscribe {
   }
 
   async #acknowledge(request: IncomingMessage, topics: readonly string[]): Promise<object> {
-    const [, token = ''] = /^bearer +([\w.-]{1,1024}) *$/i.exec(request.headers.authorization ?? '') ?? []
+    const [, token = ''] = /^bearer +([\w.-]{1,8192}) *$/i.exec(request.headers.authorization ?? '') ?? []
     const claim = verifyAckToken(token, this.#feed.registry)
     if (claim === null || topics.join() !== claim.pager.topic)
       throw new SubscribeError('unauthorized', 'The token is invalid, or its pager was revoked.')
     this.#admit(request, claim.pager)
-    const { duplicate } = await this.#feed.acknowledge(claim.pager, claim.alarm)
+    const { duplicate } = await this.#feed.acknowledge(claim.pager, claim.answers)
     return { success: true, duplicate }
   }
 }

@@ -5,6 +5,7 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import type { Config } from '../../config/config.ts'
 import type { Part } from '../../data/part.ts'
+import { DeadPeers } from '../../platform/dead-peers.ts'
 import type { Prove } from '../../trust/relay-proof.ts'
 import { clientAddress } from '../server/client-address.ts'
 import { listen } from '../server/listen.ts'
@@ -26,6 +27,9 @@ export interface PassThroughOptions {
 
 export class PassThrough implements Part {
   readonly name = 'relay'
+  /** The node cannot notice that a client has vanished, because the relay acknowledges its data. */
+  readonly #deadPeers = new DeadPeers()
+  readonly jobs = [this.#deadPeers.job]
   /** The TCP port that it listens on; 0 before the start. */
   port = 0
   /** The port from socket activation; null: none. */
@@ -72,6 +76,7 @@ export class PassThrough implements Part {
       if (node === null) continue
       if (client.destroyed) return void node.destroy()
       this.#keep(node)
+      this.#deadPeers.watch(client)
       node.write(Buffer.concat([provenHeader(placeOf(client), said, this.#o.prove), said]))
       client.once('close', () => node.destroy())
       node.once('close', () => client.destroy())

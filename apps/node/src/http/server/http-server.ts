@@ -104,6 +104,7 @@ export class HttpServer implements AsyncDisposable {
       holdSilent: this.#admission.holdSilent,
     })
     this.#pagers = dependencies.pagerFeed && new NtfySubscribe(dependencies.pagerFeed, dependencies)
+    if (this.#pagers) this.jobs.push(this.#pagers.job)
     this.#downloads = new Downloads(dependencies)
     this.#transfers = new FileTransfers(dependencies)
     this.#site = dependencies.site && new SiteTransfers(dependencies.site, dependencies.clock)

@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto'
+import { hash, randomUUID } from 'node:crypto'
 import { type AlarmRef, alarmId } from '@holdfast/api/contract/alarm-state'
 import { approvalCode } from '@holdfast/api/contract/approval-code'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -6,7 +6,9 @@ import type { OperationFrame } from '@holdfast/api/contract/operations'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Home } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import type { Answer } from '../../../state/alarms/alarm.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { pagerSessionId } from '../../../state/pager-session.ts'
 import { addressKey, RateLimiter } from '../../../trust/rate-limit.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
@@ -25,6 +27,12 @@ export interface Pager {
   /** For HMAC; equal on every node. `createHmac` takes 6 µs with a string and 36 µs with a buffer. */
   tokenKey: string
   createdAt: number
+}
+
+export interface PagerAnswer extends AlarmRef {
+  /** Client ID of the message or edit that the notification showed. */
+  shown: string
+  answer?: Answer
 }
 
 export interface PagerRegistryOptions {
@@ -143,18 +151,19 @@ export class PagerRegistry {
   }
 
   /** Acknowledges as the pager's owner. A site queues this during an outage. @throws HoldfastError */
-  async acknowledge(pager: Pager, alarm: AlarmRef): Promise<{ duplicate: boolean }> {
+  async acknowledge(pager: Pager, alarm: PagerAnswer): Promise<{ duplicate: boolean }> {
     const { directory, conversations } = this.#o
     const { deviceId, personId, personNo } = pager
     if (this.#records(deviceId) === null) throw revoked()
     // The site may have restarted since the pager last authenticated.
     this.#delegate(pager)
-    const { channel, from, id } = alarm
+    const { channel, from, id, shown, answer } = alarm
     const stored = conversations.sentBefore(channel, directory.people.get(from)?.no ?? 0, id)
     const frame: OperationFrame = {
       t: 'acknowledge',
-      // A site's outbox recognizes a repeat by this ID.
-      id: `ack-${hash('sha256', alarmId(alarm)).slice(0, 24)}`,
+      // A site's outbox recognizes a repeat by this ID. An answer to a roll call can change back and forth.
+      id: answer ? randomUUID() : `ack-${hash('sha256', alarmId({ from, id: shown })).slice(0, 24)}`,
+      ...(coreSupports(directory, 'alarmLifecycle') && { shown, ...(answer && { answer }) }),
       channel,
       ...(stored === null ? { seq: 0, queued: { from, id } } : { seq: stored.seq }),
     }

@@ -103,9 +103,9 @@ function ringing() {
     ring: (personNo, alarms) => events.push(`ring ${personNo}: ${alarms.map(({ id }) => id)}`),
     ended: ({ id }, personNos) => events.push(`ended ${id}: ${personNos}`),
   })
-  const set = (id: string, people: number[], notifies = true) => {
+  const set = (id: string, people: number[], notifies = true, intervalMs = minute) => {
     const ref = { channel: 'c', from: 'p', id }
-    ringer.set({ ref, intervalMs: minute, viewFor: () => ref as AlarmView, notifies: () => notifies }, people)
+    ringer.set({ ref, intervalMs, viewFor: () => ref as AlarmView, notifies: () => notifies }, people)
   }
   const eventsAfter = (ms: number) => {
     clock.advance(ms)
@@ -127,7 +127,7 @@ test('a user is rung once per interval for all alarms, until each is answered or
   ringer.end('p a', [2])
   set('b', [])
   expect(eventsAfter(minute)).toEqual(['ended a: 2', 'ended b: 1', 'ring 1: a'])
-  expect(ringer.waitingFor(1).map(({ id }) => id)).toEqual(['a', 'muted'])
+  expect(ringer.waitingIds(1).sort()).toEqual(['p a', 'p muted'])
 })
 
 test('a reminder rings at once, and further ones at most every 5 s', () => {
@@ -137,4 +137,24 @@ test('a reminder rings at once, and further ones at most every 5 s', () => {
   expect(eventsAfter(0)).toEqual(['ring 1: a'])
   for (let i = 0; i < 3; i++) ringer.remind('p a')
   expect([4999, 1, 5000].map(eventsAfter)).toEqual([[], ['ring 1: a'], []])
+})
+
+test('repeats rotate over 5,000 alarms, 10 at a time, and a reminder rings its own alarm for the named users', () => {
+  const { ringer, set, eventsAfter } = ringing()
+  for (let n = 0; n < 5000; n++) set(`${n}`, [1])
+  expect([minute, minute].flatMap(eventsAfter)).toEqual([
+    'ring 1: 0,1,2,3,4,5,6,7,8,9',
+    'ring 1: 1,2,3,4,5,6,7,8,9,10',
+  ])
+  set('4000', [1, 2])
+  ringer.remind('p 4000', [2])
+  ringer.remind('p 3000')
+  expect(eventsAfter(0)).toEqual(['ring 1: 3000', 'ring 2: 4000'])
+})
+
+test('a shorter interval applies at once', () => {
+  const { set, eventsAfter } = ringing()
+  set('a', [1])
+  set('a', [1], true, 5000)
+  expect([5000, 5000].flatMap(eventsAfter)).toEqual(['ring 1: a', 'ring 1: a'])
 })

@@ -1,32 +1,42 @@
-/** The token of an Acknowledge button: `DEVICE.ALARM.MAC`. The app sends no login with an action, so the token is the credential. */
+/** The token of a button: `DEVICE.CLAIM.MAC`. The app sends no login with an action, so the token is the credential. */
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
-import type { Pager, PagerRegistry } from '../pager-registry.ts'
+import type { Answer } from '../../../../state/alarms/alarm.ts'
+import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
+
+/** A token of version 0.3.0 has only the first 3 fields. Further alarms follow in the same list. */
+type Fields = [channel: string, from: string, id: string, shown?: string, answer?: Answer | null]
+const fieldCount = 5
 
 /** The part of a token that is the same for all pagers. */
-export const encodeAlarm = ({ channel, from, id }: AlarmRef): string =>
-  Buffer.from(JSON.stringify([channel, from, id])).toString('base64url')
+export function encodeClaim(alarms: readonly (AlarmRef & { shown: string })[], answer?: Answer): string {
+  const fields = alarms.flatMap(
+    ({ channel, from, id, shown }): Fields => [channel, from, id, shown, answer ?? null],
+  )
+  return Buffer.from(JSON.stringify(fields)).toString('base64url')
+}
 
-/** @param alarm from `encodeAlarm` */
-export function ackToken({ deviceId, tokenKey }: Pager, alarm: string): string {
-  const claim = `${deviceId}.${alarm}`
-  return `${claim}.${createHmac('sha256', tokenKey).update(`acknowledge ${claim}`).digest('base64url')}`
+/** @param claim from `encodeClaim` */
+export function ackToken({ deviceId, tokenKey }: Pager, claim: string): string {
+  const signed = `${deviceId}.${claim}`
+  return `${signed}.${createHmac('sha256', tokenKey).update(`acknowledge ${signed}`).digest('base64url')}`
 }
 
 /** @returns null if the token is invalid or its pager is no longer approved */
 export function verifyAckToken(
   token: string,
   registry: Pick<PagerRegistry, 'find'>,
-): { pager: Pager; alarm: AlarmRef } | null {
-  const [deviceId = '', alarm = ''] = token.split('.')
+): { pager: Pager; answers: PagerAnswer[] } | null {
+  const [deviceId = '', claim = ''] = token.split('.')
   const pager = registry.find(deviceId)
   if (pager === null) return null
-  const [given, expected] = [Buffer.from(token), Buffer.from(ackToken(pager, alarm))]
+  const [given, expected] = [Buffer.from(token), Buffer.from(ackToken(pager, claim))]
   if (given.length !== expected.length || !timingSafeEqual(given, expected)) return null
-  const [channel, from, id] = JSON.parse(Buffer.from(alarm, 'base64url').toString()) as [
-    string,
-    string,
-    string,
-  ]
-  return { pager, alarm: { channel, from, id } }
+  const fields: unknown[] = JSON.parse(Buffer.from(claim, 'base64url').toString())
+  const answers: PagerAnswer[] = []
+  while (fields.length > 0) {
+    const [channel, from, id, shown = id, answer] = fields.splice(0, fieldCount) as Fields
+    answers.push({ channel, from, id, shown, ...(answer && { answer }) })
+  }
+  return { pager, answers }
 }

@@ -7,9 +7,10 @@ import type { Directory } from '../../../../state/directory.ts'
 import type { Pager } from '../pager-registry.ts'
 import { positionOf, timeOf } from './event-ids.ts'
 import type { LatePages } from './late-pages.ts'
+import { recentPages } from './message-tray.ts'
 import { type Page, type PageRules, pageOf, queuedPages } from './pages.ts'
 
-/** The newest pages that one request considers. */
+/** One request considers this many of the newest alarms, urgent messages and other pages each. */
 const maxPages = 500
 
 /** `from`: milliseconds since 1970, inclusive. */
@@ -47,27 +48,40 @@ export async function missedPages(
   )
 }
 
+/** The last pages up to a time, whose notifications may still be on the phone. Their texts are omitted. */
+export async function earlierPages(options: CatchUpOptions, pager: Pager, until: number): Promise<Page[]> {
+  const stored = await readPages(options, pager, { from: pager.createdAt, until, limit: recentPages })
+  const queue = options.home?.state.waiting ? await options.home.pending() : []
+  const rings = (page: Page) => page.entry.at <= until && options.rules.rings(page, pager)
+  return [...stored.filter(rings), ...queuedPages(queue, options.directory).filter(rings).slice(-recentPages)]
+}
+
 async function pagesFrom(options: CatchUpOptions, pager: Pager, time: number): Promise<Page[]> {
-  const { directory, reader, rules, home } = options
-  const { personId, personNo, createdAt } = pager
+  const { directory, rules, home } = options
   // The queue is read first, so that a message that is stored meanwhile appears twice rather than never.
   const queue = home?.state.waiting ? await home.pending() : []
-  const from = Math.max(time, createdAt)
+  const stored = await readPages(options, pager, { from: Math.max(time, pager.createdAt), limit: maxPages })
+  const ids = new Set(stored.map(({ id }) => id))
+  const queued = queuedPages(queue, directory).filter(({ id, entry }) => entry.at >= time && !ids.has(id))
+  const rings = (page: Page) => rules.rings(page, pager)
+  return [...stored.filter(rings), ...queued.filter(rings).slice(-maxPages)]
+}
+
+async function readPages(
+  { directory, reader, home }: CatchUpOptions,
+  { personId, personNo }: Pager,
+  range: { from: number; until?: number; limit: number },
+): Promise<Page[]> {
   const channels = [...directory.channelsOf(personNo)]
-    .filter((channel) => channel.head > 0 && (home !== null || channel.lastAt >= from))
+    .filter((channel) => channel.head > 0 && (home !== null || channel.lastAt >= range.from))
     .map((channel) => ({
       id: channel.id,
       channelNo: channel.no,
       after: firstReadable(channel, personNo) - 1,
       isDirect: channel.kind === 'direct',
     }))
+  if (channels.length === 0) return []
   const user = { id: personId, groups: directory.groupIdsOf(personId) }
-  const texts =
-    channels.length === 0
-      ? []
-      : await reader.askFor(personId, 'pagerMessages', { user, channels, from, limit: maxPages })
-  const stored = texts.map((text) => pageOf(JSON.parse(text) as Entry))
-  const ids = new Set(stored.map(({ id }) => id))
-  const queued = queuedPages(queue, directory).filter(({ id, entry }) => entry.at >= time && !ids.has(id))
-  return [...stored, ...queued].filter((page) => rules.rings(page, pager)).slice(-maxPages)
+  const texts = await reader.askFor(personId, 'pagerMessages', { user, channels, ...range })
+  return texts.map((text) => pageOf(JSON.parse(text) as Entry))
 }

@@ -9,7 +9,7 @@ const digits = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 const timeLength = 7
 const positionLength = 12
 
-const suffixes = { group: 'g', repeat: 'r', clear: 'c', test: 't', control: 'k' } as const
+const suffixes = { group: 'g', unique: 'u' } as const
 
 function encode(value: number, length: number): string {
   let text = ''
@@ -31,15 +31,17 @@ const run = randomBytes(4).toString('hex')
 let counter = 0
 
 /** An ID that was never used before, because the app drops an ID that it already has. */
-export const uniqueId = (position: string, kind: Exclude<keyof typeof suffixes, 'group'>): string =>
-  `${position}${suffixes[kind]}${run}${(counter++).toString(36)}`
+export const uniqueId = (position: string, now: number): string =>
+  `${position}${suffixes.unique}${encode(Math.floor(now), timeLength)}${run}${(counter++).toString(36)}`
 
 /** The same group gets the same ID again, so that a poll after a stream does not ring twice. */
 export const groupId = (newest: string, count: number): string => `${newest}${suffixes.group}${count}`
 
 export const isEventId = (text: string): boolean => /^[0-9A-Za-z]{12,40}$/.test(text)
 
-export const isRepeatId = (id: string): boolean => id[positionLength] === suffixes.repeat
+/** The time at which an event was sent, or an earlier one. */
+export const sentAt = (id: string): number =>
+  timeOf(id[positionLength] === suffixes.unique ? id.slice(positionLength + 1) : id)
 
 export const positionOf = (id: string): string => id.slice(0, positionLength)
 

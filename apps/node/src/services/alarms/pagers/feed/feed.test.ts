@@ -1,26 +1,37 @@
-import { afterEach, expect, test, vi } from 'vitest'
-import { systemClock } from '../../../../platform/clock.ts'
+import { expect, test } from 'vitest'
+import { type NtfyEvent, visibleAfter } from '../../../../../test/pager-client.ts'
 import { TestMachine } from '../../../../state/machine-fixture.ts'
-import { eventId, groupId, isRepeatId, positionOf, timeOf, uniqueId } from './event-ids.ts'
+import { TestClock } from '../../../../trust/clock-fixture.ts'
+import { ackToken, verifyAckToken } from './ack-token.ts'
+import { AlarmTray } from './alarm-tray.ts'
+import { eventId, groupId, isEventId, positionOf, sentAt, timeOf, uniqueId } from './event-ids.ts'
+import { EventWriter } from './event-writer.ts'
+import { Items } from './items.ts'
 import { LatePages } from './late-pages.ts'
-import { Notifications, truncate } from './notifications.ts'
+import { MessageTray } from './message-tray.ts'
+import { type Item, notificationOf, truncate } from './notifications.ts'
 import { pageOf } from './pages.ts'
-import { StormLimiter } from './storm-limiter.ts'
-import { Subscription } from './subscription.ts'
-
-afterEach(() => vi.useRealTimers())
 
 const page = (seq: number, priority: 'urgent' | 'normal') =>
-  pageOf({ channel: 'c', seq, id: `m${seq}`, from: 'p', at: seq, kind: 'text', body: 'text', priority })
+  pageOf({
+    channel: 'c',
+    seq,
+    id: `m${seq}`,
+    from: 'p',
+    at: seq,
+    kind: 'text',
+    body: `text ${seq}`,
+    priority,
+  })
 
 test('every kind of ID leads back to the time of its message', () => {
   const at = Date.UTC(2027, 0, 1)
   const id = eventId(at, 'sender message')
-  const derived = [groupId(id, 30), uniqueId(id, 'repeat'), uniqueId(id, 'repeat'), uniqueId(id, 'clear')]
+  const derived = [groupId(id, 30), uniqueId(id, at + 1), uniqueId(id, at + 1)]
   expect(id).toMatch(/^[0-9A-Za-z]{12}$/)
-  expect(new Set(derived).size).toBe(4)
+  expect(new Set(derived).size).toBe(3)
   for (const each of derived) expect([positionOf(each), timeOf(each)]).toEqual([id, at])
-  expect(derived.map(isRepeatId)).toEqual([false, true, true, false])
+  expect(derived.filter(isEventId).map(sentAt)).toEqual([at, at + 1, at + 1])
 })
 
 test('text is truncated to 4,096 bytes between characters', () => {
@@ -28,50 +39,87 @@ test('text is truncated to 4,096 bytes between characters', () => {
   expect(truncate('🚨'.repeat(2000))).toBe(`${'🚨'.repeat(1023)}…`)
 })
 
-function limiter() {
-  vi.useFakeTimers()
-  const counts: number[] = []
-  return {
-    counts,
-    storm: new StormLimiter({ monotonic: () => Date.now() }, ({ count }) => counts.push(count)),
-  }
+const pager = { deviceId: 'd', personId: 'q', personNo: 1, topic: 'pager-a', tokenKey: 'key', createdAt: 0 }
+const alarm = (id: string): Item => ({
+  title: 'Alarm',
+  message: id,
+  priority: 5,
+  alarm: { channel: 'c', from: 'p', id, shown: id, isRollCall: false },
+})
+
+function phone() {
+  const events: NtfyEvent[] = []
+  const send = (event: string) => events.push(JSON.parse(event))
+  const writer = new EventWriter({ pager, origin: 'https://node', send }, new TestClock(), eventId(0, ''))
+  const alarms = new AlarmTray(writer, { item: alarm, notifies: () => true }, 1)
+  const rings = () => events.filter(({ priority = 0 }) => priority > 2).map(({ message }) => message)
+  return { events, writer, alarms, rings }
 }
 
-test('100 urgent messages a second for 1 minute ring about every 5 s, and all are counted', () => {
-  const { counts, storm } = limiter()
-  for (let seq = 1; seq <= 6000; seq++) {
-    storm.add(page(seq, 'urgent'))
-    vi.advanceTimersByTime(10)
+test('a token of version 0.3.0 covers the text of its own message', () => {
+  const token = ackToken(pager, Buffer.from('["c","p","m"]').toString('base64url'))
+  expect(verifyAckToken(token, { find: () => pager })?.answers).toEqual([
+    { channel: 'c', from: 'p', id: 'm', shown: 'm' },
+  ])
+})
+
+test.each([
+  ['a', 540],
+  ['火', 270],
+  ['\n', 11],
+])('text beyond the screen is marked and has no button: %j', (sign, fitting) => {
+  const [whole, long] = [fitting, fitting + 1].map((count) => notificationOf([alarm(sign.repeat(count))], ''))
+  expect([whole?.buttons?.length, long?.buttons, long?.title]).toEqual([
+    1,
+    undefined,
+    'Tap to read all: Alarm',
+  ])
+})
+
+test("5,000 alarms ring a few times without burying another sender's, and repeats show all of them", () => {
+  const { events, alarms, rings } = phone()
+  for (let n = 0; n < 5000; n++) {
+    alarms.ask({ id: n === 2000 ? 'gas fault2000' : `plc fault${n}`, cause: 'new' })
+    alarms.flush(n)
   }
-  vi.runAllTimers()
-  expect(counts.length).toBeLessThanOrEqual(18)
-  expect(counts.reduce((sum, count) => sum + count)).toBe(6000)
+  for (let now = 5000; now < 60_000; now += 250) alarms.flush(now)
+  expect(rings().length).toBeLessThan(12)
+  expect(rings().join()).toContain('gas')
+  for (let n = 0; n < 500; n++) alarms.repeat()
+  expect(
+    new Set(
+      rings()
+        .join()
+        .match(/fault\d+/g),
+    ).size,
+  ).toBe(5000)
+  expect(visibleAfter(events)).toHaveLength(8)
 })
 
-test('held direct messages neither delay an urgent one nor are overtaken by it', () => {
-  const { counts, storm } = limiter()
-  for (let seq = 1; seq <= 30; seq++) storm.add(page(seq, 'normal'))
-  storm.add(page(31, 'urgent'))
-  expect(counts.slice(10)).toEqual([20, 1])
+test('repeats alternate between 2 alarms', () => {
+  const { events, alarms, rings } = phone()
+  for (const id of ['a', 'b']) alarms.ask({ id, cause: 'new' })
+  alarms.flush(0)
+  for (let n = 0; n < 3; n++) alarms.repeat()
+  expect([rings().join(''), visibleAfter(events).length]).toEqual(['ababa', 2])
 })
 
-test('an urgent message keeps its priority when it is held with alarms that end meanwhile', () => {
+test('held chat does not delay an urgent message, and groups list every text', () => {
   using machine = new TestMachine().setUp()
-  vi.useFakeTimers()
-  const events: unknown[] = []
-  const notifications = new Notifications(machine.machine.directory)
-  const ids = { deviceId: 'd', personId: 'q', personNo: 1, topic: 'pager-a' }
-  const pager = { ...ids, tokenKey: 'key', createdAt: 0 }
-  const subscription = new Subscription(
-    { clock: systemClock, notifications, alarms: { waitingFor: () => [] } },
-    { pager, origin: 'https://node', send: (event) => events.push(JSON.parse(event)) },
-    { position: eventId(0, ''), shown: new Map() },
-  )
-  subscription.catchUp([])
-  for (let seq = 1; seq <= 6; seq++) subscription.page({ ...page(seq, 'urgent'), isAlarm: true })
-  subscription.page(page(7, 'urgent'))
-  vi.runAllTimers()
-  expect(events.at(-1)).toMatchObject({ title: '2 new messages', priority: 5 })
+  const { events, writer, rings } = phone()
+  const tray = new MessageTray(writer, new Items(machine.machine.directory), () => false)
+  for (let seq = 1; seq <= 56; seq++) tray.add(page(seq, 'normal'), 0)
+  tray.add(page(57, 'urgent'), 0)
+  expect(rings().at(-1)).toBe('text 57')
+  for (let seq = 58; seq <= 200; seq++) tray.add(page(seq, 'urgent'), 0)
+  tray.flush(5000)
+  expect(
+    rings()
+      .join()
+      .match(/text \d+/g),
+  ).toHaveLength(200)
+  expect(rings().length).toBeLessThan(20)
+  expect(visibleAfter(events).length).toBeLessThanOrEqual(9)
 })
 
 test('a late page rewinds only the cursors that preceded its arrival, also after a restart', () => {

@@ -25,18 +25,23 @@ const sharedFields = new WeakMap<Notification, string>()
 /** @param origin the address at which the phone reached this node; it needs no escaping */
 export function messageEvent(
   event: EventHead,
+  sequenceId: string,
   notification: Notification,
-  pager: Pager,
-  origin: string,
+  { pager, origin }: { pager: Pager; origin: string },
 ): string {
-  const { title, message, priority, path, alarm } = notification
+  const { title, message, priority, path, buttons } = notification
   let shared = sharedFields.get(notification)
   if (shared === undefined) {
     shared = JSON.stringify({ title, message, priority }).slice(1, -1)
     sharedFields.set(notification, shared)
   }
-  const text = `${head(event, 'message', pager.topic)},"sequence_id":"${event.id}",${shared},"click":"${origin}${path}"`
-  if (alarm === undefined) return `${text}}`
-  const request = `"url":"${origin}/${pager.topic}/ack","method":"POST","headers":{"Authorization":"Bearer ${ackToken(pager, alarm.encoded)}"}`
-  return `${text},"actions":[{"id":"acknowledge","action":"http","label":"Acknowledge","clear":true,${request}}]}`
+  const click = path === undefined ? '' : `,"click":"${origin}${path}"`
+  const text = `${head(event, 'message', pager.topic)},"sequence_id":"${sequenceId}",${shared}${click}`
+  if (buttons === undefined) return `${text}}`
+  let actions = ''
+  for (const { id, label, claim } of buttons) {
+    const request = `"url":"${origin}/${pager.topic}/ack","method":"POST","headers":{"Authorization":"Bearer ${ackToken(pager, claim)}"}`
+    actions += `${actions && ','}{"id":"${id}","action":"http","label":"${label}","clear":true,${request}}`
+  }
+  return `${text},"actions":[${actions}]}`
 }

@@ -1,144 +1,196 @@
-/** Delivers pages and alarm repeats to the pagers that are connected to this node. */
-import { type AlarmRef, alarmId } from '@holdfast/api/contract/alarm-state'
+/** Delivers messages and alarms to the pagers that are connected to this node. */
+import { alarmId } from '@holdfast/api/contract/alarm-state'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Entry } from '@holdfast/api/contract/frames'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
 import type { Home } from '../../../../data/standing.ts'
 import type { StateView } from '../../../../data/state-view.ts'
+import { Job } from '../../../../platform/jobs/job.ts'
 import type { TimeSlices } from '../../../../platform/time-slices.ts'
-import type { ChannelRecord } from '../../../../state/directory.ts'
-import type { EntriesEffect, PendingEffect } from '../../../../state/effects.ts'
-import type { AlarmBoard } from '../../runtime/alarm-board.ts'
-import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
-import type { Pager, PagerRegistry } from '../pager-registry.ts'
-import { type CatchUpOptions, missedPages, type Since } from './catch-up.ts'
-import { eventId, isRepeatId, positionOf, timeOf } from './event-ids.ts'
+import { covers } from '../../../../state/alarms/alarm.ts'
+import type { EntriesEffect, MovedMark, PendingEffect } from '../../../../state/effects.ts'
+import type { ChannelViews } from '../../../messaging/channels/channel-views.ts'
+import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
+import { AlarmDispatch } from './alarm-dispatch.ts'
+import { alarmTrayLimits } from './alarm-tray.ts'
+import { type CatchUpOptions, earlierPages, missedPages, type Since } from './catch-up.ts'
+import { eventId, positionOf, timeOf } from './event-ids.ts'
+import { EventWriter, type Subscriber } from './event-writer.ts'
+import { Items } from './items.ts'
 import { LatePages } from './late-pages.ts'
-import { Notifications } from './notifications.ts'
+import { deliver, infoSlot, type MessageCard, messageDeliveries } from './message-tray.ts'
+import { alarmNotification, groupAlarms, welcome } from './notifications.ts'
+import { PagerAlarms, type PagerAlarmsOptions } from './pager-alarms.ts'
 import { type Page, PageRules, queuedPages, storedPages } from './pages.ts'
-import { type Shown, type Subscriber, Subscription, type SubscriptionContext } from './subscription.ts'
+import { Subscription, type SubscriptionContext, splitMissed } from './subscription.ts'
+import { Subscriptions } from './subscriptions.ts'
 
-/** All deliveries share one queue of time slices, which keeps each pager's events in order. */
-const sliceOwner = 'pagers'
-/** With more deliveries in that queue, they are finished at once. */
-const maxQueuedDeliveries = 50_000
 /** A cursor further ahead of this node's time is not one of this facility. */
 const maxCursorLeadMs = 366 * 86_400_000
 
-export interface PagerFeedOptions
-  extends Pick<StateView, 'directory' | 'db' | 'reader' | 'clock' | 'values'> {
+export interface PagerFeedOptions extends PagerAlarmsOptions, Pick<StateView, 'reader' | 'clock' | 'values'> {
   home: Pick<Home, 'pending' | 'state'> | null
   slices: TimeSlices
   pagers: PagerRegistry
-  alarmFeed: AlarmFeed
-  liveAlarms: Pick<AlarmBoard, 'hasAcknowledged' | 'overlay'>
+  views: Pick<ChannelViews, 'mark'>
 }
 
 export class PagerFeed implements Part {
   readonly name = 'pager-feed'
+  readonly jobs = [
+    new Job({
+      name: 'pager-feed',
+      everyMs: 250,
+      alertAfterMs: 10_000,
+      alertLevel: 'alert',
+      run: () => this.#sendHeld(),
+    }),
+  ]
   readonly committed: Listeners = {
     entries: (all) => {
       for (const effect of all) this.#stored(effect)
     },
     pending: (all) => this.#queued(all),
     refused: (all) => {
-      for (const { entry } of queuedPages(
-        all.map((each) => each.entry),
-        this.#o.directory,
-      ))
-        this.#rung.delete(alarmId(entry))
+      const refused = all.map(({ entry }) => entry)
+      for (const { entry } of queuedPages(refused, this.#o.directory)) this.#rung.delete(alarmId(entry))
     },
-    setting: () => this.#context.notifications.settingsChanged(),
+    marks: (all) => this.#read(all.flatMap(({ marks }) => marks)),
+    setting: () => this.#context.items.settingsChanged(),
   }
   readonly registry: PagerRegistry
   readonly #o: PagerFeedOptions
   readonly #context: SubscriptionContext
   readonly #sources: CatchUpOptions
-  readonly #byPerson = new Map<number, Set<Subscription>>()
-  /** By device, from the end of its stream until it reconnects, so that ended alarms are cleared then. */
-  readonly #shown = new Map<string, Shown>()
-  /** The `alarmId` of each page that rang while it was queued at this site; the size of the queue limits it. */
-  readonly #rung = new Set<string>()
-  #queuedDeliveries = 0
+  readonly #subscriptions: Subscriptions
+  readonly #dispatch: AlarmDispatch
+  /** By device, from the end of its stream until it reconnects. */
+  readonly #trays = new Map<string, { cursor: string; cards: MessageCard[] }>()
+  /** By `alarmId`, each page that rang while it was queued at this site; the size of the queue limits it. */
+  readonly #rung = new Map<string, Entry>()
   #stopListening: (() => void)[] = []
 
   constructor(options: PagerFeedOptions) {
-    const { directory, reader, home, clock, values, alarmFeed: alarms } = options
+    const { directory, reader, home, clock, values, views } = options
     this.#o = options
     this.registry = options.pagers
-    this.#context = { clock, alarms, notifications: new Notifications(directory) }
+    const items = new Items(directory)
+    const alarms = new PagerAlarms(options, items)
+    const isRead = ({ channel, seq }: Entry, personNo: number) =>
+      seq > 0 && seq <= (views.mark(directory.channels.get(channel)?.no ?? 0, personNo)?.read ?? 0)
+    this.#context = { clock, items, alarms, isRead }
     const late = home && new LatePages(values, clock.now())
     this.#sources = { directory, reader, home, late, rules: new PageRules(options) }
+    this.#subscriptions = new Subscriptions(options.slices)
+    this.#dispatch = new AlarmDispatch({
+      ...options,
+      alarms,
+      subscriptions: this.#subscriptions,
+      sendMessages: (pages) => this.#sendMessages(pages),
+    })
   }
 
   async start(): Promise<void> {
-    const stopAlarms = this.#o.alarmFeed.listen({
-      ring: (personNo, alarms) => this.#each(this.#of([personNo]), (each) => each.repeat(alarms)),
-      ended: (alarm, personNos) => this.#each(this.#of(personNos), (each) => each.ended(alarm)),
-    })
+    const { home, directory, alarmFeed, liveAlarms } = this.#o
     const stopTests = this.registry.onTest((deviceId) => {
       const pager = this.registry.find(deviceId)
-      for (const each of this.#of(pager ? [pager.personNo] : []))
-        if (each.pager.deviceId === deviceId) each.test()
+      if (pager !== null) this.#subscriptions.each(this.#streamsOf(pager), ({ alarms }) => alarms.test())
     })
-    this.#stopListening = [stopAlarms, stopTests]
-    const { home, directory } = this.#o
+    this.#stopListening = [alarmFeed.listen(this.#dispatch), stopTests]
+    for (const id of liveAlarms.open.keys()) this.#context.alarms.updateHelp(id)
     for (const { entry } of queuedPages((await home?.pending()) ?? [], directory))
-      this.#rung.add(alarmId(entry))
+      this.#rung.set(alarmId(entry), entry)
   }
 
   stop(): void {
     for (const stop of this.#stopListening) stop()
+    this.#dispatch.stop()
   }
 
-  /** @throws HoldfastError */
-  async acknowledge(pager: Pager, alarm: AlarmRef): Promise<{ duplicate: boolean }> {
+  /** Answers each alarm of a button. @throws HoldfastError of the first that failed; the others still count */
+  async acknowledge(pager: Pager, answers: readonly PagerAnswer[]): Promise<{ duplicate: boolean }> {
+    const results = await Promise.allSettled(answers.map((answer) => this.#answer(pager, answer)))
+    this.#subscriptions.each(this.#streamsOf(pager), ({ alarms }) => alarms.fill())
+    for (const result of results) if (result.status === 'rejected') throw result.reason
+    return { duplicate: results.every((result) => result.status === 'fulfilled' && result.value.duplicate) }
+  }
+
+  async #answer(pager: Pager, answer: PagerAnswer): Promise<{ duplicate: boolean }> {
+    const { liveAlarms } = this.#o
+    const alarm = liveAlarms.overlay.ofRef(answer)
+    const id = alarm?.id ?? alarmId(answer)
+    const needsHelp = alarm?.help.some(({ personNo }) => personNo === pager.personNo) ?? false
+    const isUnchanged = answer.answer === undefined || needsHelp === (answer.answer === 'help')
     // A site's outbox accepts a replay without reporting it.
-    if (this.#o.liveAlarms.hasAcknowledged(alarmId(alarm), pager.personNo)) return { duplicate: true }
-    return await this.registry.acknowledge(pager, alarm)
+    if (isUnchanged && liveAlarms.hasAcknowledged(id, pager.personNo)) return { duplicate: true }
+    try {
+      // During an outage, only the board knows of a queued correction. A request for help always counts.
+      if (alarm && answer.answer !== 'help' && !covers(liveAlarms.overlay, alarm, answer.shown))
+        throw new HoldfastError(
+          'conflict',
+          'The alarm has changed. Read its current text and acknowledge that.',
+        )
+      return await this.registry.acknowledge(pager, answer)
+    } catch (error) {
+      if (error instanceof HoldfastError && error.code === 'conflict')
+        this.#subscriptions.each(this.#streamsOf(pager), (each) => each.remind(id))
+      throw error
+    }
   }
 
-  /** The events that a pager has missed. */
+  /** The events that a pager has missed. The app ignores clears in a poll, so each event has a new sequence ID. */
   async poll({ pager, origin }: Omit<Subscriber, 'send'>, since: Since): Promise<string[]> {
     const events: string[] = []
-    const subscription = this.#create(
-      { pager, origin, send: (event) => events.push(event) },
-      since,
-      new Map(),
-    )
-    await this.#catchUp(subscription, since)
+    if (since === 'none') return events
+    const writer = this.#writer({ pager, origin, send: (event) => events.push(event) }, since)
+    const missed = await this.#missed(writer, pager, since)
+    const { messages, open } = splitMissed(missed, this.#context.alarms, pager.personNo)
+    const { visible } = alarmTrayLimits
+    const all = [...open.values()]
+    const groups = all.length > visible ? groupAlarms(all, visible) : all.map((each) => [each])
+    const alarms = groups.map((group) => ({
+      pages: group.map(({ page }) => page),
+      notification: alarmNotification(
+        group.map(({ item }) => item),
+        '',
+        all.length - groups.flat().length,
+      ),
+    }))
+    deliver(writer, [...messageDeliveries(messages, this.#context.items), ...alarms], missed)
     return events
   }
 
   /** Sends `open`, the missed events and then live ones. `caughtUp` rejects if the missed events cannot be read. */
-  subscribe(subscriber: Subscriber, since: Since) {
-    const { personNo, deviceId } = subscriber.pager
+  subscribe({ pager, origin, send }: Subscriber, since: Since) {
     // The previous connection may be dead without this node knowing it yet.
-    const previous = this.#of([personNo]).findLast(({ pager }) => pager.deviceId === deviceId)
-    const shown: Shown = new Map(previous?.shown ?? this.#shown.get(deviceId))
-    this.#shown.delete(deviceId)
-    // A repeat that another node sent is known by the cursor.
-    if (typeof since === 'object' && 'after' in since && isRepeatId(since.after) && !shown.has(since.after))
-      shown.set(since.after, null)
-    const subscription = this.#create(subscriber, since, shown)
-    const all = this.#byPerson.get(personNo) ?? new Set()
-    this.#byPerson.set(personNo, all.add(subscription))
-    subscription.control('open')
+    const previous = this.#streamsOf(pager).at(-1)
+    const tray = previous ? trayOf(previous) : this.#trays.get(pager.deviceId)
+    this.#trays.delete(pager.deviceId)
+    const writer = this.#writer(
+      { pager, origin, send: (event) => subscription.isClosed || send(event) },
+      since,
+    )
+    const subscription: Subscription = new Subscription(this.#context, pager, writer)
+    subscription.messages.cards = tray?.cards ?? []
+    this.#subscriptions.add(subscription)
+    writer.control('open')
     return {
-      caughtUp: this.#catchUp(subscription, since),
-      keepalive: () => subscription.control('keepalive'),
+      caughtUp: this.#catchUp(subscription, since, tray?.cursor),
+      keepalive: () => writer.control('keepalive'),
       close: () => {
-        subscription.close()
-        if (all.delete(subscription) && all.size === 0) this.#byPerson.delete(personNo)
-        if (shown.size > 0 && this.registry.find(deviceId) !== null) this.#shown.set(deviceId, shown)
+        this.#subscriptions.remove(subscription)
+        if (this.registry.find(pager.deviceId) !== null) this.#trays.set(pager.deviceId, trayOf(subscription))
       },
     }
   }
 
-  #create(subscriber: Subscriber, since: Since, shown: Shown): Subscription {
-    return new Subscription(this.#context, subscriber, {
-      position: this.#start(subscriber.pager, since),
-      shown,
-    })
+  #streamsOf({ personNo, deviceId }: Pager): Subscription[] {
+    return this.#subscriptions.of([personNo]).filter(({ pager }) => pager.deviceId === deviceId)
+  }
+
+  #writer(subscriber: Subscriber, since: Since): EventWriter {
+    return new EventWriter(subscriber, this.#o.clock, this.#start(subscriber.pager, since))
   }
 
   /** The cursor of a subscription that has not delivered a message yet. */
@@ -157,9 +209,25 @@ export class PagerFeed implements Part {
     return timeOf(cursor) > this.#o.clock.now() + maxCursorLeadMs
   }
 
-  async #catchUp(subscription: Subscription, wanted: Since): Promise<void> {
-    if (wanted === 'none') return subscription.catchUp([])
-    const { pager } = subscription
+  /** @param lastSent the last ID that this node sent to the pager */
+  async #catchUp(subscription: Subscription, since: Since, lastSent: string | undefined): Promise<void> {
+    const { pager, writer } = subscription
+    const cursor = typeof since === 'object' && 'after' in since ? since.after : null
+    if (cursor !== null) subscription.clearAlarms()
+    if (since === 'none') sendWelcome(writer, pager)
+    const missed = since === 'none' ? [] : await this.#missed(writer, pager, since)
+    const before = cursor === null ? [] : await earlierPages(this.#sources, pager, timeOf(cursor))
+    const earlier = before.filter(({ id }) => !missed.some((page) => page.id === id))
+    this.#subscriptions.each([subscription], () =>
+      subscription.catchUp(
+        missed,
+        cursor === null ? [] : subscription.review(earlier, cursor, cursor === lastSent),
+      ),
+    )
+  }
+
+  /** Also sends the welcome, if the request reaches back to the pager's creation. */
+  async #missed(writer: EventWriter, pager: Pager, wanted: Exclude<Since, 'none'>): Promise<Page[]> {
     // Like ntfy, answer an unknown ID with everything.
     const since =
       wanted !== 'latest' && 'after' in wanted && this.#isForeign(wanted.after) ? { from: 0 } : wanted
@@ -168,61 +236,74 @@ export class PagerFeed implements Part {
       since === 'latest'
         ? missed.length === 0
         : ('from' in since ? since.from : timeOf(since.after) + 1) <= pager.createdAt
-    if (isFromStart) subscription.welcome()
-    subscription.catchUp(missed)
+    if (isFromStart) writer.position = sendWelcome(writer, pager)
+    return missed
+  }
+
+  #sendHeld(): void {
+    this.#dispatch.dispatch()
+    this.#subscriptions.flushPending()
+  }
+
+  #read(marks: readonly MovedMark[]): void {
+    if (this.#subscriptions.isEmpty) return
+    const readers = this.#subscriptions.of(new Set(marks.map(({ personNo }) => personNo)))
+    this.#subscriptions.each(readers, ({ messages }) => messages.clearRead())
   }
 
   #stored(effect: EntriesEffect): void {
-    const { late } = this.#sources
-    if (this.#byPerson.size === 0 && late === null) return
+    if (this.#subscriptions.isEmpty && this.#sources.late === null) return
     const channel = this.#o.directory.channelsByNo.get(effect.channelNo)
     if (channel === undefined) return
-    const { overlay } = this.#o.liveAlarms
-    const pages = storedPages(effect, channel).map(
-      (page): Page =>
-        page.isAlarm && overlay.ofRef(page.entry)?.closed ? { ...page, hasEnded: true } : page,
-    )
-    this.#ring(
-      channel,
-      late === null ? pages : pages.filter(({ entry }) => !this.#rung.delete(alarmId(entry))),
-    )
+    if (effect.text.includes('"writtenAt":')) this.#dispatch.draining()
+    const pages = storedPages(effect, channel).filter(({ entry }) => {
+      const queued = this.#rung.get(alarmId(entry))
+      // Its notification needs the sequence to be cleared when it is read.
+      if (queued !== undefined) queued.seq = entry.seq
+      return !this.#rung.delete(alarmId(entry))
+    })
+    this.#route(pages)
   }
 
   #queued(all: readonly PendingEffect[]): void {
-    const { directory } = this.#o
-    for (const page of queuedPages(all, directory)) {
-      const channel = directory.channels.get(page.entry.channel)
-      if (channel === undefined || this.#rung.has(alarmId(page.entry))) continue
-      this.#rung.add(alarmId(page.entry))
-      this.#ring(channel, [page])
+    for (const page of queuedPages(all, this.#o.directory)) {
+      if (this.#rung.has(alarmId(page.entry))) continue
+      this.#rung.set(alarmId(page.entry), page.entry)
+      this.#route([page])
     }
   }
 
-  #ring({ members }: ChannelRecord, pages: readonly Page[]): void {
-    if (pages.length === 0) return
-    const { rules, late } = this.#sources
-    for (const { entry } of pages) late?.arrived(entry.at)
-    // `rings` checks membership, so the smaller of the 2 sets will do.
-    const people = members.size < this.#byPerson.size ? members.keys() : this.#byPerson.keys()
-    this.#each(this.#of(people), (subscription) => {
-      for (const page of pages) if (rules.rings(page, subscription.pager)) subscription.page(page)
+  /** @param pages of 1 channel */
+  #route(pages: readonly Page[]): void {
+    const messages: Page[] = []
+    for (const page of pages) {
+      if (page.entry.data?.repeats) continue
+      this.#sources.late?.arrived(page.entry.at)
+      const alarm = this.#context.alarms.alarmOf(page)
+      if (alarm === undefined) messages.push(page)
+      else this.#dispatch.page(alarm.id, page)
+    }
+    this.#sendMessages(messages)
+  }
+
+  #sendMessages(pages: readonly Page[]): void {
+    const channel = this.#o.directory.channels.get(pages[0]?.entry.channel ?? '')
+    if (channel === undefined) return
+    this.#subscriptions.each(this.#subscriptions.near(channel), (subscription) => {
+      for (const page of pages)
+        if (this.#sources.rules.rings(page, subscription.pager)) subscription.page(page)
     })
   }
+}
 
-  #of(people: Iterable<number>): Subscription[] {
-    const found: Subscription[] = []
-    for (const personNo of people) for (const each of this.#byPerson.get(personNo) ?? []) found.push(each)
-    return found
-  }
+const trayOf = ({ writer, messages }: Subscription) => ({
+  cursor: writer.cursor,
+  cards: messages.cards.map((card) => ({ ...card })),
+})
 
-  #each(subscriptions: readonly Subscription[], deliver: (subscription: Subscription) => void): void {
-    if (subscriptions.length === 0) return
-    const { slices } = this.#o
-    this.#queuedDeliveries += subscriptions.length
-    const done = () => {
-      this.#queuedDeliveries -= subscriptions.length
-    }
-    slices.each(sliceOwner, subscriptions, deliver, { done })
-    if (this.#queuedDeliveries > maxQueuedDeliveries) slices.finish(sliceOwner)
-  }
+/** Gives the app its first cursor. Without one it asks for no missed messages when it reconnects. */
+function sendWelcome(writer: EventWriter, { createdAt, deviceId }: Pager): string {
+  const id = eventId(createdAt, deviceId)
+  writer.show(infoSlot, welcome, { id, at: createdAt })
+  return id
 }

@@ -1,7 +1,7 @@
 /** A page is a message that may ring a pager. This file decides which messages are pages, and for whom. */
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
-import { mentionsUser } from '@holdfast/api/contract/mentions'
+import { addsMention } from '@holdfast/api/contract/mentions'
 import { priorities } from '@holdfast/api/contract/names'
 import { notifies } from '@holdfast/api/contract/notifications'
 import type { ChannelPreferences } from '@holdfast/api/contract/preferences'
@@ -20,8 +20,8 @@ export interface Page {
   entry: Entry
   /** Whether it asks for acknowledgement. */
   isAlarm: boolean
-  /** Its alarm was already closed when the message reached this node, as after an outage. */
-  hasEnded?: true
+  /** How its alarm ended before the pager had it. Such a page is silent. */
+  outcome?: string
 }
 
 export const pageOf = (entry: Entry): Page => ({
@@ -34,12 +34,14 @@ export const pageOf = (entry: Entry): Page => ({
 const pageFields = /"priority":"urgent"|"mentions":|"ack":/
 
 const isPage = (entry: Entry, channel: ChannelRecord): boolean =>
-  entry.kind === 'text' &&
-  !entry.deleted &&
-  (channel.kind === 'direct' ||
-    entry.priority === 'urgent' ||
-    entry.data?.ack !== undefined ||
-    entry.data?.mentions !== undefined)
+  entry.kind === 'edit'
+    ? entry.data?.ack !== undefined || entry.data?.mentions?.added !== undefined
+    : entry.kind === 'text' &&
+      !entry.deleted &&
+      (channel.kind === 'direct' ||
+        entry.priority === 'urgent' ||
+        entry.data?.ack !== undefined ||
+        entry.data?.mentions !== undefined)
 
 /** Ordinary channel messages are not even parsed. */
 export function storedPages({ text }: EntriesEffect, channel: ChannelRecord): Page[] {
@@ -48,12 +50,13 @@ export function storedPages({ text }: EntriesEffect, channel: ChannelRecord): Pa
 }
 
 export function queuedPages(queue: readonly PendingEffect[], directory: Directory): Page[] {
-  return queue.flatMap(({ name, channelNo, personNo, clientId, at, body, priority, data, views }) => {
+  return queue.flatMap(({ name, channelNo, personNo, clientId, at, body, priority, data, views, target }) => {
     const channel = directory.channelsByNo.get(channelNo)
     const from = directory.peopleByNo.get(personNo)?.id
-    if (name !== 'send' || channel === undefined || from === undefined) return []
+    if ((name !== 'send' && name !== 'edit') || channel === undefined || from === undefined) return []
     const entry: Entry = {
-      ...{ channel: channel.id, seq: 0, id: clientId, from, at, writtenAt: at, kind: 'text', body },
+      ...{ channel: channel.id, seq: 0, id: clientId, from, at, writtenAt: at, body },
+      ...(name === 'send' ? { kind: 'text' } : { kind: 'edit', target: target ?? 0 }),
       ...(priority !== 0 && { priority: priorities[priority] }),
       ...(data && { data }),
       ...(views && { files: views }),
@@ -76,10 +79,12 @@ export class PageRules {
     const channel = this.#directory.channels.get(entry.channel)
     if (channel === undefined || !mayRead(channel, personNo) || entry.from === personId) return false
     if (entry.seq > 0 && (entry.seq < firstReadable(channel, personNo) || entry.at < createdAt)) return false
+    if (entry.data?.repeats && entry.kind === 'text') return false
+    if (entry.kind === 'edit' && entry.target && entry.target < firstReadable(channel, personNo)) return false
     // `notifies` says the same, but an alarm to thousands should not read their preferences.
     if (entry.priority === 'urgent') return true
     const groups = entry.data?.mentions?.groups && this.#directory.groupIdsOf(personId)
-    const isMentioned = mentionsUser(entry, { id: personId, groups })
+    const isMentioned = (isAlarm && entry.kind === 'edit') || addsMention(entry, { id: personId, groups })
     if (!isMentioned && !isAlarm && channel.kind !== 'direct') return false
     const recipient = {
       personId,

@@ -1,0 +1,49 @@
+import type { Clock } from '../../../../platform/clock.ts'
+import type { Pager } from '../pager-registry.ts'
+import { uniqueId } from './event-ids.ts'
+import type { Notification } from './notifications.ts'
+import { clearEvent, controlEvent, type EventHead, messageEvent } from './ntfy-events.ts'
+
+export interface Subscriber {
+  pager: Pager
+  /** The address at which the phone reached this node, for links. */
+  origin: string
+  /** Sends one event as JSON text. */
+  send(event: string): void
+}
+
+/** Writes the events of 1 stream or poll. */
+export class EventWriter {
+  /** The ID of a page up to which all messages were delivered. */
+  position: string
+  /** The phone's cursor, if it has received every event. */
+  cursor = ''
+  readonly #subscriber: Subscriber
+  readonly #clock: Pick<Clock, 'now'>
+
+  constructor(subscriber: Subscriber, clock: Pick<Clock, 'now'>, position: string) {
+    this.#subscriber = subscriber
+    this.#clock = clock
+    this.position = position
+  }
+
+  control(name: 'open' | 'keepalive'): void {
+    this.#subscriber.send(controlEvent(this.#head(), name, this.#subscriber.pager.topic))
+  }
+
+  show(sequenceId: string, notification: Notification, head: EventHead = this.#head()): void {
+    this.cursor = head.id
+    this.#subscriber.send(messageEvent(head, sequenceId, notification, this.#subscriber))
+  }
+
+  clear(sequenceId: string): void {
+    const head = this.#head()
+    this.cursor = head.id
+    this.#subscriber.send(clearEvent(head, this.#subscriber.pager.topic, sequenceId))
+  }
+
+  #head(): EventHead {
+    const at = this.#clock.now()
+    return { id: uniqueId(this.position, at), at }
+  }
+}

@@ -1,0 +1,173 @@
+/** The message notifications on 1 phone. A notification's sequence ID is the ID of its newest page, so any node can clear it. */
+import type { Entry } from '@holdfast/api/contract/frames'
+import { groupId, timeOf } from './event-ids.ts'
+import type { EventWriter } from './event-writer.ts'
+import type { Items } from './items.ts'
+import { earlierUrgent, groupMessages, type Notification, notificationOf } from './notifications.ts'
+import type { Page } from './pages.ts'
+import { RingBudget } from './ring-budget.ts'
+
+/** Urgent messages have their own limits, so that chat can neither delay nor replace them. */
+const laneLimits = {
+  urgent: { visible: 5, burst: 5, groups: 4 },
+  chat: { visible: 3, burst: 10, groups: 1 },
+} as const
+type Lane = keyof typeof laneLimits
+const lanes = ['urgent', 'chat'] as const
+/** A notification is cleared after this many newer pages of its lane, which limits the search for it after a reconnection. */
+export const recentPages = 32
+/** More held pages are sent without waiting for the budget. */
+const maxHeld = 500
+/** The sequence ID of the welcome and of the note on earlier urgent messages. */
+export const infoSlot = 'info'
+
+const laneOf = ({ entry, outcome }: Page): Lane =>
+  entry.priority === 'urgent' && outcome === undefined ? 'urgent' : 'chat'
+
+export interface Delivery {
+  /** Oldest first; never empty. */
+  pages: readonly Page[]
+  notification: Notification
+}
+
+export const newestOf = ({ pages }: Pick<Delivery, 'pages'>): Page => pages.at(-1) as Page
+
+/** Groups the pages of each lane that has more than the phone keeps. */
+export function messageDeliveries(
+  pages: readonly Page[],
+  items: Pick<Items, 'of'>,
+  isStorm = false,
+): Delivery[] {
+  return lanes.flatMap((lane) => {
+    const own = pages.filter((page) => laneOf(page) === lane).map((page) => ({ page, item: items.of(page) }))
+    const { visible, groups: limit } = laneLimits[lane]
+    const groups = isStorm || own.length > visible ? groupMessages(own, limit) : own.map((each) => [each])
+    const omitted = own.slice(0, own.length - groups.flat().length)
+    return groups.map((group, n) => ({
+      pages: (n === 0 ? [...omitted, ...group] : group).map(({ page }) => page),
+      notification: notificationOf(
+        group.map(({ item }) => item),
+        'new messages',
+        n === 0 ? omitted.length : 0,
+      ),
+    }))
+  })
+}
+
+/** Sends in the order of `pages`, because the last ID becomes the cursor. */
+export function deliver(writer: EventWriter, deliveries: readonly Delivery[], pages: readonly Page[]): void {
+  const place = (delivery: Delivery) => pages.findIndex(({ id }) => id === newestOf(delivery).id)
+  for (const delivery of deliveries.toSorted((a, b) => place(a) - place(b))) {
+    const { id, entry } = newestOf(delivery)
+    const count = delivery.pages.length
+    writer.position = id
+    writer.show(id, delivery.notification, { id: count === 1 ? id : groupId(id, count), at: entry.at })
+  }
+}
+
+export interface MessageCard {
+  id: string
+  lane: Lane
+  /** Its newest message in each channel. */
+  entries: Entry[]
+  /** The number of newer pages in its lane. */
+  newer: number
+}
+
+function cardOf(delivery: Pick<Delivery, 'pages'>): MessageCard {
+  const entries = [...new Map(delivery.pages.map(({ entry }) => [entry.channel, entry])).values()]
+  return { id: newestOf(delivery).id, lane: laneOf(newestOf(delivery)), entries, newer: 0 }
+}
+
+export class MessageTray {
+  /** Oldest first. */
+  cards: MessageCard[] = []
+  readonly #writer: EventWriter
+  readonly #items: Pick<Items, 'of'>
+  readonly #isRead: (entry: Entry) => boolean
+  readonly #budgets = {
+    urgent: new RingBudget(laneLimits.urgent.burst),
+    chat: new RingBudget(laneLimits.chat.burst),
+  }
+  readonly #heldLanes = new Set<Lane>()
+  #held: Page[] = []
+
+  constructor(writer: EventWriter, items: Pick<Items, 'of'>, isRead: (entry: Entry) => boolean) {
+    this.#writer = writer
+    this.#items = items
+    this.#isRead = isRead
+  }
+
+  get isPending(): boolean {
+    return this.#held.length > 0
+  }
+
+  /**
+   * Takes over the notifications of earlier connections, and sends the missed pages.
+   * @param earlier pages that may be on the phone in addition to `cards`
+   */
+  resume(earlier: readonly Page[], missed: readonly Page[]): void {
+    const all = [...earlier.map((page) => cardOf({ pages: [page] })), ...this.cards]
+    this.cards = [...new Map(all.map((card) => [card.id, card])).values()].sort(
+      (a, b) => timeOf(a.id) - timeOf(b.id),
+    )
+    this.clearRead()
+    for (const lane of lanes) this.#trim(lane, 0)
+    this.#send(
+      missed.filter((page) => laneOf(page) === 'urgent' || !this.#isRead(page.entry)),
+      false,
+    )
+  }
+
+  add(page: Page, now: number): void {
+    this.#held.push(page)
+    this.#heldLanes.add(laneOf(page))
+    this.flush(now)
+  }
+
+  /** All held pages go together, because the cursor must not pass any of them. */
+  flush(now: number): void {
+    if (!this.isPending) return
+    const mayRing = [...this.#heldLanes].some((lane) => this.#budgets[lane].take(now) > 0)
+    if (!mayRing && this.#held.length < maxHeld) return
+    const held = this.#held
+    this.#held = []
+    this.#heldLanes.clear()
+    this.#send(held, held.length > 1)
+  }
+
+  /** Urgent messages stay, because an unattended browser also marks them as read. */
+  clearRead(): void {
+    for (const card of this.cards)
+      if (card.lane === 'chat' && card.entries.every(this.#isRead)) this.#clear(card)
+    this.#held = this.#held.filter((page) => laneOf(page) === 'urgent' || !this.#isRead(page.entry))
+  }
+
+  #send(pages: readonly Page[], isStorm: boolean): void {
+    const deliveries = messageDeliveries(pages, this.#items, isStorm)
+    const added = deliveries.map(cardOf)
+    this.cards = this.cards.filter(({ id }) => !added.some((card) => card.id === id))
+    for (const page of pages) for (const card of this.cards) if (card.lane === laneOf(page)) card.newer += 1
+    const cleared = lanes.flatMap((lane) =>
+      this.#trim(lane, added.filter((card) => card.lane === lane).length),
+    )
+    if (cleared.some(({ lane, entries }) => lane === 'urgent' && !entries.every(this.#isRead)))
+      this.#writer.show(infoSlot, earlierUrgent)
+    this.cards.push(...added)
+    deliver(this.#writer, deliveries, pages)
+  }
+
+  /** Makes room for `count` notifications. @returns the cleared ones */
+  #trim(lane: Lane, count: number): MessageCard[] {
+    const own = this.cards.filter((card) => card.lane === lane)
+    const excess = own.length + count - laneLimits[lane].visible
+    const cleared = own.filter(({ newer }, n) => n < excess || newer >= recentPages)
+    for (const card of cleared) this.#clear(card)
+    return cleared
+  }
+
+  #clear(card: MessageCard): void {
+    this.cards = this.cards.filter((each) => each !== card)
+    this.#writer.clear(card.id)
+  }
+}

@@ -1,0 +1,118 @@
+/** The alarm board as pagers see it. The requests for help of 1 alarm count as a further alarm for its sender and managers. */
+import { alarmId } from '@holdfast/api/contract/alarm-state'
+import { priorities } from '@holdfast/api/contract/names'
+import type Database from 'better-sqlite3'
+import { type Alarm, helpId } from '../../../../state/alarms/alarm.ts'
+import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
+import { accessTo, alarmText, mayManage } from '../../../../state/alarms/alarm-view.ts'
+import type { Directory } from '../../../../state/directory.ts'
+import { coreSupports } from '../../../../state/feature-gates.ts'
+import type { AlarmBoard } from '../../runtime/alarm-board.ts'
+import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
+import type { Items } from './items.ts'
+import type { Item } from './notifications.ts'
+import type { Page } from './pages.ts'
+
+const helpPrefix = 'help:'
+export const helpItemId = (id: string): string => helpPrefix + id
+
+export interface PagerAlarmsOptions {
+  directory: Directory
+  db: Database.Database
+  alarmFeed: AlarmFeed
+  liveAlarms: Pick<AlarmBoard, 'hasAcknowledged' | 'overlay' | 'open'>
+}
+
+export class PagerAlarms {
+  readonly #o: PagerAlarmsOptions
+  readonly #items: Items
+  readonly #rows: AlarmRows
+  /** The `helpId`s of each open alarm that has any. */
+  readonly #help = new Map<string, Set<string>>()
+
+  constructor(options: PagerAlarmsOptions, items: Items) {
+    this.#o = options
+    this.#items = items
+    this.#rows = AlarmRows.of(options.db)
+  }
+
+  idsFor(personNo: number): string[] {
+    return [...Array.from(this.#help.keys(), helpItemId), ...this.#o.alarmFeed.waitingIds(personNo)]
+  }
+
+  /** The current content; null: the alarm does not wait for the user. */
+  item(id: string, personNo: number): Item | null {
+    const { liveAlarms, alarmFeed, directory } = this.#o
+    const isHelp = id.startsWith(helpPrefix)
+    const current = liveAlarms.open.get(isHelp ? id.slice(helpPrefix.length) : id)
+    if (current === undefined || !this.#mayRead(current.alarm, personNo)) return null
+    if (!isHelp) return alarmFeed.isWaiting(id, personNo) ? this.#items.of(current) : null
+    const isOfOthers = current.alarm.help.some((each) => each.personNo !== personNo)
+    return isOfOthers && mayManage(directory, current.alarm, personNo) ? this.#items.help(current) : null
+  }
+
+  notifies(id: string, personNo: number): boolean {
+    return this.#o.alarmFeed.notifies(id, personNo)
+  }
+
+  /** Records an alarm's requests for help. @returns whether they have changed */
+  updateHelp(id: string): boolean {
+    const requests = this.#o.liveAlarms.open.get(id)?.alarm.help.map(helpId) ?? []
+    const known = this.#help.get(id)
+    if (requests.length === 0) return this.#help.delete(id)
+    this.#help.set(id, new Set(requests))
+    return requests.length !== known?.size || requests.some((each) => !known.has(each))
+  }
+
+  /** Reads an alarm once. @returns a function that gives each user's notice of its end */
+  notices(id: string): (personNo: number) => Item | null {
+    const { liveAlarms } = this.#o
+    const isHelp = id.startsWith(helpPrefix)
+    const alarm = liveAlarms.overlay.get(isHelp ? id.slice(helpPrefix.length) : id)
+    if (alarm === undefined) return () => null
+    const text = liveAlarms.open.get(id)?.text ?? alarmText(liveAlarms.overlay.withContent(alarm).content)
+    const byOutcome = new Map<string, Item>()
+    const subject = isHelp ? { ...alarm, priority: priorities.indexOf('urgent') } : alarm
+    return (personNo) => {
+      if (!this.#mayRead(alarm, personNo))
+        return this.#items.notice(subject, 'You have left its channel.', 'Alarm removed')
+      const isWithdrawn = isHelp && (alarm.closed === null || alarm.help.length === 0)
+      const outcome = isWithdrawn ? 'Request for help withdrawn' : this.#items.outcome(alarm, personNo)
+      const item = byOutcome.get(outcome) ?? this.#items.notice(subject, text, outcome)
+      byOutcome.set(outcome, item)
+      return item
+    }
+  }
+
+  /** The alarm that stands for a page. Undefined: the page is delivered as a message. */
+  alarmOf({ entry, isAlarm }: Page): Alarm | undefined {
+    if (!isAlarm) return undefined
+    const {
+      directory,
+      liveAlarms: { overlay },
+    } = this.#o
+    if (entry.kind === 'edit') {
+      const channelNo = directory.channels.get(entry.channel)?.no ?? 0
+      return overlay.get(this.#rows.ofMessage(channelNo, entry.target ?? 0)?.id ?? '')
+    }
+    const alarm = overlay.ofRef(entry)
+    // Under the older rules, an alarm does not take the text of a message that joins it.
+    const hasOwnText =
+      alarm?.closed === null && !opens(entry, alarm) && !coreSupports(directory, 'alarmLifecycle')
+    return hasOwnText ? undefined : alarm
+  }
+
+  /** The silent page for an alarm that ended before the pager had it; none for an edit or a queued repeat. */
+  endedPages(page: Page, alarm: Alarm, personNo = 0): Page[] {
+    const { entry } = page
+    if (entry.kind === 'edit' || (entry.seq === 0 && !opens(entry, alarm))) return []
+    return [{ ...page, outcome: this.#items.outcome(alarm, personNo) }]
+  }
+
+  #mayRead(alarm: Alarm, personNo: number): boolean {
+    return accessTo(this.#o.directory, alarm, personNo, isRecipient) !== null
+  }
+}
+
+const isRecipient = (): boolean => true
+const opens = (entry: Page['entry'], alarm: Alarm): boolean => alarmId(entry) === alarm.id
