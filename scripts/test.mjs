@@ -67,12 +67,12 @@ async function prepareAll() {
   await installPrograms([...programSets, ...(needs('vm', 'release') ? ['image', 'vm'] : [])])
   // The admin's types come with its build, its tests run against it, and the node's tests serve it.
   await prepare({
-    admin: needs('typecheck', 'e2e', 'integration', 'packages', 'vm'),
-    etcd: needs('integration', 'e2e', 'vm'),
+    admin: needs('typecheck', 'e2e', 'integration', 'drill', 'packages', 'vm'),
+    etcd: needs('integration', 'e2e', 'drill', 'vm'),
   })
   const selects = (pattern) => groups.some(({ files = [] }) => files.some((path) => pattern.test(path)))
   if (programSets.includes('integration')) await installOlderNodes(root)
-  if (selects(/(tls-clients|ntfy-\w+)\.integration/)) await installCondaPrograms(root)
+  if (needs('drill') || selects(/(tls-clients|ntfy-\w+)\.integration/)) await installCondaPrograms(root)
   return null
 }
 

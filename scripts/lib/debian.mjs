@@ -29,7 +29,11 @@ const programs = [
   },
   { program: 'named-checkzone', package: 'bind9-utils', runners: ['quick', 'unit'] },
   { program: 'dnsmasq', package: 'dnsmasq-base', runners: ['quick', 'unit'] },
-  { program: 'chromium-headless-shell', package: 'chromium-headless-shell', runners: ['quick', 'e2e', 'vm'] },
+  {
+    program: 'chromium-headless-shell',
+    package: 'chromium-headless-shell',
+    runners: ['quick', 'e2e', 'drill', 'vm'],
+  },
   { program: 'clamd', package: 'clamav-daemon', runners: ['integration', 'e2e'] },
   // Backup targets.
   { program: 'smbd', package: 'samba', runners: ['integration'] },
@@ -45,10 +49,14 @@ const programs = [
   { program: 'snmptrap', package: 'snmp', runners: ['integration'] },
   { program: 'swaks', package: 'swaks', runners: ['integration'] },
   { program: 'mosquitto_pub', package: 'mosquitto-clients', runners: ['integration'] },
-  { program: 'rsyslogd', package: 'rsyslog', runners: ['integration'] },
+  { program: 'rsyslogd', package: 'rsyslog', runners: ['integration', 'drill'] },
   // A log server with TLS.
   { program: `${libraries}/rsyslog/lmnsd_gtls.so`, package: 'rsyslog-gnutls', runners: ['integration'] },
-  { program: 'prometheus-alertmanager', package: 'prometheus-alertmanager', runners: ['integration'] },
+  {
+    program: 'prometheus-alertmanager',
+    package: 'prometheus-alertmanager',
+    runners: ['integration', 'drill'],
+  },
   // Puts an authority among those that Chromium trusts.
   { program: 'certutil', package: 'libnss3-tools', runners: ['e2e'] },
   { program: '/usr/bin/python3', package: 'python3', runners: ['quick', 'unit', 'integration'] },

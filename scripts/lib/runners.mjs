@@ -13,6 +13,13 @@ async function check(command, args, options = {}) {
   return status === 0 ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0 }
 }
 
+export const runDrill = (args = []) =>
+  check(pinnedNode, [
+    '--import=./scripts/lib/test-environment.ts',
+    'apps/node/test/drill/run-drill.ts',
+    ...args,
+  ])
+
 /** The quick tier tries this fraction of the generated cases: apps/node/test/effort.ts. */
 const quickEffort = '0.1'
 
@@ -30,6 +37,8 @@ export function runGroup({ runner, files, tier }) {
     // Whether the migrations and row types match the database schemas.
     case 'drift':
       return check(pinnedNode, ['scripts/prisma.mjs', 'drift'], { cwd: join(root, 'packages/db') })
+    case 'drill':
+      return runDrill()
     case 'e2e':
       return playwright(files, tier)
     case 'vm':

@@ -22,7 +22,7 @@ const suffixes = {
   e2e: '.spec.ts',
   unit: '.test.ts',
 }
-const fullRunners = ['unit', 'integration', 'e2e', 'vm']
+const fullRunners = ['unit', 'integration', 'e2e', 'drill', 'vm']
 export const runnerNames = [...checks, ...fullRunners, 'packages', 'release']
 
 /**
@@ -113,7 +113,7 @@ export function named(words) {
   const isWanted = (path) => parts.length === 0 || parts.some((part) => path.includes(part))
   return withTests(
     (runners.length > 0 ? runners : ['unit', 'integration', 'e2e']).map((runner) =>
-      checks.includes(runner) ? { runner } : { runner, files: filesOf(runner).filter(isWanted) },
+      runner in suffixes ? { runner, files: filesOf(runner).filter(isWanted) } : { runner },
     ),
   )
 }

@@ -1,0 +1,80 @@
+/** The drill of 1 set-up. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Browser } from '@playwright/test'
+import { check } from '../guarantees/checker.ts'
+import type { Tally } from '../guarantees/tally.ts'
+import { injectFaults } from './faults.ts'
+import { recordFinalStates, unansweredAlarms, watchAlerts } from './node-reports.ts'
+import { Random } from './random.ts'
+import { RunContext } from './run-context.ts'
+import { playScenarios } from './scenarios.ts'
+import { defaultTerms, startSenders } from './senders.ts'
+import { type SetupName, setups } from './setups.ts'
+import { Staff } from './staff.ts'
+
+const msPerAlarm = 900
+const graceMs = 30_000
+/** A hang guard for the answers to the last alarms. */
+const settleMs = 120_000
+
+export interface DrillOptions {
+  seed: number
+  count: number
+  browser: Browser
+  logFolder: string
+}
+
+export async function drill(
+  name: SetupName,
+  { seed, count, browser, logFolder }: DrillOptions,
+): Promise<{ name: string; tally: Tally; failures: string[] }> {
+  await using run = new RunContext(name)
+  const random = new Random(seed * 10 + Object.keys(setups).indexOf(name))
+  mkdirSync(logFolder, { recursive: true })
+  const save = (file: string, lines: string[]) =>
+    writeFileSync(join(logFolder, `${name}-${file}`), lines.join('\n'))
+
+  await run.task('drill', async () => {
+    const setup = await setups[name](run)
+    for (const { name, node } of setup.endpoints) run.cleanup.defer(() => save(`${name}.log`, [node.log]))
+    const senders = await startSenders(run, setup)
+    const staff = new Staff(run, setup)
+    await staff.start(browser, random.fork())
+    await staff.expectConnected()
+    watchAlerts(run, setup)
+
+    run.announce(`sending ${count} alarms`)
+    const facility = { run, setup, senders, staff }
+    const durationMs = count * msPerAlarm
+    await Promise.all([
+      playScenarios(facility, random.fork(), { count, durationMs }),
+      injectFaults(facility, name, random.fork(), durationMs),
+    ])
+
+    run.announce('waiting for the last deadlines and answers')
+    await run.sleep(defaultTerms.withinMs + graceMs)
+    await run.task('devices', () => staff.expectConnected())
+    await run.waitFor(async () => (await unansweredAlarms(run, setup)).length === 0, settleMs)
+    for (const { channelName, text } of await unansweredAlarms(run, setup))
+      run.errors.push(`still open in ${channelName}: ${text}`)
+    await recordFinalStates(run, setup)
+  })
+
+  save('trace.log', run.trace)
+  save(
+    'ledger.jsonl',
+    run.ledger.entries.map(({ kind, entry }) => JSON.stringify([kind, entry])),
+  )
+  const { tally, breaches } = check(run.ledger, { graceMs })
+  const failures = [
+    ...(tally.sent < count ? [`only ${tally.sent} of ${count} alarms were sent`] : []),
+    ...(tally.missed > 0 ? [`${tally.missed} missed`] : []),
+    ...new Set(run.errors),
+    ...breaches.map(
+      ({ guarantee, rule, subject, detail }) => `guarantee ${guarantee}, ${rule}: ${subject} ${detail}`,
+    ),
+  ].map((text) => text.replace(/\s+/g, ' '))
+  save('failures.log', failures)
+  return { name, tally, failures }
+}

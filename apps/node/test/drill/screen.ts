@@ -1,0 +1,195 @@
+// biome-ignore-all lint/performance/useDomNodeTextContent: only rendered text counts as shown.
+/** A person at the alarm list in Chromium. */
+import { type Browser, chromium, type Page } from '@playwright/test'
+import { CutLine } from '../cut-line.ts'
+import { testPassword } from '../harness.ts'
+import type { RunContext } from './run-context.ts'
+import { buttonLabels, markersIn, type Script } from './script.ts'
+import type { Endpoint } from './setups.ts'
+
+const answerButton = { name: new RegExp(`^(${Object.values(buttonLabels).join('|')})$`) }
+const banner = '[role=alert], [role=alertdialog]'
+/** The elements that hold an alarm's text together with its buttons. */
+const container = `li, ${banner}`
+/** The banner's answer buttons do not cover its previews of other alarms. */
+const previews = /Also waiting:.*/s
+const pressesPerLook = 5
+
+interface ScreenOptions {
+  run: RunContext
+  endpoint: Endpoint
+  person: string
+  script: Script
+}
+
+export function launchBrowser(): Promise<Browser> {
+  // These stand for an installed CA, which the service worker needs, and for the permission to play sound.
+  const args = ['--ignore-certificate-errors', '--autoplay-policy=no-user-gesture-required']
+  return chromium.launch({
+    executablePath: '/usr/bin/chromium-headless-shell',
+    args: ['--disable-gpu', '--disable-background-networking', ...args],
+  })
+}
+
+/** Runs in the page. Reports the banner's text for each sound, once the banner has had time to render. */
+function reportSounds(selector: string): void {
+  const { start } = OscillatorNode.prototype
+  let timer: number | undefined
+  OscillatorNode.prototype.start = function (when) {
+    start.call(this, when)
+    clearTimeout(timer)
+    timer = window.setTimeout(() => {
+      const texts = [...document.querySelectorAll<HTMLElement>(selector)].map(({ innerText }) => innerText)
+      Reflect.get(window, 'onSound')(texts.join('\n'))
+    }, 100)
+  }
+}
+
+export class Screen {
+  readonly name = 'screen'
+  isConnected = false
+  readonly #o: ScreenOptions
+  readonly #page: Page
+  readonly #wifi: CutLine
+  /** The person answers each text only once, so an answer that the browser loses leaves its alarm open. */
+  readonly #answered = new Set<string>()
+  readonly #listed = new Set<string>()
+  #isAway = false
+  #looking: Promise<void> = Promise.resolve()
+
+  private constructor(options: ScreenOptions, page: Page, wifi: CutLine) {
+    this.#o = options
+    this.#page = page
+    this.#wifi = wifi
+  }
+
+  static async open(browser: Browser, options: ScreenOptions): Promise<Screen> {
+    const { run, endpoint, person } = options
+    const wifi = run.cleanup.use(await CutLine.open(() => endpoint.node.port))
+    const origin = `https://127.0.0.1:${wifi.port}`
+    const context = run.cleanup.use(
+      await browser.newContext({ locale: 'en-GB', ignoreHTTPSErrors: true, reducedMotion: 'reduce' }),
+    )
+    context.setDefaultTimeout(120_000)
+    await context.request.post(`${origin}/trpc/auth.login`, {
+      headers: { origin },
+      data: { name: person, password: testPassword, cookie: true },
+      failOnStatusCode: true,
+    })
+    const screen = new Screen(options, await context.newPage(), wifi)
+    await screen.#start(origin)
+    return screen
+  }
+
+  /** Lets alarms gather, loses the connection, answers them, and reloads the page before the connection returns. */
+  async goOffline(durationMs: number): Promise<void> {
+    const { run } = this.#o
+    this.#isAway = true
+    await this.#looking
+    await run.sleep(5000)
+    this.#wifi.cut()
+    await this.#look()
+    await run.sleep(durationMs / 2)
+    await this.#page.reload()
+    this.#isAway = false
+    await run.sleep(durationMs / 2)
+    this.#wifi.repair()
+  }
+
+  async #start(origin: string): Promise<void> {
+    const { run, person } = this.#o
+    const page = this.#page
+    page.on('pageerror', (error) => run.errors.push(`Uncaught error on the screen: ${error.message}`))
+    page.on('websocket', (socket) => {
+      socket.on('framereceived', ({ payload }) => {
+        if (payload.includes('"t":"ready"')) this.#setConnected(true)
+        if (payload.includes('"t":"error"')) run.note(`screen received ${payload}`)
+      })
+      socket.on(
+        'framesent',
+        ({ payload }) => payload.includes('"acknowledge"') && run.note(`screen sent ${payload}`),
+      )
+      socket.on('close', () => this.#setConnected(false))
+    })
+    await page.exposeFunction('onSound', (text: string) =>
+      this.#record(text.replace(previews, ''), 'reminder'),
+    )
+    await page.addInitScript(reportSounds, banner)
+    await page.goto(`${origin}/messages?view=alarms`)
+    await page.getByRole('heading', { name: 'Alarms', exact: true }).click()
+    await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, { polling: 500 })
+    run.repeat(person, 1000, () => {
+      if (!this.#isAway) this.#looking = this.#look()
+      return this.#looking
+    })
+  }
+
+  #setConnected(isConnected: boolean): void {
+    const { run, person, endpoint } = this.#o
+    this.isConnected = isConnected
+    run.ledger.record('device', { device: this.name, person, isConnected, place: endpoint.place })
+  }
+
+  /** A sound does not tell whether its alarm is new, so it is recorded as a reminder. */
+  #record(text: string, kind: 'reminder' | 'list'): string {
+    const { run, person } = this.#o
+    const rings = kind === 'reminder'
+    return run.ledger.record('shown', {
+      id: run.newId(),
+      person,
+      device: this.name,
+      text,
+      kind,
+      rings,
+      hasButton: !rings,
+    }).id
+  }
+
+  async #look(): Promise<void> {
+    const { person, script } = this.#o
+    const buttons = await this.#page.getByRole('button', answerButton).evaluateAll(
+      (all: HTMLElement[], selector) =>
+        all.map((each) => ({
+          label: each.innerText.trim(),
+          text: each.closest<HTMLElement>(selector)?.innerText ?? '',
+        })),
+      container,
+    )
+    let presses = 0
+    for (const { label, text: withPreviews } of buttons) {
+      const text = withPreviews.replace(previews, '')
+      const key = markersIn(text).join()
+      if (!this.#listed.has(key)) this.#record(text, 'list')
+      this.#listed.add(key)
+      const choice = script.choose(person, text, [label])
+      if (choice === undefined || this.#answered.has(key) || ++presses > pressesPerLook) continue
+      if (await this.#press(markersIn(text), choice)) this.#answered.add(key)
+    }
+  }
+
+  /** Reads and clicks in 1 task of the page, so that the ledger has the text at the time of the click. */
+  async #press(
+    markers: string[],
+    { label, answer }: NonNullable<ReturnType<Script['choose']>>,
+  ): Promise<boolean> {
+    const buttons = this.#page.getByRole('button', { name: label, exact: true, disabled: false })
+    const pressed = await buttons.evaluateAll(
+      (all: HTMLElement[], wanted) => {
+        for (const button of all) {
+          const text =
+            button.closest<HTMLElement>(wanted.container)?.innerText.replace(wanted.previews, '') ?? ''
+          if (!wanted.markers.every((marker) => text.includes(marker))) continue
+          if (button.matches(':disabled, [aria-disabled=true]') || !button.isConnected) continue
+          button.click()
+          return { text, at: Date.now() }
+        }
+        return null
+      },
+      { markers, container, previews },
+    )
+    if (pressed === null) return false
+    const shown = this.#record(pressed.text, 'list')
+    this.#o.run.ledger.record('pressed', { shown, told: 'unknown', answer }, pressed.at)
+    return true
+  }
+}

@@ -1,0 +1,84 @@
+/** The nodes and channels of each set-up. */
+import { startCluster, type TestNodes } from '../cluster-harness.ts'
+import type { CutLine } from '../cut-line.ts'
+import { startEdge } from '../edge-harness.ts'
+import { freePort, freePorts } from '../free-ports.ts'
+import { ownerName, type Person, startNode, type TestNode } from '../harness.ts'
+import type { RunContext } from './run-context.ts'
+
+/**
+ * `plant` and `muster` have pagers and the screen. `field` has only pagers and `control` only the screen, so that neither kind of
+ * device can conceal a failure of the other. The edge node does not replicate `field`.
+ */
+export const channelNames = ['plant', 'muster', 'field', 'control', 'supervisors'] as const
+export type ChannelName = (typeof channelNames)[number]
+
+/** A node as its clients use it. Clients do not fail over: they wait for their own node. */
+export interface Endpoint {
+  name: string
+  node: TestNode
+  /** The ledger's place. A cluster member is one, because its clients are cut off while it is down. */
+  place: string | undefined
+  syslogPort: number
+  owner: Person
+}
+
+export interface Setup {
+  /** The first is a core node. */
+  endpoints: [Endpoint, ...Endpoint[]]
+  channels: Record<ChannelName, string>
+  cluster?: TestNodes
+  link?: CutLine
+}
+
+export const site = 'pier'
+const syslogEnv = (port: number | undefined) => ({ env: { HOLDFAST_SYSLOG_PORT: String(port) } })
+
+async function createChannels({ owner }: TestNode): Promise<Setup['channels']> {
+  const channels = {} as Setup['channels']
+  for (const name of channelNames)
+    channels[name] = (await owner.api.channels.create.mutate({ name, kind: 'group', members: [] })).id
+  return channels
+}
+
+async function single({ cleanup }: RunContext): Promise<Setup> {
+  const syslogPort = await freePort()
+  const node = cleanup.use(await startNode(syslogEnv(syslogPort)))
+  return {
+    endpoints: [{ name: 'node1', node, place: undefined, syslogPort, owner: node.owner }],
+    channels: await createChannels(node),
+  }
+}
+
+async function cluster({ cleanup }: RunContext): Promise<Setup> {
+  const names = ['node1', 'node2', 'node3']
+  const ports = await freePorts(names.length)
+  const cluster = cleanup.use(
+    await startCluster(names.length, (name) => syslogEnv(ports[names.indexOf(name)])),
+  )
+  const endpoints = cluster.nodes.map((node, index) => ({
+    name: names[index],
+    node,
+    place: names[index],
+    syslogPort: ports[index],
+    owner: { ...cluster.first.owner, api: cluster.api(node) },
+  })) as Setup['endpoints']
+  return { endpoints, channels: await createChannels(cluster.first), cluster }
+}
+
+async function edge(run: RunContext): Promise<Setup> {
+  const { endpoints, channels } = await single(run)
+  const { field: _, ...replicated } = channels
+  const syslogPort = await freePort()
+  const options = { name: site, channels: Object.values(replicated), ...syslogEnv(syslogPort) }
+  const { node, line } = run.cleanup.use(await startEdge(endpoints[0].node, options))
+  const owner = await run.retry(() => node.signIn(ownerName))
+  return {
+    endpoints: [...endpoints, { name: site, node, place: site, syslogPort, owner }],
+    channels,
+    link: line,
+  }
+}
+
+export const setups = { single, cluster, edge }
+export type SetupName = keyof typeof setups
