@@ -82,6 +82,7 @@ export class TestNode implements AsyncDisposable {
   readonly #callers = new Set<HttpsCaller>()
   readonly #clients = new Set<{ close(): void }>()
   #daemon: Daemon
+  #previousPort = 0
   #ca = ''
   #owner: Person | null = null
   #people = 0
@@ -114,7 +115,8 @@ export class TestNode implements AsyncDisposable {
     return `https://127.0.0.1:${this.port}`
   }
   get port(): number {
-    return this.#daemon.port
+    // A starting daemon reports port 0, which an HTTPS request would replace with 443.
+    return this.#daemon.port || this.#previousPort
   }
   get pid(): number {
     return this.#daemon.pid
@@ -246,6 +248,7 @@ export class TestNode implements AsyncDisposable {
   /** Starts the daemon again on the same data and port, after it has ended. */
   async startAgain(): Promise<void> {
     const { port } = this
+    this.#previousPort = port
     const flags = ['--port', String(port), ...this.#flags]
     this.#daemon = new Daemon(this.dataDir, flags, { log: this.#daemon.log, ...this.#running })
     await this.#daemon.started()

@@ -126,6 +126,7 @@ export class Screen {
 
   #setConnected(isConnected: boolean): void {
     const { run, person, endpoint } = this.#o
+    if (isConnected === this.isConnected) return
     this.isConnected = isConnected
     run.ledger.record('device', { device: this.name, person, isConnected, place: endpoint.place })
   }
