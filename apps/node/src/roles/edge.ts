@@ -107,7 +107,7 @@ export async function edge(
   const alarms = isGateway ? null : siteIntake(shared)
   if (isGateway) warnOfInputs(config, logger, 'gateway')
   const routes = { ...alarms?.routes, ...(site && { site, files: site }) }
-  const pagerFeed = new PagerFeed(shared)
+  const pagerFeed = new PagerFeed(shared, { log, quota })
   const web: Web = new Web(shared, { pagerFeed, listeningSockets, home: requests, ...routes })
   defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]

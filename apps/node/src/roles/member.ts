@@ -66,6 +66,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     renewed,
     cluster: { material: new MemberKeys(folder).forPeers, isThere: (id) => cluster.attendance.isThere(id) },
     serve: (connection, remote) => web.serve(connection, remote),
+    forwardPages: (link) => pagerFeed.forwarder.open(link),
   })
   const copies = copiesPart(shared, {
     renew: () => {

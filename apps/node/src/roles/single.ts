@@ -59,6 +59,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
     cluster: null,
     files: config.services.includes('files') ? files.forEdges : null,
     serve: (connection, remote) => web.serve(connection, remote),
+    forwardPages: (link) => pagerFeed.forwarder.open(link),
   })
   const copies = copiesPart(shared, {
     renew: (by) => {

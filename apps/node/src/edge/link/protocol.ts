@@ -185,6 +185,8 @@ export type EdgeFrame =
   | { t: 'say'; said: Forwarded[] }
   | { t: 'marks'; marks: MarkRow[] }
   | TellFrame
+  /** A `PagerRequest`. Sent only after the core's invitation, because an older core would close the link. */
+  | { t: 'pager'; n: number; request: unknown }
   /** Answered with an EdgeCertificate. */
   | ({ t: 'certify'; n: number } & EdgeCertify)
   /** Answered when home knows what every node had acknowledged, and has said it. */

@@ -27,6 +27,10 @@ export interface Pager {
   /** For HMAC; equal on every node. `createHmac` takes 6 µs with a string and 36 µs with a buffer. */
   tokenKey: string
   createdAt: number
+  /** Only at an edge node, after authentication: the core requires it for forwarded pages. Never stored. */
+  login?: { user: string; password: string }
+  /** On the core: the edge node that forwarded its answer. */
+  edgeNo?: number | undefined
 }
 
 export interface PagerAnswer extends AlarmRef {
@@ -93,7 +97,7 @@ export class PagerRegistry {
     const pager = this.find(device.id)
     if (pager === null) throw new HoldfastError('forbidden', 'The account of this pager is suspended.')
     this.#delegate(pager)
-    return pager
+    return this.#o.home === null ? pager : { ...pager, login: { user, password } }
   }
 
   /** Null unless the pager is approved and its owner is active. */
@@ -168,7 +172,7 @@ export class PagerRegistry {
       ...(stored === null ? { seq: 0, queued: { from, id } } : { seq: stored.seq }),
     }
     const sessionId = pagerSessionId(deviceId)
-    const by = { personNo, personId, sessionId, ownRead: new Map(), closed: false, edge: undefined }
+    const by = { personNo, personId, sessionId, ownRead: new Map(), closed: false, edge: pager.edgeNo }
     return await new Promise((resolve, reject) =>
       conversations.perform(by, frame, (error, result) =>
         error === null ? resolve({ duplicate: result.duplicate === true }) : reject(error),

@@ -107,10 +107,11 @@ export class AlarmQueries implements Part, AlarmsApi {
   async unreachable({ channel }: { channel: string }, caller: Caller) {
     const { directory, presence } = this.#o
     const personNo = this.#personNo(caller)
+    const joined = this.#joined(channel, personNo)
     const members = audienceOf(directory)
-      .members(this.#joined(channel, personNo).no)
+      .members(joined.no)
       .flatMap((no) => (no === personNo ? [] : (directory.peopleByNo.get(no) ?? [])))
-    const unreachable = members.filter(({ id }) => presence.reachOf(id) === null)
+    const unreachable = members.filter(({ id }) => presence.reachOf(id, joined) === null)
     const people = unreachable.slice(0, limits.listRows).map(({ id, displayName }) => ({ id, displayName }))
     return { recipients: members.length, total: unreachable.length, people }
   }

@@ -34,7 +34,8 @@ export class AlarmReach {
   of(current: Ringing, personNo: number): Pick<AlarmRecipient, 'reachable' | 'silenced'> {
     const { directory, presence } = this.#o
     if (!this.notifies(current, personNo)) return { reachable: null, silenced: true }
-    return { reachable: presence.reachOf(directory.peopleByNo.get(personNo)?.id ?? '') }
+    const channel = directory.channelsByNo.get(current.alarm.channelNo)
+    return { reachable: presence.reachOf(directory.peopleByNo.get(personNo)?.id ?? '', channel) }
   }
 
   /** Applies the user's notification rules. */

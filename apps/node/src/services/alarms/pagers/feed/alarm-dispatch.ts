@@ -2,6 +2,7 @@
 import { type AlarmRef, type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { AlarmListener, RingCause } from '../../runtime/alarm-feed.ts'
+import type { PageForwarder } from '../forwarding/page-forwarder.ts'
 import type { Ask } from './alarm-tray.ts'
 import { helpItemId, type PagerAlarms, type PagerAlarmsOptions } from './pager-alarms.ts'
 import type { Page } from './pages.ts'
@@ -26,6 +27,7 @@ export interface AlarmDispatchOptions extends Pick<PagerAlarmsOptions, 'liveAlar
   clock: Pick<Clock, 'monotonic'>
   alarms: PagerAlarms
   subscriptions: Subscriptions
+  forwarder: PageForwarder
   sendMessages(pages: readonly Page[]): void
 }
 
@@ -44,7 +46,8 @@ export class AlarmDispatch implements AlarmListener {
 
   ring(personNo: number, alarms: readonly AlarmView[], cause: RingCause): void {
     if (cause === 'asked') return
-    const { subscriptions } = this.#o
+    const { subscriptions, forwarder } = this.#o
+    forwarder.ring(personNo, alarms, cause)
     subscriptions.each(subscriptions.of([personNo]), (each) => {
       if (cause === 'repeat') each.alarms.repeat()
       else for (const alarm of alarms) each.remind(alarmId(alarm))
@@ -78,7 +81,7 @@ export class AlarmDispatch implements AlarmListener {
 
   /** Gives each stream all its changes at once, so that it can group them. */
   dispatch(ids: Iterable<string> = this.#changes.keys()): void {
-    const { subscriptions, alarms } = this.#o
+    const { subscriptions, alarms, forwarder } = this.#o
     const steps = new Map<Subscription, Step[]>()
     const plan = (targets: readonly Subscription[], step: Step) => {
       for (const each of targets) if (steps.get(each)?.push(step) === undefined) steps.set(each, [step])
@@ -87,8 +90,12 @@ export class AlarmDispatch implements AlarmListener {
       const change = this.#changes.get(id)
       if (change === undefined || this.#isHeld(id, change)) continue
       this.#changes.delete(id)
-      if (alarms.updateHelp(id)) plan(subscriptions.of(), this.#step({ id: helpItemId(id), cause: 'new' }))
-      if (!subscriptions.isEmpty) this.#plan(id, change, plan)
+      if (alarms.updateHelp(id)) {
+        const help: Ask = { id: helpItemId(id), cause: 'new' }
+        plan(subscriptions.of(), this.#step(help))
+        forwarder.alarmChanged(help)
+      }
+      if (!subscriptions.isEmpty || !forwarder.isEmpty) this.#plan(id, change, plan)
     }
     this.#touched.clear()
     subscriptions.each([...steps.keys()], (each) => {
@@ -110,7 +117,9 @@ export class AlarmDispatch implements AlarmListener {
     const alarm = liveAlarms.open.get(id)?.alarm ?? liveAlarms.overlay.get(id)
     if (page !== null && alarm?.closed) sendMessages(alarms.endedPages(page, alarm))
     const head = page === null ? undefined : { id: page.id, at: page.entry.at }
-    const step = this.#step({ id, cause: alarm?.revision ? 'updated' : 'new', head })
+    const ask: Ask = { id, cause: alarm?.revision ? 'updated' : 'new', head }
+    const step = this.#step(ask)
+    this.#o.forwarder.alarmChanged(ask, asked)
     plan(subscriptions.of(asked), step)
     plan(subscriptions.of(ended), step)
     if (asked.length + ended.length > 0 || (alarm?.closed === null && !alarm.ack.rollCall)) return

@@ -23,6 +23,8 @@ export interface CatchUpOptions {
   home: Pick<Home, 'pending' | 'state'> | null
   /** Null on a core node, where the times of entries never decrease. */
   late: LatePages | null
+  /** At an edge node: reads the pages of the channels that it does not replicate. */
+  readForwarded?: (from: number) => Promise<Page[]> | undefined
 }
 
 /** @returns oldest first */
@@ -58,13 +60,15 @@ export async function earlierPages(options: CatchUpOptions, pager: Pager, until:
 
 async function pagesFrom(options: CatchUpOptions, pager: Pager, time: number): Promise<Page[]> {
   const { directory, rules, home } = options
+  const forwarded = (await options.readForwarded?.(time)) ?? []
   // The queue is read first, so that a message that is stored meanwhile appears twice rather than never.
   const queue = home?.state.waiting ? await home.pending() : []
   const stored = await readPages(options, pager, { from: Math.max(time, pager.createdAt), limit: maxPages })
   const ids = new Set(stored.map(({ id }) => id))
   const queued = queuedPages(queue, directory).filter(({ id, entry }) => entry.at >= time && !ids.has(id))
   const rings = (page: Page) => rules.rings(page, pager)
-  return [...stored.filter(rings), ...queued.filter(rings).slice(-maxPages)]
+  const own = [...stored.filter(rings), ...queued.filter(rings).slice(-maxPages)]
+  return forwarded.length === 0 ? own : [...own, ...forwarded].sort((a, b) => a.entry.at - b.entry.at)
 }
 
 async function readPages(

@@ -42,7 +42,7 @@ export class Items {
   of(source: Page | BoardAlarm): Item {
     let item = this.#rendered.get(source)
     if (item === undefined) {
-      item = 'entry' in source ? this.#message(source) : this.#alarm(source)
+      item = 'entry' in source ? (source.forwarded?.item ?? this.#message(source)) : this.#alarm(source)
       this.#rendered.set(source, item)
     }
     return item

@@ -71,12 +71,14 @@ function layOut(title: string, text: string, items: readonly Item[]): Notificati
   const [first] = items
   const isWhole = fitsScreen(text)
   const alarms = items.flatMap(({ alarm }) => alarm ?? [])
+  // A forwarded alarm has no page to answer it on. The app shows its whole text with the buttons.
+  const isAnswerable = isWhole || (items.length === 1 && first?.path === undefined)
   return {
     title: isWhole ? title : `Tap to read all: ${title}`,
     message: truncate(text),
     priority: Math.max(...items.map(({ priority }) => priority)) as Notification['priority'],
     path: items.every((item) => item.title === first?.title) ? first?.path : undefined,
-    ...(isWhole && alarms.length > 0 && { buttons: buttonsFor(alarms) }),
+    ...(isAnswerable && alarms.length > 0 && { buttons: buttonsFor(alarms) }),
   }
 }
 

@@ -21,6 +21,8 @@ export interface PagerAlarmsOptions {
   db: Database.Database
   alarmFeed: AlarmFeed
   liveAlarms: Pick<AlarmBoard, 'hasAcknowledged' | 'overlay' | 'open'>
+  /** At an edge node: a user's open alarms in channels that it does not replicate. */
+  forwardedTo?: (personNo: number) => ReadonlyMap<string, { item: Item; notifies: boolean }> | undefined
 }
 
 export class PagerAlarms {
@@ -37,7 +39,20 @@ export class PagerAlarms {
   }
 
   idsFor(personNo: number): string[] {
-    return [...Array.from(this.#help.keys(), helpItemId), ...this.#o.alarmFeed.waitingIds(personNo)]
+    const forwarded = this.#o.forwardedTo?.(personNo)?.keys() ?? []
+    return [
+      ...Array.from(this.#help.keys(), helpItemId),
+      ...this.#o.alarmFeed.waitingIds(personNo),
+      ...forwarded,
+    ]
+  }
+
+  /** The channel ID of an open alarm; empty for any other. */
+  channelOf(id: string): string {
+    return (
+      this.#o.liveAlarms.open.get(id.startsWith(helpPrefix) ? id.slice(helpPrefix.length) : id)?.ref
+        .channel ?? ''
+    )
   }
 
   /** The current content; null: the alarm does not wait for the user. */
@@ -45,14 +60,15 @@ export class PagerAlarms {
     const { liveAlarms, alarmFeed, directory } = this.#o
     const isHelp = id.startsWith(helpPrefix)
     const current = liveAlarms.open.get(isHelp ? id.slice(helpPrefix.length) : id)
-    if (current === undefined || !this.#mayRead(current.alarm, personNo)) return null
+    if (current === undefined || !this.#mayRead(current.alarm, personNo))
+      return this.#o.forwardedTo?.(personNo)?.get(id)?.item ?? null
     if (!isHelp) return alarmFeed.isWaiting(id, personNo) ? this.#items.of(current) : null
     const isOfOthers = current.alarm.help.some((each) => each.personNo !== personNo)
     return isOfOthers && mayManage(directory, current.alarm, personNo) ? this.#items.help(current) : null
   }
 
   notifies(id: string, personNo: number): boolean {
-    return this.#o.alarmFeed.notifies(id, personNo)
+    return this.#o.forwardedTo?.(personNo)?.get(id)?.notifies ?? this.#o.alarmFeed.notifies(id, personNo)
   }
 
   /** Records an alarm's requests for help. @returns whether they have changed */

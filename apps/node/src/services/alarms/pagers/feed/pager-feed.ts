@@ -11,11 +11,13 @@ import type { TimeSlices } from '../../../../platform/time-slices.ts'
 import { covers } from '../../../../state/alarms/alarm.ts'
 import type { EntriesEffect, MovedMark, PendingEffect } from '../../../../state/effects.ts'
 import type { ChannelViews } from '../../../messaging/channels/channel-views.ts'
+import { type CoreAccess, ForwardedPages } from '../forwarding/forwarded-pages.ts'
+import { PageForwarder } from '../forwarding/page-forwarder.ts'
 import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
 import { AlarmDispatch } from './alarm-dispatch.ts'
 import { alarmTrayLimits } from './alarm-tray.ts'
 import { type CatchUpOptions, earlierPages, missedPages, type Since } from './catch-up.ts'
-import { eventId, positionOf, timeOf } from './event-ids.ts'
+import { eventId, positionOf, sentAt, timeOf } from './event-ids.ts'
 import { EventWriter, type Subscriber } from './event-writer.ts'
 import { Items } from './items.ts'
 import { LatePages } from './late-pages.ts'
@@ -60,6 +62,8 @@ export class PagerFeed implements Part {
     setting: () => this.#context.items.settingsChanged(),
   }
   readonly registry: PagerRegistry
+  readonly forwarder: PageForwarder
+  readonly #forwarded: ForwardedPages | undefined
   readonly #o: PagerFeedOptions
   readonly #context: SubscriptionContext
   readonly #sources: CatchUpOptions
@@ -71,20 +75,32 @@ export class PagerFeed implements Part {
   readonly #rung = new Map<string, Entry>()
   #stopListening: (() => void)[] = []
 
-  constructor(options: PagerFeedOptions) {
+  /** @param core only at an edge node */
+  constructor(options: PagerFeedOptions, core?: CoreAccess) {
     const { directory, reader, home, clock, values, views } = options
     this.#o = options
     this.registry = options.pagers
     const items = new Items(directory)
-    const alarms = new PagerAlarms(options, items)
+    const forwardedTo = (personNo: number) => this.#forwarded?.alarmsOf(personNo)?.open
+    const alarms = new PagerAlarms({ ...options, forwardedTo }, items)
     const isRead = ({ channel, seq }: Entry, personNo: number) =>
       seq > 0 && seq <= (views.mark(directory.channels.get(channel)?.no ?? 0, personNo)?.read ?? 0)
     this.#context = { clock, items, alarms, isRead }
     const late = home && new LatePages(values, clock.now())
     this.#sources = { directory, reader, home, late, rules: new PageRules(options) }
     this.#subscriptions = new Subscriptions(options.slices)
+    this.#forwarded =
+      core && new ForwardedPages({ ...options, ...core, late, subscriptions: this.#subscriptions })
+    if (this.#forwarded) this.jobs.push(this.#forwarded.job)
+    this.forwarder = new PageForwarder({
+      context: this.#context,
+      sources: this.#sources,
+      registry: this.registry,
+      acknowledge: (pager, answers) => this.acknowledge(pager, answers),
+    })
     this.#dispatch = new AlarmDispatch({
       ...options,
+      forwarder: this.forwarder,
       alarms,
       subscriptions: this.#subscriptions,
       sendMessages: (pages) => this.#sendMessages(pages),
@@ -106,6 +122,8 @@ export class PagerFeed implements Part {
   stop(): void {
     for (const stop of this.#stopListening) stop()
     this.#dispatch.stop()
+    this.forwarder.stop()
+    this.#forwarded?.linkClosed()
   }
 
   /** Answers each alarm of a button. @throws HoldfastError of the first that failed; the others still count */
@@ -117,6 +135,7 @@ export class PagerFeed implements Part {
   }
 
   async #answer(pager: Pager, answer: PagerAnswer): Promise<{ duplicate: boolean }> {
+    if (this.#forwarded?.isRemote(answer)) return await this.#forwarded.acknowledge(pager, answer)
     const { liveAlarms } = this.#o
     const alarm = liveAlarms.overlay.ofRef(answer)
     const id = alarm?.id ?? alarmId(answer)
@@ -144,7 +163,7 @@ export class PagerFeed implements Part {
     const events: string[] = []
     if (since === 'none') return events
     const writer = this.#writer({ pager, origin, send: (event) => events.push(event) }, since)
-    const missed = await this.#missed(writer, pager, since)
+    const missed = await this.#missed(writer, pager, since, true)
     const { messages, open } = splitMissed(missed, this.#context.alarms, pager.personNo)
     const { visible } = alarmTrayLimits
     const all = [...open.values()]
@@ -215,7 +234,10 @@ export class PagerFeed implements Part {
     const cursor = typeof since === 'object' && 'after' in since ? since.after : null
     if (cursor !== null) subscription.clearAlarms()
     if (since === 'none') sendWelcome(writer, pager)
-    const missed = since === 'none' ? [] : await this.#missed(writer, pager, since)
+    const missed = since === 'none' ? [] : await this.#missed(writer, pager, since, false)
+    if (since === 'none' && this.#forwarded)
+      missed.push(...(await this.#forwarded.missed(pager, this.#o.clock.now(), false)))
+    if (cursor !== null) this.#forwarded?.alarmsOf(pager.personNo)?.sendNotices(subscription, sentAt(cursor))
     const before = cursor === null ? [] : await earlierPages(this.#sources, pager, timeOf(cursor))
     const earlier = before.filter(({ id }) => !missed.some((page) => page.id === id))
     this.#subscriptions.each([subscription], () =>
@@ -227,11 +249,17 @@ export class PagerFeed implements Part {
   }
 
   /** Also sends the welcome, if the request reaches back to the pager's creation. */
-  async #missed(writer: EventWriter, pager: Pager, wanted: Exclude<Since, 'none'>): Promise<Page[]> {
+  async #missed(
+    writer: EventWriter,
+    pager: Pager,
+    wanted: Exclude<Since, 'none'>,
+    isPoll: boolean,
+  ): Promise<Page[]> {
     // Like ntfy, answer an unknown ID with everything.
     const since =
       wanted !== 'latest' && 'after' in wanted && this.#isForeign(wanted.after) ? { from: 0 } : wanted
-    const missed = await missedPages(this.#sources, pager, since)
+    const readForwarded = (from: number) => this.#forwarded?.missed(pager, from, isPoll)
+    const missed = await missedPages({ ...this.#sources, readForwarded }, pager, since)
     const isFromStart =
       since === 'latest'
         ? missed.length === 0
@@ -252,7 +280,7 @@ export class PagerFeed implements Part {
   }
 
   #stored(effect: EntriesEffect): void {
-    if (this.#subscriptions.isEmpty && this.#sources.late === null) return
+    if (this.#subscriptions.isEmpty && this.forwarder.isEmpty && this.#sources.late === null) return
     const channel = this.#o.directory.channelsByNo.get(effect.channelNo)
     if (channel === undefined) return
     if (effect.text.includes('"writtenAt":')) this.#dispatch.draining()
@@ -289,6 +317,7 @@ export class PagerFeed implements Part {
   #sendMessages(pages: readonly Page[]): void {
     const channel = this.#o.directory.channels.get(pages[0]?.entry.channel ?? '')
     if (channel === undefined) return
+    this.forwarder.sendMessages(pages)
     this.#subscriptions.each(this.#subscriptions.near(channel), (subscription) => {
       for (const page of pages)
         if (this.#sources.rules.rings(page, subscription.pager)) subscription.page(page)

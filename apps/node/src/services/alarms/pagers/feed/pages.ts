@@ -12,6 +12,7 @@ import type { EntriesEffect, PendingEffect } from '../../../../state/effects.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../../state/preferences.ts'
 import type { Pager } from '../pager-registry.ts'
 import { eventId } from './event-ids.ts'
+import type { Item } from './notifications.ts'
 
 export interface Page {
   /** A message that is queued at a site keeps its ID when the core stores it. */
@@ -22,6 +23,8 @@ export interface Page {
   isAlarm: boolean
   /** How its alarm ended before the pager had it. Such a page is silent. */
   outcome?: string
+  /** Of a channel that this edge node does not replicate: its text, and its alarm if that is open. */
+  forwarded?: { item: Item; alarmId: string | undefined }
 }
 
 export const pageOf = (entry: Entry): Page => ({

@@ -29,7 +29,8 @@ export function splitMissed(missed: readonly Page[], alarms: PagerAlarms, person
   for (const page of missed) {
     const alarm = alarms.alarmOf(page)
     const item = alarm && alarms.item(alarm.id, personNo)
-    if (alarm === undefined) messages.push(page)
+    if (page.forwarded?.alarmId) open.set(page.forwarded.alarmId, { page, item: page.forwarded.item })
+    else if (alarm === undefined) messages.push(page)
     else if (item) open.set(alarm.id, { page, item })
     else messages.push(...alarms.endedPages(page, alarm, personNo))
   }
@@ -88,7 +89,7 @@ export class Subscription {
     const { messages, open } = splitMissed(missed, alarms, personNo)
     this.messages.resume(earlier, messages)
     this.writer.position = missed.at(-1)?.id ?? this.writer.position
-    for (const id of alarms.idsFor(personNo)) if (!open.has(id)) this.remind(id)
+    for (const id of alarms.idsFor(personNo)) if (!open.has(id) && !this.alarms.isVisible(id)) this.remind(id)
     for (const id of open.keys()) if (!this.alarms.isVisible(id)) this.alarms.ask({ id, cause: 'new' })
     const sent = new Set(missed.map(({ id }) => id))
     const waiting = this.#waiting ?? []

@@ -45,6 +45,7 @@ export const spoken = z.discriminatedUnion('t', [
   }),
   z.object({ t: z.literal('end'), n: z.int().min(0), tokenHash: z.string().length(64) }),
   z.object({ t: z.literal('marks'), marks: z.array(row) }),
+  z.object({ t: z.literal('pager'), n: z.int().min(0), request: z.unknown() }),
   z.object({ t: z.literal('ask'), n: z.int().min(0) }),
   z.object({
     t: z.literal('tell'),

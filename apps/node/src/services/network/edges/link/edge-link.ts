@@ -10,6 +10,7 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import type { LinkStreams } from '../../../../edge/link/link-streams.ts'
 import type { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import { type LineSocket, PacedLink } from '../../../../edge/link/paced-link.ts'
+import type { PagerLink } from '../../../../edge/link/pager-requests.ts'
 import type { Answer, CoreFrame, EdgeFrame, Place, TellFrame } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
@@ -41,6 +42,8 @@ export interface EdgeLinkOptions {
   clock: Pick<Clock, 'monotonic'>
   follower: Replicator
   speakers: ForwardedWrites
+  /** Absent if the edge node gets no forwarded pages. */
+  pagers?: PagerLink | undefined
   log: Pick<Log, 'readIndex'>
   certify: (request: EdgeCertify) => Promise<EdgeCertificate>
   logger: Logger
@@ -65,10 +68,12 @@ export class EdgeLink {
     this.speakers = options.speakers
     const own = { next: (kind: LineClass) => text(this.#next(kind)) }
     const state = { next: (kind: LineClass, room: number) => text(this.#nextState(kind, room)) }
-    this.#paced = new PacedLink({ ...options, sources: [own, state, options.streams] })
+    const pages = { next: (kind: LineClass, room: number) => options.pagers?.next(kind, room) ?? null }
+    this.#paced = new PacedLink({ ...options, sources: [own, state, pages, options.streams] })
     options.socket.once('close', () => {
       this.#isOpen = false
       options.streams.cut()
+      options.pagers?.close()
     })
   }
 
@@ -156,6 +161,8 @@ export class EdgeLink {
     else if (frame.t === 'show') await this.#answerWith(frame.n, () => this.speakers.show(frame))
     else if (frame.t === 'end') await this.#answerWith(frame.n, () => this.speakers.end(frame.tokenHash))
     else if (frame.t === 'certify') await this.#answerWith(frame.n, () => this.#o.certify(frame))
+    else if (frame.t === 'pager')
+      await this.#answerWith(frame.n, async () => this.#o.pagers?.handle(frame.request))
     else if (frame.t === 'ask') await this.#answerWith(frame.n, () => this.#o.log.readIndex(), 'all')
   }
 

@@ -5,6 +5,7 @@ import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
 import { LinkStreams, type SiteLink } from '../../../../edge/link/link-streams.ts'
 import { LinkUsage } from '../../../../edge/link/link-usage.ts'
+import type { PagerLink, PagerLinkOptions } from '../../../../edge/link/pager-requests.ts'
 import type { EdgeFrame, StateFrame } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import { noChanges } from '../../../../log/settle.ts'
@@ -13,6 +14,7 @@ import type { Logger } from '../../../../platform/logger.ts'
 import { throughEdge } from '../../../../platform/networks.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
+import { supports } from '../../../../state/feature-gates.ts'
 import type { DpopVerifier } from '../../../../trust/dpop.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
@@ -70,6 +72,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   lost: Pick<LostEntries, 'heardOfEdge'> | null
   /** Answers what somebody at an edge node asks over its line. */
   serve: (connection: Duplex, remote: string) => void
+  forwardPages: (options: PagerLinkOptions) => PagerLink
   /** Null: the files service runs in another process. */
   files: { serve(stream: Duplex, link: SiteLink): unknown } | null
 }
@@ -215,7 +218,9 @@ export class EdgeLinks implements Part {
     }
     const usage = this.#usage.get(edge.id) ?? new LinkUsage(clock, () => this.#settings(edge.id))
     this.#usage.set(edge.id, usage)
-    const { line, streams } = this.#open(socket, edge, { remote, wire, usage })
+    const hasScope = edge.channels !== null || edge.groups !== null
+    const forwardsPages = hasScope && supports(version, 'forwardedPages')
+    const { line, streams } = this.#open(socket, edge, { remote, wire, usage, forwardsPages })
     const older = this.#links.get(edge.id)
     this.#links.set(edge.id, { line, socket })
     older?.socket.terminate()
@@ -277,14 +282,20 @@ export class EdgeLinks implements Part {
   #open(
     socket: EdgeSocket,
     edge: EdgeRecord,
-    { remote, wire, usage }: { remote: string; wire: Wire; usage: LinkUsage },
+    {
+      remote,
+      wire,
+      usage,
+      forwardsPages,
+    }: { remote: string; wire: Wire; usage: LinkUsage; forwardsPages?: boolean },
   ): { line: EdgeLink; streams: LinkStreams } {
     const { log, clock, logger, serve, files } = this.#o
+    const isTextUsedUp = () => usage.isUsedUp('text')
     const follower = new Replicator({
       ...this.#o,
       edgeId: edge.id,
       feed: this.#feed,
-      isTextUsedUp: () => usage.isUsedUp('text'),
+      isTextUsedUp,
       onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
     })
     const site: SiteLink = {
@@ -305,7 +316,7 @@ export class EdgeLinks implements Part {
       has: (no) => follower.has(no),
       firstHead: (no) => follower.firstHeads.get(no),
     })
-    const line = new EdgeLink({
+    const line: EdgeLink = new EdgeLink({
       socket,
       wire,
       streams,
@@ -314,6 +325,9 @@ export class EdgeLinks implements Part {
       settings: () => this.#settings(edge.id),
       follower,
       speakers,
+      pagers: forwardsPages
+        ? this.#o.forwardPages({ edgeId: edge.id, wake: () => line.wake(), isTextUsedUp })
+        : undefined,
       log,
       logger,
       certify: (value) => this.registry.renew(value, edge.id),

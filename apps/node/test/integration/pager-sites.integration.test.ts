@@ -1,0 +1,95 @@
+/** A pager at an edge node that replicates only some of its owner's channels. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { startEdge } from '../edge-harness.ts'
+import { eventually, startNode } from '../harness.ts'
+import { type NtfyEvent, Phone } from '../pager-client.ts'
+
+const ack = { withinMs: 600_000, from: 'any' } as const
+const titled = (start: string, text: string) => (event: NtfyEvent) =>
+  Boolean(event.title?.startsWith(start) && event.message?.includes(text))
+
+async function setUp() {
+  const core = await startNode({ policy: { deviceApproval: 'auto' } })
+  onTestFinished(() => core[Symbol.asyncDispose]())
+  const [ann, bo] = [await core.newPerson({ name: 'ann' }), await core.newPerson({ name: 'bo' })]
+  const [local, remote] = [await core.newChannel([ann, bo]), await core.newChannel([ann, bo])]
+  const edge = await startEdge(core, { channels: [local] })
+  onTestFinished(async () => edge[Symbol.asyncDispose]())
+  const pager = await ann.api.pagers.add.mutate({ name: 'Phone' })
+  const { api } = core.owner
+  const post = (text: string, fields = {}) =>
+    api.messages.post.mutate({ channel: remote, text, priority: 'urgent', ...fields })
+  const chat = await edge.node.connect(await edge.node.signIn('bo'))
+  return { core, api, edge, ann, bo, chat, local, remote, pager, post, phone: new Phone(edge.node, pager) }
+}
+
+test('it rings, repeats, answers and catches up for an unreplicated channel, which stays off the disk', async () => {
+  const { api, edge, ann, bo, remote, pager, post, phone } = await setUp()
+  const stream = await phone.stream()
+  const { seq } = await post('Ammonia leak', { ack: { ...ack, withinMs: 20_000 }, alarmKey: 'gas' })
+  const first = await stream.until('Ammonia leak')
+  await stream.until(titled('Reminder', 'Ammonia leak'))
+  expect((await api.alarms.unreachable.query({ channel: remote })).people).toMatchObject([{ id: bo.id }])
+  await ann.api.pagers.enableOfflineAlert.mutate({ id: pager.id })
+  expect(await ann.api.pagers.mine.query()).toMatchObject([
+    { offlineAlertMinutes: 5, sites: [{ name: 'pier', unreplicatedCount: 1, needsUpdate: false }] },
+  ])
+
+  const long = `Ammonia leak in hall 2. ${'Keep out. '.repeat(80)}Use gate 4.`
+  await post(long, { ack, alarmKey: 'gas' })
+  const updated = await stream.until(long)
+  expect((await phone.press(first)).status).toBe(409)
+  expect((await phone.press(updated)).status).toBe(200)
+  await stream.until(titled('Tap to read all: Taken', 'hall 2'))
+  expect((await api.alarms.recipients.query({ channel: remote, seq })).recipients).toMatchObject([
+    { acknowledged: true, site: 'pier', reachable: 'pager' },
+    { acknowledged: false, reachable: null },
+  ])
+
+  await post('Ammonia cleared')
+  const { id: cursor } = await stream.until('Ammonia cleared')
+  stream.close()
+  await post('Ammonia delivery')
+  expect((await phone.poll(cursor)).map(({ message }) => message)).toEqual(['Ammonia delivery'])
+  await (await phone.stream(cursor)).until('Ammonia delivery')
+  for (const file of readdirSync(edge.node.dataDir, { recursive: true, withFileTypes: true }))
+    for (const secret of file.isFile() ? ['Ammonia', pager.password] : [])
+      expect(readFileSync(join(file.parentPath, file.name)).includes(secret), file.name).toBe(false)
+})
+
+test('during an outage the site escalates to it, and afterwards it gets the missed pages despite a restart', async () => {
+  const { api, edge, ann, chat, local, remote, post, phone } = await setUp()
+  const stream = await phone.stream()
+  const policy = await api.alarmPolicy.set.mutate({
+    channel: local,
+    steps: [{ people: [ann.id], channels: [remote] }],
+  })
+  expect(policy.steps[0]?.targets.map(({ unreachableFrom }) => unreachableFrom)).toEqual([
+    undefined,
+    ['pier'],
+  ])
+  await post('Pump stopped', { ack })
+  await post('Replicated', { channel: local })
+  const pump = await stream.until('Pump stopped')
+  await stream.until('Replicated')
+
+  edge.line.cut()
+  await chat.next('notice', ({ code }) => code === 'home')
+  expect((await phone.press(pump)).status).toBe(503)
+  await post('Gate closed')
+  await post('Boiler fault', { ack })
+  chat.send({ t: 'send', channel: local, id: 'm1', body: 'Crane fault', ack: { ...ack, withinMs: 1000 } })
+  const { id: cursor } = await stream.until(titled('Alarm from Holdfast alarms', 'Crane fault'))
+  await eventually(
+    'the site is unreachable',
+    async () => (await api.alarms.unreachable.query({ channel: remote })).total === 2,
+  )
+  await edge.node.kill('SIGKILL')
+  await edge.node.startAgain()
+  const resumed = await phone.stream(cursor)
+  edge.line.repair()
+  for (const text of ['Gate closed', 'Boiler fault', 'Pump stopped']) await resumed.until(titled('', text))
+  expect((await phone.press(pump)).status).toBe(200)
+})
