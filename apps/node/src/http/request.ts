@@ -105,10 +105,13 @@ export function decodePath(path: string): string {
   }
 }
 
-/** The whole body. @throws HoldfastError what `tooLarge` gives */
+export const discardedBody = Buffer.alloc(0)
+
+/** The whole body, or `discardedBody` if it exceeds `keptBytes`. @throws HoldfastError what `tooLarge` gives */
 export async function readBody(
   request: IncomingMessage,
   { maxBytes, tooLarge }: { maxBytes: number; tooLarge: () => HoldfastError },
+  keptBytes = maxBytes,
 ): Promise<Buffer> {
   const chunks: Buffer[] = []
   let bytes = 0
@@ -116,7 +119,7 @@ export async function readBody(
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     bytes += (chunk as Buffer).length
     if (bytes > maxBytes) throw tooLarge()
-    chunks.push(chunk as Buffer)
+    if (bytes <= keptBytes) chunks.push(chunk as Buffer)
   }
-  return Buffer.concat(chunks)
+  return bytes > keptBytes ? discardedBody : Buffer.concat(chunks)
 }

@@ -105,3 +105,37 @@ test('a group fires and resolves, through the webhook, the Slack receiver and a 
     /^alertmanager_notifications_failed_total\S* [1-9]/m,
   )
 })
+
+test('the alarm of a group shows every firing alert, also in a large group', async () => {
+  const [other, alarm] = [await webhook('other'), await webhook('group')]
+  const url = await startAlertmanager({ webhook: other.url, slack: other.url, alarm: `${alarm.url}?ack=10m` })
+  const send = (pumps: string[], times = {}) => {
+    const alerts = pumps.map((pump) => ({
+      labels: { alertname: 'Stopped', site: 'north', pump },
+      annotations: { summary: `Pump ${pump} stopped`, description: 'Check the breaker. '.repeat(10) },
+      ...times,
+    }))
+    const headers = { 'content-type': 'application/json' }
+    return fetch(`${url}/api/v2/alerts`, { method: 'POST', headers, body: JSON.stringify(alerts) })
+  }
+  const textAfter = async (heading: string) => {
+    await alarm.message(heading)
+    const { alarms } = await shared.node.owner.api.alarms.list.query({ channel: alarm.channel })
+    expect(alarms).toHaveLength(1)
+    return alarms[0]?.text ?? ''
+  }
+  await send(['A'])
+  await alarm.message('Pump A')
+  await send(['B'])
+  expect(await textAfter('[FIRING:2]')).toMatch(/Pump A.*Pump B/s)
+  await send(['A'], { endsAt: new Date().toISOString() })
+  expect(await textAfter('RESOLVED:1]')).toMatch(/\[FIRING\] Stopped: Pump B.*\[RESOLVED\] Stopped: Pump A/s)
+  await send(Array.from({ length: 999 }, (_, n) => String(n)))
+  expect((await textAfter('[FIRING:1000')).match(/^pump=\w+$/gm)).toHaveLength(1000)
+  const { entries } = await shared.node.owner.api.messages.page.query({
+    channel: alarm.channel,
+    after: 0,
+    limit: 3,
+  })
+  expect(new Set(entries.map(({ data }) => data?.occurrence)).size).toBe(3)
+})

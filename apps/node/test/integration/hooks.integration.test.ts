@@ -64,8 +64,8 @@ test('a form is posted despite a repeated id or an option that the node refuses'
   expect(await post('text=Fire&id=7')).toMatchObject({ duplicate: true })
   await post('{"text":"Motion","files":["cam1"]}', { type: 'text/json' })
   expect(await texts()).toMatchObject([
-    { body: 'Smoke' },
-    { body: 'Fire' },
+    { body: 'Smoke\nid: 7' },
+    { body: 'Fire\nid: 7' },
     { body: 'Call\nreply: 4711', priority: 'urgent' },
     { body: 'Motion\nfiles: cam1' },
   ])
@@ -77,7 +77,7 @@ test.each([
 ])("a device's state that returns is posted again, and its retry is not: %s", async (type, bodyOf) => {
   const { post, texts } = await hook()
   for (const text of ['Open', 'Open', 'Closed', 'Open', 'Open']) await post(bodyOf(text), { type })
-  expect(await texts()).toMatchObject([{ body: 'Open' }, { body: 'Closed' }, { body: 'Open' }])
+  expect((await texts()).map(({ body }) => body.split('\n')[0])).toEqual(['Open', 'Closed', 'Open'])
 })
 
 test("a monitor's long text is cut, and a refused post is logged with its sender", async () => {

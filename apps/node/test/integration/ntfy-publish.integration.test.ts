@@ -51,7 +51,6 @@ test('ntfy publish posts with a token or a password', async () => {
   await publish(['--user', `anyone:${token}`, '--markdown'], '**Fire**', '?ack=10m&key=fire')
   await expect(publish(['--token', 'hf_wrong'], 'lost')).rejects.toThrow('40101')
   await expect(publish(['--token', token, '--delay', '1h'], 'lost')).rejects.toThrow('Scheduled delivery')
-  await expect(publish(['--token', token, '--file', config], 'lost')).rejects.toThrow('File uploads')
   expect(await messages()).toMatchObject([
     { body: 'Kühlung\nPump 3 is hot\nTags: fire, pump\nhttps://scada.internal/3', priority: 'high' },
     {
@@ -60,6 +59,10 @@ test('ntfy publish posts with a token or a password', async () => {
       data: { format: 'markdown', alarmKey: 'fire', ack: { withinMs: 600_000, from: 'any' } },
     },
   ])
+  const photo = join(tempFolder(), 'gate.jpg')
+  writeFileSync(photo, Buffer.alloc(3_000_000, 0xff))
+  await publish(['--token', token, '--file', photo], 'Motion')
+  expect((await messages()).at(-1)).toMatchObject({ body: 'Motion\n[File not stored: gate.jpg]' })
 })
 
 /** @returns the URL of a server on which the user `tool` may publish to one topic */

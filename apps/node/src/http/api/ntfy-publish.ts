@@ -5,17 +5,20 @@
 import type { IncomingMessage } from 'node:http'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { HttpDependencies } from '../dependencies.ts'
-import { ntfyPublication, PublishError, topicIn } from '../hook-formats/ntfy.ts'
+import { hasTextBesideBody, ntfyPublication, PublishError, topicIn } from '../hook-formats/ntfy.ts'
 import type { Admission } from '../limits/admission.ts'
 import { httpBounds } from '../limits/bounds.ts'
 import { onwardOf } from '../proxy/onward.ts'
 import type { Exchange } from '../proxy/upstream.ts'
-import { queryOf } from '../request.ts'
+import { discardedBody, queryOf } from '../request.ts'
 import { isForeign } from '../server/other-pages.ts'
 import type { HookRefusals } from './hook-refusals.ts'
 import { bodyLimit, hooksPrefix, postAs, postingProgram } from './hooks.ts'
 import { answerCall } from './plain-call.ts'
 import { localPosts } from './site-posts.ts'
+
+/** The default limit of an ntfy server. */
+const maxFileBytes = 15 * 1024 * 1024
 
 export interface PublishRoute {
   /** Null: the JSON body names it. */
@@ -50,6 +53,7 @@ export async function handlePublish(
   // A cache must not answer a GET in place of the node.
   response.setHeader('Cache-Control', 'no-store')
   let token: string | null = null
+  const parameters = { query: queryOf(request), headers: request.headers }
   await answerCall(admission, {
     request,
     response,
@@ -61,13 +65,13 @@ export async function handlePublish(
       return postingProgram(dependencies, request, token)
     },
     refused: (caller, error) => refusals.log(request, caller, error, token),
+    ...(topic !== null && hasTextBesideBody(parameters) && { maxDiscardedBytes: maxFileBytes }),
     errorAnswer,
     work: async (caller, bytes) => {
       const { post, echo } = ntfyPublication({
         topic,
-        bytes,
-        query: queryOf(request),
-        headers: request.headers,
+        bytes: bytes === discardedBody ? null : bytes,
+        ...parameters,
       })
       const { id, at } = await postAs(dependencies, post, caller)
       return { id, time: Math.floor(at / 1000), event: 'message', ...echo }

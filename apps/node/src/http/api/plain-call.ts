@@ -10,7 +10,7 @@ import type { Admission } from '../limits/admission.ts'
 import { answerEarly } from '../limits/unread-bodies.ts'
 import { handOn } from '../proxy/onward.ts'
 import type { Onward } from '../proxy/upstream.ts'
-import { readBody } from '../request.ts'
+import { discardedBody, readBody } from '../request.ts'
 import { answerJson, sayWhen } from '../server/answers.ts'
 import type { IsLocal } from './site-posts.ts'
 
@@ -23,6 +23,8 @@ export interface PlainCall {
   maxBytes: number
   /** The refusal of a body that is over it. */
   tooLarge: () => HoldfastError
+  /** A body above `maxBytes` is discarded instead of refused, up to this size. `work` then gets `discardedBody`. */
+  maxDiscardedBytes?: number
   /** @throws HoldfastError why there is no caller */
   caller: () => Promise<Caller>
   work: (caller: Caller, body: Buffer) => Promise<object>
@@ -45,6 +47,15 @@ export async function answerCall(admission: Admission, call: PlainCall): Promise
     admission.takeCalls(request, response, { caller, calls: 1, bodyBytes: isRead ? bytes : 0 })
     const isRefused = found instanceof HoldfastError
     if (isRefused && !onward?.judges(found)) throw found
+    const { maxDiscardedBytes = -1 } = call
+    if (caller && bytes <= maxDiscardedBytes && (!onward || call.isLocal?.(caller, discardedBody))) {
+      const body = await readBody(
+        request,
+        { ...call, maxBytes: maxDiscardedBytes },
+        isTooLarge ? 0 : maxBytes,
+      )
+      return answerJson(response, await call.work(caller, body))
+    }
     if (isTooLarge) throw call.tooLarge()
     const body = call.isLocal && caller?.can ? await readBody(request, call) : undefined
     const isLocal = caller && body && call.isLocal?.(caller, body)

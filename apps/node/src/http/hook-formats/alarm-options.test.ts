@@ -68,3 +68,27 @@ test.each([
     { alarmKey, allClear: true },
   ])
 })
+
+test("only Holdfast's own format can weaken the URL's alarm", async () => {
+  const weaker = { text: 'hot', ack: '1h', priority: 'normal' }
+  expect(await fields({ ...weaker, host: 'a' }, 'ack=10m&key=p3')).toEqual(alarm('p3'))
+  expect(await fields(weaker, 'ack=10m')).toMatchObject({ ack: { withinMs: 3_600_000 }, priority: 'normal' })
+})
+
+test('a roll call and an occurrence pass through', async () => {
+  const expected = { ...alarm('fire'), ack: { ...ack, from: 'all', rollCall: true }, occurrence: '7' }
+  expect(await fields('Fire', 'ack=10m&rollCall=true&key=fire&occurrence=7')).toEqual(expected)
+  expect(await fields({ text: 'Fire', ...expected })).toEqual(expected)
+})
+
+test("a group's occurrence changes only with its firing alerts and their start", async () => {
+  const alert = (pump: string, day = 1, status = 'firing') => ({
+    status,
+    labels: { pump },
+    startsAt: `2026-01-0${day}T00:00:00Z`,
+  })
+  const of = async (...alerts: object[]) => (await fields({ groupKey: 'g', alerts }, 'ack=10m')).occurrence
+  const both = await of(alert('A'), alert('B'))
+  expect(await of(alert('B'), alert('C', 1, 'resolved'), alert('A'))).toBe(both)
+  expect([await of(alert('B')), await of(alert('A', 2), alert('B'))]).not.toContain(both)
+})

@@ -1,4 +1,4 @@
-/** The options with which a webhook or an ntfy request opens and closes an alarm: `ack`, `ackFrom`, `key` and `clear`. */
+/** The options with which a webhook or an ntfy request opens and closes an alarm. */
 import { createHash } from 'node:crypto'
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { parseDeadline } from '@holdfast/api/contract/deadline'
@@ -8,20 +8,22 @@ import type { MessagePost } from '@holdfast/api/contract/messages'
 import { ackRequestSchema } from '@holdfast/api/contract/operations'
 import { type Fields, isFields, type Notification, textIn } from './notification.ts'
 
-export const alarmOptionNames = ['ack', 'ackFrom', 'key', 'clear'] as const
+export const alarmOptionNames = ['ack', 'ackFrom', 'rollCall', 'key', 'occurrence', 'clear'] as const
 
-export type AlarmFields = Pick<MessagePost, 'ack' | 'alarmKey' | 'allClear'>
+export type AlarmFields = Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear'>
 
 /** The options that are present. The field names of `messages.post` are aliases. */
 export function alarmOptionsIn({
   ack,
   ackFrom,
+  rollCall,
+  occurrence,
   alarmKey,
   key = alarmKey,
   allClear,
   clear = allClear,
 }: Fields): Fields {
-  const options = Object.entries({ ack, ackFrom, key, clear })
+  const options = Object.entries({ ack, ackFrom, rollCall, key, occurrence, clear })
   return Object.fromEntries(options.filter(([, value]) => value != null && value !== '' && value !== false))
 }
 
@@ -37,7 +39,33 @@ export function alarmFieldsOf(options: Fields, source: Omit<Notification, 'text'
   if (isClear && !key) throw refusal('clear: An all-clear needs the key of its alarm, such as key=pump-3.')
   const keyed = key ? { alarmKey: shortKey(key) } : {}
   if (isClear || source.level === 'resolved') return key ? { ...keyed, allClear: true } : {}
-  return source.isInformational ? {} : { ...keyed, ack }
+  const occurrence = textIn(options.occurrence) || source.occurrence
+  return source.isInformational
+    ? {}
+    : { ...keyed, ack, ...(occurrence && { occurrence: shortKey(occurrence) }) }
+}
+
+/**
+ * The options in a body of another format than Holdfast's own. Its sender may mean something else by these names, so an option that would
+ * weaken the URL's alarm is left out.
+ */
+export function foreignAlarmOptions(body: Fields, query: Fields): Fields {
+  const { occurrence: _, rollCall: __, ...options } = alarmOptionsIn(body)
+  const inQuery = alarmOptionsIn(query)
+  const floor = validAck(inQuery)
+  const weakens = ([name, value]: [string, unknown]) => {
+    const ack = validAck({ ...inQuery, [name]: value })
+    return floor && ack && (ack.withinMs > floor.withinMs || (floor.from === 'all' && ack.from === 'any'))
+  }
+  return Object.fromEntries(Object.entries(options).filter((option) => !weakens(option)))
+}
+
+function validAck(options: Fields): AckRequest | undefined {
+  try {
+    return ackOf(options)
+  } catch {
+    return undefined
+  }
 }
 
 /** Whether `alarmFieldsOf` accepts the values. */
@@ -50,18 +78,20 @@ export function areValidAlarmOptions(options: Fields): boolean {
   }
 }
 
-function ackOf({ ack, ackFrom = 'any' }: Fields): AckRequest {
-  const request = isFields(ack)
-    ? { from: ackFrom, ...ack }
-    : { from: ackFrom, withinMs: parseDeadline(textIn(ack)) }
+function ackOf({ ack, ackFrom = 'any', rollCall }: Fields): AckRequest {
+  const terms: Fields = isFields(ack) ? ack : { withinMs: parseDeadline(textIn(ack)) }
+  const isRollCall = isTrue(rollCall) || terms.rollCall === true
+  const request = { from: ackFrom, ...terms, ...(isRollCall && { from: 'all', rollCall: true }) }
   const parsed = ackRequestSchema.safeParse(request)
   if (parsed.success) return parsed.data
   const isFrom = parsed.error.issues[0]?.path[0] === 'from'
   throw refusal(isFrom ? 'ackFrom: Use any or all.' : 'ack: Use a deadline such as 10m.')
 }
 
+const isTrue = (value: unknown): boolean => /^(true|yes|1)$/i.test(textIn(value))
+
 function flagOf(value: unknown): boolean {
-  if (/^(true|yes|1)$/i.test(textIn(value))) return true
+  if (isTrue(value)) return true
   if (/^(false|no|0)$/i.test(textIn(value))) return false
   throw refusal('clear: Use true or false.')
 }

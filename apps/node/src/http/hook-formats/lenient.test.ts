@@ -59,7 +59,7 @@ test('a multipart form shows its other fields and its text files', async () => {
 
 test('only an identical request has the same id', async () => {
   const smoke = await read('text=Smoke&id=7')
-  expect(smoke).toEqual({ text: 'Smoke', id: expect.any(String) })
+  expect(smoke).toEqual({ text: 'Smoke\nid: 7', id: expect.any(String) })
   expect(await read('text=Smoke&id=7')).toEqual(smoke)
   expect((await read('text=Fire&id=7')).id).not.toBe(smoke.id)
   expect((await read('text=Smoke&id=7', form, 'id=event-2')).id).not.toBe(smoke.id)
@@ -74,6 +74,12 @@ test.each([
   ['priority=urgent&reply=3', 'priority=high', { text: 'a', priority: 'urgent', reply: 3 }],
   ['ack=10m&key=p3', '', { text: 'a', priority: 'urgent', ack, alarmKey: 'p3' }],
   ['ack=10m&ackFrom=me', '', { text: 'a\nackFrom: me', priority: 'urgent', ack }],
+  ['ack=8h&priority=low', 'ack=10m', { text: 'a\nack: 8h\npriority: low', priority: 'urgent', ack }],
+  [
+    'ack=10m&ackFrom=any',
+    'ack=1h&ackFrom=all',
+    { text: 'a\nackFrom: any', priority: 'urgent', ack: { ...ack, from: 'all' } },
+  ],
   ['ack=0', 'ack=10m', { text: 'a\nack: 0', priority: 'urgent', ack }],
   ['clear=1&key=p3', 'ack=10m&priority=urgent', { text: 'a', alarmKey: 'p3', allClear: true }],
   ['key=p3', 'clear=true', { text: 'a', alarmKey: 'p3', allClear: true }],

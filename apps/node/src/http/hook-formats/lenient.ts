@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
-import { alarmFieldsOf, alarmOptionsIn, areValidAlarmOptions } from './alarm-options.ts'
+import { alarmFieldsOf, alarmOptionsIn, areValidAlarmOptions, foreignAlarmOptions } from './alarm-options.ts'
 import type { Field, LenientBody } from './body.ts'
 import {
   type Fields,
@@ -15,7 +15,7 @@ import {
   priorityOf,
   textIn,
 } from './notification.ts'
-import { optionsOf, validOptionsIn } from './post-options.ts'
+import { optionsOf, urlPriority, validOptionsIn } from './post-options.ts'
 import { render } from './render.ts'
 import { fieldsText } from './unknown-json.ts'
 
@@ -39,14 +39,15 @@ export function lenientDrafts(body: LenientBody, query: Fields, channel: string)
     const { alarm, applied } = alarmOf(query, 'text' in offered ? offered : {}, rendered)
     const isResolved = rendered.level === 'resolved'
     // `state=closed` may well be a device's alarm, so only a certain recovery is exempt from the URL's priority.
-    const floor = alarm.allClear || (isResolved && rendered.isKnownFormat) ? undefined : inQuery.priority
+    const floor =
+      alarm.allClear || (isResolved && rendered.isKnownFormat) ? undefined : urlPriority(query, alarm)
     const implied = isResolved || alarm.allClear ? undefined : alarm.ack ? 'urgent' : rendered.level
     const priority = highest([priorityOf(floor), priorityOf(inBody.priority)]) ?? floor ?? implied
     applied.push(...Object.keys(inBody).filter((name) => name !== 'priority' || inBody.priority === priority))
     const unused = (rendered.omitted ?? [])
       .map((name): Field => [name, (body.literal ?? fields)[name]])
-      // In `id=7&FIRE`, the word is part of the option's value.
-      .filter(([name, value]) => !applied.includes(name) || textIn(value).includes('&'))
+      // An `id` may name the device. In `key=7&FIRE`, the word is part of the option's value.
+      .filter(([name, value]) => !applied.includes(name) || name === 'id' || textIn(value).includes('&'))
     const text = joined([rendered.text, fieldsText([...unused, ...(body.others ?? [])])])
     const id = 'id' in inBody && { id: digestOf([channel, inQuery, alarmOptionsIn(query), contentOf(body)]) }
     return { ...inQuery, ...inBody, ...id, ...alarm, priority, channel, text: wholeText(text, body.text) }
@@ -64,15 +65,18 @@ export function lenientDrafts(body: LenientBody, query: Fields, channel: string)
   return [first, ...fallbacks]
 }
 
-/** The URL's alarm options, overridden by each valid one of the body. `applied` names the body's fields that count. */
+/** The URL's alarm options, overridden by each of the body's that is valid and no weaker. `applied` names the body's fields that count. */
 function alarmOf(query: Fields, body: Fields, source: Notification) {
   let options = alarmOptionsIn(query)
-  const all = { ...options, ...alarmOptionsIn(body) }
+  const all = { ...options, ...foreignAlarmOptions(body, query) }
   if (areValidAlarmOptions(all)) options = all
   const valid: string[] = []
   for (const name of alarmNames) {
-    const next = { ...options, ...alarmOptionsIn({ [name]: body[name] }) }
-    if (!areValidAlarmOptions(next)) continue
+    const field = { [name]: body[name] }
+    const option = foreignAlarmOptions(field, query)
+    const isWeaker = Object.keys(option).length < Object.keys(alarmOptionsIn(field)).length
+    const next = { ...options, ...option }
+    if (isWeaker || !areValidAlarmOptions(next)) continue
     options = next
     valid.push(name)
   }

@@ -3,11 +3,11 @@ import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { type MessagePost, messagePost } from '@holdfast/api/contract/messages'
-import { alarmFieldsOf, alarmOptionsIn, areValidAlarmOptions } from './alarm-options.ts'
+import { alarmFieldsOf, alarmOptionsIn, areValidAlarmOptions, foreignAlarmOptions } from './alarm-options.ts'
 import { decodeBody } from './body.ts'
 import { type Draft, lenientDrafts } from './lenient.ts'
-import { type Fields, fieldsIn, isFields } from './notification.ts'
-import { optionsOf, validOptionsIn } from './post-options.ts'
+import { type Fields, fieldsIn, highest, isFields, priorityOf } from './notification.ts'
+import { optionsOf, urlPriority, validOptionsIn } from './post-options.ts'
 import { isNative, render } from './render.ts'
 
 export interface HookRequest {
@@ -56,7 +56,9 @@ export async function hookMessage({ channel, query, contentType, bytes }: HookRe
   const alarm = alarmFieldsOf(alarmOptions(inQuery, fieldsIn(value)), notification)
   // The URL is the same for a monitor's alerts and its recoveries, so its priority applies only to the alerts.
   const isRecovery = level === 'resolved' || alarm.allClear
-  const priority = isRecovery ? inBody.priority : (options.priority ?? (alarm.ack ? 'urgent' : level))
+  const floor = isNative(fieldsIn(value)) ? undefined : priorityOf(urlPriority(inQuery, alarm))
+  const asked = floor ? highest([floor, priorityOf(inBody.priority)]) : options.priority
+  const priority = isRecovery ? inBody.priority : (asked ?? (alarm.ack ? 'urgent' : level))
   const message = finished({ ...options, ...alarm, priority, channel, text: notification.text })
   return isNative(fieldsIn(value)) ? message : { ...message, ...sourceOf(fieldsIn(value)) }
 }
@@ -81,10 +83,10 @@ function bodyOptions(body: Fields, bytes: Buffer): Fields {
     : options
 }
 
-/** The body's options override the URL's. As in `bodyOptions`, invalid ones in another format are ignored. */
+/** The body's options override the URL's. As in `bodyOptions`, invalid or weaker ones in another format are ignored. */
 function alarmOptions(query: Fields, body: Fields): Fields {
   const inQuery = alarmOptionsIn(query)
-  const all = { ...inQuery, ...alarmOptionsIn(body) }
+  const all = { ...inQuery, ...(isNative(body) ? alarmOptionsIn(body) : foreignAlarmOptions(body, query)) }
   return 'text' in body && (isNative(body) || areValidAlarmOptions(all)) ? all : inQuery
 }
 

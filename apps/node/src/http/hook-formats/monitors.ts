@@ -1,4 +1,6 @@
 /** The native webhook bodies of Alertmanager, Grafana and Uptime Kuma. Each reader returns null for another sender's body. */
+import { createHash } from 'node:crypto'
+import { limits } from '@holdfast/api/contract/limits'
 import {
   type Fields,
   fieldsIn,
@@ -31,15 +33,61 @@ export function alertGroup(body: Fields): Notification | null {
   const [title, message] = [textIn(body.title), textIn(body.message)]
   const note = omitted > 0 ? `Alerts omitted by the sender: ${omitted}` : ''
   const key = textIn(body.groupKey) || `group ${JSON.stringify(fieldsIn(body.groupLabels))}`
+  const firing = alerts.filter((alert) => alert.level !== 'resolved')
+  const occurrence = occurrenceOf(firing)
   // Grafana's default message is Markdown that repeats every label. A message of the operator's own is kept.
-  if (message !== '' && !/^\*\*(Firing|Resolved)\*\*\s+Value:/.test(message))
-    return { text: joined([title || headingOf(alerts), message, note]), level, key }
-  const heading = title || (alerts.length > 1 ? headingOf(alerts) : '')
-  return { text: joined([joined([heading, note]), ...alerts.map(({ text }) => text)], '\n\n'), level, key }
+  const isCustom = message !== '' && !/^\*\*(Firing|Resolved)\*\*\s+Value:/.test(message)
+  const heading = title || (isCustom || alerts.length > 1 ? headingOf(alerts) : '')
+  const whole = isCustom
+    ? joined([heading, message, note])
+    : joined([joined([heading, note]), ...alerts.map(({ text }) => text)], '\n\n')
+  const text =
+    fits(whole) || alerts.length === 1 ? whole : shortList(joined([heading, note]), alerts, firing.length)
+  return { text, level, key, occurrence }
 }
 
 interface Alert extends Notification {
   name: string
+  /** Its state, name and summary. */
+  headline: string
+  labels: Fields
+  startsAt: string
+}
+
+/** Leaves room for the mark of a truncation. */
+const fits = (text: string): boolean => Buffer.byteLength(text) <= limits.bodyBytes - 16
+
+/** Without a start time, a repeat cannot be told from a new fault. */
+function occurrenceOf(firing: readonly Alert[]): string | undefined {
+  if (firing.length === 0 || firing.some(({ startsAt }) => !(Date.parse(startsAt) > 0))) return undefined
+  const periods = firing.map(({ labels, startsAt }) =>
+    JSON.stringify([publicEntries(labels).sort(), Date.parse(startsAt)]),
+  )
+  return createHash('sha256').update(periods.sort().join()).digest('base64url')
+}
+
+/** One line per alert, with the labels that tell it apart. The summaries are left out if the firing alerts would not fit otherwise. */
+function shortList(heading: string, alerts: readonly Alert[], firing: number): string {
+  const common = Object.fromEntries(
+    publicEntries(alerts[0]?.labels ?? {}).filter(([name, value]) =>
+      alerts.every(({ labels }) => textIn(labels[name]) === value),
+    ),
+  )
+  const own = ({ labels }: Alert) =>
+    publicEntries(labels)
+      .flatMap(([name, value]) => (Object.hasOwn(common, name) ? [] : `${name}=${value}`))
+      .join(', ')
+  const top = joined([
+    heading,
+    '[Shortened to 1 line per alert; the monitor has the details.]',
+    pairs('Common labels', common),
+  ])
+  const lines = alerts.map((alert) => `${alert.headline} (${own(alert)})`)
+  if (fits(joined([top, ...lines.slice(0, firing || undefined)]))) return joined([top, ...lines])
+  return joined([
+    top,
+    ...alerts.map((alert, index) => (index < firing ? '' : '[RESOLVED] ') + (own(alert) || alert.headline)),
+  ])
 }
 
 function alertOf(alert: Fields, group: Fields): Alert {
@@ -47,16 +95,24 @@ function alertOf(alert: Fields, group: Fields): Alert {
   const { summary, description, message, ...annotations } = fieldsIn(alert.annotations)
   const isResolved = textIn(alert.status ?? group.status).toLowerCase() === 'resolved'
   const name = textIn(alertname)
-  const [headline = '', ...details] = new Set([summary, description, message].map(textIn).filter(Boolean))
+  const [first = '', ...details] = new Set([summary, description, message].map(textIn).filter(Boolean))
+  const headline = joined([isResolved ? '[RESOLVED]' : '[FIRING]', labelled(name, first)], ' ')
   const text = joined([
-    joined([isResolved ? '[RESOLVED]' : '[FIRING]', labelled(name, headline)], ' '),
+    headline,
     ...details,
     ...publicEntries(annotations).map(([key, value]) => labelled(key, value)),
     pairs('Values', fieldsIn(alert.values)),
     pairs('Labels', labels),
     textIn(alert.generatorURL),
   ])
-  return { name, text, level: isResolved ? 'resolved' : (labelPriority(labels) ?? 'high') }
+  return {
+    name,
+    text,
+    headline,
+    labels: fieldsIn(alert.labels),
+    startsAt: textIn(alert.startsAt),
+    level: isResolved ? 'resolved' : (labelPriority(labels) ?? 'high'),
+  }
 }
 
 function headingOf(alerts: readonly Alert[]): string {

@@ -9,6 +9,8 @@ export interface Notification {
   level?: Priority | 'resolved' | undefined
   /** The monitor's name for the condition, equal in an alert and its recovery. */
   key?: string | undefined
+  /** Equal in the notifications about one period of the condition. */
+  occurrence?: string | undefined
   /** The monitor reports neither a problem nor a recovery, so nobody is asked to acknowledge. */
   isInformational?: boolean
 }

@@ -2,19 +2,22 @@
 import { isUtf8 } from 'node:buffer'
 import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
+import { decodeText } from '@holdfast/api/client/text-file'
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagePost } from '@holdfast/api/contract/messages'
 import { parseJson } from '../../platform/parse-json.ts'
+import { decodeLegacyText } from '../../services/alarms/intake/legacy-text.ts'
 import { alarmFieldsOf, alarmOptionsIn } from './alarm-options.ts'
 import { fitted, validated } from './message.ts'
-import { type Fields, fieldsIn, isFields, joined, textIn } from './notification.ts'
+import { type Fields, isFields, joined, labelled, textIn } from './notification.ts'
 
 export interface PublishRequest {
   /** Null: the body is JSON and names the topic. */
   topic: string | null
   query: URLSearchParams
   headers: IncomingHttpHeaders
-  bytes: Buffer
+  /** Null: the body was too large to keep. */
+  bytes: Buffer | null
 }
 
 export interface Publication {
@@ -46,7 +49,9 @@ const aliases = {
   delay: ['at', 'in'],
   ack: [],
   ackFrom: ['ack-from'],
+  rollCall: ['roll-call'],
   key: [],
+  occurrence: [],
   clear: [],
 } as const
 
@@ -55,10 +60,9 @@ const priorityNumbers = new Map(Object.entries({ min: 1, low: 2, default: 3, hig
 /** @throws HoldfastError `bad-request` */
 export function ntfyPublication(request: PublishRequest): Publication {
   const parameters = parametersOf(request)
-  const fields = {
-    ...parameters,
-    ...(request.topic === null ? jsonBody(request.bytes) : textBody(request, parameters)),
-  }
+  const { fileNote = '', body } =
+    request.topic === null ? { body: jsonBody(request.bytes) } : textBody(request, parameters)
+  const fields = { ...parameters, ...body }
   const topic = request.topic ?? textIn(fields.topic)
   if (!/^[-\w]{1,64}$/.test(topic))
     throw new PublishError(
@@ -77,7 +81,7 @@ export function ntfyPublication(request: PublishRequest): Publication {
     /^(1|yes|true)$/i.test(textIn(fields.markdown)) ||
     /^text\/markdown\b/i.test(request.headers['content-type'] ?? '')
   const alarm = alarmFieldsOf(alarmOptionsIn(fields))
-  const lines = [title, message, tags.length > 0 ? `Tags: ${tags.join(', ')}` : '', click, attach]
+  const lines = [title, message, fileNote, tags.length > 0 ? `Tags: ${tags.join(', ')}` : '', click, attach]
   const post = validated({
     ...alarm,
     channel: topic,
@@ -99,6 +103,12 @@ export function ntfyPublication(request: PublishRequest): Publication {
   return { post, echo }
 }
 
+/** Whether the headers or the URL have a text, or declare the body a file. */
+export function hasTextBesideBody(request: Pick<PublishRequest, 'headers' | 'query'>): boolean {
+  const { message, title, filename } = parametersOf(request)
+  return Boolean(message || title || filename)
+}
+
 const priorityFor = (number: number) => (number === 5 ? 'urgent' : number === 4 ? 'high' : 'normal')
 
 function priorityNumberOf(value: unknown): number | undefined {
@@ -110,7 +120,7 @@ function priorityNumberOf(value: unknown): number | undefined {
 }
 
 /** A header takes precedence over the query. */
-function parametersOf({ headers, query }: PublishRequest): Fields {
+function parametersOf({ headers, query }: Pick<PublishRequest, 'headers' | 'query'>): Fields {
   const found = Object.entries(aliases).map(([name, others]) => {
     const names = [name, ...others].flatMap((each) => [`x-${each}`, each])
     const inHeaders = names.map((each) => headerText(headers[each.toLowerCase()]))
@@ -124,11 +134,8 @@ function parametersOf({ headers, query }: PublishRequest): Fields {
 
 /** Node reads headers as Latin-1. Senders use raw UTF-8 or encoded words (RFC 2047). */
 function headerText(value: string | string[] | undefined): string {
-  const decode = (latin1: string) => {
-    const bytes = Buffer.from(latin1, 'latin1')
-    return isUtf8(bytes) ? bytes.toString() : latin1
-  }
-  const word = /=\?(?:utf-8|iso-8859-1)\?([bq])\?([^?\s]*)\?=(?:\s+(?==\?))?/gi
+  const decode = (latin1: string) => decodeLegacyText(Buffer.from(latin1, 'latin1'))
+  const word = /=\?(?:utf-8|iso-8859-1|windows-1252)\?([bq])\?([^?\s]*)\?=(?:\s+(?==\?))?/gi
   const unquote = (text: string) =>
     text
       .replaceAll('_', ' ')
@@ -140,18 +147,38 @@ function headerText(value: string | string[] | undefined): string {
   )
 }
 
-function textBody({ bytes }: PublishRequest, { filename, attach }: Fields): Fields {
-  if (!isUtf8(bytes) || (filename && !attach))
-    throw new PublishError(
-      40014,
-      'File uploads are not supported on this route. Send the message as UTF-8 text.',
-    )
-  const message = bytes.toString().trim()
-  return message === '' ? {} : { message }
+/** UTF-8, UTF-16 with a byte order mark, or Windows-1252. */
+const decoded = (bytes: Buffer): string =>
+  /^(fffe|feff|efbb)/.test(bytes.toString('hex', 0, 2)) ? decodeText(bytes).text : decodeLegacyText(bytes)
+
+/** The body is the message or a file. A file is not stored, but must not keep the alarm out. */
+function textBody(
+  { bytes }: PublishRequest,
+  { filename, attach }: Fields,
+): { body: Fields; fileNote?: string } {
+  const message = bytes === null ? '' : decoded(bytes).trim()
+  const controls = bytes === null || isUtf8(bytes) ? 0 : (message.match(/[^\P{Cc}\s]/gu)?.length ?? 0)
+  const isBinary = bytes === null || controls > Math.max(1, message.length / 50)
+  if (isBinary || (filename && !attach))
+    return { body: {}, fileNote: `[${labelled('File not stored', textIn(filename))}]` }
+  return { body: message === '' ? {} : { message } }
 }
 
-function jsonBody(bytes: Buffer): Fields {
-  const value = parseJson(bytes.toString())
+const fieldNames = new Map(['topic', ...Object.keys(aliases)].map((name) => [name.toLowerCase(), name]))
+
+/** Like ntfy's, the field names are case-insensitive. */
+function jsonOf(bytes: Buffer): Fields | undefined {
+  const value = parseJson(decoded(bytes))
+  if (!isFields(value)) return undefined
+  const renamed = Object.entries(value).map(([name, each]) => [
+    fieldNames.get(name.toLowerCase()) ?? name,
+    each,
+  ])
+  return { ...Object.fromEntries(renamed), ...value }
+}
+
+function jsonBody(bytes: Buffer | null): Fields {
+  const value = bytes && jsonOf(bytes)
   if (isFields(value)) return value
   throw new PublishError(
     40024,
@@ -160,4 +187,4 @@ function jsonBody(bytes: Buffer): Fields {
 }
 
 /** The topic in a JSON body, if it has one. */
-export const topicIn = (bytes: Buffer): unknown => fieldsIn(parseJson(bytes.toString())).topic
+export const topicIn = (bytes: Buffer): unknown => jsonOf(bytes)?.topic

@@ -18,6 +18,10 @@ export function optionsOf({ priority, id, reply, files }: Fields): Fields {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value != null && value !== ''))
 }
 
+/** The priority that the URL asks for, which only a body in Holdfast's own format can lower. */
+export const urlPriority = (query: Fields, alarm: { ack?: unknown }): unknown =>
+  optionsOf(query).priority ?? (query.ack && alarm.ack ? 'urgent' : undefined)
+
 function validOnly(body: Fields): Fields {
   const options = optionsOf(body)
   const valid = optionNames.filter(

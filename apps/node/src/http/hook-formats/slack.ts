@@ -82,8 +82,12 @@ function elementText(element: unknown, depth: number): string {
     case 'rich_text_quote':
     case 'rich_text_preformatted':
       return children(element.elements).join('')
-    case 'rich_text_list':
-      return joined(children(element.elements).map((item) => `- ${item}`))
+    case 'rich_text_list': {
+      // A hyphen before a number would read as its sign.
+      const first = (Number(textIn(element.offset)) || 0) + 1
+      const marker = (index: number) => (element.style === 'ordered' ? `${first + index}.` : '•')
+      return joined(children(element.elements).map((item, index) => `${marker(index)} ${item}`))
+    }
     case 'context':
       // Its images are icons.
       return joined(children(listIn(element.elements).filter((each) => fieldsIn(each).type !== 'image')), ' ')

@@ -41,7 +41,7 @@ export const corrections: Correction[] = [
     },
   ),
   entry('Webhook forms and `text/json` are parsed', ['0.2.0'], 'programs', {
-    'form with a repeated id': { '3.output.0.body': 'Smoke', '3.output.1.body': 'Fire' },
+    'form with a repeated id': { '3.output.0.body': 'Smoke\nid: 7', '3.output.1.body': 'Fire\nid: 7' },
     'form with invalid options': {
       '3.output.0.body': 'Door open\npriority: 2',
       '3.output.1.body': 'Tank full\nack: 0',
@@ -79,7 +79,7 @@ export const corrections: Correction[] = [
       '2.output.0.body.id': '<generated>',
       '2.output.0.body.seq': 2,
       '2.output.0.body.duplicate': '<absent>',
-      '3.output': [{ body: 'Smoke' }, { body: 'Fire' }],
+      '3.output': [{ body: 'Smoke\nid: 7' }, { body: 'Fire\nid: 7' }],
     },
   }),
   entry("A people file with Holdfast's own titles reads as in 0.2.0", ['0.3.0'], 'people-files', {
