@@ -162,3 +162,18 @@ test('MQTT announces its size limit, posts the will after a protocol error, and 
   open().resume().end('\u0016 this is no TLS')
   await eventually('the handshake is counted', async () => (await dropped('mqtt', 'malformed')) === 2)
 })
+
+test('alarms that arrive without a quorum survive a kill, and are posted in order and once', async () => {
+  const { mail, publish, entries } = await deviceAt('127.0.0.17')
+  const other = cluster.nodes[1] as TestNode
+  await other.kill('SIGKILL')
+  const states = ['OPEN', 'CLOSED', 'OPEN']
+  for (const state of states) await publish(0, '-i', 'plc', '-t', 'gate', '-m', state)
+  await mail('--header', 'Subject: Motion', '--body', 'yard', '--attach', `@${fileWith('a.jpg', 'photo')}`)
+  await node.kill('SIGKILL')
+  await Promise.all([node, other].map((each) => each.start({ signInOwner: false })))
+  await eventually('the attachment', async () => (await entries()).some(({ files }) => files?.length === 1))
+  await publish(0, '-i', 'plc', '-t', 'gate', '-m', 'END')
+  const texts = (await entries()).flatMap(({ body }) => /^gate: (\w+)/.exec(body)?.[1] ?? [])
+  expect(texts).toEqual([...states, 'END'])
+})

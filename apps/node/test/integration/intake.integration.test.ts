@@ -299,7 +299,7 @@ test('whatever a device sends, the node hears the next one', async () => {
   expect(await posted(1)).toEqual([['pumps/5: hot', 'normal']])
 })
 
-test('a flood of one device is counted, and keeps no other out', async () => {
+test('a flood of one device keeps no other alarm out', async () => {
   const [loud, calm] = ['127.0.0.4', '127.0.0.5']
   const [fromLoud, fromCalm] = [await deviceAt(loud), await deviceAt(calm)]
   const idle = Array.from({ length: 300 }, () =>
@@ -318,9 +318,9 @@ test('a flood of one device is counted, and keeps no other out', async () => {
   expect(await fromCalm()).toEqual(['a: calm'])
   // Its newest connection counts, whatever it has left open.
   await publish(loud, 'over')
-  const texts = await fromLoud()
-  expect(texts.at(-1)).toMatch(/^a: over/)
-  expect(texts).toContainEqual(expect.stringMatching(/\n\[Rate limit: \d+ earlier alarms dropped\.\]/))
+  await eventually('its next alarm', async () =>
+    (await fromLoud()).some((text) => text.startsWith('a: over')),
+  )
   for (const socket of idle) socket.destroy()
   udp.close()
 })

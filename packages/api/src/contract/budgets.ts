@@ -73,10 +73,10 @@ export const rates = {
   },
   alarms: {
     of: 'device',
-    burst: 200,
+    burst: 1000,
     perSecond: 2,
     unit: 'alarms received without a token',
-    why: 'Keeps channels readable. The latest alarm of each device is still posted, with the number of dropped ones.',
+    why: 'Keeps channels readable. Further alarms wait in the spool. The devices of one program together get 10 times as much.',
   },
   requests: {
     of: 'address',

@@ -2,11 +2,12 @@ import { Readable } from 'node:stream'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import { newId } from '../../../platform/random.ts'
 import type { FileUploads } from '../../files/upload/file-uploads.ts'
-import type { Attachment, Received } from './alarm.ts'
+import { type Attachment, type Enclosure, hashOf, type SpooledAlarm } from './alarm.ts'
 import { shortName } from './alarm-text.ts'
 
-/** Room in a message for the sender's name and the rate limit's note. */
+/** Room in a message for the sender's name and the time of receipt. */
 const reservedBytes = 512
 
 export interface StoredAttachments {
@@ -17,15 +18,14 @@ export interface StoredAttachments {
 
 /**
  * Uploads an alarm's attachments as its program, and the whole text if it does not fit a message.
- * @throws on a temporary failure, such as an unavailable malware scanner: the device should send the alarm again
+ * @throws on a temporary failure, such as an unavailable malware scanner
  */
 export async function storeAttachments(
-  { text, files }: Received,
+  { text, files }: Enclosure,
   { uploads, isEdge }: { uploads: Pick<FileUploads, 'begin'> | null; isEdge: boolean },
   caller: Caller,
 ): Promise<StoredAttachments> {
   const stored: StoredAttachments = { ids: [], notes: [] }
-  if (files === undefined) return stored
   const upload = async ({ name, type, content }: Attachment) => {
     const refuse = (why: string) =>
       void stored.notes.push(`Attachment ${shortName(name)} was not stored. ${why}`)
@@ -55,3 +55,11 @@ export async function storeAttachments(
     await upload({ name: 'full-text.txt', type: 'text/plain', content: new TextEncoder().encode(text) })
   return stored
 }
+
+/** The message that carries an alarm's attachments, if the alarm was posted without them. */
+export const attachmentsLater = (alarm: SpooledAlarm): SpooledAlarm => ({
+  ...alarm,
+  ...{ id: newId('m'), kind: 'attachments', priority: 'normal', run: 'begins', storedIn: [] },
+  text: `Attachments of: ${shortName(alarm.text)} …`,
+  fingerprint: hashOf([alarm.fingerprint]),
+})

@@ -1,33 +1,36 @@
 import type { Caller } from '@holdfast/api/contract/calls'
-import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagePost, MessagesApi, PostedView } from '@holdfast/api/contract/messages'
 import { findByName } from '@holdfast/api/contract/name-text'
 import type Database from 'better-sqlite3'
+import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { may } from '../../../state/conversation.ts'
-import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
+import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import type { FileUploads } from '../../files/upload/file-uploads.ts'
-import type { Received } from './alarm.ts'
+import type { Enclosure, Received, SpooledAlarm } from './alarm.ts'
 import { type StoredAttachments, storeAttachments } from './alarm-files.ts'
-import { AlarmHistory, type History } from './alarm-history.ts'
-import { messageText } from './alarm-text.ts'
+import { AlarmHistory, type History, isLate } from './alarm-history.ts'
+import { type RuleContext, ruleFields } from './alarm-rule.ts'
+import { messageText, utcTime } from './alarm-text.ts'
 import type { Drops } from './drops.ts'
 import { SiteHistory } from './site-history.ts'
+import type { Journal } from './spool/journal.ts'
 
 const postLimits = {
-  /** A temporary failure is retried for this long after the alarm arrived, because the device may send only once. */
-  retryForMs: 120_000,
-  retryEveryMs: 1000,
+  /** An alarm that has waited this long shows its time of receipt. */
+  noteAfterMs: 10_000,
   /** Least time between 2 writes to the log that only verify a repeat. */
   verifyEveryMs: 100,
   /** Ids tried for one alarm while other nodes keep storing alarms from the same address. */
   attempts: 20,
 } as const
 
-export interface AlarmPosterOptions {
+export interface AlarmPosterOptions extends RuleContext {
   db: Database.Database
-  directory: Directory
+  log: Pick<Log, 'readIndex'>
+  journal: Journal
   messages: Pick<MessagesApi, 'post'>
   uploads: Pick<FileUploads, 'begin'> | null
   isEdge: boolean
@@ -38,13 +41,17 @@ export interface AlarmPosterOptions {
 
 export interface Delivery {
   alarm: Received
-  /** Shown after the text. */
-  notes: readonly string[]
-  /** It is posted even if it is a repeat, because its notes are news. */
-  isForced: boolean
-  /** The alarm from the same address that waits behind it. */
-  next: () => Received | undefined
+  /** The alarm of the same device that waits behind it. */
+  next: () => SpooledAlarm | undefined
+  enclosure: () => Promise<Enclosure | null>
+  onStored: (channel: string) => void
 }
+
+/** Only a definite refusal drops an alarm. */
+export const isTemporary = (error: unknown): boolean =>
+  !(error instanceof HoldfastError) || errorStatus[error.code] === 429 || errorStatus[error.code] >= 500
+
+const deferred: StoredAttachments = { ids: [], notes: ['The attachments follow in a separate message.'] }
 
 /** Stores an alarm in its channels, unless it is a repeat. At an edge node, an alarm in the outbox counts as stored. */
 export class AlarmPoster {
@@ -60,37 +67,54 @@ export class AlarmPoster {
 
   /** As far as this node knows now. */
   isRepeat(delivery: Delivery): boolean {
-    return this.#channels(delivery.alarm).every(({ id }) => this.#lookUp(delivery, id).repeats !== null)
+    return this.channelsOf(delivery.alarm).every(({ id }) => this.#lookUp(delivery, id).repeats !== null)
   }
 
-  /** @returns whether every one of its channels has the alarm */
-  async post(delivery: Delivery): Promise<boolean> {
+  /** @throws if a channel does not have the alarm; a temporary failure takes precedence */
+  async post(delivery: Delivery): Promise<{ hasPosted: boolean; hasDeferredFiles: boolean }> {
     const { alarm } = delivery
-    const { drops } = this.#o
+    const { drops, clock } = this.#o
+    const isCurrent =
+      this.#currentAt > Math.max(alarm.receivedAt, clock.monotonic() - postLimits.verifyEveryMs)
+    if (this.#isCluster && !isCurrent && isLate(alarm, clock)) await this.#catchUp()
     let uploading: Promise<StoredAttachments> | undefined
-    const attachments = () =>
-      (uploading ??= storeAttachments(alarm, this.#o, callerOf(alarm)).then((stored) => {
-        for (const note of stored.notes) drops.add(alarm, 'attachment', note)
-        return stored
-      }))
+    const attachments = () => (uploading ??= this.#upload(delivery))
+    const errors: unknown[] = []
+    const missing = this.channelsOf(alarm).filter(({ id }) => !alarm.storedIn.includes(id))
     const outcomes = await Promise.all(
-      this.#channels(alarm).map(({ id, name }) =>
-        this.#postTo(id, delivery, attachments).catch((error: Error) => ({
-          failure: `${name}: ${error.message}`,
-        })),
+      missing.map((channel) =>
+        this.#postTo(channel, delivery, attachments).catch((error) => void errors.push(error)),
       ),
     )
-    const failures = outcomes.flatMap((outcome) => (typeof outcome === 'string' ? [] : outcome.failure))
-    if (outcomes.length === 0) failures.push('no channel accepts messages from the program')
-    if (failures.length > 0) drops.add(alarm, 'not-stored', failures.join('; '))
-    else if (outcomes.includes('truncated'))
-      drops.add(alarm, 'truncated', 'the text is longer than a message')
-    else if (!outcomes.includes('stored')) drops.add(alarm, 'repeat', alarm.device)
-    return failures.length === 0
+    if (errors.length > 0) throw errors.find(isTemporary) ?? errors[0]
+    const uploaded = await uploading
+    if (uploaded !== deferred) for (const note of uploaded?.notes ?? []) drops.add(alarm, 'attachment', note)
+    const hasPosted = outcomes.some((outcome) => outcome !== 'repeat')
+    if (outcomes.includes('truncated')) drops.add(alarm, 'truncated', 'the text is longer than a message')
+    if (!hasPosted) drops.add(alarm, 'repeat', alarm.device)
+    return { hasPosted, hasDeferredFiles: uploaded === deferred }
+  }
+
+  /** A node that was isolated must first apply the alarms that the other nodes have stored. */
+  async #catchUp(): Promise<void> {
+    await this.#o.log.readIndex().catch((cause) => {
+      throw new HoldfastError('no-quorum', 'This node cannot reach a quorum.', { cause })
+    })
+  }
+
+  async #upload({ alarm, enclosure }: Delivery): Promise<StoredAttachments> {
+    if (alarm.attachmentBytes === undefined) return { ids: [], notes: [] }
+    const content = await enclosure()
+    if (content === null)
+      return { ids: [], notes: ['The attachments were not stored. The spool could not keep them.'] }
+    return await storeAttachments(content, this.#o, callerOf(alarm)).catch((error) => {
+      if (alarm.kind === 'attachments') throw error
+      return deferred
+    })
   }
 
   /** The program's channels that the device names, or else all in which it may post. */
-  #channels({ program, to }: Received): ChannelRecord[] {
+  channelsOf({ program, to }: Received): ChannelRecord[] {
     const all = [...this.#o.directory.channelsOf(program.no)]
     const named = [...new Set(to.flatMap((name) => findByName(all, name) ?? []))]
     return named.length > 0 ? named : all.filter((channel) => may('send', channel, program))
@@ -105,36 +129,39 @@ export class AlarmPoster {
   }
 
   async #postTo(
-    channel: string,
+    { id: channel, no: channelNo }: ChannelRecord,
     delivery: Delivery,
     attachments: () => Promise<StoredAttachments>,
   ): Promise<'stored' | 'truncated' | 'repeat'> {
-    const { alarm, isForced } = delivery
-    const { clock, sleep, drops } = this.#o
+    const { alarm, onStored } = delivery
+    const { clock, sleep, drops, isEdge } = this.#o
     for (let attempt = 0; attempt < postLimits.attempts; attempt++) {
-      const { newId, repeats, isRelayed } = this.#lookUp(delivery, channel)
-      const isRepeat = repeats !== null && !(isForced && attempt === 0)
+      const lookup = this.#lookUp(delivery, channel)
+      const { newId, repeats, isRelayed } = lookup
+      const isRepeat = repeats !== null
       const isCurrent = !this.#isCluster || attempt > 0 || this.#currentAt > alarm.receivedAt
       if (isRepeat && (isCurrent || !repeats.isLatest)) {
         this.#history.advance(alarm, channel, repeats)
+        onStored(channel)
         return 'repeat'
       }
       // Another node may have stored a newer state that this one has not applied yet. Sending the stored id again is a read barrier.
       if (isRepeat) await sleep(Math.max(0, this.#currentAt + postLimits.verifyEveryMs - clock.monotonic()))
       const { ids, notes } = isRepeat ? { ids: [], notes: [] } : await attachments()
       const id = isRepeat ? repeats.id : newId
+      const ruled = ruleFields(this.#o, alarm, channelNo, lookup)
       const send = async (files: string[], ...more: string[]) => {
         const { text, isTruncated } = messageText({
           sender: senderOf(alarm, isRelayed),
           text: alarm.text,
-          notes: [...notes, ...more, ...delivery.notes],
+          notes: [...notes, ...more, ...delayNotes(alarm, clock)],
         })
         const message = {
           channel,
           id,
           text,
           priority: alarm.priority,
-          ...alarm.ruled,
+          ...ruled,
           ...(files.length > 0 && { files }),
         }
         return { ...(await this.#store(message, alarm)), isTruncated }
@@ -147,28 +174,28 @@ export class AlarmPoster {
         return await send([], note)
       })
       // A duplicate does not show that the alarm is still the device's latest one.
-      if (duplicate) continue
-      this.#history.advance(alarm, channel, { id, seq })
+      if (duplicate && !isEdge) continue
+      this.#history.advance(alarm, channel, { id, seq, ...ruled })
+      onStored(channel)
       return isTruncated ? 'truncated' : 'stored'
     }
     throw new Error('repeated conflicts with other nodes that store alarms from this address')
   }
 
   async #store(message: MessagePost, alarm: Received): Promise<PostedView> {
-    const { messages, clock, sleep } = this.#o
-    for (;;) {
-      const startedAt = clock.monotonic()
-      try {
-        const posted = await messages.post(message, callerOf(alarm))
-        this.#currentAt = Math.max(this.#currentAt, startedAt)
-        return posted
-      } catch (error) {
-        const isWorthWaiting = error instanceof HoldfastError && isTransient(error.code)
-        if (!isWorthWaiting || clock.monotonic() >= alarm.receivedAt + postLimits.retryForMs) throw error
-        await sleep(postLimits.retryEveryMs)
-      }
-    }
+    const startedAt = this.#o.clock.monotonic()
+    const posted = await this.#o.messages.post(message, callerOf(alarm))
+    this.#currentAt = Math.max(this.#currentAt, startedAt)
+    return posted
   }
+}
+
+function delayNotes({ at, receivedAt }: Received, clock: Clock): string[] {
+  const waitedMs = clock.monotonic() - receivedAt
+  if (waitedMs < postLimits.noteAfterMs) return []
+  const delay =
+    waitedMs < 120_000 ? `${Math.round(waitedMs / 1000)} s` : `${Math.round(waitedMs / 60_000)} min`
+  return [`Received ${utcTime(at)}, delayed by ${delay}.`]
 }
 
 const callerOf = ({ program, address }: Received): Caller => ({

@@ -36,3 +36,6 @@ export function messageText({ sender, text, notes }: MessageParts): { text: stri
 
 /** A name that a device chose, on one line of at most 120 bytes. */
 export const shortName = (name: string): string => firstBytes(cleanText(name).replaceAll(/\s+/g, ' '), 120)
+
+export const utcTime = (at: number): string =>
+  `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} UTC`

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
-import type { MessagePost } from '@holdfast/api/contract/messages'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
-import type { DeviceRule } from '@holdfast/api/contract/tokens'
+import { z } from 'zod'
+import { newId } from '../../../platform/random.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
 import { cleanText, firstBytes, shortName } from './alarm-text.ts'
 
@@ -20,6 +20,8 @@ export interface Attachment {
 export interface Condition {
   name: string
   isCleared: boolean
+  /** The name covers several faults, which differ in their text. */
+  isGroup?: true
 }
 
 export interface Alarm {
@@ -29,7 +31,7 @@ export interface Alarm {
   to?: readonly string[]
   /** Tells devices behind one address apart: a syslog host name, an SNMP agent address, a mail sender or an MQTT client id. */
   device?: string | undefined
-  /** One of several states of a device, such as an MQTT topic. The rate limit keeps the latest alarm of each. */
+  /** One of several states of a device, such as an MQTT topic. */
   topic?: string
   /** Default: the topic, or else the whole device. */
   condition?: Condition
@@ -37,7 +39,7 @@ export interface Alarm {
   id?: string | undefined
   /** Where this is set, even to none, a truncated text is also attached in full. */
   files?: readonly Attachment[]
-  /** The device waits for a confirmation, so the rate limit delays the alarm instead of dropping it. */
+  /** The device waits for a confirmation, so a full spool refuses the alarm instead of dropping an older one. */
   awaitsConfirmation?: boolean
 }
 
@@ -46,54 +48,99 @@ export interface Sender {
   protocol: ProtocolName
 }
 
-/** An alarm on its way into the program's channels. */
-export interface Received extends Alarm, Sender {
-  to: readonly string[]
-  device: string
-  program: PersonRecord
+/** The parts of a mail that are too large for memory. */
+export interface Enclosure {
+  /** Not truncated. */
+  text: string
+  files: readonly Attachment[]
+}
+
+/** A record of the spool. Later releases must be able to read it. */
+export const spooledAlarmSchema = z.object({
+  id: z.string().regex(/^[\w-]+$/),
+  /** The order of receipt, which the spool assigns. */
+  no: z.number(),
+  /** The time of receipt. */
+  at: z.number(),
+  programId: z.string(),
+  address: z.string(),
+  protocol: z.enum(protocolNames),
+  device: z.string(),
+  to: z.array(z.string()),
+  text: z.string(),
+  priority: z.enum(priorities),
   /** Equal for repeats: a hash of the device and the whole content. */
-  fingerprint: string
-  /** The message fields that the program's alarm rule adds. */
-  ruled?: Pick<MessagePost, 'ack' | 'alarmKey' | 'allClear' | 'priority'> | undefined
+  fingerprint: z.string(),
+  /** A hash of the sender and its condition or topic. Open alarms of earlier releases have this key, so it must not change. */
+  key: z.string(),
+  /** A `condition` is identified by `key`, and a `fault` by `key` and its text. `attachments` follow a text that is posted already. */
+  kind: z.enum(['fault', 'condition', 'all-clear', 'attachments']),
+  /** Equal for alarms that differ only in numbers, as those of a flood do. */
+  subject: z.string(),
+  /** Whether it continues a run of identical input; `unknown` for the first input since the node started. */
+  run: z.enum(['begins', 'continues', 'unknown']),
+  /** Size of its `Enclosure` on disk; 0: that did not fit. */
+  attachmentBytes: z.number().optional(),
+  /** IDs of the channels that have it already. */
+  storedIn: z.array(z.string()),
+})
+export type SpooledAlarm = z.infer<typeof spooledAlarmSchema>
+
+/** An alarm that is being posted. */
+export interface Received extends SpooledAlarm {
+  program: PersonRecord
   /** Monotonic time, ms. */
   receivedAt: number
+  isRetry: boolean
 }
 
 export const hashOf = (parts: readonly unknown[]): string =>
   createHash('sha256').update(JSON.stringify(parts)).digest('base64url')
 
+/** Many MQTT clients choose a new ID for each connection. */
+const stableName = (protocol: ProtocolName, device: string) => (protocol === 'mqtt' ? '' : device)
+
+export const keyOf = ({ protocol, address }: Sender, device = '', condition = ''): string =>
+  hashOf([protocol, address, stableName(protocol, device), condition])
+
+/** An all-clear with `key` also closes the alarms whose keys extend it. */
+export const alarmKeyOf = ({ key, kind, text }: SpooledAlarm): string =>
+  kind === 'fault' ? `${key}\n${hashOf([text]).slice(0, 22)}` : key
+
+/** Names the device, which has its own order, rate limit and spool quota. */
+export const laneOf = ({ programId, address, protocol, device, kind }: SpooledAlarm): string =>
+  `${programId} ${address} ${kind === 'attachments' ? kind : `/${stableName(protocol, device)}`}`
+
+/** Whether only input with the same key can report its recovery. Otherwise, any other input of the device may. */
+export const hasOwnState = ({ protocol, kind }: Pick<SpooledAlarm, 'protocol' | 'kind'>): boolean =>
+  protocol === 'mqtt' || kind !== 'fault'
+
 export function receive(
   alarm: Alarm,
-  context: Pick<Received, 'address' | 'protocol' | 'program' | 'receivedAt'>,
-  rule: DeviceRule | null = null,
-): Received {
-  const { priority, to = [], device = '', id, files } = alarm
+  context: Pick<SpooledAlarm, 'address' | 'protocol' | 'programId' | 'at'>,
+  runs: { observe(scope: string, content: string): SpooledAlarm['run'] },
+): { spooled: SpooledAlarm; enclosure: Enclosure | null } {
+  const { priority, to = [], device = '', id, files, condition, topic } = alarm
   const text = cleanText(alarm.text)
   const contents = files?.map(({ name, content }) => [
     name,
     createHash('sha256').update(content).digest('hex'),
   ])
-  return {
-    ...alarm,
+  const key = keyOf(context, device, condition?.name ?? topic)
+  const kind = condition?.isCleared ? 'all-clear' : condition && !condition.isGroup ? 'condition' : 'fault'
+  const scope = hasOwnState({ ...context, kind }) ? key : keyOf(context, device)
+  const content = hashOf([text, priority, id, contents])
+  // One character more than fits, so that the truncation is still detected.
+  const kept = firstBytes(text, limits.bodyBytes + 4)
+  const spooled: SpooledAlarm = {
     ...context,
-    // One character more than fits, so that the truncation is still detected.
-    text: files === undefined ? firstBytes(text, limits.bodyBytes + 4) : text,
-    to,
+    ...{ id: newId('m'), no: 0, storedIn: [], text: kept, priority, key, kind },
+    to: to.map((name) => name.slice(0, 4 * limits.nameLength)),
     device: shortName(device),
-    ruled: rule === null ? undefined : applyRule(rule, alarm, context),
     fingerprint: hashOf([context.protocol, device, text, priority, id, contents]),
+    subject: hashOf([key, priority, kept.replaceAll(/\d+/g, '')]).slice(0, 11),
+    run: runs.observe(scope, content),
   }
-}
-
-function applyRule(
-  { ack, minPriority }: DeviceRule,
-  alarm: Alarm,
-  { address, protocol }: Sender,
-): Received['ruled'] {
-  // Many MQTT clients choose a new ID for each connection.
-  const device = protocol === 'mqtt' ? '' : (alarm.device ?? '')
-  const alarmKey = hashOf([protocol, address, device, alarm.condition?.name ?? alarm.topic ?? ''])
-  if (alarm.condition?.isCleared) return { alarmKey, allClear: true, priority: 'normal' }
-  if (priorities.indexOf(alarm.priority) < priorities.indexOf(minPriority)) return undefined
-  return { alarmKey, ack, priority: 'urgent' }
+  const isEnclosed = files && (files.length > 0 || Buffer.byteLength(kept) > limits.bodyBytes / 2)
+  return { spooled, enclosure: isEnclosed ? { text, files } : null }
 }

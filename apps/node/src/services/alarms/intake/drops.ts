@@ -4,6 +4,7 @@ import type { Logger } from '../../../platform/logger.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
 import type { Activity } from './activity.ts'
 import type { ProtocolName, Sender } from './alarm.ts'
+import type { InputAlerts } from './input-alerts.ts'
 
 /** Why input, or a part of it, did not reach a channel, with the level at which it is logged. */
 const levels = {
@@ -24,6 +25,24 @@ const levels = {
 
 export type { DropReason }
 
+/** The explanation in the alert about a known device; null: no alarm is lost. The log's detail is not used, because it can quote the input. */
+const causes: Record<Exclude<DropReason, 'not-stored'>, string | null> = {
+  'unknown-sender': null,
+  unauthenticated: 'The SNMPv3 user, password or security level is wrong.',
+  'too-many-connections': 'There are too many connections.',
+  'refused-envelope': 'An SMTP command was refused, or the connection timed out.',
+  malformed: 'The input is unreadable, or the connection failed.',
+  'too-large': 'The input is too large.',
+  empty: null,
+  severity: null,
+  repeat: null,
+  'rate-limit': null,
+  truncated: 'The text was truncated.',
+  attachment: 'An attachment was not stored.',
+}
+
+type Origin = Sender & { programId?: string | undefined }
+
 const logLimits = {
   intervalMs: 60_000,
   /** Combinations of sender and reason in one interval. Further senders are summed up as `others`. */
@@ -43,6 +62,7 @@ export class Drops {
   readonly #metrics: Pick<Metrics, 'alarmsDropped'>
   readonly #logger: Logger
   readonly #activity: Pick<Activity, 'refused'>
+  readonly #alerts: Pick<InputAlerts, 'dropped'>
   readonly #lines = new Map<string, Line>()
   readonly jobs = [
     new Job({ name: 'input-drop-log', everyMs: logLimits.intervalMs, run: () => this.flush() }),
@@ -51,7 +71,9 @@ export class Drops {
   constructor(
     { metrics, logger }: { metrics: Pick<Metrics, 'alarmsDropped'>; logger: Logger },
     activity: Pick<Activity, 'refused'>,
+    alerts: Pick<InputAlerts, 'dropped'>,
   ) {
+    this.#alerts = alerts
     this.#activity = activity
     this.#metrics = metrics
     this.#logger = logger
@@ -63,12 +85,19 @@ export class Drops {
   }
 
   /** `detail` is logged and must not contain a secret. */
-  add({ address: sender, protocol }: Sender, reason: DropReason, wholeDetail: string): void {
+  add({ address: sender, protocol, programId }: Origin, reason: DropReason, wholeDetail: string): void {
     this.#metrics.alarmsDropped(protocol, reason, 1)
     this.#activity.refused({ address: sender, protocol }, reason)
     const keyOf = (address: string) => `${address} ${protocol} ${reason}`
     const address = this.#lines.size < logLimits.lines || this.#lines.has(keyOf(sender)) ? sender : 'others'
     const detail = wholeDetail.slice(0, logLimits.detailLength)
+    const cause = reason === 'not-stored' ? detail : causes[reason]
+    if (programId !== undefined && cause !== null)
+      this.#alerts.dropped(
+        programId,
+        reason === 'not-stored' ? 'alert' : 'warning',
+        `${sender}, ${protocol}: ${cause}`,
+      )
     const earlier = this.#lines.get(keyOf(address))
     const line = { address, protocol, reason, detail, count: (earlier?.count ?? 0) + 1 }
     this.#lines.set(keyOf(address), line)

@@ -1,30 +1,44 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagePost } from '@holdfast/api/contract/messages'
+import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import Database from 'better-sqlite3'
+import { onTestFinished } from 'vitest'
+import { Alerts } from '../../../platform/alerts.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { Metrics } from '../../../platform/metrics.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
-import { Settings } from '../../../state/settings/settings.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { Budgets } from '../../messaging/budgets/budgets.ts'
 import type { Alarm, ProtocolName } from './alarm.ts'
 import { Intake, type IntakeOptions } from './intake.ts'
 
 export const address = '10.0.1.7'
-export const tokenLifeMs = 3_600_000
+export const tokenLifeMs = 365 * 86_400_000
 
 /** One program in the given channels, and a log that stores each message id once. */
 export class TestFacility {
   readonly clock = new TestClock()
   readonly log: (MessagePost & { key: number; at: number })[] = []
   readonly channels
-  readonly nodes = new Map<number, null>()
+  readonly nodes = new Map<number, { version: string }>()
   /** Throws to refuse a message. */
   check: (message: MessagePost) => void = () => {}
-  readonly #program
+  /** Numbers of the nodes that have no quorum. */
+  readonly isolated = new Set<number>()
+  /** Keys of the alarms that are open and not taken. */
+  readonly ringing: (string | undefined)[] = []
+  readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-intake-'))
+  rule: DeviceRule | null = null
+  version = ''
+  readonly program
 
   constructor({ networks = [address], channels = ['pumps'] } = {}) {
-    this.#program = { id: 'p_1', no: 1, status: 'active', can: ['post', 'device'], networks }
+    onTestFinished(() => rmSync(this.folder, { recursive: true, force: true }))
+    this.program = { id: 'p_1', name: 'ups', no: 1, status: 'active', can: ['post', 'device'], networks }
     this.channels = channels.map((name) => {
       return { id: name, name, kind: 'group', archivedAt: null as number | null, members: new Map([[1, {}]]) }
     })
@@ -35,18 +49,35 @@ export class TestFacility {
   }
 
   /** A node, whose replica lags behind until it writes to the log itself or `catchUp` is called. */
-  start({ no = 1, uploads = null }: { no?: number; uploads?: IntakeOptions['uploads'] } = {}) {
+  start({
+    no = 1,
+    uploads = null,
+    isEdge = false,
+  }: {
+    no?: number
+    isEdge?: boolean
+    uploads?: IntakeOptions['uploads']
+  } = {}) {
     const { clock, log } = this
-    this.nodes.set(no, null)
+    this.nodes.set(no, { version: this.version })
     const db = new Database(':memory:')
-    db.exec('CREATE TABLE message (key INTEGER PRIMARY KEY, sender, clientId, at, UNIQUE (sender, clientId))')
-    const insert = db.prepare('INSERT OR IGNORE INTO message VALUES (?, 1, ?, ?)')
+    db.exec(
+      'CREATE TABLE message (key INTEGER PRIMARY KEY, sender, clientId, at, data, UNIQUE (sender, clientId))',
+    )
+    const insert = db.prepare('INSERT OR IGNORE INTO message VALUES (?, 1, ?, ?, ?)')
+    let applied = 0
     const catchUp = () => {
-      for (const { key, id, at } of log) insert.run(key, id, at)
+      for (const { key, id, at, text: _, ...data } of log.slice(applied))
+        insert.run(key, id, at, JSON.stringify(data))
+      applied = log.length
     }
     catchUp()
-    const post = async (message: MessagePost) => {
+    const reachQuorum = async () => {
       await nextTurn()
+      if (this.isolated.has(no)) throw new HoldfastError('no-quorum', 'There is no quorum.')
+    }
+    const post = async (message: MessagePost) => {
+      await reachQuorum()
       this.check(message)
       const earlier = log.find(({ id }) => id === message.id)
       const channelNo = this.channels.findIndex(({ id }) => id === message.channel) + 1
@@ -62,16 +93,21 @@ export class TestFacility {
     const destination = { write: (line: string) => void logged.push(JSON.parse(line)) }
     const logger = createLogger({ level: 'info', readable: false, destination })
     const metrics = new Metrics()
+    const alerts = new Alerts(clock)
+    const path = join(this.folder, String(no))
     const intake = new Intake({
+      ...{ alerts, isEdge, folder: { path }, log: { readIndex: () => reachQuorum().then(catchUp) } },
+      config: { syslogPort: 0, snmpPort: 0, smtpPort: 0, mqttPort: 0 },
+      liveAlarms: { overlay: { openOf: () => this.ringing.map((alarmKey) => ({ alarmKey, taken: null })) } },
       ...{ clock, logger, db, metrics, uploads, messages: { post } },
       budgets: new Budgets({ clock, logger, factorOf: () => 1 }),
       directory: {
-        ...{ sessions, nodes: this.nodes, people: new Map([['p_1', this.#program]]) },
+        ...{ sessions, nodes: this.nodes, people: new Map([['p_1', this.program]]) },
         channelsOf: () => this.channels,
-        settings: new Settings(),
+        settings: { get: (key: string) => (key === 'alarms.rule.p_1' ? this.rule : null) },
       },
       use: { used: ({ id }: { id: string }) => used.push(id) },
-      sleep: (ms: number) => nextTurn().then(() => clock.advance(ms)),
+      sleep: (ms: number) => (ms >= 1000 ? sleep(5) : nextTurn()).then(() => clock.advance(ms)),
     } as unknown as IntakeOptions)
     const send = (text: string, more: Partial<Alarm> & { from?: string; protocol?: ProtocolName } = {}) => {
       const { from = address, protocol = 'syslog', ...alarm } = more
@@ -83,6 +119,21 @@ export class TestFacility {
       sessions.clear()
       intake.committed.session?.([token.id])
     }
-    return { intake, send, dropped, logged, used, revoke, catchUp }
+    const rotate = () => {
+      sessions.set(token.id, { ...token, expiresAt: Infinity })
+      intake.committed.session?.([token.id])
+    }
+    const drained = async () => {
+      while (intake.spool.lanes().length > 0) await nextTurn()
+    }
+    const raised = async () => {
+      await intake.checkSpool()
+      return alerts
+        .list()
+        .map(({ level, code, message }) => `${level} ${code} ${message}`)
+        .join('\n')
+    }
+    onTestFinished(() => intake.stop())
+    return { intake, path, rotate, drained, raised, send, dropped, logged, used, revoke, catchUp }
   }
 }

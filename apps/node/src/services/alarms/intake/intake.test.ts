@@ -1,10 +1,8 @@
-import { rates } from '@holdfast/api/contract/budgets'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
-import { maxWaiting } from './alarm-queue.ts'
 import type { IntakeOptions } from './intake.ts'
-import { address, TestFacility, tokenLifeMs } from './intake-fixture.ts'
+import { address, TestFacility } from './intake-fixture.ts'
 
 const numbered = (count: number) => Array.from({ length: count }, (_, n) => `state ${n}`)
 
@@ -79,20 +77,20 @@ test('devices of one program are neither merged nor anonymous', async () => {
   expect(relay.texts()).toEqual(['hot', '[b@site] hot'])
 })
 
-test('an alarm is confirmed only when every one of its channels has it', async () => {
+test('an alarm reaches each channel once, and is refused with an alert if it has none', async () => {
   const facility = new TestFacility({ channels: ['pumps', 'gates'] })
-  const { send, dropped } = facility.start()
+  const { send, dropped, drained, raised } = facility.start()
   facility.check = ({ channel }) => {
     if (channel === 'gates') throw new HoldfastError('disk-full', 'The disk is full.')
   }
-  expect(await send('hot')).toBe(false)
-  expect(await send('hot')).toBe(false)
-  let failures = 3
-  facility.check = () => {
-    if (failures-- > 0) throw new HoldfastError('no-quorum', 'There is no quorum.')
-  }
   expect(await send('hot')).toBe(true)
-  expect([facility.texts('pumps'), facility.texts('gates')]).toEqual([['hot'], ['hot']])
+  facility.clock.advance(300_000)
+  facility.check = () => {}
+  await drained()
+  expect([facility.texts('pumps'), facility.texts('gates')]).toEqual([
+    ['hot'],
+    [expect.stringMatching(/^hot/)],
+  ])
   expect(await send(' \0\n')).toBe(false)
   const archive = () =>
     Object.assign(facility.channels.findLast((each) => !each.archivedAt) ?? {}, { archivedAt: 1 })
@@ -100,7 +98,8 @@ test('an alarm is confirmed only when every one of its channels has it', async (
   expect(await send('cool')).toBe(true)
   archive()
   expect(await send('cold')).toBe(false)
-  expect([dropped('not-stored'), dropped('empty')]).toEqual([3, 1])
+  expect([dropped('not-stored'), dropped('empty')]).toEqual([1, 1])
+  expect(await raised()).toMatch(/^alert input-dropped:ups .*archived/)
 })
 
 test('line breaks are kept, and a text is truncated only above the limit of a message', async () => {
@@ -115,54 +114,25 @@ test('line breaks are kept, and a text is truncated only above the limit of a me
   expect(dropped('truncated')).toBe(1)
 })
 
-test('a flood ends on the latest state of each device, keeps an urgent alarm, and counts the rest', async () => {
-  const facility = new TestFacility()
-  const { send, dropped } = facility.start()
-  const count = maxWaiting + 500
-  const sent = numbered(count).flatMap((text, n) => [
-    ...(n === 500 ? [send('fire', { priority: 'urgent' }), send('sw-2 down', { device: 'sw-2' })] : []),
-    send(text),
-  ])
-  const refused = (await Promise.all(sent)).filter((isStored) => !isStored).length
-  const texts = facility.texts()
-  expect(texts).toHaveLength(count + 2 - refused)
-  expect(texts.slice(-3).map((text) => text.split('\n')[0])).toEqual([
-    'fire',
-    'sw-2 down',
-    `state ${count - 1}`,
-  ])
-  expect(texts.at(-1)).toBe(`state ${count - 1}\n[Rate limit: ${refused} earlier alarms dropped.]`)
-  expect(dropped('rate-limit')).toBe(refused)
-})
-
-test('the rate limit delays alarms that await a confirmation, and does not count repeats', async () => {
-  const facility = new TestFacility()
-  const { send } = facility.start()
-  for (let n = 0; n < rates.alarms.burst + 10; n++) await send('same')
-  const texts = numbered(rates.alarms.burst + 10)
-  const stored = await Promise.all(texts.map((text) => send(text, { awaitsConfirmation: true })))
-  expect(stored).not.toContain(false)
-  expect(facility.texts().slice(0, 100)).toEqual(['same', ...texts.slice(0, 99)])
-  expect(facility.texts().slice(-2)).toEqual([
-    `${texts.at(-2)}\n[Rate limit: newer alarms are waiting.]`,
-    texts.at(-1),
-  ])
-})
-
-test('a refused attachment gets a note, and a temporary failure is not confirmed', async () => {
+test('a refused attachment gets a note, and the text does not wait for the scanner', async () => {
+  let failures = 3
   const facility = new TestFacility()
   const begin: NonNullable<IntakeOptions['uploads']>['begin'] = async ({ name, size }) => {
     if (name === 'a.exe') throw new HoldfastError('forbidden', 'Not this type.')
-    if (name === 'unscanned') throw new HoldfastError('busy', 'The scanner does not answer.')
+    if (name === 'unscanned' && failures-- > 0)
+      throw new HoldfastError('busy', 'The scanner does not answer.')
     return { id: name, size, offset: size, expiresAt: 0 }
   }
-  const { send, dropped } = facility.start({ uploads: { begin } })
+  const { send, dropped, drained } = facility.start({ uploads: { begin } })
   const mail = (names: string[], content = 'x', text = 'Motion') =>
     send(text, { files: names.map((name) => ({ name, type: 'a/b', content: Buffer.from(content) })) })
   const last = () => [facility.log.at(-1)?.text, facility.log.at(-1)?.files]
   for (const content of ['1', '1', '2']) await mail(['a.jpg'], content)
   expect(facility.log).toHaveLength(2)
-  expect(await mail(['unscanned'])).toBe(false)
+  expect(await mail(['unscanned'])).toBe(true)
+  expect(last()).toEqual(['Motion\n[The attachments follow in a separate message.]', undefined])
+  await drained()
+  expect(last()).toEqual(['Attachments of: Motion …', ['unscanned']])
   await mail(['a.exe', 'a.jpg'])
   expect(last()).toEqual(['Motion\n[Attachment a.exe was not stored. Not this type.]', ['a.jpg']])
   await mail(numbered(21), 'x', 'x'.repeat(40_000))
@@ -212,16 +182,4 @@ test('an alarm goes into the channels that the device names, and into all where 
   expect(await channels('gates', 'elsewhere')).toEqual(['gates'])
   expect(await channels('elsewhere')).toEqual(['pumps', 'gates'])
   expect(await channels('pumps', 'gates')).toEqual(['pumps', 'gates'])
-})
-
-test('regression: a device is heard for as long as the token of its program is good', async () => {
-  const facility = new TestFacility()
-  const [revoked, ended] = [facility.start(), facility.start()]
-  expect(await revoked.send('first')).toBe(true)
-  expect(revoked.used).toEqual(['t_1'])
-  revoked.revoke()
-  expect(await revoked.send('second')).toBe(false)
-  expect(await ended.send('first')).toBe(true)
-  facility.clock.advance(tokenLifeMs)
-  expect(await ended.send('second')).toBe(false)
 })

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessagesApi } from '@holdfast/api/contract/messages'
 import { type InputKey, inputKinds } from '@holdfast/api/contract/node-config'
@@ -5,7 +6,7 @@ import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Clock } from '../../../platform/clock.ts'
-import type { Job } from '../../../platform/jobs/job.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
 import { Networks } from '../../../platform/networks.ts'
@@ -18,12 +19,16 @@ import type { FileUploads } from '../../files/upload/file-uploads.ts'
 import type { SessionUse } from '../../identity/auth/session-use.ts'
 import type { Budgets } from '../../messaging/budgets/budgets.ts'
 import { Activity } from './activity.ts'
-import { type ProtocolName, receive } from './alarm.ts'
-import { AlarmPoster } from './alarm-poster.ts'
-import { AlarmQueue, type AlarmQueueOptions } from './alarm-queue.ts'
+import { keyOf, type ProtocolName, receive } from './alarm.ts'
+import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
 import { Drops } from './drops.ts'
+import { InputAlerts } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
+import { Runs } from './runs.ts'
+import { Dispatcher } from './spool/dispatcher.ts'
+import { Spool } from './spool/spool.ts'
+import { UdpDrops } from './udp-drops.ts'
 
 /** Time for storing the waiting alarms when the node stops. */
 const drainMs = 3000
@@ -36,8 +41,8 @@ const protocols = {
   mqttPort: async () => (await import('./mqtt.ts')).takeMqtt,
 } satisfies Record<InputKey, () => Promise<Protocol>>
 
-export interface IntakeOptions extends InputPortsOptions {
-  folder: { readonly trust: Trust }
+export interface IntakeOptions extends InputPortsOptions, Pick<AlarmPosterOptions, 'log' | 'liveAlarms'> {
+  folder: { readonly trust: Trust; readonly path: string }
   directory: Directory
   db: Database.Database
   messages: Pick<MessagesApi, 'post'>
@@ -55,7 +60,14 @@ export interface IntakeOptions extends InputPortsOptions {
   sleep?: (ms: number) => Promise<void>
 }
 
-/** Posts what devices say that know no tokens: 1. the address says which program it is · 2. repetitions are left out · 3. it is posted. */
+interface DeviceProgram {
+  program: PersonRecord
+  networks: Networks
+  /** Its newest token, which may have expired since. */
+  token: SessionRecord | undefined
+}
+
+/** Receives alarms from devices without tokens: 1. the address identifies the program · 2. the alarm is spooled · 3. it is posted, unless it is a repeat. */
 export class Intake implements Part {
   readonly name = 'intake'
   readonly committed: Listeners = {
@@ -64,89 +76,138 @@ export class Intake implements Part {
   }
   readonly jobs: readonly Job[]
   readonly ports: InputPorts
+  readonly spool: Spool
   readonly activity: Activity
   readonly #o: IntakeOptions
-  #programs: { program: PersonRecord; networks: Networks; token: SessionRecord }[] | null = null
+  /** By program ID. */
+  #programs: Map<string, DeviceProgram> | null = null
   readonly #drops: Drops
-  readonly #queueOptions: AlarmQueueOptions
-  /** By program id. */
-  readonly #queues = new Map<string, AlarmQueue>()
+  readonly #alerts: InputAlerts
+  readonly #runs: Runs
+  readonly #dispatcher: Dispatcher
+  readonly #udpDrops = new UdpDrops()
 
   constructor(options: IntakeOptions) {
     this.#o = options
     this.activity = new Activity(options.clock)
-    this.#drops = new Drops(options, this.activity)
-    this.jobs = this.#drops.jobs
+    const spool = new Spool(join(options.folder.path, 'spool'), options.clock)
+    this.spool = spool
+    this.#runs = new Runs(options.clock)
+    this.#alerts = new InputAlerts({ ...options, spool })
+    this.#drops = new Drops(options, this.activity, this.#alerts)
+    this.jobs = [
+      ...this.#drops.jobs,
+      new Job({ name: 'input-spool', everyMs: 1000, run: () => this.checkSpool() }),
+      new Job({ name: 'input-spool-compaction', everyMs: 600_000, run: () => spool.journal.compact() }),
+      new Job({ name: 'input-udp-drops', everyMs: 10_000, run: () => this.#checkUdp() }),
+    ]
     this.ports = new InputPorts(options, async (key, host, port) => {
       const listen = await protocols[key]()
       const intake = this.forProtocol(inputKinds[key].protocol)
       return await listen({ port, host, intake, logger: options.logger, trust: () => this.#trust() })
     })
     const shared = { sleep: (ms: number) => sleep(ms), isEdge: false, ...options, drops: this.#drops }
-    this.#queueOptions = { ...shared, poster: new AlarmPoster(shared) }
+    const poster = new AlarmPoster({ ...shared, journal: spool.journal })
+    const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
+    this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
   }
 
-  start(): Promise<void> {
-    return this.ports.start()
+  async start(): Promise<void> {
+    const damaged = await this.spool.load()
+    if (damaged > 0) this.#alerts.dropped(null, 'alert', 'The spool file is damaged.', damaged)
+    await this.ports.start()
+    this.#dispatcher.start()
   }
 
   async stop(): Promise<void> {
     this.ports.stop()
-    const queues = [...this.#queues.values()]
-    await Promise.race([
-      Promise.all(queues.map((queue) => queue.close())),
-      sleep(drainMs, null, { ref: false }),
-    ])
-    for (const queue of queues) queue.abandon()
+    await this.#dispatcher.stop(sleep(drainMs, null, { ref: false }))
     this.#drops.flush()
+    await this.spool.journal
+      .flush()
+      .catch((err) => this.#o.logger.error({ err }, 'the alarm spool could not be written'))
+  }
+
+  /** Confirms delayed alarms to their senders, and updates the alerts. @throws if the spool cannot be written */
+  async checkSpool(): Promise<void> {
+    this.#dispatcher.confirmOverdue()
+    this.#alerts.update()
+    await this.spool.journal.flush()
   }
 
   forProtocol(protocol: ProtocolName): ProtocolIntake {
     this.#drops.announce(protocol)
+    const senderAt = (address: string) => ({ address: plain(address), protocol })
     const drop: ProtocolIntake['drop'] = (address, reason, detail) =>
-      this.#drops.add({ address: plain(address), protocol }, reason, detail)
+      this.#drops.add({ ...senderAt(address), programId: this.#entryAt(address)?.program.id }, reason, detail)
     const identify = (address: string) => {
       const entry = this.#entryAt(address)
-      if (entry === undefined) drop(address, 'unknown-sender', '')
-      return entry
+      if (entry?.program.status === 'active') return entry
+      if (entry === undefined) this.#drops.add(senderAt(address), 'unknown-sender', '')
+      else drop(address, 'not-stored', 'The program is suspended.')
+      return undefined
     }
     const take: ProtocolIntake['take'] = async (alarm, address) => {
       const entry = identify(address)
       if (entry === undefined) return false
       const { program, token } = entry
-      this.#o.use.used(token)
-      const receivedAt = this.#o.clock.monotonic()
-      const rule = this.#o.directory.settings.get(`alarms.rule.${program.id}`)
-      const received = receive(alarm, { address: plain(address), protocol, program, receivedAt }, rule)
-      this.activity.received(received, program.name)
-      if (received.text !== '') return await this.#queueOf(program).add(received)
+      if (token && this.#hasToken(entry)) this.#o.use.used(token)
+      const context = { ...senderAt(address), programId: program.id, at: this.#o.clock.now() }
+      const { spooled, enclosure } = receive(alarm, context, this.#runs)
+      this.activity.received(spooled, program.name)
+      if (spooled.text !== '') return await this.#dispatcher.add(spooled, enclosure, alarm.awaitsConfirmation)
       drop(address, 'empty', 'the alarm has no text')
       return false
     }
+    const endRun: ProtocolIntake['endRun'] = (address, device) =>
+      void this.#runs.observe(keyOf(senderAt(address), device), '')
     const snmpUserAt: ProtocolIntake['snmpUserAt'] = (address) => {
       const entry = this.#entryAt(address)
       return entry === undefined ? null : this.#o.snmpUsers.of(entry.program.id)
     }
-    return { knows: (address) => identify(address) !== undefined, take, drop, snmpUserAt }
+    return { knows: (address) => identify(address) !== undefined, take, endRun, drop, snmpUserAt }
   }
 
-  #queueOf({ id }: PersonRecord): AlarmQueue {
-    const queue = this.#queues.get(id) ?? new AlarmQueue(this.#queueOptions)
-    this.#queues.set(id, queue)
-    return queue
+  async #checkUdp(): Promise<void> {
+    const inputs = [this.ports.stateOf('syslogPort'), this.ports.stateOf('snmpPort')]
+    const lost = await this.#udpDrops.read(
+      inputs.flatMap(({ state, port }) => (state === 'listening' ? port : [])),
+    )
+    if (lost > 0)
+      this.#alerts.dropped(
+        null,
+        'alert',
+        'The UDP receive buffer overflowed. Use TCP, or raise net.core.rmem_max.',
+        lost,
+      )
   }
 
-  /** The address stands for the program's token: one that was revoked or has ended is heard no more. */
-  #entryAt(address: string) {
+  /** If several programs have the address, one that can post takes precedence. */
+  #entryAt(address: string): DeviceProgram | undefined {
+    let found: DeviceProgram | undefined
+    for (const entry of this.#devicePrograms().values()) {
+      if (!entry.networks.has(plain(address))) continue
+      if (entry.program.status === 'active' && this.#hasToken(entry)) return entry
+      if (found?.program.status !== 'active') found = entry
+    }
+    return found
+  }
+
+  #hasToken(entry: DeviceProgram | undefined): boolean {
+    return (entry?.token?.expiresAt ?? 0) > this.#o.clock.now()
+  }
+
+  #devicePrograms(): Map<string, DeviceProgram> {
     const { directory, clock } = this.#o
-    const now = clock.now()
-    this.#programs ??= [...directory.people.values()]
-      .filter(({ can, status }) => status === 'active' && can?.includes('device'))
-      .flatMap((program) => {
-        const token = newestToken(directory.sessions, program.id, now)
-        return token ? [{ program, token, networks: new Networks(program.networks) }] : []
-      })
-    return this.#programs.find(({ networks, token }) => token.expiresAt > now && networks.has(plain(address)))
+    this.#programs ??= new Map(
+      [...directory.people.values()]
+        .filter(({ can, status }) => status !== 'erased' && can?.includes('device'))
+        .map((program) => {
+          const token = newestToken(directory.sessions, program.id, clock.now())
+          return [program.id, { program, token, networks: new Networks(program.networks) }]
+        }),
+    )
+    return this.#programs
   }
 
   #trust(): Pick<Trust, 'node' | 'domain'> {

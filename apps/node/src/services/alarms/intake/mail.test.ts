@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect } from 'node:net'
 import { text as readText } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { alarmOfMail } from './mail-content.ts'
 import { DeviceSmtpServer } from './smtp-dialect.ts'
@@ -80,4 +81,31 @@ test.each([
   await readText(socket)
   await new Promise<void>((resolve) => server.close(resolve))
   expect(seen).toEqual([expected, '127.0.0.1 500'])
+})
+
+test.each([
+  [['hot\n.\nQUIT\n'], 'hot'],
+  [['hot\r\n.\nQUIT\n'], 'hot'],
+  [['hot\n', '.', '\r', '\n', 'QUIT\n'], 'hot'],
+  [['hot\n..5 bar\n.\n', 'QUIT\n'], 'hot\n.5 bar'],
+  [['hot\n.\nstop it\r\n.\r\nQUIT\r\n'], 'hot\n.\nstop it'],
+])('the mail %j with bare line feeds is accepted whole', async (chunks, expected) => {
+  const mails: string[] = []
+  const server = new DeviceSmtpServer(
+    {
+      ...{ disabledCommands: ['STARTTLS'], disableReverseLookup: true },
+      onData: async (stream, _, done) => {
+        mails.push((await readText(stream)).trim())
+        done()
+      },
+    },
+    () => {},
+  )
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const socket = connect((server.server.address() as AddressInfo).port, '127.0.0.1').setNoDelay()
+  await once(socket, 'readable')
+  for (const chunk of ['MAIL FROM:a\nRCPT TO:b\nDATA\n', ...chunks]) await sleep(5, socket.write(chunk))
+  expect(await readText(socket)).toMatch(/\n354 .*\r\n250 /)
+  await new Promise<void>((resolve) => server.close(resolve))
+  expect(mails).toEqual([expected])
 })

@@ -30,7 +30,7 @@ function errorOf(refusal: Refusal): Error {
   return Object.assign(new Error(text), { responseCode })
 }
 
-/** Mail of devices, to any address: `alarms@…` is for the channel alarms. It is accepted when the facility has stored it; otherwise the device tries again. */
+/** Mail of devices, to any address: `alarms@…` is for the channel alarms. It is accepted when it is stored or spooled; otherwise the device tries again. */
 export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) => {
   const receiver = new MailReceiver(intake)
   const server: DeviceSmtpServer = new DeviceSmtpServer(

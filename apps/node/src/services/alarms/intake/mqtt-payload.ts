@@ -56,6 +56,7 @@ function fromJson(json: string, topic: string): Pick<Alarm, 'text' | 'priority' 
 
 const conditionOf = ({ key, clear }: Record<string, unknown>, topic: string): Condition => ({
   name: show(key ?? topic),
+  ...(key == null && { isGroup: true }),
   isCleared: /^(true|yes|1)$/i.test(show(clear ?? '')),
 })
 

@@ -35,7 +35,7 @@ writeToStream.cacheNumbers = false
 
 /**
  * MQTT 3.1, 3.1.1 and 5 for devices that publish: 1. CONNECT is answered, and a connection that the same device had under this client id
- * ends · 2. each message is confirmed (PUBACK, PUBREC) when the facility has stored it; when it cannot, the connection ends, and the
+ * ends · 2. each message is confirmed (PUBACK, PUBREC) when it is stored or spooled; otherwise the connection ends, and the
  * device sends it again · 3. there is nothing to subscribe to · 4. the last will is posted when a connection ends without DISCONNECT,
  * unless the device has reconnected or the node shuts down. A session ends with its connection; the repeat filter recognizes redeliveries.
  */
@@ -154,7 +154,6 @@ class Session {
   #publish(packet: IPublishPacket): void {
     const { qos, messageId = 1 } = packet
     const stored = this.#store(packet)
-    // Not waiting for QoS 0 lets the rate limit skip to the newest message.
     if (qos === 0) return
     this.#waiting += 1
     if (this.#waiting >= bounds.waiting) this.#socket.pause()

@@ -8,8 +8,10 @@ import type { DropReason } from './drops.ts'
 export interface ProtocolIntake {
   /** Whether a device with this address may send. A refusal is counted and logged. */
   knows(address: string): boolean
-  /** @returns whether the alarm is stored in all of its channels or in an edge node's outbox, now or as the message that it repeats */
+  /** @returns whether the alarm is on disk: in all of its channels, in an edge node's outbox, or in the spool */
   take(alarm: Alarm, address: string): Promise<boolean>
+  /** Reports a message that is not posted. It may be a recovery, so the device's next alarm is no repeat. */
+  endRun(address: string, device: string | undefined): void
   /** Counts and logs input that is refused. `detail` is logged and must not contain a secret. */
   drop(address: string, reason: DropReason, detail: string): void
   /** The SNMPv3 user of the program with this address. */

@@ -1,28 +1,23 @@
 import { expect, test } from 'vitest'
-import type { PersonRecord } from '../../../state/directory.ts'
-import { TestClock } from '../../../trust/clock-fixture.ts'
-import { receive } from './alarm.ts'
-import { SiteHistory } from './site-history.ts'
+import { TestFacility } from './intake-fixture.ts'
 
-test("a device's latest alarm is a repeat for 1 minute from its posting, whatever other devices send", () => {
-  const clock = new TestClock()
-  const history = new SiteHistory(clock)
-  const isPosted = (device: string, text: string) => {
-    const from = {
-      address: '10.0.1.7',
-      protocol: 'syslog',
-      program: {} as PersonRecord,
-      receivedAt: 0,
-    } as const
-    const alarm = receive({ text, device, priority: 'normal' }, from)
-    const { newId, repeats } = history.lookUp(alarm, 'pumps')
-    history.advance(alarm, 'pumps', repeats ?? { id: newId, seq: 0 })
-    return repeats === null
+test("a device's latest alarm is a repeat for 1 minute from its posting, whatever other devices send", async () => {
+  const facility = new TestFacility()
+  const { clock, log } = facility
+  const { send } = facility.start({ isEdge: true })
+  const isPosted = async (device: string, text: string) => {
+    const before = log.length
+    await send(text, { device })
+    return log.length > before
   }
-  expect([isPosted('a', 'hot'), isPosted('b', 'hot'), isPosted('a', 'hot')]).toEqual([true, true, false])
-  expect([isPosted('a', 'cold'), isPosted('a', 'hot')]).toEqual([true, true])
+  expect([await isPosted('a', 'hot'), await isPosted('b', 'hot'), await isPosted('a', 'hot')]).toEqual([
+    true,
+    true,
+    false,
+  ])
+  expect([await isPosted('a', 'cold'), await isPosted('a', 'hot')]).toEqual([true, true])
   clock.advance(59_000)
-  expect(isPosted('a', 'hot')).toBe(false)
+  expect(await isPosted('a', 'hot')).toBe(false)
   clock.advance(1000)
-  expect(isPosted('a', 'hot')).toBe(true)
+  expect(await isPosted('a', 'hot')).toBe(true)
 })

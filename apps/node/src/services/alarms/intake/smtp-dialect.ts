@@ -13,6 +13,9 @@ const challenges: Record<string, string[]> = {
   'CRAM-MD5': ['<0.0@holdfast>'],
 }
 
+/** A dot between bare line feeds ends the mail only before a pause or a command: clients that send a Unix file do not escape it in the text. */
+const endOfData = /\r?\n\.\r?\n(?=$|(?:QUIT|RSET|NOOP)\s|MAIL FROM)/gi
+
 type OnRefusal = (address: string, code: number, text: string) => void
 
 export class DeviceSmtpServer extends SMTPServer {
@@ -45,6 +48,20 @@ class DeviceConnection extends SMTPConnection {
   override send(code: number, data?: string | string[] | null, context?: string | false): void {
     if (code >= 400) this.#onRefusal(this.remoteAddress, code, String(data))
     super.send(code, data, context)
+  }
+
+  override _createParser() {
+    const parser = super._createParser()
+    const write = parser._write.bind(parser)
+    parser._write = (chunk: Buffer, encoding, next) => {
+      if (!parser._dataMode) return write(chunk, encoding, next)
+      // The parser holds back 4 bytes, which may begin the end marker.
+      const data = Buffer.concat([parser._lastBytes || Buffer.alloc(0), chunk]).toString('latin1')
+      parser._lastBytes = false
+      const isEmpty = parser._atDataStart && data === '.\n'
+      write(Buffer.from(isEmpty ? '.\r\n' : data.replace(endOfData, '\r\n.\r\n'), 'latin1'), encoding, next)
+    }
+    return parser
   }
 
   override _sendGreeting(): void {

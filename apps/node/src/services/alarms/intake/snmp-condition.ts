@@ -15,10 +15,13 @@ import { formatValue } from './snmp-values.ts'
 
 export function conditionOfTrap({ oid, varbinds }: Notification): Condition {
   const trap = standardOidOf(oid)
-  if (trap === linkDown || trap === linkUp)
-    return { name: `link ${interfaceOf(varbinds)}`, isCleared: trap === linkUp }
+  if (trap === linkDown || trap === linkUp) {
+    const index = interfaceOf(varbinds)
+    return { name: `link ${index}`, isCleared: trap === linkUp, ...(index === '' && { isGroup: true }) }
+  }
   if (trap === upsOnBattery.trap) return { name: `ups ${upsOnBattery.alarm}`, isCleared: false }
-  if (trap !== upsAlarmAdded && trap !== upsAlarmRemoved) return { name: trap, isCleared: false }
+  if (trap !== upsAlarmAdded && trap !== upsAlarmRemoved)
+    return { name: trap, isCleared: false, isGroup: true }
   const values = varbinds.map(formatValue)
   // A vendor's alarm has no well-known OID, but both traps carry the same variables.
   const alarm = values.find((value) => upsAlarms.has(value)) ?? values.join()

@@ -78,7 +78,7 @@ test('link up clears the link down of the same interface, in any SNMP version', 
   expect(alarms.map(({ condition }) => condition)).toEqual([
     { name: 'link 7', isCleared: false },
     { name: 'link 7', isCleared: true },
-    { name: 'link ', isCleared: true },
+    { name: 'link ', isCleared: true, isGroup: true },
   ])
 })
 

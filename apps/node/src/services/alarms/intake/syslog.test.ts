@@ -11,6 +11,7 @@ function connection() {
   const socket = new PassThrough()
   const intake = {
     take: async (alarm: Alarm) => alarms.push(alarm) > 0,
+    endRun: () => {},
     drop: (address: string, reason: string) => void drops.push(`${address} ${reason}`),
   }
   readFrames(socket, frameReceiver(intake, '10.0.1.7'))

@@ -9,9 +9,11 @@ import { type SyslogFrame, SyslogFramer } from './syslog-framer.ts'
 
 /** The longest wait of a complete, unframed message while its sender keeps sending. */
 const releaseMs = 3000
+/** Below the lowest severity, 7. */
+const noSeverity = 8
 const truncationMark = ' … [truncated]'
 
-type Sink = Pick<ProtocolOptions['intake'], 'take' | 'drop'>
+type Sink = Pick<ProtocolOptions['intake'], 'take' | 'drop' | 'endRun'>
 
 /** Syslog over UDP (RFC 5426), TCP (RFC 6587) and TLS (RFC 5425). */
 export const takeSyslog: Protocol = async (options) => {
@@ -36,12 +38,15 @@ export const takeSyslog: Protocol = async (options) => {
 
 /** Posts the frames of one connection. A frame without a priority continues the previous one, and inherits its severity. */
 export function frameReceiver(intake: Sink, address: string): (frame: SyslogFrame) => void {
-  let lastSeverity: number | undefined
+  let lastSeverity = noSeverity
   return ({ bytes, isTruncated }) => {
     const { text, severity, host } = readSyslog(decodeLegacyText(bytes).replaceAll('\0', ' '), lastSeverity)
     lastSeverity = severity
     const priority = priorityOf(severity)
-    if (priority === null)
+    if (priority === null && text !== '') intake.endRun(address, host)
+    if (severity === noSeverity && text !== '')
+      intake.drop(address, 'malformed', 'the syslog message has no priority')
+    else if (priority === null)
       intake.drop(
         address,
         'severity',

@@ -1,0 +1,44 @@
+import type { MessagePost } from '@holdfast/api/contract/messages'
+import { priorities } from '@holdfast/api/contract/names'
+import type { AlarmSource } from '../../../state/alarms/alarm.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
+import { alarmKeyOf, hashOf, type Received } from './alarm.ts'
+import type { Lookup } from './alarm-history.ts'
+
+export interface RuleContext {
+  directory: Directory
+  liveAlarms: { readonly overlay: Pick<AlarmSource, 'openOf'> }
+}
+
+export type RuleFields = Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear' | 'priority'>
+
+/** The message fields that the program's alarm rule adds. */
+export function ruleFields(
+  { directory, liveAlarms }: RuleContext,
+  alarm: Received,
+  channelNo: number,
+  { newId, previous, isOutdated }: Lookup,
+): RuleFields {
+  const rule = directory.settings.get(`alarms.rule.${alarm.programId}`)
+  if (rule === null) return {}
+  if (alarm.kind === 'all-clear')
+    return { priority: 'normal', ...(!isOutdated && { alarmKey: alarm.key, allClear: true }) }
+  if (
+    alarm.kind === 'attachments' ||
+    priorities.indexOf(alarm.priority) < priorities.indexOf(rule.minPriority)
+  )
+    return {}
+  const terms = { ack: rule.ack, priority: 'urgent' } as const
+  // An older node's all-clear would not close an extended key.
+  if (!coreSupports(directory, 'alarmLifecycle')) return { ...terms, alarmKey: alarm.key }
+  const alarmKey = alarmKeyOf(alarm)
+  // Each new occurrence invalidates the Acknowledge button, so nobody could take a fault that flaps every second.
+  const isRinging = () =>
+    liveAlarms.overlay
+      .openOf(channelNo, alarm.program.no)
+      .some((open) => open.alarmKey === alarmKey && open.taken === null)
+  const isSame =
+    (alarm.run === 'continues' && previous?.isUninterrupted) || (previous?.isRecent && isRinging())
+  return { ...terms, alarmKey, occurrence: (isSame && previous?.occurrence) || hashOf([newId]).slice(0, 16) }
+}
