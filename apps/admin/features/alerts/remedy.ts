@@ -38,6 +38,9 @@ function remedyPage({ code, node }: Subject): PageLink {
       return { label: t`Open device`, path: paths.devices(code.split(':')[1]) }
     case 'devices-offline':
       return { label: t`Open devices`, path: `${paths.devices()}?filter=offline` }
+    case 'input-delayed':
+    case 'input-dropped':
+    case 'input-refused':
     case 'input-port':
       return { label: t`Open node`, path: paths.nodes(node, 'inputs') }
     case 'edge-copy':

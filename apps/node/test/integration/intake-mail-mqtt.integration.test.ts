@@ -171,7 +171,7 @@ test('alarms that arrive without a quorum survive a kill, and are posted in orde
   for (const state of states) await publish(0, '-i', 'plc', '-t', 'gate', '-m', state)
   await mail('--header', 'Subject: Motion', '--body', 'yard', '--attach', `@${fileWith('a.jpg', 'photo')}`)
   await node.kill('SIGKILL')
-  await Promise.all([node, other].map((each) => each.start({ signInOwner: false })))
+  await Promise.all([node, other].map((each) => each.startAgain()))
   await eventually('the attachment', async () => (await entries()).some(({ files }) => files?.length === 1))
   await publish(0, '-i', 'plc', '-t', 'gate', '-m', 'END')
   const texts = (await entries()).flatMap(({ body }) => /^gate: (\w+)/.exec(body)?.[1] ?? [])
