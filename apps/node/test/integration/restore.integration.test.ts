@@ -46,7 +46,7 @@ test('a backup under load has every message acknowledged before it began, and is
   const { cutoffs } = await restored
     .api(node.owner.token)
     .auth.me.query()
-    .catch((error) => error.data)
+    .catch((error) => error.cause.data)
   expect((await node.owner.api.auth.me.query()).signedInAt).toBeLessThan(cutoffs.createdBefore)
   expect((await owner.api.auth.me.query()).signedInAt).toBeGreaterThan(cutoffs.createdBefore)
   const reader = await restored.signIn(anna.name)

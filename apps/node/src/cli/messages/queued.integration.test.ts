@@ -106,4 +106,9 @@ test('repeating a queued message with a file uploads nothing, and the message is
   expect(readdirSync(join(edge.node.dataDir, 'file-cache', 'files'))).toHaveLength(1)
   edge.line.repair()
   expect(await site.next('entry')).toMatchObject({ body: 'the leak', files: [{ name: 'leak.txt' }] })
+
+  await anna.login()
+  await anna('send', channel, 'Fire', '--file', file, '--priority', 'urgent')
+  expect(await site.next('entry')).toMatchObject({ seq: 2, body: 'Fire\n\n1 file follows: leak.txt' })
+  expect(await site.next('entry')).toMatchObject({ target: 2, files: [{ name: 'leak.txt' }] })
 })
