@@ -1,0 +1,138 @@
+/**
+ * A test clock for whole nodes in this process. Timers and clocks are simulated, while sockets, threads and files are real. Time
+ * advances only while those are idle, so a slow machine does not look like a late alarm.
+ */
+import { Socket } from 'node:net'
+import { setImmediate } from 'node:timers/promises'
+import { DeflateRaw, InflateRaw } from 'node:zlib'
+import { vi } from 'vitest'
+import { LocalLog } from '../../../src/log/local-log.ts'
+import { systemClock } from '../../../src/platform/clock.ts'
+import { ThreadCalls } from '../../../src/platform/thread-calls.ts'
+
+const stepMs = { request: 10, sleep: 500 }
+/** Loopback data is readable in the next turn of the event loop; the other turns cover `setImmediate` chains. */
+const idleTurns = 4
+const realTimeout = setTimeout
+const pause = () => new Promise((resolve) => realTimeout(resolve, 1))
+
+type Method = (this: { destroyed?: boolean }, ...args: unknown[]) => unknown
+
+export class SimulatedTime implements Disposable {
+  readonly #restore = new DisposableStack()
+  /** Work on other threads. A destroyed zlib stream may never call back. */
+  readonly #pending = new Set<{ owner: ThisParameterType<Method> }>()
+  #quietTurns = 0
+
+  constructor() {
+    vi.useFakeTimers({
+      toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date', 'performance'],
+    })
+    this.#restore.defer(() => void vi.useRealTimers())
+    this.#wrap(systemClock, 'uptime', () => performance.now())
+    for (const name of ['push', 'write', 'destroy'])
+      this.#wrap(Socket.prototype, name, (call, args) => {
+        this.#quietTurns = 0
+        return call(args)
+      })
+    this.#trackPromise(ThreadCalls.prototype, 'ask')
+    for (const name of ['sign', 'verify', 'digest', 'importKey']) this.#trackPromise(crypto.subtle, name)
+    this.#trackCallback(LocalLog.prototype, 'propose')
+    for (const { prototype } of [DeflateRaw, InflateRaw]) this.#trackCallback(prototype, 'flush')
+  }
+
+  /** Waits for a request, which may itself wait for a timer. */
+  async run<T>(request: Promise<T>): Promise<T> {
+    let isDone = false
+    void Promise.allSettled([request]).then(() => {
+      isDone = true
+    })
+    for (;;) {
+      await this.#idle()
+      vi.advanceTimersByTime(stepMs.request)
+      if (isDone) return request
+      await pause()
+    }
+  }
+
+  async sleep(ms: number): Promise<void> {
+    for (let leftMs = ms; leftMs > 0; leftMs -= stepMs.sleep) {
+      vi.advanceTimersByTime(Math.min(leftMs, stepMs.sleep))
+      await this.#idle()
+    }
+    vi.advanceTimersByTime(1)
+  }
+
+  [Symbol.dispose](): void {
+    this.#restore.dispose()
+  }
+
+  async #idle(): Promise<void> {
+    for (this.#quietTurns = 0; this.#quietTurns < idleTurns; this.#quietTurns++) {
+      await setImmediate()
+      for (const work of this.#pending) if (work.owner.destroyed) this.#pending.delete(work)
+      if (
+        this.#pending.size > 0 ||
+        process.getActiveResourcesInfo().some((name) => /^FSReq|^ConnectWrap/.test(name))
+      ) {
+        await pause()
+        this.#quietTurns = 0
+      }
+    }
+  }
+
+  #begin(owner: ThisParameterType<Method>): () => void {
+    const work = { owner }
+    this.#pending.add(work)
+    return () => {
+      this.#pending.delete(work)
+      this.#quietTurns = 0
+    }
+  }
+
+  #trackPromise(target: object, name: string): void {
+    this.#wrap(target, name, (call, args, owner) =>
+      (call(args) as Promise<unknown>).finally(this.#begin(owner)),
+    )
+  }
+
+  #trackCallback(target: object, name: string): void {
+    this.#wrap(target, name, (call, args, owner) => {
+      const index = args.findIndex((each) => typeof each === 'function')
+      if (index === -1) return call(args)
+      const end = this.#begin(owner)
+      const callback = (...results: unknown[]) => {
+        end()
+        Reflect.apply(args[index] as Method, undefined, results)
+      }
+      try {
+        return call(args.with(index, callback))
+      } catch (error) {
+        end()
+        throw error
+      }
+    })
+  }
+
+  /** Unlike a spy, it does not retain the arguments of every call. */
+  #wrap(
+    target: object,
+    name: string,
+    around: (
+      call: (args: unknown[]) => unknown,
+      args: unknown[],
+      owner: ThisParameterType<Method>,
+    ) => unknown,
+  ): void {
+    const methods = target as Record<string, Method>
+    const original = methods[name] as Method
+    const isOwn = Object.hasOwn(target, name)
+    methods[name] = function (...args) {
+      return around((given) => original.apply(this, given), args, this)
+    }
+    this.#restore.defer(() => {
+      if (isOwn) methods[name] = original
+      else delete methods[name]
+    })
+  }
+}
