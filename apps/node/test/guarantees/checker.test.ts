@@ -50,8 +50,12 @@ class Shift {
     this.add('pressed', { shown, told }, at)
     return this
   }
+  askForHelp(at: number) {
+    this.add('pressed', { shown: 'd1', told: 'accepted', answer: 'help' }, at)
+    return this
+  }
   escalate(at: number, text = leak) {
-    this.add('policy', { channel: 'ops' })
+    this.add('policy', { channel: 'ops', targets: ['ops'] })
     this.add('escalated', { text }, at)
     return this
   }
@@ -96,11 +100,13 @@ const breaching: Record<Rule, Shift[]> = {
   'button-refused': [rung().press(5, 'd1', 'refused')],
   'not-escalated': [
     rung().escalate(200),
+    rung().escalate(200).alert(61, 'escalation-empty:ops'),
     rung().escalate(200).alert(61, 'alarm-unanswered:ops'),
     rung().escalate(61, 'F1 Ammonia leak'),
     rung().clear(50).send(55, { id: 'm2' }).show(56).escalate(115),
     both({ from: 'all' }).press(5).escalate(500),
   ],
+  'help-ignored': [rung({ from: 'all' }).askForHelp(5).escalate(61)],
   'nobody-told': [new Shift().disconnect()],
   'alarm-lost': [rung().end('absent')],
   'acknowledgement-lost': [rung().press(5).end('open')],

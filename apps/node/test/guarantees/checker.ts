@@ -1,7 +1,7 @@
 /** Checks a ledger against guarantees 1 to 5. It imports nothing from the product, so it cannot share a mistake with the rules. */
 import { contains, type Fault, History, rank, showsWhole } from './history.ts'
 import type { Ledger } from './ledger.ts'
-import { lastedAt, overlaps, subtract } from './periods.ts'
+import { lastedAt, overlaps, type Period, subtract } from './periods.ts'
 import { isEscalated, outcomeOf, type Tally, tallyOf } from './tally.ts'
 
 /** Guarantee 5 states this limit. */
@@ -28,6 +28,7 @@ const guarantees = {
   'recipient-not-rung': 4,
   'button-refused': 4,
   'not-escalated': 4,
+  'help-ignored': 4,
   'nobody-told': 4,
   'alarm-lost': 5,
   'acknowledgement-lost': 5,
@@ -56,7 +57,7 @@ export function check(
   const report = (rule: Rule, subject: string, detail: string) =>
     breaches.push({ guarantee: guarantees[rule], rule, subject, detail })
   for (const fault of history.faults) {
-    const findings = [content, delivery, deadline, finalState].flatMap((rules) => [
+    const findings = [content, delivery, deadline, help, finalState].flatMap((rules) => [
       ...rules(fault, history, { graceMs, skewMs }),
     ])
     for (const [rule, detail] of new Map(findings.reverse()))
@@ -146,46 +147,66 @@ function dueAt({ sent, previous }: Fault, history: History): number {
   return Math.max(sent.at, Math.min(own, dueAt(previous, history)))
 }
 
-function* deadline(fault: Fault, history: History, { graceMs }: CheckOptions): Findings {
-  const { sent } = fault
-  const outages = history.separated(sent.place, undefined)
-  /** A node counts the deadline from the alarm's arrival, and not during its own downtime. */
-  const after = (delayMs: number) =>
-    lastedAt(
-      subtract([{ start: sent.at, end: Infinity }], outages),
-      (overlaps(outages, sent.at, sent.at + sent.withinMs)
-        ? sent.withinMs
-        : dueAt(fault, history) - sent.at) + delayMs,
-    )
-  const isWaiting = (at: number) => at < endOf(fault, history) && !isAnswered(fault, history, at)
-  const alertDue = after(alertWithinMs)
-  if (
-    history.alerts.some(
-      ({ channel, periods }) => channel === sent.channel && overlaps(periods, sent.at, alertDue),
-    ) &&
-    !history.escalatingChannels.has(sent.channel)
+/** Whether an escalation was posted in time, or an alert said truthfully that its steps reach nobody. */
+function isEscalatedOrEmpty(fault: Fault, history: History, period: Period): boolean {
+  const { channel } = fault.sent
+  const hasTarget = history.members.some(
+    (member) =>
+      history.targets.get(channel)?.includes(member.channel) &&
+      member.periods.some(({ start, end }) => start <= period.start && end >= period.end),
   )
-    return
-  if (history.escalatingChannels.has(sent.channel)) {
-    const due = after(graceMs)
-    const isEmpty = history.alerts.some(
-      ({ code, channel, periods }) =>
-        code.startsWith('escalation-empty') &&
-        channel === sent.channel &&
-        overlaps(periods, sent.at, alertDue),
-    )
-    if (isWaiting(due) && !isEmpty && !isEscalated(fault, history, due))
+  const isReported = history.alerts.some(
+    (alert) =>
+      alert.code.startsWith('escalation-empty') &&
+      alert.channel === channel &&
+      overlaps(alert.periods, period.start, period.end + alertWithinMs),
+  )
+  return isEscalated(fault, history, period) || (isReported && !hasTarget)
+}
+
+function* deadline(fault: Fault, history: History, { graceMs }: CheckOptions): Findings {
+  const { sent, displays } = fault
+  const escalates = history.targets.has(sent.channel)
+  // A node counts the deadline from the alarm's arrival, and not during its own downtime.
+  const outages = history.separated(sent.place, undefined)
+  const isDelayed = overlaps(outages, sent.at, sent.at + sent.withinMs)
+  const deadlineMs = isDelayed ? sent.withinMs : dueAt(fault, history) - sent.at
+  const due = lastedAt(
+    subtract([{ start: sent.at, end: Infinity }], outages),
+    deadlineMs + (escalates ? graceMs : alertWithinMs),
+  )
+  const isTaken = fault.presses.some(({ at, display }) => at <= due && display.kind === 'escalation')
+  if (due >= endOf(fault, history) || isTaken || isAnswered(fault, history, due)) return
+  if (escalates) {
+    if (!isEscalatedOrEmpty(fault, history, { start: sent.at, end: due }))
       yield ['not-escalated', `unanswered, and its whole text was not escalated by ${due}`]
-  } else if (isWaiting(alertDue) && !fault.displays.some(({ at }) => at <= alertDue))
-    yield ['nobody-told', `no display, escalation or alert by ${alertDue}`]
+  } else if (
+    !displays.some(({ at }) => at <= due) &&
+    !history.alerts.some(
+      ({ channel, periods }) => channel === sent.channel && overlaps(periods, sent.at, due),
+    )
+  )
+    yield ['nobody-told', `no display, escalation or alert by ${due}`]
+}
+
+function* help(fault: Fault, history: History, { graceMs }: CheckOptions): Findings {
+  const { sent, presses, previous } = fault
+  // A request for help outlives a revision, so repeating it need not escalate again.
+  if (!history.targets.has(sent.channel) || previous?.presses.some(({ answer }) => answer === 'help')) return
+  const outages = history.outages.flatMap(({ periods }) => periods)
+  for (const [person, own] of Map.groupBy(presses, ({ display }) => display.person)) {
+    const start = own.find(({ answer, told }) => answer === 'help' && told === 'accepted')?.at ?? Infinity
+    const end = lastedAt(subtract([{ start, end: Infinity }], outages), graceMs)
+    const isWithdrawn = own.some(({ answer, at }) => answer === 'safe' && at > start && at <= end)
+    if (end < endOf(fault, history) && !isWithdrawn && !isEscalatedOrEmpty(fault, history, { start, end }))
+      yield ['help-ignored', `the request of ${person} at ${start} was not escalated`]
+  }
 }
 
 /** Whether the people who were shown the text had given all the required answers by `time`. */
 function isAnswered(fault: Fault, history: History, time: number): boolean {
-  const { sent } = fault
   const presses = fault.presses.filter(({ at }) => at <= time)
-  if (sent.from === 'any') return presses.length > 0
-  if (presses.some(({ display }) => display.kind === 'escalation')) return true
+  if (fault.sent.from === 'any') return presses.length > 0
   return history
     .recipients(fault)
     .filter(({ periods }) => periods.some(({ end }) => end > time))

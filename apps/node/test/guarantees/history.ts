@@ -42,7 +42,8 @@ export class History {
   readonly members
   readonly finals
   readonly escalations: Entry<'escalated'>[]
-  readonly escalatingChannels: Set<string>
+  /** By channel; absent for a channel without escalation. */
+  readonly targets: Map<string, readonly string[]>
   readonly #byMarker = new Map<string, Entry<'shown'>[]>()
 
   constructor(ledger: Ledger) {
@@ -77,7 +78,7 @@ export class History {
     )
     this.finals = Map.groupBy(ledger.all('final'), ({ message }) => message)
     this.escalations = [...ledger.all('escalated'), ...this.shown.filter(({ kind }) => kind === 'escalation')]
-    this.escalatingChannels = new Set(ledger.all('policy').map(({ channel }) => channel))
+    this.targets = new Map(ledger.all('policy').map(({ channel, targets = [] }) => [channel, targets]))
     this.#findFaults()
   }
 

@@ -62,8 +62,8 @@ interface Observations {
   pressed: { shown: string; told: 'accepted' | 'refused' | 'unknown'; answer?: 'safe' | 'help' | undefined }
   /** `isActive` is false after a removal or a suspension. */
   member: { person: string; channel: string; isActive: boolean }
-  /** The channel has at least 1 escalation step. */
-  policy: { channel: string }
+  /** The channel has at least 1 escalation step. `targets` are the channels of all steps. */
+  policy: { channel: string; targets?: readonly string[] }
   /** A device is disconnected until its first record. */
   device: { device: string; person: string; isConnected: boolean; place?: string | undefined }
   /**

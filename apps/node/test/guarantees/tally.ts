@@ -1,6 +1,6 @@
 /** Counts the outcomes in a ledger: `sent` = `rung` + `read` + `withdrawn` + `missed`. */
 import { contains, type Fault, type History } from './history.ts'
-import { lastedAt } from './periods.ts'
+import { lastedAt, type Period } from './periods.ts'
 
 export interface Tally {
   /** Alarms, changed texts and edits that were not refused. Unchanged repeats are not included. */
@@ -43,9 +43,9 @@ export function outcomeOf(
   return couldRing ? 'missed' : 'withdrawn'
 }
 
-export const isEscalated = ({ sent }: Fault, { escalations }: History, by: number): boolean =>
+export const isEscalated = ({ sent }: Fault, { escalations }: History, { start, end }: Period): boolean =>
   escalations.some(
-    ({ at, text }) => at >= sent.at && at <= by && text.includes(sent.marker) && contains(text, sent.text),
+    ({ at, text }) => at >= start && at <= end && text.includes(sent.marker) && contains(text, sent.text),
   )
 
 export function isDoubled(fault: Fault, history: History, graceMs: number): boolean {
@@ -72,7 +72,8 @@ export function tallyOf(history: History, graceMs: number): Tally {
     tally[outcomeOf(fault, history, graceMs)]++
     tally.repeats += fault.repeats.length
     if (isDoubled(fault, history, graceMs)) tally.doubled++
-    if (isEscalated(fault, history, reusedAt(fault, history))) tally.escalated++
+    if (isEscalated(fault, history, { start: fault.sent.at, end: reusedAt(fault, history) }))
+      tally.escalated++
   }
   return tally
 }

@@ -77,10 +77,11 @@ export class Plant implements Disposable {
       this.#channels[name] = { id, members: new Set([...people, ownerName]) }
       for (const person of people) this.#recordMember(person, name)
     }
-    const steps = ['supervisors', 'managers'].map((target) => ({ afterMs: 60_000, channels: [target] }))
+    const targets = ['supervisors', 'managers']
+    const steps = targets.map((target) => ({ afterMs: 60_000, channels: [target] }))
     for (const channel of ['ops', 'muster']) {
       await owner.api.alarmPolicy.set.mutate({ channel, steps })
-      this.ledger.record('policy', { channel })
+      this.ledger.record('policy', { channel, targets })
     }
     for (const [name] of entries(channels))
       if (name !== 'muster') await this.setMember(ownerName, name, false)
