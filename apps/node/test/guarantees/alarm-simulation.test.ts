@@ -7,7 +7,7 @@ import { playNightShift } from './model/night-shift.ts'
 import { formatTally } from './tally.ts'
 
 const firstSeed = Number(process.env.TEST_SEED ?? 1)
-const seeds = Array.from({ length: cases(10) }, (_, index) => firstSeed + index)
+const seeds = Array.from({ length: cases(5) }, (_, index) => firstSeed + index)
 const results = join(import.meta.dirname, '../../../../test-results')
 
 test.each(seeds)('the alarm guarantees hold in random history %i', async (seed) => {

@@ -231,11 +231,16 @@ function* finalState(fault: Fault, history: History, { skewMs }: CheckOptions): 
     if (state === 'acknowledged' && !isAnswered(fault, history, at))
       yield ['acknowledged-unseen', `closed at ${place} without the required answers to this text`]
     if (sent.from === 'all') continue
-    // A display of several faults does not tell which of them its button acknowledges.
+    // The button may belong to another fault: in the same display, or with the same text.
     const first = presses.find(
       ({ told, display }) =>
         told === 'accepted' &&
-        history.faults.every((other) => other === fault || !other.displays.includes(display)),
+        history.faults.every(
+          (other) =>
+            other === fault ||
+            !other.displays.includes(display) ||
+            (display.coversAll && other.sent.marker !== sent.marker),
+        ),
     )
     if (first === undefined) continue
     if (state === 'open')

@@ -38,6 +38,8 @@ export interface Shown {
   /** The device sounded an alarm. On a pager: a new notification of ntfy priority 4 or 5. */
   rings: boolean
   hasButton: boolean
+  /** Its 1 button claims to acknowledge every alarm in `text`. */
+  coversAll?: boolean | undefined
   priority?: Priority | undefined
 }
 

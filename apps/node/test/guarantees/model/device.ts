@@ -1,5 +1,5 @@
 /** The common interface of a pager and a screen. */
-import type { Ledger } from '../ledger.ts'
+import type { Entry, Ledger } from '../ledger.ts'
 import type { Account } from './facility.ts'
 
 /** The buttons of one display. They stay usable after it has gone, like a press that was delayed. */
@@ -7,8 +7,7 @@ export interface Buttons {
   /** The display's ID in the ledger. */
   shown: string
   isRollCall: boolean
-  /** Resolves with whether the node accepted the answer. */
-  press(answer?: 'safe' | 'help'): Promise<boolean>
+  press(answer?: 'safe' | 'help'): Promise<Entry<'pressed'>['told']>
 }
 
 export interface Device {

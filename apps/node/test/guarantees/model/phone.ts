@@ -89,6 +89,7 @@ export class Phone implements Device {
           ? 'reminder'
           : 'alarm',
       rings: !isUpdate && priority >= 4,
+      coversAll: true,
       hasButton: buttons.length > 0,
       priority: priority === 5 ? 'urgent' : 'high',
     })
@@ -96,8 +97,10 @@ export class Phone implements Device {
       const { url, method, headers } = buttons[answer === 'help' ? 1 : 0]!
       const { pathname, search } = new URL(url)
       const { status } = await this.account.node.http.call(pathname + search, { method, headers })
-      if (status === 200) this.#tray.delete(sequenceId)
-      return status === 200
+      // A group's button fails if 1 of its alarms has changed, but still acknowledges the others.
+      if (status !== 200) return /\d+ alarms/.test(title) ? 'unknown' : 'refused'
+      if (this.#tray.get(sequenceId)?.shown === shown) this.#tray.delete(sequenceId)
+      return 'accepted'
     }
     this.#tray.set(sequenceId, buttons.length === 0 ? null : { shown, isRollCall: buttons.length > 1, press })
   }

@@ -143,7 +143,7 @@ export class Plant implements Disposable {
 
   async press({ shown, press }: Buttons, answer?: 'safe' | 'help'): Promise<void> {
     const pressed = this.ledger.record('pressed', { shown, answer, told: 'unknown' })
-    pressed.told = (await press(answer)) ? 'accepted' : 'refused'
+    pressed.told = await press(answer)
   }
 
   async setMember(person: Person, channel: Channel, isMember: boolean): Promise<void> {

@@ -68,7 +68,9 @@ export class Screen implements Device {
       shown,
       isRollCall: alarm.ack.rollCall === true,
       press: (answer) =>
-        this.#client.perform({ t: 'acknowledge', id: nextId(), ...target, shown: revision, answer }),
+        this.#client
+          .perform({ t: 'acknowledge', id: nextId(), ...target, shown: revision, answer })
+          .then((isAccepted) => (isAccepted ? 'accepted' : 'refused')),
     }
   }
 }
