@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Ledger } from '../guarantees/ledger.ts'
 
 /** A hang guard, above the longest outage. */
-const retryForMs = 240_000
+export const retryForMs = 240_000
 
 export class RunContext implements AsyncDisposable {
   readonly ledger = new Ledger()

@@ -2,7 +2,7 @@
 import { hookAddress } from '@holdfast/api/contract/tokens'
 import type { Sent } from '../guarantees/ledger.ts'
 import { Rsyslog, startAlertmanager } from './equipment.ts'
-import type { RunContext } from './run-context.ts'
+import { type RunContext, retryForMs } from './run-context.ts'
 import type { Text } from './script.ts'
 import type { ChannelName, Endpoint, Setup } from './setups.ts'
 
@@ -86,13 +86,17 @@ async function startSendersAt(run: RunContext, { endpoints, channels }: Setup, e
       const channel = channels[alarm.channel]
       const ack = { withinMs, from, ...(from === 'all' && { rollCall: true as const }) }
       const format = 'markdown'
-      const { seq } = await run.retry(() =>
-        owner.api.messages.post.mutate({ channel, id, text, priority, ack, format }),
-      )
+      const { seq } = await client.send(channel, text, {
+        id,
+        priority,
+        ack,
+        format,
+        signal: AbortSignal.timeout(retryForMs),
+      })
       sent.told = 'accepted'
       return async (correction: Text) => {
         const edit = record(owner.name, { ...alarm, ...correction, edits: id }, 'refused')
-        await client.edit(channel, seq || { from: owner.id, id }, correction.text, { format })
+        await client.edit(channel, seq, correction.text, { format, signal: AbortSignal.timeout(retryForMs) })
         edit.told = 'accepted'
       }
     },
