@@ -29,10 +29,14 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
   const store = useContext(AlarmsContext)
   const { all, waiting, connects } = useAlarms((state) => state)
   const isConnected = useLive(({ link }) => link.state === 'live')
-  const open = useMemo(
-    () => [...new Set([...waiting, ...strictestFirst(all.filter(({ closed }) => closed === null))])],
-    [all, waiting],
-  )
+  const open = useMemo(() => {
+    const sorted = strictestFirst(all.filter(({ closed }) => closed === null))
+    // A storm must not bury a roll call whose answer the user wants to change.
+    const pinned = sorted.filter(
+      (alarm) => alarm.needsHelp || (isRollCall(alarm) && alarm.priority === 'urgent'),
+    )
+    return [...new Set([...pinned.filter(isWaiting), ...pinned, ...waiting, ...sorted])]
+  }, [all, waiting])
   const closed = all.filter((alarm) => alarm.closed !== null).slice(0, pageAlarms)
   const recent = useQuery({
     queryKey: ['recent alarms', connects],

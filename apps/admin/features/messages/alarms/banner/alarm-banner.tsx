@@ -2,7 +2,7 @@
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
-import { useLayoutEffect, useRef, useState } from 'react'
+import { useCallback, useLayoutEffect, useRef, useState } from 'react'
 import { paths } from '../../../../lib/paths.ts'
 import { SoundBlocked } from '../../urgent/banners.tsx'
 import { shorten } from '../../urgent/shorten.ts'
@@ -56,6 +56,14 @@ export function AlarmBanner({ layout, isSoundBlocked }: { layout: BannerSize; is
   const content = alarm && contentKey(alarm)
   // biome-ignore lint/correctness/useExhaustiveDependencies: each text starts at its beginning
   useLayoutEffect(() => void banner.current?.scrollTo(0, 0), [content])
+  const [hasAnswersInView, setAnswersInView] = useState(true)
+  const watchAnswers = useCallback((answers: HTMLDivElement) => {
+    const observer = new IntersectionObserver((changes) =>
+      setAnswersInView(changes.at(-1)?.isIntersecting ?? true),
+    )
+    observer.observe(answers)
+    return () => observer.disconnect()
+  }, [])
   if (alarm === undefined || strictest === undefined) return null
   const count = waiting.length
   const previews = [
@@ -86,8 +94,16 @@ export function AlarmBanner({ layout, isSoundBlocked }: { layout: BannerSize; is
         </p>
         {isOffline && <p className={css.detail}>{t`Not connected. This alarm may have changed.`}</p>}
         {isSoundBlocked && <SoundBlocked />}
+        {!hasAnswersInView && (
+          <p className={css.scrollHint} aria-hidden>
+            <span>
+              ↓ {t`Scroll down to answer`}
+              {count > 1 && ` · ${countText(count)}`}
+            </span>
+          </p>
+        )}
       </div>
-      <div className={css.actions}>
+      <div ref={watchAnswers} className={css.actions}>
         <AnswerButtons alarm={alarm} />
         <GuardedButton onClick={layout.silence}>
           {isSilenced && layout.size === 'banner' ? t`Silenced` : t`Silence for 1 min`}

@@ -23,7 +23,7 @@ const lookupsMax = 5_000
 /** The open alarms that one query loads. */
 const loadedMax = 10_000
 /** With more alarms than this, the frames within `publishMs` are rendered together. */
-const stormAlarms = 50
+const stormAlarms = 10
 const publishMs = 200
 /** A smaller change of a deadline is network latency, and must not reorder the alarms. */
 const jitterMs = 2_000
