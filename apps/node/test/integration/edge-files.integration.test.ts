@@ -1,12 +1,14 @@
 /** Files at an edge node: the cache, and files that are sent during an outage. */
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { courierWith, startEdge } from '../edge-harness.ts'
 import { announce, ask, upload } from '../file-client.ts'
-import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
+import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
+import { holdfast } from '../node-process.ts'
+import { tempFolder } from '../terminal.ts'
 
 const mb = 1024 ** 2
 
@@ -172,6 +174,20 @@ it('forwards the text of an alarm and its all-clear while its photo waits for th
   await setQuota(null)
   const [alarm, , files] = await stored(3)
   expect(files).toMatchObject({ from: ann.id, target: alarm?.seq, files: [{ id }] })
+
+  // With the link up, the command line sends the text first.
+  const folder = tempFolder()
+  const [ca, password] = [join(folder, 'ca.pem'), join(folder, 'password')]
+  writeFileSync(ca, node.ca)
+  writeFileSync(password, testPassword, { mode: 0o600 })
+  const run = (...args: string[]) => holdfast(args, { env: { XDG_CONFIG_HOME: folder } })
+  await run('login', '--url', node.url, '--user', 'ann', '--password-file', password, '--ca', ca)
+  const { code, stdout } = await run('send', channel, 'Smoke', '--priority', 'urgent', '--file', ca)
+  expect(code).toBe(0)
+  expect((await stored(5)).slice(3)).toMatchObject([
+    { body: 'Smoke', seq: Number(stdout) },
+    { target: Number(stdout), files: [{ name: 'ca.pem' }] },
+  ])
 })
 
 it('keeps nothing when the cache is off', async () => {

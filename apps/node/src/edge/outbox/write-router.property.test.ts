@@ -32,6 +32,8 @@ class Site {
   isLive = true
   isBounded = true
   isUsedUp = false
+  /** The core's refusals, by client ID. */
+  readonly refusals = new Map<string, HoldfastError['code']>()
   /** Ids in the order in which the site showed them as queued. */
   readonly shown: string[] = []
   /** Entries that each quota still takes. */
@@ -117,6 +119,8 @@ class Site {
     const frame = this.#said.next('urgent', 1) ?? this.#said.next('text', 1)
     if (frame === null) return
     const [[n, { 3: id }]] = JSON.parse(frame).said as [[number, OperationCommand]]
+    const refusal = this.refusals.get(id)
+    if (refusal !== undefined) return void this.#answers.push([n, refusal, '', null])
     if (!this.stored.includes(id)) this.stored.push(id)
     this.#answers.push([n, this.stored.indexOf(id) + 1, 0])
   }
@@ -255,6 +259,23 @@ test('an author over quota delays only their own entries, and those that refer t
   expect(site.stored.slice(4)).toEqual(['m7', 'm8'])
   await site.goOn()
   expect(site.stored.slice(6)).toEqual(['m2', 'm3', 'pin'])
+})
+
+test('an acknowledgement waits for an alarm whose sender must sign in again', async () => {
+  const site = new Site()
+  site.cut()
+  site.write(1, 1, 'urgent')
+  site.perform({
+    ...decodeOperation([0, 1, 2, 'ack', '', 0, null]),
+    name: 'acknowledge',
+    queued: { from: 'p', id: 'm0' },
+  })
+  site.refusals.set('m0', 'unauthenticated').set('ack', 'not-found')
+  await site.goOn(people, 100)
+  site.refusals.clear()
+  site.cut()
+  await site.goOn()
+  expect(site.stored).toEqual(['m0', 'ack'])
 })
 
 test.each<[string, Partial<Operation>]>([

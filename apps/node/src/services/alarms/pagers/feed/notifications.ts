@@ -20,6 +20,8 @@ export interface Notification {
 
 /** A message or an alarm with its whole text. All pagers share the object. */
 export interface Item extends Omit<Notification, 'buttons'> {
+  /** Of a channel that this edge node does not replicate. */
+  isForwarded?: true
   /** The content that a button acknowledges. */
   alarm?: AlarmRef & { shown: string; isRollCall: boolean }
 }
@@ -72,7 +74,7 @@ function layOut(title: string, text: string, items: readonly Item[]): Notificati
   const isWhole = fitsScreen(text)
   const alarms = items.flatMap(({ alarm }) => alarm ?? [])
   // A forwarded alarm has no page to answer it on. The app shows its whole text with the buttons.
-  const isAnswerable = isWhole || (items.length === 1 && first?.path === undefined)
+  const isAnswerable = isWhole || (items.length === 1 && first?.isForwarded)
   return {
     title: isWhole ? title : `Tap to read all: ${title}`,
     message: truncate(text),
