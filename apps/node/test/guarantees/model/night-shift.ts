@@ -7,7 +7,7 @@ import { type Message, Plant } from './plant.ts'
 import { SimulatedTime } from './simulated-time.ts'
 
 /** Times in this file are seconds since the start of the shift. Incidents start before `busy`; the rest drains the backlog. */
-const shift = { busy: 900, end: 1500, statusEvery: 20 }
+const shift = { busy: 400, end: 900, statusEvery: 20 }
 const texts = [
   'Filter change due',
   'Ammonia >5 mg, go to assembly point 12',
@@ -27,11 +27,11 @@ class NightShift {
   /** Each kind of incident, with its largest number per shift. */
   readonly #incidents: Record<string, [most: number, plan: (at: number) => void]> = {
     alarm: [12, (at) => this.#send(at, this.#alarm())],
-    condition: [10, (at) => this.#condition(at)],
+    condition: [20, (at) => this.#condition(at)],
     flapping: [2, (at) => this.#flapping(at)],
     storm: [1, (at) => this.#storm(at)],
-    correction: [6, (at) => this.#correction(at)],
-    rollCall: [3, (at) => this.#rollCall(at)],
+    correction: [12, (at) => this.#correction(at)],
+    rollCall: [5, (at) => this.#rollCall(at)],
     chatter: [1, (at) => this.#chatter(at)],
     shiftChange: [5, (at) => this.#shiftChange(at)],
     suspension: [3, (at) => this.#suspension(at)],

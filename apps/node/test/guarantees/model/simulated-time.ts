@@ -10,7 +10,7 @@ import { LocalLog } from '../../../src/log/local-log.ts'
 import { systemClock } from '../../../src/platform/clock.ts'
 import { ThreadCalls } from '../../../src/platform/thread-calls.ts'
 
-const stepMs = { request: 10, sleep: 500 }
+const stepMs = { request: 10, sleep: 1000 }
 /** Loopback data is readable in the next turn of the event loop; the other turns cover `setImmediate` chains. */
 const idleTurns = 4
 const realTimeout = setTimeout
