@@ -8,9 +8,11 @@ import { formatTally } from './tally.ts'
 
 const firstSeed = Number(process.env.TEST_SEED ?? 1)
 const seeds = Array.from({ length: cases(5) }, (_, index) => firstSeed + index)
+/** A hang guard. */
+const timeout = 600_000
 const results = join(import.meta.dirname, '../../../../test-results')
 
-test.each(seeds)('the alarm guarantees hold in random history %i', async (seed) => {
+test.each(seeds)('the alarm guarantees hold in random history %i', { timeout }, async (seed) => {
   const { tally, breaches, entries } = await playNightShift(seed, (ledger) => ({
     ...check(ledger),
     entries: ledger.entries,
