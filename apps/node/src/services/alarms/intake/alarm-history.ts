@@ -8,7 +8,7 @@
  * once; a state that returns has another predecessor, and so a new id.
  */
 import type Database from 'better-sqlite3'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { Clock } from '../../../platform/clock.ts'
 import { seqOf } from '../../../state/keys.ts'
 import {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
-import { z } from 'zod'
+import * as z from 'zod'
 import { newId } from '../../../platform/random.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
 import { cleanText, firstBytes, shortName } from './alarm-text.ts'

@@ -6,7 +6,7 @@
 import { appendFile, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { z } from 'zod'
+import * as z from 'zod'
 import { atomicWriteFile, ensureDir } from '../../../../platform/files.ts'
 import { parseJson } from '../../../../platform/parse-json.ts'
 
