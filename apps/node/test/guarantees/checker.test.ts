@@ -144,6 +144,16 @@ test.each([
   expect(check(ledger)).toMatchObject({ breaches: [], tally })
 })
 
+test('a site must ring a member who joined during an outage once its link is up', () => {
+  const { add, ledger } = rung({ place: 'ship' })
+  add('device', { person: 'bo', device: 'bo', place: 'ship', isConnected: true })
+  add('outage', { name: 'link', place: 'ship', isDown: true }, 50)
+  add('member', { person: 'bo', channel: 'ops', isActive: true }, 60)
+  expect(check(ledger).breaches).toEqual([])
+  add('outage', { name: 'link', place: 'ship', isDown: false }, 200)
+  expect(check(ledger).breaches).toMatchObject([{ rule: 'recipient-not-rung' }])
+})
+
 test('the checker imports nothing from the product', () => {
   const files = ['checker', 'history', 'ledger', 'periods', 'tally'].map((name) => `./${name}.ts`)
   for (const file of files)

@@ -119,10 +119,19 @@ export class History {
           device,
           person,
           periods: subtract(
-            intersect(intersect(periods, recipient.periods), [{ start, end }]),
+            intersect(intersect(periods, this.#knownAt(place, recipient.periods)), [{ start, end }]),
             this.separated(origin, place),
           ),
         })),
+    )
+  }
+
+  /** A site learns of a new member only when its link is up. */
+  #knownAt(place: string | undefined, memberships: readonly Period[]): Period[] {
+    return memberships.flatMap((period) =>
+      subtract([period], this.separated(undefined, place))
+        .slice(0, 1)
+        .map(({ start }) => ({ start, end: period.end })),
     )
   }
 
