@@ -56,7 +56,7 @@ function spawnHoldfast(args: readonly string[], options: RunOptions = {}): Child
   const env = { ...process.env, NODE_ENV: 'production', ...options.env }
   // A benchmark starts its nodes like the servers that it compares them with.
   const child =
-    args[0] === 'serve' && process.env.VITEST !== undefined
+    args[0] === 'serve' && (process.env.VITEST ?? process.env.TEST_DRILL) !== undefined
       ? spawnApart([program, ...rest], env)
       : spawn(program, rest, { stdio: ['ignore', 'pipe', 'pipe'], env })
   running.add(child)

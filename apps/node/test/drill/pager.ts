@@ -5,13 +5,15 @@
 import type { ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import type { Browser } from '@playwright/test'
 import type { Entry } from '../guarantees/ledger.ts'
 import type { HttpsCaller } from '../https-caller.ts'
 import type { Credential, NtfyEvent } from '../pager-client.ts'
 import { repoRoot } from '../source-files.ts'
 import type { Random } from './random.ts'
 import type { RunContext } from './run-context.ts'
-import type { Script } from './script.ts'
+import { acknowledgeInBrowser } from './screen.ts'
+import { buttonLabels, type Script } from './script.ts'
 import type { Endpoint } from './setups.ts'
 
 const program = join(repoRoot, '.tools/conda/bin/ntfy')
@@ -40,6 +42,7 @@ interface PagerOptions {
   credential: Credential
   script: Script
   random: Random
+  browser: Browser
 }
 
 export class Pager {
@@ -53,6 +56,7 @@ export class Pager {
   #since = 'all'
   #client: ChildProcess | undefined
   #isOffline = false
+  #isInBrowser = false
 
   constructor(options: PagerOptions) {
     this.#o = options
@@ -148,10 +152,24 @@ export class Pager {
   async #readTray(): Promise<void> {
     for (const [sequence, notification] of this.#tray) {
       if (notification.readAt > Date.now() || this.#isOffline || !this.isConnected) continue
+      this.#openIfTooLong(notification.shown)
       const isDone = notification.actions.length === 0 || (await this.#answer(notification))
       notification.readAt = Date.now() + reconnectMs
       if (isDone && this.#tray.get(sequence) === notification) this.#tray.delete(sequence)
     }
+  }
+
+  /** Waits for a reminder, because a browser is expensive and a colleague often answers first. The next one is the retry. */
+  #openIfTooLong(shown: Entry<'shown'>): void {
+    const { run, person, script, browser } = this.#o
+    if (this.#isInBrowser || !shown.text.startsWith('Reminder: Tap to read all')) return
+    if (script.choose(person, shown.text, [buttonLabels.acknowledge]) === undefined) return
+    this.#isInBrowser = true
+    void acknowledgeInBrowser(browser, this.#o, shown)
+      .catch((error) => run.note(`browser of ${person}: ${error}`))
+      .finally(() => {
+        this.#isInBrowser = false
+      })
   }
 
   /** @returns whether the node accepted or finally refused an answer */

@@ -48,6 +48,8 @@ function readOptions() {
   }
 }
 
+// Gives each node its own session (node-process.ts), so that the browser cannot starve its low-priority threads.
+process.env.TEST_DRILL = '1'
 // Exit handlers end the child processes.
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 

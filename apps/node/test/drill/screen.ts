@@ -1,7 +1,8 @@
 // biome-ignore-all lint/performance/useDomNodeTextContent: only rendered text counts as shown.
 /** A person at the alarm list in Chromium. */
-import { type Browser, chromium, type Page } from '@playwright/test'
+import { type Browser, type BrowserContext, chromium, type Page } from '@playwright/test'
 import { CutLine } from '../cut-line.ts'
+import type { Shown } from '../guarantees/ledger.ts'
 import { testPassword } from '../harness.ts'
 import type { RunContext } from './run-context.ts'
 import { buttonLabels, markersIn, type Script } from './script.ts'
@@ -13,6 +14,8 @@ const banner = '[role=alert], [role=alertdialog]'
 const container = `li, ${banner}`
 /** The banner's answer buttons do not cover its previews of other alarms. */
 const previews = /Also waiting:.*/s
+const listPath = '/messages?view=alarms'
+const contextOptions = { locale: 'en-GB', ignoreHTTPSErrors: true, reducedMotion: 'reduce' } as const
 const pressesPerLook = 5
 
 interface ScreenOptions {
@@ -45,6 +48,60 @@ function reportSounds(selector: string): void {
   }
 }
 
+const signIn = (context: BrowserContext, origin: string, name: string) =>
+  context.request.post(`${origin}/trpc/auth.login`, {
+    headers: { origin },
+    data: { name, password: testPassword, cookie: true },
+    failOnStatusCode: true,
+  })
+
+/** Reads and clicks in 1 task of the page, so that the ledger has the text at the time of the click. */
+function press(page: Page, label: string, markers: string[]) {
+  const buttons = page.getByRole('button', { name: label, exact: true, disabled: false })
+  return buttons.evaluateAll(
+    (all: HTMLElement[], wanted) => {
+      for (const button of all) {
+        const text =
+          button.closest<HTMLElement>(wanted.container)?.innerText.replace(wanted.previews, '') ?? ''
+        if (!wanted.markers.every((marker) => text.includes(marker))) continue
+        if (button.matches(':disabled, [aria-disabled=true]') || !button.isConnected) continue
+        button.click()
+        return { text, at: Date.now() }
+      }
+      return null
+    },
+    { markers, container, previews },
+  )
+}
+
+/** A notification that is too long for a phone has no button, so its owner acknowledges that alarm in the browser. */
+export async function acknowledgeInBrowser(
+  browser: Browser,
+  { run, endpoint, person }: ScreenOptions,
+  notification: Shown,
+): Promise<void> {
+  await using context = await browser.newContext({ ...contextOptions, serviceWorkers: 'block' })
+  await signIn(context, endpoint.node.url, person)
+  const page = await context.newPage()
+  await page.goto(endpoint.node.url + listPath)
+  await run.waitFor(async () => {
+    const pressed = await press(page, buttonLabels.acknowledge, markersIn(notification.text))
+    if (pressed === null) return false
+    const display = {
+      id: run.newId(),
+      device: `browser of ${person}`,
+      text: pressed.text,
+      rings: false,
+      hasButton: true,
+    }
+    run.ledger.record('shown', { ...notification, ...display }, pressed.at)
+    run.ledger.record('pressed', { shown: display.id, told: 'unknown' }, pressed.at)
+    // The page needs time to send the answer.
+    await run.sleep(3000)
+    return true
+  }, 15_000)
+}
+
 export class Screen {
   readonly name = 'screen'
   isConnected = false
@@ -67,15 +124,9 @@ export class Screen {
     const { run, endpoint, person } = options
     const wifi = run.cleanup.use(await CutLine.open(() => endpoint.node.port))
     const origin = `https://127.0.0.1:${wifi.port}`
-    const context = run.cleanup.use(
-      await browser.newContext({ locale: 'en-GB', ignoreHTTPSErrors: true, reducedMotion: 'reduce' }),
-    )
+    const context = run.cleanup.use(await browser.newContext(contextOptions))
     context.setDefaultTimeout(120_000)
-    await context.request.post(`${origin}/trpc/auth.login`, {
-      headers: { origin },
-      data: { name: person, password: testPassword, cookie: true },
-      failOnStatusCode: true,
-    })
+    await signIn(context, origin, person)
     const screen = new Screen(options, await context.newPage(), wifi)
     await screen.#start(origin)
     return screen
@@ -115,7 +166,7 @@ export class Screen {
       this.#record(text.replace(previews, ''), 'reminder'),
     )
     await page.addInitScript(reportSounds, banner)
-    await page.goto(`${origin}/messages?view=alarms`)
+    await page.goto(origin + listPath)
     await page.getByRole('heading', { name: 'Alarms', exact: true }).click()
     await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, { polling: 500 })
     run.repeat(person, 1000, () => {
@@ -164,33 +215,11 @@ export class Screen {
       this.#listed.add(key)
       const choice = script.choose(person, text, [label])
       if (choice === undefined || this.#answered.has(key) || ++presses > pressesPerLook) continue
-      if (await this.#press(markersIn(text), choice)) this.#answered.add(key)
+      const pressed = await press(this.#page, choice.label, markersIn(text))
+      if (pressed === null) continue
+      this.#answered.add(key)
+      const shown = this.#record(pressed.text, 'list')
+      this.#o.run.ledger.record('pressed', { shown, told: 'unknown', answer: choice.answer }, pressed.at)
     }
-  }
-
-  /** Reads and clicks in 1 task of the page, so that the ledger has the text at the time of the click. */
-  async #press(
-    markers: string[],
-    { label, answer }: NonNullable<ReturnType<Script['choose']>>,
-  ): Promise<boolean> {
-    const buttons = this.#page.getByRole('button', { name: label, exact: true, disabled: false })
-    const pressed = await buttons.evaluateAll(
-      (all: HTMLElement[], wanted) => {
-        for (const button of all) {
-          const text =
-            button.closest<HTMLElement>(wanted.container)?.innerText.replace(wanted.previews, '') ?? ''
-          if (!wanted.markers.every((marker) => text.includes(marker))) continue
-          if (button.matches(':disabled, [aria-disabled=true]') || !button.isConnected) continue
-          button.click()
-          return { text, at: Date.now() }
-        }
-        return null
-      },
-      { markers, container, previews },
-    )
-    if (pressed === null) return false
-    const shown = this.#record(pressed.text, 'list')
-    this.#o.run.ledger.record('pressed', { shown, told: 'unknown', answer }, pressed.at)
-    return true
   }
 }

@@ -34,7 +34,7 @@ export class Staff {
 
   async start(browser: Browser, random: Random): Promise<void> {
     const { endpoints, channels } = this.#setup
-    const common = { run: this.#run, script: this.script }
+    const common = { run: this.#run, script: this.script, browser }
     const supervisors = ['supervisor1', 'supervisor2']
     for (const name of [...this.recipients, ...supervisors])
       this.#ids.set(
