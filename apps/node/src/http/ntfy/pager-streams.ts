@@ -17,7 +17,7 @@ const streamLimits = {
 
 /** A chunked HTTP response or a WebSocket. */
 export interface Transport {
-  send(event: string): void
+  send(events: readonly string[]): void
   bufferedBytes(): number
   /** Ends it in order, upon which the app reconnects at once. */
   end(): void
@@ -43,6 +43,11 @@ export class PagerStreams {
   readonly #feed: PagerFeed
   readonly #o: Pick<HttpDependencies, 'clock' | 'closed' | 'logger'>
   readonly #byDevice = new Map<string, Set<Stream>>()
+  /** A time slice first builds its events, then writes once per stream. Alternating the 2 steps costs more CPU time. */
+  readonly #writes: (() => void)[] = []
+  readonly #writeAll = () => {
+    for (const write of this.#writes.splice(0)) write()
+  }
   #timer: NodeJS.Timeout | null = null
 
   constructor(feed: PagerFeed, options: Pick<HttpDependencies, 'clock' | 'closed' | 'logger'>) {
@@ -52,9 +57,17 @@ export class PagerStreams {
 
   open({ pager, origin, client, since }: StreamRequest, transport: Transport): void {
     const own = this.#byDevice.get(pager.deviceId) ?? new Set<Stream>()
-    const send = (event: string) => {
+    let unsent: string[] | null = null
+    const write = () => {
+      if (unsent === null) return
       if (transport.bufferedBytes() > streamLimits.bufferedBytes) transport.destroy()
-      else transport.send(event)
+      else transport.send(unsent)
+      unsent = null
+    }
+    const send = (event: string) => {
+      if (unsent !== null) return void unsent.push(event)
+      unsent = [event]
+      if (this.#writes.push(write) === 1) queueMicrotask(this.#writeAll)
     }
     const subscription = this.#feed.subscribe({ pager, origin, send }, since)
     const stream: Stream = {
@@ -65,6 +78,7 @@ export class PagerStreams {
         if (own.size === 0) this.#byDevice.delete(pager.deviceId)
         subscription.close()
         release()
+        unsent = null
         transport[how]()
       },
     }

@@ -88,7 +88,9 @@ export class NtfySubscribe {
         }
         this.#deadPeers.watch(request.socket)
         this.#streams.open(stream, {
-          send: (event) => webSocket.send(event),
+          send: (events) => {
+            for (const event of events) webSocket.send(event)
+          },
           bufferedBytes: () => webSocket.bufferedAmount,
           end: () => {
             webSocket.close(1001)
@@ -159,12 +161,16 @@ export class NtfySubscribe {
     // `X-Accel-Buffering` stops nginx from holding events back.
     response.writeHead(200, { 'Content-Type': streamType, Connection: 'close', 'X-Accel-Buffering': 'no' })
     response.flushHeaders()
+    const isChunked = response.chunkedEncoding
     this.#deadPeers.watch(socket)
     this.#streams.open(request, {
       // `response.write` would frame the chunk with 4 writes and a callback, for each of thousands of pagers.
-      send: response.chunkedEncoding
-        ? (event) => socket.write(`${(Buffer.byteLength(event) + 1).toString(16)}\r\n${event}\n\r\n`)
-        : (event) => socket.write(`${event}\n`),
+      send: (events) => {
+        const lines = events.join('\n')
+        socket.write(
+          isChunked ? `${(Buffer.byteLength(lines) + 1).toString(16)}\r\n${lines}\n\r\n` : `${lines}\n`,
+        )
+      },
       bufferedBytes: () => socket.writableLength,
       end: () => response.end(),
       destroy: () => socket.destroy(),

@@ -24,7 +24,7 @@ export interface Pager {
   personId: string
   personNo: number
   topic: string
-  /** For HMAC; equal on every node. `createHmac` takes 6 µs with a string and 36 µs with a buffer. */
+  /** For HMAC; equal on every node. */
   tokenKey: string
   createdAt: number
   /** Only at an edge node, after authentication: the core requires it for forwarded pages. Never stored. */

@@ -1,7 +1,8 @@
 /** The token of a button: `DEVICE.CLAIM.MAC`. The app sends no login with an action, so the token is the credential. */
-import { createHmac, timingSafeEqual } from 'node:crypto'
+import { timingSafeEqual } from 'node:crypto'
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
 import type { Answer } from '../../../../state/alarms/alarm.ts'
+import { hmacSha256 } from '../../../../trust/hmac.ts'
 import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
 
 /** A token of version 0.3.0 has only the first 3 fields. Further alarms follow in the same list. */
@@ -19,7 +20,7 @@ export function encodeClaim(alarms: readonly (AlarmRef & { shown: string })[], a
 /** @param claim from `encodeClaim` */
 export function ackToken({ deviceId, tokenKey }: Pager, claim: string): string {
   const signed = `${deviceId}.${claim}`
-  return `${signed}.${createHmac('sha256', tokenKey).update(`acknowledge ${signed}`).digest('base64url')}`
+  return `${signed}.${hmacSha256(tokenKey, `acknowledge ${signed}`)}`
 }
 
 /** @returns null if the token is invalid or its pager is no longer approved */

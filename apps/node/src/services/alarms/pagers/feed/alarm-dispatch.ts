@@ -120,8 +120,7 @@ export class AlarmDispatch implements AlarmListener {
     const ask: Ask = { id, cause: alarm?.revision ? 'updated' : 'new', head }
     const step = this.#step(ask)
     this.#o.forwarder.alarmChanged(ask, asked)
-    plan(subscriptions.of(asked), step)
-    plan(subscriptions.of(ended), step)
+    plan(subscriptions.of(ended.length === 0 ? asked : new Set([...asked, ...ended])), step)
     if (asked.length + ended.length > 0 || (alarm?.closed === null && !alarm.ack.rollCall)) return
     const noticed = subscriptions.of().filter(({ notices }) => notices.has(id))
     if (noticed.length > 0) plan(noticed, step)
@@ -134,7 +133,8 @@ export class AlarmDispatch implements AlarmListener {
     let noticeFor: ReturnType<PagerAlarms['notices']> | undefined
     return (subscription) => {
       const { notices, pager } = subscription
-      if (alarms.item(id, pager.personNo) !== null) return subscription.ask(ask)
+      const item = alarms.item(id, pager.personNo)
+      if (item !== null) return subscription.ask(ask, item)
       noticeFor ??= alarms.notices(id)
       if (subscription.alarms.end(id)) notices.add(id, noticeFor(pager.personNo))
       else if (notices.has(id)) notices.update(id, noticeFor(pager.personNo))

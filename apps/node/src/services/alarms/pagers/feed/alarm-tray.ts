@@ -53,6 +53,8 @@ export class AlarmTray {
   /** Oldest first. */
   readonly #cards: Card[] = []
   readonly #freeSlots = [...slots]
+  /** False: all queues are empty, so a fan-out need not read them. */
+  #mayHaveQueued = false
 
   constructor(writer: EventWriter, alarms: Pick<PagerAlarms, 'item' | 'notifies'>, personNo: number) {
     this.#writer = writer
@@ -62,7 +64,10 @@ export class AlarmTray {
 
   /** Whether a later `flush` may have something to send. */
   get isPending(): boolean {
-    return this.#allLanes.some(({ due }) => due.size > 0) || (this.#backlogSize > 0 && this.#room > 0)
+    return (
+      this.#mayHaveQueued &&
+      (this.#allLanes.some(({ due }) => due.size > 0) || (this.#backlogSize > 0 && this.#room > 0))
+    )
   }
 
   get #backlogSize(): number {
@@ -86,10 +91,19 @@ export class AlarmTray {
     return this.#cardOf(id) !== undefined
   }
 
+  /** The usual case, which skips the queues: an urgent alarm for a phone without any other. @returns false if it does not apply */
+  showAlone({ id, cause, head }: Ask, item: Item, now: number): boolean {
+    const isAlone = item.priority === 5 && this.#cards.length === 0 && !this.isPending
+    if (!isAlone || this.#lanes.urgent.budget.take(now) === 0) return false
+    this.#add([id], alarmNotification([item], prefixes[cause], 0), head)
+    return true
+  }
+
   ask(ask: Ask): void {
     const item = this.#alarms.item(ask.id, this.#personNo)
     if (item === null) return
     this.#dequeue(ask.id)
+    this.#mayHaveQueued = true
     this.#lanes[this.isVisible(ask.id) ? 'replacement' : levelOf(item)].due.set(ask.id, ask)
   }
 
@@ -106,6 +120,7 @@ export class AlarmTray {
 
   /** Sends the due alarms as far as the budgets allow, then fills free places from the backlog. */
   flush(now: number): void {
+    if (!this.#mayHaveQueued) return
     for (const { due, budget } of this.#allLanes) {
       const granted = due.size === 0 ? 0 : budget.take(now, due.size)
       if (granted === 0) continue
@@ -115,6 +130,7 @@ export class AlarmTray {
       else for (const listed of this.#audible(asks)) this.#show([listed])
     }
     if (this.#backlogSize > 0 && this.#room > 0 && this.#backlogBudget.take(now) > 0) this.fill()
+    this.#mayHaveQueued = this.#backlogSize > 0 || this.isPending
   }
 
   fill(): void {
@@ -180,6 +196,7 @@ export class AlarmTray {
 
   #defer({ id, cause }: Ask): void {
     this.#dequeue(id)
+    this.#mayHaveQueued = true
     const item = this.#alarms.item(id, this.#personNo)
     if (item !== null) this.#backlog[levelOf(item)].set(id, { id, cause })
   }

@@ -102,13 +102,16 @@ export class Subscription {
     else this.#waiting.push(page)
   }
 
-  ask(ask: Ask): void {
+  /** @param item the alarm's content, if the caller has just read it */
+  ask(ask: Ask, item?: Item): void {
     if (this.notices.has(ask.id)) this.notices.update(ask.id, null)
     // The cursor must not pass an undelivered message.
     if (this.#waiting !== null || this.messages.isPending)
       return void this.alarms.ask({ ...ask, head: undefined })
     this.writer.position = ask.head?.id ?? this.writer.position
-    this.alarms.ask(ask)
+    const now = this.#context.clock.monotonic()
+    if (item === undefined || now < this.#alarmsFrom || !this.alarms.showAlone(ask, item, now))
+      this.alarms.ask(ask)
   }
 
   remind(id: string): void {
@@ -117,10 +120,15 @@ export class Subscription {
 
   /** @returns whether anything waits for a later call */
   flush(): boolean {
+    if (!this.#isPending) return false
     const now = this.#context.clock.monotonic()
     this.messages.flush(now)
     if (now >= this.#alarmsFrom) this.alarms.flush(now)
     this.notices.flush(now)
+    return this.#isPending
+  }
+
+  get #isPending(): boolean {
     return this.messages.isPending || this.alarms.isPending || this.notices.isPending
   }
 }
