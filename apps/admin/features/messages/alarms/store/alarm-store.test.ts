@@ -128,6 +128,14 @@ test('an answer names the displayed revision, and a newer one asks again', async
   expect(store.state).toMatchObject({ waiting: [], unsent: [], refusal: null })
 })
 
+test('a delayed repeat does not move an alarm down the list', () => {
+  const { emit, waiting } = tab()
+  for (const seq of [1, 2]) emit('alarm', { alarm: view(seq) })
+  vi.advanceTimersByTime(5_000)
+  emit('alarm', { alarm: view(1), ring: true })
+  expect(waiting()).toEqual(['m1', 'm2'])
+})
+
 test('a revised or reopened alarm rings again', async () => {
   const { emit, rings } = tab()
   for (const change of [

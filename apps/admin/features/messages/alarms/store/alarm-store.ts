@@ -246,7 +246,11 @@ export class AlarmStore {
     const alarm: Alarm = {
       ...view,
       key,
-      dueAt: known && Math.abs(known.dueAt - dueAt) < jitterMs ? known.dueAt : dueAt,
+      // A delayed frame must not postpone the deadline of the same revision.
+      dueAt:
+        known?.closed === null && known.revision === view.revision && dueAt > known.dueAt - jitterMs
+          ? known.dueAt
+          : dueAt,
       askedAt: known?.askedAt ?? now,
       unsent: this.#unsentFor(view),
       newHelpRequests: Math.min(help, (known?.newHelpRequests ?? 0) + moreHelp),
