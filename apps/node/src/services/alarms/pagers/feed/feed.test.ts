@@ -67,12 +67,12 @@ test.each([
   ['a', 540],
   ['火', 270],
   ['\n', 11],
-])('text beyond the screen is marked and has no button: %j', (sign, fitting) => {
-  const [whole, long] = [fitting, fitting + 1].map((count) => notificationOf([alarm(sign.repeat(count))], ''))
-  expect([whole?.buttons?.length, long?.buttons, long?.title]).toEqual([
-    1,
-    undefined,
-    'Tap to read all: Alarm',
+])('text beyond the screen is marked, and a truncated one has no button: %j', (sign, fitting) => {
+  const all = [fitting, fitting + 1, 4097].map((count) => notificationOf([alarm(sign.repeat(count))], ''))
+  expect(all.map(({ title, buttons }) => [title, buttons?.length])).toEqual([
+    ['Alarm', 1],
+    ['Tap to read all: Alarm', 1],
+    ['Tap to read all: Alarm', undefined],
   ])
 })
 

@@ -1,4 +1,4 @@
-/** Lays out notifications. A button covers only texts that its notification shows whole. */
+/** Lays out notifications. A button covers only texts that its event carries whole. */
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
 import { encodeClaim } from './ack-token.ts'
 
@@ -20,8 +20,6 @@ export interface Notification {
 
 /** A message or an alarm with its whole text. All pagers share the object. */
 export interface Item extends Omit<Notification, 'buttons'> {
-  /** Of a channel that this edge node does not replicate. */
-  isForwarded?: true
   /** The content that a button acknowledges. */
   alarm?: AlarmRef & { shown: string; isRollCall: boolean }
 }
@@ -73,14 +71,14 @@ function layOut(title: string, text: string, items: readonly Item[]): Notificati
   const [first] = items
   const isWhole = fitsScreen(text)
   const alarms = items.flatMap(({ alarm }) => alarm ?? [])
-  // A forwarded alarm has no page to answer it on. The app shows its whole text with the buttons.
-  const isAnswerable = isWhole || (items.length === 1 && first?.isForwarded)
+  // The app's topic screen shows the whole event with its buttons, and a pager's owner may not be signed in anywhere else.
+  const message = truncate(text)
   return {
     title: isWhole ? title : `Tap to read all: ${title}`,
-    message: truncate(text),
+    message,
     priority: Math.max(...items.map(({ priority }) => priority)) as Notification['priority'],
     path: items.every((item) => item.title === first?.title) ? first?.path : undefined,
-    ...(isAnswerable && alarms.length > 0 && { buttons: buttonsFor(alarms) }),
+    ...(message === text && alarms.length > 0 && { buttons: buttonsFor(alarms) }),
   }
 }
 

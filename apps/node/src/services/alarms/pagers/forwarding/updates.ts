@@ -29,7 +29,7 @@ export interface Missed {
 /** The site's browser UI lacks the channel, so a tap opens the text in the app. A truncated text cannot be acknowledged. */
 export function forwardedItem({ path: _, alarm, ...item }: Item): Item {
   const message = truncate(item.message)
-  return { ...item, message, isForwarded: true, ...(alarm && message === item.message && { alarm }) }
+  return { ...item, message, ...(alarm && message === item.message && { alarm }) }
 }
 
 /** Keeps only the fields that order a page, and the text of its notification. */
