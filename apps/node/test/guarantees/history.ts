@@ -79,7 +79,21 @@ export class History {
     this.finals = Map.groupBy(ledger.all('final'), ({ message }) => message)
     this.escalations = [...ledger.all('escalated'), ...this.shown.filter(({ kind }) => kind === 'escalation')]
     this.targets = new Map(ledger.all('policy').map(({ channel, targets = [] }) => [channel, targets]))
+    for (const press of this.presses)
+      if (press.told === 'accepted' && this.#hasLostAccess(press)) press.told = 'unknown'
     this.#findFaults()
+  }
+
+  /** Access that ends while an answer is queued at a site ends for that answer too, so the alarm may ring again. */
+  #hasLostAccess({ at, display }: Press): boolean {
+    const place = this.devices.find(({ device }) => device === display.device)?.place
+    const outage =
+      place && this.separated(undefined, place).find(({ start, end }) => start <= at && at <= end)
+    if (!outage) return false
+    return this.members.some(
+      ({ person, periods }) =>
+        person === display.person && periods.some(({ end }) => outage.start <= end && end < outage.end),
+    )
   }
 
   /** Displays with the message's marker, whole or not. */
