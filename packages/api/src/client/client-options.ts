@@ -50,6 +50,8 @@ export interface SendOptions extends EditOptions {
   ack?: AckRequest | undefined
   /** The sender's name for the condition. Its messages with one key belong to one alarm. */
   alarmKey?: string | undefined
+  /** The source's name for one period of the condition. */
+  occurrence?: string | undefined
   /** Closes the sender's open alarm with this `alarmKey`. */
   allClear?: boolean | undefined
   /** Told each time that a node refuses it for now; it is sent again all the same. */

@@ -16,7 +16,7 @@ export function messageFrame(
   channel: string,
   id: string,
   body: string,
-  { priority, reply, files, format, ack, alarmKey, allClear }: SendOptions,
+  { priority, reply, files, format, ack, alarmKey, occurrence, allClear }: SendOptions,
 ): Submission {
   return {
     t: 'send',
@@ -30,6 +30,7 @@ export function messageFrame(
     ...(format && { format }),
     ...(ack && { ack: { withinMs: ack.withinMs, from: ack.from, ...(ack.rollCall && { rollCall: true }) } }),
     ...(alarmKey === undefined ? {} : { alarmKey }),
+    ...(occurrence === undefined ? {} : { occurrence }),
     ...(allClear && { allClear }),
   }
 }

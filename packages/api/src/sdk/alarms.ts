@@ -16,6 +16,8 @@ export function clientSendOptions({
   const { alarmKey, allClear } = options
   if (alarmKey === '' || (alarmKey?.length ?? 0) > limits.alarmKeyLength || (allClear && !alarmKey))
     throw new HoldfastError('bad-request', `Give an alarmKey of 1 to ${limits.alarmKeyLength} characters.`)
+  if (options.occurrence === '' || (options.occurrence?.length ?? 0) > limits.alarmKeyLength)
+    throw new HoldfastError('bad-request', `Give an occurrence of 1 to ${limits.alarmKeyLength} characters.`)
   if (rollCall && (ack === undefined || ackFrom === 'any'))
     throw new HoldfastError('bad-request', 'A roll call needs a deadline in ack, and waits for everyone.')
   return ack === undefined

@@ -44,6 +44,8 @@ export interface SendOptions extends EditOptions {
   rollCall?: boolean
   /** Your name for the condition, of up to 200 characters. Your messages with one key belong to one alarm. */
   alarmKey?: string
+  /** Your name for one period of the condition, such as its start time. With another value, a repeat is a new fault. */
+  occurrence?: string
   /** Closes your open alarm with this `alarmKey`. */
   allClear?: boolean
 }
