@@ -37,8 +37,9 @@ export function PagersCard() {
       <CardBody>
         <Content component="p">
           <Trans>
-            A pager is an Android phone with the ntfy app. It rings for urgent messages, direct messages and
-            mentions, also while it is locked and without internet access. iPhones are not supported.
+            A pager is an Android phone with the ntfy app. It rings for alarms, urgent messages, direct
+            messages and mentions, also while it is locked and without internet access. iPhones are not
+            supported.
           </Trans>
         </Content>
         {mine.data === undefined && <FailureAlert error={mine.error} onRetry={() => void mine.refetch()} />}

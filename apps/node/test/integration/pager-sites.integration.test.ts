@@ -81,7 +81,7 @@ test('during an outage the site escalates to it, and afterwards it gets the miss
   await post('Gate closed')
   await post('Boiler fault', { ack })
   chat.send({ t: 'send', channel: local, id: 'm1', body: 'Crane fault', ack: { ...ack, withinMs: 1000 } })
-  const { id: cursor } = await stream.until(titled('Alarm from Holdfast alarms', 'Crane fault'))
+  const { id: cursor } = await stream.until(titled('Alarm from Holdfast alarms, deadline ', 'Crane fault'))
   await eventually(
     'the site is unreachable',
     async () => (await api.alarms.unreachable.query({ channel: remote })).total === 2,

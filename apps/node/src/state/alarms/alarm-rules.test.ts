@@ -137,7 +137,7 @@ test('an edit reopens a taken alarm, and its previous escalation cannot take it'
   perform(anna, { t: 'edit', seq: sent.seq, body: 'SOUTH exit' })
   expect(stateOf(alarm(sent))).toBe('taken')
   const { ref } = perform(anna, { t: 'edit', seq: sent.seq, body: 'WEST exit' })
-  answer(olga, outdated)
+  expect(answer(olga, outdated).code).toBe('conflict')
   expect(alarm(sent)).toMatchObject({ closed: null, taken: null, step: 0, timer: `${ref.from} ${ref.id}` })
   expect(rows.acknowledgements(alarm(sent).id)).toEqual([])
   answer(olga, escalate(sent, { revision: ref.id }))
@@ -203,6 +203,16 @@ test("a roll call's escalation outlasts the first answer, and taking it reports 
   answer(olga, copy)
   expect(alarm(sent)).toMatchObject({ closed: null, isEscalationTaken: true })
   expect(rows.hasAcknowledged(alarm(sent).id, olga)).toBe(false)
+})
+
+test('the list of missing people stops ringing once everyone has answered, even with a request for help', () => {
+  const { send, alarm, answer, escalate } = facility()
+  const sent = send('Evacuate', { ack: rollCall })
+  const copy = escalate(sent)
+  answer(ben, sent, { answer: 'help' })
+  expect(alarm(copy).closed).toBeNull()
+  answer(olga, sent, { answer: 'safe' })
+  expect([alarm(sent).closed, alarm(copy).closed.reason]).toEqual([null, 'acknowledged'])
 })
 
 test('an alarm that 0.3.0 grouped shows all its faults, and follows the new rules after the update', () => {

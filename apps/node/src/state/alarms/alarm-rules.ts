@@ -246,7 +246,8 @@ class AlarmRules implements Rules {
       return original.closed?.reason ?? (request.takenBy === undefined ? null : 'acknowledged')
     }
     if (!isCurrentCopy(this.#store, escalation, original)) return 'cancelled'
-    return original.closed?.reason ?? (original.isEscalationTaken ? 'acknowledged' : null)
+    const isNobodyMissing = original.help.length > 0 && this.#isComplete({ ...original, help: [] })
+    return original.closed?.reason ?? (original.isEscalationTaken || isNobodyMissing ? 'acknowledged' : null)
   }
 
   #members({ channelNo, senderNo }: Alarm): number[] {

@@ -190,6 +190,13 @@ export const isCurrentCopy = (
   original: Alarm,
 ): boolean => covers(source, original, escalation.copiedRevision ?? '')
 
+/** Whether an alarm is an escalation whose original waits for an answer to a newer text. */
+export function isReplacedCopy(source: Pick<AlarmSource, 'get' | 'positionOf'>, alarm: Alarm): boolean {
+  const original =
+    alarm.escalates === null || alarm.escalatedHelp !== null ? undefined : source.get(alarm.escalates)
+  return original?.closed === null && !isCurrentCopy(source, alarm, original)
+}
+
 /** Parses the ID of an `acknowledgement` record. */
 export function acknowledgementOf(recordId: string): { alarmId: string; personNo: number } {
   const space = recordId.indexOf(' ')

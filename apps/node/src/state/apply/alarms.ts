@@ -7,6 +7,7 @@ import {
   type AlarmStore,
   type Answer,
   covers,
+  isReplacedCopy,
   type Rules,
 } from '../alarms/alarm.ts'
 import {
@@ -142,6 +143,7 @@ function isCovered(
   { data, seen, target, edge }: Operation,
   alarm: Alarm,
 ): boolean {
+  if (isReplacedCopy(alarms, alarm)) return false
   if (typeof data?.shown === 'string') return covers(alarms, alarm, data.shown)
   const { channelNo, revision, revisionSeq } = alarm
   if (seen === undefined || revision === null || (revisionSeq ?? 0) <= Math.max(seen, target ?? 0))

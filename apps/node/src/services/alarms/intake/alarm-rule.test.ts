@@ -69,9 +69,12 @@ test.each([false, true])(
       facility.clock.advance(pauseMs)
       await syslog(node, tripped)
     }
-    facility.ringing.push(facility.log[0]?.alarmKey)
-    await syslog(node, running, tripped)
-    expect(groups('occurrence')).toEqual([0, 1, 1, 1, 4, 4])
+    // Only a flapping fault keeps its occurrence.
+    for (const joined of [1, 5]) {
+      facility.ringing.set(facility.log[0]?.alarmKey, joined)
+      await syslog(node, running, tripped)
+    }
+    expect(groups('occurrence')).toEqual([0, 1, 1, 1, 4, 5, 5])
   },
 )
 

@@ -6,9 +6,12 @@ import { coreSupports } from '../../../state/feature-gates.ts'
 import { alarmKeyOf, hashOf, type Received } from './alarm.ts'
 import type { Lookup } from './alarm-history.ts'
 
+/** A fault is flapping once this many messages have joined its open alarm. */
+const flappingMessages = 5
+
 export interface RuleContext {
   directory: Directory
-  liveAlarms: { readonly overlay: Pick<AlarmSource, 'openOf'> }
+  liveAlarms: { readonly overlay: Pick<AlarmSource, 'latestWithKey'> }
 }
 
 export type RuleFields = Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear' | 'priority'>
@@ -34,11 +37,9 @@ export function ruleFields(
   if (!coreSupports(directory, 'alarmLifecycle')) return { ...terms, alarmKey: alarm.key }
   const alarmKey = alarmKeyOf(alarm)
   // Each new occurrence invalidates the Acknowledge button, so nobody could take a fault that flaps every second.
-  const isRinging = () =>
-    liveAlarms.overlay
-      .openOf(channelNo, alarm.program.no)
-      .some((open) => open.alarmKey === alarmKey && open.taken === null)
+  const latest = liveAlarms.overlay.latestWithKey({ channelNo, senderNo: alarm.program.no }, alarmKey)
+  const isFlapping = latest?.closed === null && latest.taken === null && latest.grouped >= flappingMessages
   const isSame =
-    (alarm.run === 'continues' && previous?.isUninterrupted) || (previous?.isRecent && isRinging())
+    (alarm.run === 'continues' && previous?.isUninterrupted) || (previous?.isRecent && isFlapping)
   return { ...terms, alarmKey, occurrence: (isSame && previous?.occurrence) || hashOf([newId]).slice(0, 16) }
 }

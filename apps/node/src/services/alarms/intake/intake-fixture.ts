@@ -29,8 +29,8 @@ export class TestFacility {
   check: (message: MessagePost) => void = () => {}
   /** Numbers of the nodes that have no quorum. */
   readonly isolated = new Set<number>()
-  /** Keys of the alarms that are open and not taken. */
-  readonly ringing: (string | undefined)[] = []
+  /** The number of joined messages of each open alarm, by key. */
+  readonly ringing = new Map<string | undefined, number>()
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-intake-'))
   rule: DeviceRule | null = null
   version = ''
@@ -98,7 +98,12 @@ export class TestFacility {
     const intake = new Intake({
       ...{ alerts, isEdge, folder: { path }, log: { readIndex: () => reachQuorum().then(catchUp) } },
       config: { syslogPort: 0, snmpPort: 0, smtpPort: 0, mqttPort: 0 },
-      liveAlarms: { overlay: { openOf: () => this.ringing.map((alarmKey) => ({ alarmKey, taken: null })) } },
+      liveAlarms: {
+        overlay: {
+          latestWithKey: (_: unknown, key: string) =>
+            this.ringing.has(key) ? { closed: null, taken: null, grouped: this.ringing.get(key) } : undefined,
+        },
+      },
       ...{ clock, logger, db, metrics, uploads, messages: { post } },
       budgets: new Budgets({ clock, logger, factorOf: () => 1 }),
       directory: {

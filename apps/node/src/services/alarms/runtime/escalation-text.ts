@@ -30,7 +30,7 @@ export function escalationText(
     const names = missing.map(nameOf).sort().slice(0, maxNames).join(', ')
     const more = missing.length > maxNames ? ` and ${missing.length - maxNames} more` : ''
     notes.unshift(
-      `No answer from ${missing.length} of ${missing.length + acknowledged.size}: ${names}${more}.`,
+      `No answer from ${missing.length} of ${missing.length + acknowledged.size} when this was sent: ${names}${more}.`,
     )
   }
   return fit(text, notes)

@@ -6,6 +6,7 @@ import {
   type Alarm,
   type Answer,
   covers,
+  isReplacedCopy,
   type Origin,
   queuedPositions,
 } from '../../../state/alarms/alarm.ts'
@@ -143,7 +144,8 @@ export class QueuedAlarms extends AlarmOverlay {
     const { personNo, at, data } = entry
     const alarm = shownAlarm(this, target, data?.shown)
     const answer = data?.answer as Answer | undefined
-    const isOutdated = typeof data?.shown === 'string' && !covers(this, alarm, data.shown)
+    const isOutdated =
+      isReplacedCopy(this, alarm) || (typeof data?.shown === 'string' && !covers(this, alarm, data.shown))
     if (this.#isAdmitted(entry, alarm) && (!isOutdated || answer === 'help'))
       this.#rules.acknowledge(
         alarm.id,

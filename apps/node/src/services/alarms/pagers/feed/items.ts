@@ -1,12 +1,13 @@
 /** The texts of messages and alarms. With the facility setting `pagerText` off, they name neither text, person nor channel. */
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import type { CloseReason } from '@holdfast/api/contract/alarm-state'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { type Alarm, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { BoardAlarm } from '../../runtime/alarm-board.ts'
-import type { Item } from './notifications.ts'
+import { type Item, soundHint } from './notifications.ts'
 import type { Page } from './pages.ts'
 
 const withoutText = 'Open Holdfast to read it.'
@@ -61,12 +62,14 @@ export class Items {
 
   /** Replaces an alarm that no longer waits for the user. */
   notice(alarm: Alarm, text: string, outcome: string): Item {
-    const hint = priorities[alarm.priority] === 'urgent' ? '\nTap to stop the sound.' : ''
+    const hint = priorities[alarm.priority] === 'urgent' ? soundHint : ''
     return { title: outcome, message: `${(this.#hasText() && text) || withoutText}${hint}`, priority: 2 }
   }
 
   /** Why an alarm no longer waits for the user. */
-  outcome({ closed, taken, ack, help }: Alarm, personNo: number): string {
+  outcome({ closed, taken, ack, help, escalates }: Alarm, personNo: number): string {
+    if (escalates !== null && closed?.reason === 'cancelled' && closed.by === null)
+      return 'Replaced by a newer text'
     if (closed === null && help.some((each) => each.personNo === personNo)) return 'You asked for help'
     if (closed === null || (closed.reason === 'acknowledged' && ack.from === 'all')) return 'Answered'
     const by =
@@ -98,7 +101,9 @@ export class Items {
     const kind = isRollCall ? 'Roll call' : 'Alarm'
     const message = this.#hasText() ? text.trim() : ''
     return {
-      title: this.#hasText() ? `${kind} from ${this.#source(ref)}` : kind,
+      title: this.#hasText()
+        ? `${kind} from ${this.#source(ref)}, deadline ${formatDeadline(alarm.ack.withinMs)}`
+        : kind,
       message: message || withoutText,
       priority: priorityOf(priorities[alarm.priority], true),
       path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq),

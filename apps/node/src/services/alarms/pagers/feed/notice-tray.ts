@@ -1,6 +1,6 @@
 /** The silent notifications that replace ended alarms. Clearing alone would leave a looping sound and nothing to tap. */
 import type { EventWriter } from './event-writer.ts'
-import { alarmsPerGroup, type Item, notificationOf } from './notifications.ts'
+import { alarmsPerGroup, type Item, notificationOf, soundHint } from './notifications.ts'
 import { RingBudget } from './ring-budget.ts'
 
 const noticeLimits = { visible: 2, burst: 5 } as const
@@ -54,7 +54,12 @@ export class NoticeTray {
   }
 
   #write(slot: number, items: Map<string, Item>, omitted: number): void {
+    const all = [...items.values()]
+    const lastHint = all.findLastIndex(({ message }) => message.endsWith(soundHint))
+    const listed = all.map((item, n) =>
+      n < lastHint ? { ...item, message: item.message.replace(soundHint, '') } : item,
+    )
     if (items.size === 0) this.#writer.clear(`notice${slot}`)
-    else this.#writer.show(`notice${slot}`, notificationOf([...items.values()], 'ended alarms', omitted))
+    else this.#writer.show(`notice${slot}`, notificationOf(listed, 'ended alarms', omitted))
   }
 }

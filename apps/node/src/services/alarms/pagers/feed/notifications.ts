@@ -7,6 +7,7 @@ const messageBytes = 4096
 /** An estimate of an expanded notification, which cannot scroll. Android also drops all text after 1,024 characters. */
 const screen = { lines: 12, columns: 45 } as const
 export const alarmsPerGroup = 10
+export const soundHint = '\nTap to stop the sound.'
 
 export interface Notification {
   title: string

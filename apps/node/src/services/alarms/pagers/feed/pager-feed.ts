@@ -8,7 +8,7 @@ import type { Home } from '../../../../data/standing.ts'
 import type { StateView } from '../../../../data/state-view.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import type { TimeSlices } from '../../../../platform/time-slices.ts'
-import { covers } from '../../../../state/alarms/alarm.ts'
+import { covers, isReplacedCopy } from '../../../../state/alarms/alarm.ts'
 import type { EntriesEffect, MovedMark, PendingEffect } from '../../../../state/effects.ts'
 import type { ChannelViews } from '../../../messaging/channels/channel-views.ts'
 import { type CoreAccess, ForwardedPages } from '../forwarding/forwarded-pages.ts'
@@ -145,7 +145,11 @@ export class PagerFeed implements Part {
     if (isUnchanged && liveAlarms.hasAcknowledged(id, pager.personNo)) return { duplicate: true }
     try {
       // During an outage, only the board knows of a queued correction. A request for help always counts.
-      if (alarm && answer.answer !== 'help' && !covers(liveAlarms.overlay, alarm, answer.shown))
+      if (
+        alarm &&
+        answer.answer !== 'help' &&
+        (!covers(liveAlarms.overlay, alarm, answer.shown) || isReplacedCopy(liveAlarms.overlay, alarm))
+      )
         throw new HoldfastError(
           'conflict',
           'The alarm has changed. Read its current text and acknowledge that.',
