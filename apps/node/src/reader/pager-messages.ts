@@ -32,7 +32,7 @@ export class PagerMessages {
       'SELECT key, at FROM message WHERE key > ? AND key <= ? ORDER BY key DESC LIMIT 1',
     )
     this.#candidates = db.prepare(
-      `SELECT m.key, m.at, m.priority, m.kind, m.clientId AS id, coalesce(t.data, m.data) AS data, p.id AS "from"
+      `SELECT m.key, m.at, iif(t.body <> '', t.priority, m.priority) AS priority, m.kind, m.clientId AS id, coalesce(t.data, m.data) AS data, p.id AS "from"
        FROM message m LEFT JOIN message t ON m.kind = 1 AND t.key = m.key - m.key % 4294967296 + m.target
          CROSS JOIN person p ON p.no = m.sender
        WHERE m.key > ? AND m.key <= ? AND (m.kind = 1 OR (m.kind = 0 AND m.body <> ''
@@ -68,11 +68,16 @@ export class PagerMessages {
     const hasRoom = quota(limit)
     const newest = found.sort((a, b) => b.at - a.at || b.key - a.key).filter(({ type }) => hasRoom(type))
     const length = until === undefined ? bodyLength : 1
-    return newest.reverse().flatMap(({ id, key }) => {
+    return newest.reverse().flatMap(({ id, key, type }) => {
       const row = this.#entry.get(key)
       if (row === undefined) return []
       return storedEntryText(
-        { ...row, body: row.body.slice(0, length), targetBody: row.targetBody?.slice(0, length) ?? null },
+        {
+          ...row,
+          priority: type === 'urgent' ? urgent : row.priority,
+          body: row.body.slice(0, length),
+          targetBody: row.targetBody?.slice(0, length) ?? null,
+        },
         id,
       )
     })

@@ -40,7 +40,9 @@ async function prepare(cases: OperationCase[]): Promise<Script> {
   const steps: Script['steps'] = []
   for (const [n, each] of cases.entries()) {
     const author = each.t === 'acknowledge' ? bo : ann
-    const fields = isAlarmOperation(each.t) ? { ack: { withinMs: 3_600_000, from: 'any' } } : {}
+    const fields = isAlarmOperation(each.t)
+      ? { ack: { withinMs: 3_600_000, from: each.answer ? 'all' : 'any' } }
+      : {}
     const queued = { from: author.id, id: `${channel}.target${n}` }
     let seq = 0
     if (each.queued)

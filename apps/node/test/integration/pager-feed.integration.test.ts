@@ -179,6 +179,16 @@ test('a reply and a mention in an edit ring once, live and in a poll', async () 
   expect(mentions.map((each) => each.seq)).toEqual([seq, reply.seq])
 })
 
+test('the edit of an urgent message rings, live and in a poll', async () => {
+  const { node, channel, post, phone } = await setUp()
+  const live = await phone.stream()
+  const { seq } = await post('Use gate 1', { priority: 'urgent' })
+  const { id } = await live.until('Use gate 1')
+  await node.sdk(node.owner).perform({ t: 'edit', channel, seq, body: 'Use gate 7' })
+  const updated = { title: expect.stringMatching(/^Updated: /), message: 'Use gate 7', priority: 5 }
+  expect([await live.until('Use gate 7'), ...(await phone.poll(id))]).toMatchObject([updated, updated])
+})
+
 test('another node limits and clears the chat on a phone; an alarm taken at a site does not ring at the core', async () => {
   const { node, person, channel, pager, post, phone } = await setUp()
   await using edge = await startEdge(node, { name: 'dock' })
@@ -226,7 +236,7 @@ test('a test rings, a fifth stream replaces the oldest, and the policy leaves th
   await post('Secret', { ack })
   await live!.until(({ title }) => title === 'Reminder: Alarm')
   expect(JSON.stringify([live!.events, await phone.poll()])).not.toMatch(/Secret|olga|#channel/i)
-  expect(live!.rings.at(-1)?.actions).toBeUndefined()
+  expect(live!.rings.at(-1)?.actions).toHaveLength(1)
   await setPagerText(node, true)
 })
 

@@ -37,7 +37,7 @@ test('it rings, repeats, answers and catches up for an unreplicated channel, whi
     { offlineAlertMinutes: 5, sites: [{ name: 'pier', unreplicatedCount: 1, needsUpdate: false }] },
   ])
 
-  const long = `Ammonia leak in hall 2. ${'Keep out. '.repeat(80)}Use gate 4.`
+  const long = `Ammonia leak in hall 2. ${'Keep out. '.repeat(1900)}Use gate 4.`
   await post(long, { ack, alarmKey: 'gas' })
   const updated = await stream.until(long)
   expect((await phone.press(first)).status).toBe(409)
@@ -74,10 +74,14 @@ test('during an outage the site escalates to it, and afterwards it gets the miss
   await post('Replicated', { channel: local })
   const pump = await stream.until('Pump stopped')
   await stream.until('Replicated')
+  await post('Evacuate', { channel: local, ack: { ...ack, from: 'all', rollCall: true } })
+  const rollCall = await stream.until('Evacuate')
 
   edge.line.cut()
   await chat.next('notice', ({ code }) => code === 'home')
   expect((await phone.press(pump)).status).toBe(503)
+  await phone.press({ ...rollCall, actions: rollCall.actions.slice(1) })
+  await stream.until(titled('Your request has reached only this site', 'Evacuate'))
   await post('Gate closed')
   await post('Boiler fault', { ack })
   chat.send({ t: 'send', channel: local, id: 'm1', body: 'Crane fault', ack: { ...ack, withinMs: 1000 } })

@@ -182,8 +182,11 @@ test('a request for help reopens a roll call, and outlasts an edit and an all-cl
   for (const by of [olga, ben]) answer(by, sent, { answer: 'safe' })
   expect(stateOf(alarm(sent))).toBe('taken')
   answer(ben, sent, { answer: 'help' })
-  const call = escalate(sent, { help: helpId(alarm(sent).help[0]) })
+  const help = helpId(alarm(sent).help[0])
+  const outdated = escalate(sent, { help })
   const edit = perform(anna, { t: 'edit', seq: sent.seq, body: 'Evacuate west' })
+  expect(alarm(outdated).closed.reason).toBe('cancelled')
+  const call = escalate(sent, { help, revision: edit.ref.id })
   clear()
   expect([alarm(sent), alarm(call)]).toMatchObject([
     { closed: null, help: [{ personNo: ben }] },

@@ -140,11 +140,12 @@ class AlarmRules implements Rules {
     return id
   }
 
-  /** Asks everyone again. Requests for help stay. */
+  /** Asks everyone again. Requests for help stay, and escalate with the new text. */
   #revise(alarm: Alarm, { clientId, position, textSeq, at }: AlarmEdit, changes: Partial<Alarm>): void {
     const revised: Alarm = {
       ...{ ...alarm, ...changes, revision: clientId, revisionSeq: position, textSeq },
       ...{ taken: null, closed: null, isEscalationTaken: false },
+      help: alarm.help.map(({ takenBy: _, ...request }) => request),
     }
     // A running deadline is never postponed. People who answered before it passed get their time again.
     const hasPassed = alarm.step > 0 || at - (alarm.reportedAt ?? alarm.at) > alarm.ack.withinMs
@@ -188,7 +189,7 @@ class AlarmRules implements Rules {
   /** Answering an escalation takes its original, but never reports anybody as safe. */
   #takeOriginal(escalation: Alarm, acknowledgement: Acknowledgement): void {
     const original = this.#store.get(escalation.escalates ?? '')
-    if (original === undefined) return
+    if (original === undefined || !isCurrentCopy(this.#store, escalation, original)) return
     const { personNo, at } = acknowledgement
     if (escalation.escalatedHelp !== null) {
       const help = original.help.map((each) =>
@@ -196,7 +197,7 @@ class AlarmRules implements Rules {
       )
       this.#store.update({ ...original, help }, 'changed')
       this.#reconcile(original.id, at, personNo)
-    } else if (isCurrentCopy(this.#store, escalation, original)) {
+    } else {
       const taken = { ...original, isEscalationTaken: true }
       const isRecipient =
         !taken.ack.rollCall && recipientsOf(this.#store, this.#directory, taken).includes(personNo)
@@ -240,12 +241,12 @@ class AlarmRules implements Rules {
   /** The reason to close an escalation; null: it is still needed. */
   #obsolescence(escalation: Alarm, original: Alarm): CloseReason | null {
     const { escalatedHelp } = escalation
+    if (!isCurrentCopy(this.#store, escalation, original)) return 'cancelled'
     if (escalatedHelp !== null) {
       const request = original.help.find((each) => helpId(each) === escalatedHelp)
       if (request === undefined) return 'all-clear'
       return original.closed?.reason ?? (request.takenBy === undefined ? null : 'acknowledged')
     }
-    if (!isCurrentCopy(this.#store, escalation, original)) return 'cancelled'
     const isNobodyMissing = original.help.length > 0 && this.#isComplete({ ...original, help: [] })
     return original.closed?.reason ?? (original.isEscalationTaken || isNobodyMissing ? 'acknowledged' : null)
   }

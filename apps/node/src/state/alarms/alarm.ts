@@ -192,8 +192,7 @@ export const isCurrentCopy = (
 
 /** Whether an alarm is an escalation whose original waits for an answer to a newer text. */
 export function isReplacedCopy(source: Pick<AlarmSource, 'get' | 'positionOf'>, alarm: Alarm): boolean {
-  const original =
-    alarm.escalates === null || alarm.escalatedHelp !== null ? undefined : source.get(alarm.escalates)
+  const original = alarm.escalates === null ? undefined : source.get(alarm.escalates)
   return original?.closed === null && !isCurrentCopy(source, alarm, original)
 }
 

@@ -2,6 +2,7 @@ import { expect } from 'vitest'
 import type { RecordedQuery } from '../fixture.ts'
 import type { FixtureNode } from '../fixture-node.ts'
 import { storedFields } from '../stored-fields.ts'
+import { corrected } from './corrections.ts'
 
 /** Repeats a query. Its result may have new fields. */
 export async function expectRecorded(
@@ -12,5 +13,5 @@ export async function expectRecorded(
   const now = await node.query(token, procedure, input)
   expect
     .soft({ now: storedFields(now, procedure) }, `${procedure} ${JSON.stringify(input)} as ${as}`)
-    .toMatchObject({ now: storedFields(result, procedure) })
+    .toMatchObject({ now: storedFields(corrected(procedure, result), procedure) })
 }

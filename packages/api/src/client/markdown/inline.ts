@@ -34,10 +34,12 @@ function endsWord(text: string, { 0: marker, index }: RegExpExecArray): boolean 
   return matchAt(wordEnd, text, end) !== null || (!isItalic(marker) && unspaced.test(text.charAt(end)))
 }
 
-/** A single `*` needs a letter after it, which excludes `*.tmp`, `2 *3* 4` and the dial code `*21*`. */
+/** A single `*` needs a word, mention or quotation after it, which excludes `*.tmp`, `2 *3* 4` and the dial code `*21*`. */
 const opensStyle = (text: string, token: RegExpExecArray): boolean =>
   startsWord(text, token) &&
-  (token[0] === '*' ? /\p{L}/u : /\S/).test(text.charAt(token.index + token[0].length))
+  (token[0] === '*' ? /^[@("'„“‘«¿¡]?\p{L}/u : /^\S/).test(
+    text.slice(token.index + token[0].length, token.index + token[0].length + 3),
+  )
 
 /** After a path separator, the marker is a wildcard. */
 const closesStyle = (text: string, token: RegExpExecArray): boolean =>

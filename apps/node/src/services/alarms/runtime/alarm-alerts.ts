@@ -1,13 +1,14 @@
 /** Alerts about alarms that reach nobody. Staff outside the channel read them, so they never contain an alarm's text. */
+import { hash } from 'node:crypto'
 import { priorities } from '@holdfast/api/contract/names'
 import type { Alert } from '@holdfast/api/contract/overview'
 import type { Standing } from '../../../data/standing.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
-import { revisionId } from '../../../state/alarms/alarm.ts'
 import { lifecycleLimits } from '../../../state/alarms/alarm-lifecycle.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import type { AlarmBoard, BoardAlarm } from './alarm-board.ts'
+import type { Chain } from './alarm-deadlines.ts'
 import { EscalationPlan } from './escalation-plan.ts'
 
 const alertLimits = {
@@ -15,6 +16,8 @@ const alertLimits = {
   patienceMs: 60_000,
   /** Open alarms of one sender in one channel. */
   flood: 1000,
+  /** Unanswered alarms of one channel that have their own alert, in addition to the oldest. */
+  newest: 9,
 } as const
 
 export interface AlarmAlertsOptions {
@@ -72,46 +75,53 @@ export class AlarmAlerts {
     if (senders.length > 0) yield { level: 'alert', code: 'alarm-flood', message }
   }
 
-  #unanswered(plan: EscalationPlan): Finding[] {
+  /** Each has its own alert, so that an acknowledged alert cannot hide the next alarm. */
+  *#unanswered(plan: EscalationPlan): Generator<Finding> {
     const { board, directory } = this.#o
-    const found = new Map<string, Finding>()
     // An alert about a ringing alert would sustain itself.
     const alertSender = directory.settings.get('alerts.config').senderId
-    for (const current of board.open.values()) {
-      const { alarm, ref } = current
-      const channel = directory.channels.get(ref.channel)
+    const found = [...board.open.values()]
+      .filter(({ ref }) => ref.from !== alertSender)
+      .flatMap((current) =>
+        plan
+          .chainsOf(current)
+          .map((chain) => ({ current, chain, problem: this.#problemOf(current, chain, plan) })),
+      )
+      .filter(({ problem }) => problem !== null)
+    for (const [channelId, all] of Map.groupBy(found, ({ current }) => current.ref.channel)) {
+      const channel = directory.channels.get(channelId)
       const name = channel?.kind === 'direct' ? null : channel?.name
-      const code = `alarm-unanswered:${name ?? ref.channel}`
-      if (ref.from === alertSender || found.get(code)?.level === 'alert') continue
-      const problem = this.#problemOf(current, plan)
-      if (problem === null) continue
-      const sender = directory.people.get(ref.from)?.displayName
-      const message = `An alarm from ${sender} in ${name ? `#${name}` : 'a direct conversation'} ${problem}.`
-      const isUrgent = priorities[alarm.priority] === 'urgent' || alarm.help.length > 0
-      found.set(code, { level: isUrgent ? 'alert' : 'warning', code, message })
+      const others = all.length > 1 ? ` ${all.length} are unanswered there.` : ''
+      for (const { current, chain, problem } of all.filter(
+        (_, n) => n === 0 || n >= all.length - alertLimits.newest,
+      )) {
+        const sender = directory.people.get(current.ref.from)?.displayName
+        const isUrgent = priorities[current.alarm.priority] === 'urgent' || chain.help !== null
+        yield {
+          level: isUrgent ? 'alert' : 'warning',
+          code: `alarm-unanswered:${name ?? channelId}:${hash('sha256', chain.timer).slice(0, 8)}`,
+          message: `An alarm from ${sender} in ${name ? `#${name}` : 'a direct conversation'} ${problem}.${others}`,
+        }
+      }
     }
-    return [...found.values()]
   }
 
-  /** Null: the alarm is answered, or a recipient or an escalation step may still answer in time. */
-  #problemOf(current: BoardAlarm, plan: EscalationPlan): string | null {
+  /** Null: a recipient or an escalation step may still answer in time. */
+  #problemOf(current: BoardAlarm, { timer, hasStarted, help }: Chain, plan: EscalationPlan): string | null {
     const { ages, canRing } = this.#o
     const { alarm, ref } = current
     const { patienceMs } = alertLimits
     const lastStep = plan.stepsOf(ref.channel).findLastIndex(({ isEmpty }) => !isEmpty) + 1
-    for (const { timer, hasStarted, help } of plan.chainsOf(current)) {
-      if (lastStep > 0 && ages.ageMs(timer, lastStep) < Math.min(alarm.ack.withinMs, patienceMs)) continue
-      if (help !== null) return 'has a request for help that nobody has taken'
-      if (alarm.taken !== null)
-        return hasStarted && alarm.ack.rollCall ? 'is an overdue roll call with missing people' : null
-      if (lastStep > 0) return 'is unacknowledged after its last escalation step'
-      if (plan.missing(current).next().done)
-        return 'reached nobody: it has no recipients and nobody to escalate to'
-      if (hasStarted) return 'is overdue, and has nobody to escalate to'
-      const hasWaited = ages.ageMs(revisionId(alarm)) >= patienceMs
-      if (hasWaited && ![...plan.missing(current)].some((personNo) => canRing(current, personNo)))
-        return 'rings nobody: no recipient is reachable, and it has nobody to escalate to'
-    }
-    return null
+    if (lastStep > 0 && ages.ageMs(timer, lastStep) < Math.min(alarm.ack.withinMs, patienceMs)) return null
+    if (help !== null) return 'has a request for help that nobody has taken'
+    if (alarm.taken !== null)
+      return hasStarted && alarm.ack.rollCall ? 'is an overdue roll call with missing people' : null
+    if (lastStep > 0) return 'is unacknowledged after its last escalation step'
+    if (plan.missing(current).next().done)
+      return 'reached nobody: it has no recipients and nobody to escalate to'
+    if (hasStarted) return 'is overdue, and has nobody to escalate to'
+    if (ages.ageMs(timer) < patienceMs) return null
+    for (const personNo of plan.missing(current)) if (canRing(current, personNo)) return null
+    return 'rings nobody: no recipient is reachable, and it has nobody to escalate to'
   }
 }

@@ -60,7 +60,7 @@ export const escalationClientId = (original: string, step: number, target: strin
 
 /** Each revision and each request for help has its own escalations. */
 const subjectOf = (alarm: Alarm, help: HelpRequest | null): string =>
-  help === null ? revisionId(alarm) : `${alarm.id} ${helpId(help)}`
+  help === null ? revisionId(alarm) : `${revisionId(alarm)} ${helpId(help)}`
 
 /** Posts the escalation steps that are due, and expires alarms. */
 export class Escalator {

@@ -50,7 +50,9 @@ test('an empty step is skipped at once and raises an alert, as does an unanswere
   await expect.poll(alerts).toEqual(['alarm-unanswered', 'escalation-empty'])
   expect(await messageCounts(node, chief, targets)).toEqual([0, 1])
   const atChief = await node.connect(chief)
-  perform(atChief, 'acknowledge', await nextRing(atChief))
+  await api.messages.post.mutate({ channel, text: 'Ammonia', ack: { withinMs: 1000, from: 'any' } })
+  await expect.poll(alerts).toEqual(['alarm-unanswered', 'alarm-unanswered', 'escalation-empty'])
+  for (const alarm of (await chief.api.alarms.list.query()).alarms) perform(atChief, 'acknowledge', alarm)
   await expect.poll(alerts).toEqual(['escalation-empty'])
 })
 

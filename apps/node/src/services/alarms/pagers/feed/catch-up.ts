@@ -55,7 +55,10 @@ export async function earlierPages(options: CatchUpOptions, pager: Pager, until:
   const stored = await readPages(options, pager, { from: pager.createdAt, until, limit: recentPages })
   const queue = options.home?.state.waiting ? await options.home.pending() : []
   const rings = (page: Page) => page.entry.at <= until && options.rules.rings(page, pager)
-  return [...stored.filter(rings), ...queuedPages(queue, options.directory).filter(rings).slice(-recentPages)]
+  return [
+    ...stored.filter(rings),
+    ...queuedPages(queue, options.directory, options.rules).filter(rings).slice(-recentPages),
+  ]
 }
 
 async function pagesFrom(options: CatchUpOptions, pager: Pager, time: number): Promise<Page[]> {
@@ -65,7 +68,9 @@ async function pagesFrom(options: CatchUpOptions, pager: Pager, time: number): P
   const queue = home?.state.waiting ? await home.pending() : []
   const stored = await readPages(options, pager, { from: Math.max(time, pager.createdAt), limit: maxPages })
   const ids = new Set(stored.map(({ id }) => id))
-  const queued = queuedPages(queue, directory).filter(({ id, entry }) => entry.at >= time && !ids.has(id))
+  const queued = queuedPages(queue, directory, options.rules).filter(
+    ({ id, entry }) => entry.at >= time && !ids.has(id),
+  )
   const rings = (page: Page) => rules.rings(page, pager)
   const own = [...stored.filter(rings), ...queued.filter(rings).slice(-maxPages)]
   return forwarded.length === 0 ? own : [...own, ...forwarded].sort((a, b) => a.entry.at - b.entry.at)

@@ -7,10 +7,8 @@ import { type Alarm, queuedPositions, revisionOf } from '../../../../state/alarm
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { BoardAlarm } from '../../runtime/alarm-board.ts'
-import { type Item, soundHint } from './notifications.ts'
+import { type Item, soundHint, withoutText } from './notifications.ts'
 import type { Page } from './pages.ts'
-
-const withoutText = 'Open Holdfast to read it.'
 
 const outcomes: Record<CloseReason, string> = {
   acknowledged: 'Taken',
@@ -107,7 +105,7 @@ export class Items {
       message: message || withoutText,
       priority: priorityOf(priorities[alarm.priority], true),
       path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq),
-      ...(message !== '' && { alarm: { ...ref, shown: revisionOf(alarm), isRollCall } }),
+      ...(text.trim() !== '' && { alarm: { ...ref, shown: revisionOf(alarm), isRollCall } }),
     }
   }
 
@@ -116,7 +114,10 @@ export class Items {
     const title = this.#hasText() ? `${isAlarm ? 'Alarm from ' : ''}${this.#source(entry)}` : kind
     const text = messagePlainText(entry).trim() || entry.files?.map(({ name }) => name).join(', ')
     return {
-      title: outcome === undefined ? title : `${outcome}: ${title}`,
+      title:
+        outcome === undefined
+          ? `${entry.kind === 'edit' ? 'Updated: ' : ''}${title}`
+          : `${outcome}: ${title}`,
       message: (this.#hasText() && text) || withoutText,
       priority: outcome === undefined ? priorityOf(entry.priority, isAlarm) : 2,
       path: pathOf(entry.channel, entry.kind === 'edit' ? (entry.target ?? 0) : entry.seq),

@@ -3,10 +3,11 @@ import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
 import { encodeClaim } from './ack-token.ts'
 
 /** ntfy's limit on a message. */
-const messageBytes = 4096
+export const messageBytes = 4096
 /** An estimate of an expanded notification, which cannot scroll. Android also drops all text after 1,024 characters. */
 const screen = { lines: 12, columns: 45 } as const
 export const alarmsPerGroup = 10
+export const withoutText = 'Open Holdfast to read it.'
 export const soundHint = '\nTap to stop the sound.'
 
 export interface Notification {
@@ -21,6 +22,8 @@ export interface Notification {
 
 /** A message or an alarm with its whole text. All pagers share the object. */
 export interface Item extends Omit<Notification, 'buttons'> {
+  /** No page has the rest of its text, so it may exceed the limit, which only ntfy's server enforces. */
+  isUncut?: true
   /** The content that a button acknowledges. */
   alarm?: AlarmRef & { shown: string; isRollCall: boolean }
 }
@@ -73,7 +76,7 @@ function layOut(title: string, text: string, items: readonly Item[]): Notificati
   const isWhole = fitsScreen(text)
   const alarms = items.flatMap(({ alarm }) => alarm ?? [])
   // The app's topic screen shows the whole event with its buttons, and a pager's owner may not be signed in anywhere else.
-  const message = truncate(text)
+  const message = items.length === 1 && first?.isUncut ? text : truncate(text)
   return {
     title: isWhole ? title : `Tap to read all: ${title}`,
     message,
@@ -121,13 +124,15 @@ export function alarmNotification(items: readonly Item[], prefix: string, more: 
   }
 }
 
-/** Fills up to `limit` groups that fit the screen, from the start of the list. A roll call or a long text stays alone. */
+/** Fills up to `limit` groups that fit the screen, from the start of the list. A roll call, or a long or hidden text, stays alone. */
 export function groupAlarms<T extends { item: Item }>(alarms: readonly T[], limit: number): T[][] {
   const groups: T[][] = []
   for (const alarm of alarms) {
     const last = groups.at(-1)
     const items = [...(last ?? []), alarm].map(({ item }) => item)
-    const hasRoom = items.length <= alarmsPerGroup && !items.some((item) => item.alarm?.isRollCall)
+    const hasRoom =
+      items.length <= alarmsPerGroup &&
+      !items.some((item) => item.alarm?.isRollCall || item.message === withoutText)
     if (last !== undefined && hasRoom && fitsScreen(listOf(items))) last.push(alarm)
     else if (groups.length < limit) groups.push([alarm])
     else break

@@ -87,11 +87,22 @@ export class PagerAlarms {
     const alarm = liveAlarms.overlay.get(isHelp ? id.slice(helpPrefix.length) : id)
     if (alarm === undefined) return () => null
     const text = liveAlarms.open.get(id)?.text ?? alarmText(liveAlarms.overlay.withContent(alarm).content)
+    const stored = alarm.help.length === 0 ? [] : (this.#rows.get(alarm.id)?.help ?? [])
     const byOutcome = new Map<string, Item>()
     const subject = isHelp ? { ...alarm, priority: priorities.indexOf('urgent') } : alarm
     return (personNo) => {
       if (!this.#mayRead(alarm, personNo))
         return this.#items.notice(subject, 'You have left its channel.', 'Alarm removed')
+      const isOwn = (request: { personNo: number }) => request.personNo === personNo
+      if (alarm.help.some(isOwn) && !stored.some(isOwn))
+        return {
+          ...this.#items.notice(
+            subject,
+            text,
+            'Your request has reached only this site. Also call for help another way',
+          ),
+          priority: 3,
+        }
       const isWithdrawn = isHelp && (alarm.closed === null || alarm.help.length === 0)
       const outcome = isWithdrawn ? 'Request for help withdrawn' : this.#items.outcome(alarm, personNo)
       const item = byOutcome.get(outcome) ?? this.#items.notice(subject, text, outcome)

@@ -23,6 +23,7 @@ import { Items } from './items.ts'
 import { LatePages } from './late-pages.ts'
 import { deliver, infoSlot, type MessageCard, messageDeliveries } from './message-tray.ts'
 import { alarmNotification, groupAlarms, welcome } from './notifications.ts'
+import { OutageNotice } from './outage-notice.ts'
 import { PagerAlarms, type PagerAlarmsOptions } from './pager-alarms.ts'
 import { type Page, PageRules, queuedPages, storedPages } from './pages.ts'
 import { Subscription, type SubscriptionContext, splitMissed } from './subscription.ts'
@@ -56,7 +57,8 @@ export class PagerFeed implements Part {
     pending: (all) => this.#queued(all),
     refused: (all) => {
       const refused = all.map(({ entry }) => entry)
-      for (const { entry } of queuedPages(refused, this.#o.directory)) this.#rung.delete(alarmId(entry))
+      for (const { entry } of queuedPages(refused, this.#o.directory, this.#sources.rules))
+        this.#rung.delete(alarmId(entry))
     },
     marks: (all) => this.#read(all.flatMap(({ marks }) => marks)),
     setting: () => this.#context.items.settingsChanged(),
@@ -73,6 +75,7 @@ export class PagerFeed implements Part {
   readonly #trays = new Map<string, { cursor: string; cards: MessageCard[] }>()
   /** By `alarmId`, each page that rang while it was queued at this site; the size of the queue limits it. */
   readonly #rung = new Map<string, Entry>()
+  readonly #outage = new OutageNotice()
   #stopListening: (() => void)[] = []
 
   /** @param core only at an edge node */
@@ -115,7 +118,7 @@ export class PagerFeed implements Part {
     })
     this.#stopListening = [alarmFeed.listen(this.#dispatch), stopTests]
     for (const id of liveAlarms.open.keys()) this.#context.alarms.updateHelp(id)
-    for (const { entry } of queuedPages((await home?.pending()) ?? [], directory))
+    for (const { entry } of queuedPages((await home?.pending()) ?? [], directory, this.#sources.rules))
       this.#rung.set(alarmId(entry), entry)
   }
 
@@ -275,6 +278,8 @@ export class PagerFeed implements Part {
   #sendHeld(): void {
     this.#dispatch.dispatch()
     this.#subscriptions.flushPending()
+    const { home, clock } = this.#o
+    if (home) this.#outage.update(home.state.isLive, clock.monotonic(), () => this.#subscriptions.of())
   }
 
   #read(marks: readonly MovedMark[]): void {
@@ -288,7 +293,7 @@ export class PagerFeed implements Part {
     const channel = this.#o.directory.channelsByNo.get(effect.channelNo)
     if (channel === undefined) return
     if (effect.text.includes('"writtenAt":')) this.#dispatch.draining()
-    const pages = storedPages(effect, channel).filter(({ entry }) => {
+    const pages = storedPages(effect, channel, this.#sources.rules).filter(({ entry }) => {
       const queued = this.#rung.get(alarmId(entry))
       // Its notification needs the sequence to be cleared when it is read.
       if (queued !== undefined) queued.seq = entry.seq
@@ -298,7 +303,7 @@ export class PagerFeed implements Part {
   }
 
   #queued(all: readonly PendingEffect[]): void {
-    for (const page of queuedPages(all, this.#o.directory)) {
+    for (const page of queuedPages(all, this.#o.directory, this.#sources.rules)) {
       if (this.#rung.has(alarmId(page.entry))) continue
       this.#rung.set(alarmId(page.entry), page.entry)
       this.#route([page])

@@ -9,6 +9,7 @@ import type Database from 'better-sqlite3'
 import { firstReadable, mayRead } from '../../../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
 import type { EntriesEffect, PendingEffect } from '../../../../state/effects.ts'
+import { messageKey } from '../../../../state/keys.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../../state/preferences.ts'
 import type { Pager } from '../pager-registry.ts'
 import { eventId } from './event-ids.ts'
@@ -34,11 +35,13 @@ export const pageOf = (entry: Entry): Page => ({
 })
 
 /** Quotes within a message's text are escaped, so only the fields match. */
-const pageFields = /"priority":"urgent"|"mentions":|"ack":/
+const pageFields = /"priority":"urgent"|"mentions":|"ack":|"kind":"edit"/
 
 const isPage = (entry: Entry, channel: ChannelRecord): boolean =>
   entry.kind === 'edit'
-    ? entry.data?.ack !== undefined || entry.data?.mentions?.added !== undefined
+    ? entry.priority === 'urgent' ||
+      entry.data?.ack !== undefined ||
+      entry.data?.mentions?.added !== undefined
     : entry.kind === 'text' &&
       !entry.deleted &&
       (channel.kind === 'direct' ||
@@ -46,13 +49,24 @@ const isPage = (entry: Entry, channel: ChannelRecord): boolean =>
         entry.data?.ack !== undefined ||
         entry.data?.mentions !== undefined)
 
+type Targets = Pick<PageRules, 'isUrgent'>
+
+/** An edit has no priority of its own, but the correction of an urgent message must ring too. */
+const withPriority = (entry: Entry, channel: ChannelRecord, targets: Targets): Entry =>
+  entry.kind === 'edit' && targets.isUrgent(channel.no, entry.target ?? 0)
+    ? { ...entry, priority: 'urgent' }
+    : entry
+
 /** Ordinary channel messages are not even parsed. */
-export function storedPages({ text }: EntriesEffect, channel: ChannelRecord): Page[] {
+export function storedPages({ text }: EntriesEffect, channel: ChannelRecord, targets: Targets): Page[] {
   if (channel.kind !== 'direct' && !pageFields.test(text)) return []
-  return (JSON.parse(`[${text}]`) as Entry[]).filter((entry) => isPage(entry, channel)).map(pageOf)
+  return (JSON.parse(`[${text}]`) as Entry[])
+    .map((entry) => withPriority(entry, channel, targets))
+    .filter((entry) => isPage(entry, channel))
+    .map(pageOf)
 }
 
-export function queuedPages(queue: readonly PendingEffect[], directory: Directory): Page[] {
+export function queuedPages(queue: readonly PendingEffect[], directory: Directory, targets: Targets): Page[] {
   return queue.flatMap(({ name, channelNo, personNo, clientId, at, body, priority, data, views, target }) => {
     const channel = directory.channelsByNo.get(channelNo)
     const from = directory.peopleByNo.get(personNo)?.id
@@ -64,7 +78,8 @@ export function queuedPages(queue: readonly PendingEffect[], directory: Director
       ...(data && { data }),
       ...(views && { files: views }),
     }
-    return isPage(entry, channel) ? pageOf(entry) : []
+    const rated = withPriority(entry, channel, targets)
+    return isPage(rated, channel) ? pageOf(rated) : []
   })
 }
 
@@ -72,10 +87,16 @@ export function queuedPages(queue: readonly PendingEffect[], directory: Director
 export class PageRules {
   readonly #directory: Directory
   readonly #preference: Database.Statement<[string, string], { value: string }>
+  readonly #priority: Database.Statement<[number], { priority: number }>
 
   constructor({ directory, db }: { directory: Directory; db: Database.Database }) {
     this.#directory = directory
     this.#preference = db.prepare(preferenceSql)
+    this.#priority = db.prepare('SELECT priority FROM message WHERE key = ?')
+  }
+
+  isUrgent(channelNo: number, seq: number): boolean {
+    return priorities[this.#priority.get(messageKey(channelNo, seq))?.priority ?? 0] === 'urgent'
   }
 
   rings({ entry, isAlarm }: Page, { personId, personNo, createdAt }: Pager): boolean {

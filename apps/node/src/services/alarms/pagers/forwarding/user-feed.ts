@@ -2,6 +2,7 @@ import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { RingCause } from '../../runtime/alarm-feed.ts'
 import type { Ask } from '../feed/alarm-tray.ts'
 import { type CatchUpOptions, missedPages } from '../feed/catch-up.ts'
+import { messageBytes } from '../feed/notifications.ts'
 import type { Page } from '../feed/pages.ts'
 import { type SubscriptionContext, splitMissed } from '../feed/subscription.ts'
 import type { Pager } from '../pager-registry.ts'
@@ -77,8 +78,11 @@ export class UserFeed {
   take(kind: PageClass, pager: Pager): Update | null {
     const { context, sources } = this.#o
     const alarms: AlarmUpdate[] = []
-    for (const [id, ask] of kind === 'urgent' ? this.#changed : [])
-      if (alarms.push(this.#takeAlarm(id, ask)) === limits.perUpdate) break
+    for (const [id, ask] of kind === 'urgent' ? this.#changed : []) {
+      const update = this.#takeAlarm(id, ask)
+      const isLong = Buffer.byteLength(update.item?.message ?? '') > messageBytes
+      if (alarms.push(update) === limits.perUpdate || isLong) break
+    }
     const pages = this.#pages[kind].splice(0, limits.perUpdate)
     const isRepeatDue = this.#isRepeatDue
     if (alarms.length + pages.length === 0 && !isRepeatDue) return null
@@ -128,7 +132,7 @@ export class UserFeed {
     const notifies = alarms.notifies(id, this.#personNo)
     this.#open.add(id)
     if (!notifies) this.#silenced.add(id)
-    return { id, item: forwardedItem(item), notifies, ask }
+    return { id, item: { ...item, path: undefined, isUncut: true }, notifies, ask }
   }
 
   #resumeFrom(): number {

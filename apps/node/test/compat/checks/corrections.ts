@@ -1,0 +1,33 @@
+/** Recorded results that were wrong, with their right values. The changelog lists each as a correction. */
+import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
+
+/** 0.3.0 showed only the first text of a grouped alarm. */
+const groupedTexts: Record<string, string> = {
+  'Sensor 20': 'Sensor 21\n\nSensor 20',
+  Grouped: 'Tank 2 is still high\n\nGrouped',
+}
+
+const correctedAlarm = (alarm: AlarmView): AlarmView => ({
+  ...alarm,
+  text: groupedTexts[alarm.text] ?? alarm.text,
+})
+
+function correctedRecipients(
+  { text, ack, closed }: AlarmView,
+  recorded: AlarmRecipient[],
+): Partial<AlarmRecipient>[] {
+  // 0.3.0 omitted the taker of an escalation.
+  if (text === 'Acknowledged at step 1')
+    return [{ person: 'anna', acknowledged: true, viaEscalation: true }, ...recorded]
+  if (closed !== null || ack.from === 'all') return recorded
+  // An open alarm for anyone follows the channel's active members.
+  return recorded.map((each) => (each.person === 'cleo' ? { person: 'dora', acknowledged: false } : each))
+}
+
+export function corrected(procedure: string, result: unknown): unknown {
+  if (procedure === 'alarms.list')
+    return { alarms: (result as { alarms: AlarmView[] }).alarms.map(correctedAlarm) }
+  if (procedure !== 'alarms.recipients') return result
+  const { alarm, recipients } = result as { alarm: AlarmView; recipients: AlarmRecipient[] }
+  return { alarm: correctedAlarm(alarm), recipients: correctedRecipients(alarm, recipients) }
+}
