@@ -185,7 +185,7 @@ it('forwards the text of an alarm and its all-clear while its photo waits for th
   const { code, stdout } = await run('send', channel, 'Smoke', '--priority', 'urgent', '--file', ca)
   expect(code).toBe(0)
   expect((await stored(5)).slice(3)).toMatchObject([
-    { body: 'Smoke', seq: Number(stdout) },
+    { body: 'Smoke\n\n1 file follows: ca.pem', seq: Number(stdout) },
     { target: Number(stdout), files: [{ name: 'ca.pem' }] },
   ])
 })

@@ -70,9 +70,11 @@ test('a site limited to one channel keeps its order, loses no edit and gets dire
     await annAtSite('edit', channel, contested, `stale, by ${by}`)
     await annAtCore('edit', channel, contested, 'newer')
     const shown: string[] = []
+    const fromBo = new Set<string>()
     const write = async (client: typeof anns, count: number, priority = 'normal') => {
       const ids = Array.from({ length: count }, (_, i) => `${head}-${shown.length + i}`)
       shown.push(...ids)
+      if (client === bos) for (const id of ids) fromBo.add(id)
       client.send(...ids.map((id) => ({ t: 'send', channel, id, body: id, priority })))
       await eventually('the site shows it', async () =>
         [...client.all('pending'), ...client.all('ack')].some(({ id }) => id === ids.at(-1)),
@@ -103,14 +105,18 @@ test('a site limited to one channel keeps its order, loses no edit and gets dire
       (await bodiesAt(core, bo, channel)).flatMap((each) => each.match(`${head}-\\d+$`) ?? [])
     if (isLimited) {
       await eventually('the urgent message arrives', async () => (await stored()).length >= 6 * 27)
-      expect(await stored()).not.toContain(shown.at(-1))
+      // Only the sender who is over quota waits.
+      await expect.poll(stored).toContain(shown.at(-1))
+      expect(await stored()).not.toContain(shown.findLast((id) => !fromBo.has(id)))
       await limit(null)
       // The next link forwards the rest at once.
       edge.line.cut()
       edge.line.repair()
     }
     await eventually('the queue is stored', async () => (await stored()).length === shown.length)
-    expect(await stored()).toEqual(shown)
+    const order = (ids: string[]) =>
+      isLimited ? [ids.slice(0, 6 * 27), Object.groupBy(ids, (id) => String(fromBo.has(id)))] : ids
+    expect(order(await stored())).toEqual(order(shown))
     expect(await bodiesAt(core, bo, channel)).toEqual(
       expect.arrayContaining([`${uncontested} second`, `${contested} newer`]),
     )

@@ -224,7 +224,13 @@ test('rolled back by a restore, and resent', async () => {
     ann.api.messages.post.mutate({ channel: script.channel, text: 'reuses a sequence' }),
   )
   const messagesOf = ({ entries, alarms }: typeof direct.all) => [
-    entries.filter(({ kind }) => kind === 'text'),
+    // A rolled-back message is resent with its edits applied, so no edit adds a mention.
+    JSON.parse(
+      JSON.stringify(
+        entries.filter(({ kind }) => kind === 'text'),
+        (key, value) => (key === 'added' ? undefined : value),
+      ),
+    ),
     alarms,
   ]
   expect(messagesOf(await resultOf(script))).toEqual(messagesOf(direct.withText))
