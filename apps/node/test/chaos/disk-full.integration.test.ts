@@ -14,6 +14,8 @@ import { Volume } from '../volume.ts'
 
 const mib = 1024 * 1024
 const volumeMib = 96
+/** Its reserve of 2 % holds a checkpoint of the whole WAL, as on a real disk. The periodic purge can cause one at any time. */
+const reserveVolumeMib = 640
 /**
  * Room left for the node by the file that fills the volume. The WAL stays well below its checkpoint at 16 MB, which
  * would use up the 2 MB reserve of so small a volume.
@@ -23,7 +25,7 @@ const leftMib = 8
 const bodyOf = (n: number) => Array.from({ length: 3000 }, (_, i) => `w${n}x${i}`).join(' ')
 
 test('a full disk refuses messages, keeps reads and logins, and all goes on once there is room', async () => {
-  using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-disk-')), volumeMib)
+  using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-disk-')), reserveVolumeMib)
   await using node = await startNode({ dataDir: volume.dataDir })
   const anna = await node.newPerson({ name: 'anna' })
   const channel = await node.newChannel([anna])
