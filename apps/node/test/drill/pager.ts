@@ -152,7 +152,7 @@ export class Pager {
   async #readTray(): Promise<void> {
     for (const [sequence, notification] of this.#tray) {
       if (notification.readAt > Date.now() || this.#isOffline || !this.isConnected) continue
-      this.#openIfTooLong(notification.shown)
+      if (notification.actions.length === 0) this.#openIfTooLong(notification.shown)
       const isDone = notification.actions.length === 0 || (await this.#answer(notification))
       notification.readAt = Date.now() + reconnectMs
       if (isDone && this.#tray.get(sequence) === notification) this.#tray.delete(sequence)
