@@ -50,6 +50,9 @@ export const corrections: Correction[] = [
   }),
 
   // Announced by 0.4.0.
+  entry('Different faults of a device are separate alarms', ['0.3.0'], 'chat', {
+    'device input': { '3.output.0.data.alarmKey': '<generated with suffix>' },
+  }),
   entry('Invalid options and unused fields follow the text', ['0.2.0', '0.3.0'], 'programs', {
     'form with other fields': { '2.output.0.body': 'HIGH\nstation: 7\nlevel: +3.2' },
     'priority in form and query': { '2.output.0.body': 'Flood\npriority: low' },
