@@ -1,5 +1,7 @@
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { addChannel, addTalker, chooseAction, chooseAlarm, message, openChannel } from './talk.ts'
+import { addChannel, addTalker, chooseAction, chooseAlarm, endAlarms, message, openChannel } from './talk.ts'
+
+test.afterAll(({ node }) => endAlarms(node))
 
 test('an alarm keeps its terms, and its text does not wait for its files', async ({ browser, node }) => {
   const ana = await addTalker(browser, node, 'Ana Keller')
