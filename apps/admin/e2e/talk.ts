@@ -44,7 +44,10 @@ export async function addChannel(
 /** Archiving a channel cancels its alarms. An open one would cover the owner's screen in later tests on the shared node. */
 export async function endAlarms(node: TestNode): Promise<void> {
   await asOwner(node, async (call) => {
-    for (const id of addedChannels.get(node)?.splice(0) ?? []) await call('channels.archive', { id })
+    for (const id of addedChannels.get(node)?.splice(0) ?? [])
+      await call('channels.archive', { id }).catch((error: Error) => {
+        if (!error.message.includes('already archived')) throw error
+      })
   })
 }
 
