@@ -165,6 +165,16 @@ test('a storm rings and renders a few times, and keeps every alarm', async () =>
   expect(renders).toBeLessThan(200)
 })
 
+test('a new alarm rings within 16 s, however long a storm has lasted', () => {
+  const { emit, rings } = tab()
+  for (let seq = 1; seq <= 120; seq++) {
+    emit('alarm', { alarm: view(seq) })
+    vi.advanceTimersByTime(1_000)
+  }
+  // At 0, 4 and 12 s, and then every 16 s.
+  expect(rings).toHaveLength(9)
+})
+
 test('all pages are loaded, and again if an alarm closed between them', async () => {
   const { emit, connect, respond, requests, waiting } = tab()
   emit('alarm', { alarm: view(2) })

@@ -2,7 +2,7 @@ import type { Alarm } from './alarm.ts'
 
 export const silenceMs = 60_000
 /** New alarms within the gap share 1 ring at its end. The gap doubles while they keep arriving. */
-const gap = { minMs: 4_000, maxMs: 32_000 }
+const gap = { minMs: 4_000, maxMs: 16_000 }
 
 interface RingerOptions {
   /** Strictest first. */
