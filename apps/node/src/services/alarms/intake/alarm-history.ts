@@ -13,6 +13,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { seqOf } from '../../../state/keys.ts'
 import {
   alarmKeyOf,
+  followsGap,
   hashOf,
   hasOwnState,
   laneOf,
@@ -112,7 +113,7 @@ export class AlarmHistory implements History {
     const isRepeat =
       latest?.isRecent &&
       latest.fingerprint === fingerprint &&
-      (alarm.run !== 'begins' ||
+      (!followsGap(alarm) ||
         (latest.at >= alarm.at - historyLimits.skewMs && !this.#isClaimed(stream, latest)))
     const repeated = copied ?? (isRepeat ? latest : undefined)
     const previous = (entries.at(-1)?.seq ?? 0).toString(36).padStart(7, '0')

@@ -78,6 +78,28 @@ test.each([false, true])(
   },
 )
 
+const [filter, leak] = ['<12>1 - panel plc - - - Filter change due', '<10>1 - panel plc - - - Ammonia leak']
+const cycle = [filter, leak]
+
+test.each([
+  // The second round is in doubt: each text may have been the recovery from the other.
+  ['2 standing faults', 'normal', [cycle, 30, cycle, 30, cycle, 31, cycle], [0, 1, 2, 3, 2, 3, 2, 3]],
+  ['a return out of turn', 'normal', [cycle, 30, cycle, 30, cycle, 90, cycle], [0, 1, 2, 3, 2, 3, 6, 7]],
+  ['a notice between repeats', 'normal', [[leak], 90, [leak], 45, [running], 45, [leak]], [0, 0, 0]],
+  ['regular recoveries', 'normal', [[tripped], 90, [running, tripped], 90, [running, tripped]], [0, 1, 2]],
+  ['recoveries below the rule', 'high', [cycle, 30, cycle, 30, cycle], [0, 1, 0, 3, 0, 5]],
+])('a steady interval tells repeats from returns: %s', async (_name, minPriority, steps, expected) => {
+  for (const isEdge of [false, true]) {
+    const { facility, groups } = withRule()
+    facility.rule.minPriority = minPriority
+    const node = facility.start({ isEdge })
+    for (const step of steps)
+      if (Array.isArray(step)) await syslog(node, ...step)
+      else facility.clock.advance(step * 1000)
+    expect(groups('occurrence')).toEqual(expected)
+  }
+})
+
 test('2 nodes agree on occurrences', async () => {
   const { facility, groups } = withRule()
   const nodes = [facility.start({ no: 1 }), facility.start({ no: 2 })]

@@ -1,5 +1,6 @@
 import type { MessagePost } from '@holdfast/api/contract/messages'
 import { priorities } from '@holdfast/api/contract/names'
+import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import type { AlarmSource } from '../../../state/alarms/alarm.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
@@ -16,6 +17,14 @@ export interface RuleContext {
 
 export type RuleFields = Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear' | 'priority'>
 
+export const asksForAck = (
+  rule: DeviceRule | null,
+  { kind, priority }: Pick<Received, 'kind' | 'priority'>,
+): boolean =>
+  rule !== null &&
+  (kind === 'fault' || kind === 'condition') &&
+  priorities.indexOf(priority) >= priorities.indexOf(rule.minPriority)
+
 /** The message fields that the program's alarm rule adds. */
 export function ruleFields(
   { directory, liveAlarms }: RuleContext,
@@ -27,11 +36,7 @@ export function ruleFields(
   if (rule === null) return {}
   if (alarm.kind === 'all-clear')
     return { priority: 'normal', ...(!isOutdated && { alarmKey: alarm.key, allClear: true }) }
-  if (
-    alarm.kind === 'attachments' ||
-    priorities.indexOf(alarm.priority) < priorities.indexOf(rule.minPriority)
-  )
-    return {}
+  if (!asksForAck(rule, alarm)) return {}
   const terms = { ack: rule.ack, priority: 'urgent' } as const
   // An older node's all-clear would not close an extended key.
   if (!coreSupports(directory, 'alarmLifecycle')) return { ...terms, alarmKey: alarm.key }
@@ -40,6 +45,8 @@ export function ruleFields(
   const latest = liveAlarms.overlay.latestWithKey({ channelNo, senderNo: alarm.program.no }, alarmKey)
   const isFlapping = latest?.closed === null && latest.taken === null && latest.grouped >= flappingMessages
   const isSame =
-    (alarm.run === 'continues' && previous?.isUninterrupted) || (previous?.isRecent && isFlapping)
+    alarm.run === 'periodic' ||
+    (alarm.run === 'continues' && previous?.isUninterrupted) ||
+    (previous?.isRecent && isFlapping)
   return { ...terms, alarmKey, occurrence: (isSame && previous?.occurrence) || hashOf([newId]).slice(0, 16) }
 }

@@ -77,8 +77,8 @@ export const spooledAlarmSchema = z.object({
   kind: z.enum(['fault', 'condition', 'all-clear', 'attachments']),
   /** Equal for alarms that differ only in numbers, as those of a flood do. */
   subject: z.string(),
-  /** Whether it continues a run of identical input; `unknown` for the first input since the node started. */
-  run: z.enum(['begins', 'continues', 'unknown']),
+  /** Whether it continues a run of identical input: directly, or `periodic` among other input. `unknown`: the first since the node started. */
+  run: z.enum(['begins', 'continues', 'periodic', 'unknown']),
   /** Size of its `Enclosure` on disk; 0: that did not fit. */
   attachmentBytes: z.number().optional(),
   /** IDs of the channels that have it already. */
@@ -115,10 +115,13 @@ export const laneOf = ({ programId, address, protocol, device, kind }: SpooledAl
 export const hasOwnState = ({ protocol, kind }: Pick<SpooledAlarm, 'protocol' | 'kind'>): boolean =>
   protocol === 'mqtt' || kind !== 'fault'
 
+/** Whether other input or a silence preceded it, so that it is posted even if the latest message is identical. */
+export const followsGap = ({ run }: SpooledAlarm): boolean => run === 'begins' || run === 'periodic'
+
 export function receive(
   alarm: Alarm,
   context: Pick<SpooledAlarm, 'address' | 'protocol' | 'programId' | 'at'>,
-  runs: { observe(scope: string, content: string): SpooledAlarm['run'] },
+  observe: (scope: string, content: string, kind: SpooledAlarm['kind']) => SpooledAlarm['run'],
 ): { spooled: SpooledAlarm; enclosure: Enclosure | null } {
   const { priority, to = [], device = '', id, files, condition, topic } = alarm
   const text = cleanText(alarm.text)
@@ -139,7 +142,7 @@ export function receive(
     device: shortName(device),
     fingerprint: hashOf([context.protocol, device, text, priority, id, contents]),
     subject: hashOf([key, priority, kept.replaceAll(/\d+/g, '')]).slice(0, 11),
-    run: runs.observe(scope, content),
+    run: observe(scope, content, kind),
   }
   const isEnclosed = files && (files.length > 0 || Buffer.byteLength(kept) > limits.bodyBytes / 2)
   return { spooled, enclosure: isEnclosed ? { text, files } : null }

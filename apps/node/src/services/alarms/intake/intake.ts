@@ -21,6 +21,7 @@ import type { Budgets } from '../../messaging/budgets/budgets.ts'
 import { Activity } from './activity.ts'
 import { keyOf, type ProtocolName, receive } from './alarm.ts'
 import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
+import { asksForAck } from './alarm-rule.ts'
 import { Drops } from './drops.ts'
 import { InputAlerts } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
@@ -152,15 +153,18 @@ export class Intake implements Part {
       if (entry === undefined) return false
       const { program, token } = entry
       if (token && this.#hasToken(entry)) this.#o.use.used(token)
+      const rule = this.#o.directory.settings.get(`alarms.rule.${program.id}`)
       const context = { ...senderAt(address), programId: program.id, at: this.#o.clock.now() }
-      const { spooled, enclosure } = receive(alarm, context, this.#runs)
+      const { spooled, enclosure } = receive(alarm, context, (scope, content, kind) =>
+        this.#runs.observe(scope, content, asksForAck(rule, { kind, priority: alarm.priority })),
+      )
       this.activity.received(spooled, program.name)
       if (spooled.text !== '') return await this.#dispatcher.add(spooled, enclosure, alarm.awaitsConfirmation)
       drop(address, 'empty', 'the alarm has no text')
       return false
     }
     const endRun: ProtocolIntake['endRun'] = (address, device) =>
-      void this.#runs.observe(keyOf(senderAt(address), device), '')
+      void this.#runs.observe(keyOf(senderAt(address), device), '', false)
     const snmpUserAt: ProtocolIntake['snmpUserAt'] = (address) => {
       const entry = this.#entryAt(address)
       return entry === undefined ? null : this.#o.snmpUsers.of(entry.program.id)

@@ -1,30 +1,84 @@
+/**
+ * Tells a repeat from a fault that returns. Unlike the message history, it also sees input that is never posted.
+ *
+ * A recovery has no recognizable form, so other input between 2 identical reports may mean that the fault has returned. A device that
+ * repeats standing faults is recognized by its timer instead: their reports keep their interval.
+ */
 import type { Clock } from '../../../platform/clock.ts'
 import type { SpooledAlarm } from './alarm.ts'
 
 export const runLimits = {
   /** An identical alarm after this much silence is a new occurrence. */
   silenceMs: 5 * 60_000,
-  /** Devices, topics and conditions that are remembered. */
+  /** Devices, topics and conditions that are remembered, and likewise their alarms. */
   scopes: 20_000,
+  /** 2 intervals are equal within this time or this fraction, whichever is more. */
+  jitterMs: 2000,
+  jitterRatio: 0.1,
+  /** Shorter intervals are too close to the jitter to prove that a notice between them was no recovery. */
+  minProofMs: 10_000,
 } as const
 
-/** Tells a repeat from a fault that returns. Unlike the message history, it also sees input that is never posted. */
+type Run = SpooledAlarm['run']
+
+/** Inputs are numbered in the order of their receipt. */
+interface Scope {
+  latestNo: number
+  /** The latest input that was no alarm. */
+  noticeNo: number
+}
+
+interface Report {
+  no: number
+  atMs: number
+  /** Since the previous identical report; infinite for the first. */
+  intervalMs: number
+  /** Whether input that was no alarm lay between them. */
+  followsNotice: boolean
+  run: Run
+}
+
 export class Runs {
   readonly #clock: Pick<Clock, 'monotonic'>
-  readonly #latest = new Map<string, { content: string; atMs: number }>()
+  readonly #scopes = new Map<string, Scope>()
+  /** The latest of each content, by scope and content. */
+  readonly #reports = new Map<string, Report>()
+  #inputs = 0
 
   constructor(clock: Pick<Clock, 'monotonic'>) {
     this.#clock = clock
   }
 
-  /** Records the latest input of a device, topic or condition. */
-  observe(scope: string, content: string): SpooledAlarm['run'] {
-    const previous = this.#latest.get(scope)
-    const atMs = this.#clock.monotonic()
-    this.#latest.delete(scope)
-    this.#latest.set(scope, { content, atMs })
-    if (this.#latest.size > runLimits.scopes) this.#latest.delete(this.#latest.keys().next().value ?? '')
-    if (previous === undefined) return 'unknown'
-    return previous.content === content && atMs - previous.atMs < runLimits.silenceMs ? 'continues' : 'begins'
+  /**
+   * Records the latest input of a device, topic or condition.
+   * @param isAlarm whether it asks for acknowledgement; other input is a notice
+   */
+  observe(scopeKey: string, content: string, isAlarm: boolean): Run {
+    const [no, atMs, key] = [++this.#inputs, this.#clock.monotonic(), `${scopeKey} ${content}`]
+    const [scope, previous] = [this.#scopes.get(scopeKey), this.#reports.get(key)]
+    const intervalMs = atMs - (previous?.atMs ?? -Infinity)
+    const followsNotice = (scope?.noticeNo ?? 0) > (previous?.no ?? 0)
+    let run: Run = scope === undefined ? 'unknown' : 'begins'
+    if (scope !== undefined && previous !== undefined && intervalMs < runLimits.silenceMs) {
+      if (scope.latestNo === previous.no) run = 'continues'
+      else if (isAlarm && isPeriodic(previous, intervalMs, followsNotice)) run = 'periodic'
+    }
+    remember(this.#scopes, scopeKey, { latestNo: no, noticeNo: isAlarm ? (scope?.noticeNo ?? 0) : no })
+    remember(this.#reports, key, { no, atMs, intervalMs, followsNotice, run })
+    return run
   }
+}
+
+/** A notice is the usual form of a recovery, so only a timer that was already proven outlasts one. */
+function isPeriodic(previous: Report, intervalMs: number, followsNotice: boolean): boolean {
+  const { jitterMs, jitterRatio, minProofMs } = runLimits
+  if (Math.abs(intervalMs - previous.intervalMs) > Math.max(jitterMs, intervalMs * jitterRatio)) return false
+  if (!followsNotice && !previous.followsNotice) return true
+  return intervalMs >= minProofMs && (previous.run === 'continues' || previous.run === 'periodic')
+}
+
+function remember<Value>(map: Map<string, Value>, key: string, value: Value): void {
+  map.delete(key)
+  const [oldest = ''] = map.set(key, value).keys()
+  if (map.size > runLimits.scopes) map.delete(oldest)
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../platform/clock.ts'
-import { hashOf, type Received } from './alarm.ts'
+import { followsGap, hashOf, type Received } from './alarm.ts'
 import {
   type Entry,
   type History,
@@ -37,7 +37,7 @@ export class SiteHistory implements History {
     const isOther = isOtherDevice(alarm)
     const latest = posted.findLast((each) => !isOther(each))
     const isRepeat =
-      latest?.fingerprint === originOf(alarm).fingerprint && latest.isRecent && alarm.run !== 'begins'
+      latest?.fingerprint === originOf(alarm).fingerprint && latest.isRecent && !followsGap(alarm)
     return {
       newId: `${alarm.id}.${hashOf([channel]).slice(0, 11)}`,
       previous: previousOf(alarm, posted),
