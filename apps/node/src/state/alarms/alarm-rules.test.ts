@@ -192,9 +192,21 @@ test('a request for help reopens a roll call, and outlasts an edit and an all-cl
     { closed: null, help: [{ personNo: ben }] },
     { closed: null },
   ])
-  answer(ben, sent, { answer: 'safe', shown: edit.ref.id })
-  expect([alarm(sent).closed.reason, alarm(call).closed.reason]).toEqual(['all-clear', 'all-clear'])
-  expect(answer(ben, sent, { answer: 'help' }).code).toBe('conflict')
+  for (const by of [olga, ben]) answer(by, sent, { answer: 'safe', shown: edit.ref.id })
+  expect([alarm(sent).closed.reason, alarm(call).closed.reason]).toEqual(['acknowledged', 'all-clear'])
+})
+
+test("a program's all-clear leaves a roll call open for the missing people, and a person's ends it", () => {
+  const { send, alarm, answer, clear } = facility()
+  const sent = send('Evacuate', { ack: rollCall })
+  const { at } = clear()
+  answer(ben, sent, { answer: 'safe' })
+  expect(alarm(sent)).toMatchObject({ closed: null, clearedAt: at })
+  answer(olga, sent, { answer: 'safe' })
+  expect(stateOf(alarm(sent))).toBe('ended')
+  const drill = send('Drill', { ack: rollCall }, olga)
+  send('Over', { ack: undefined, allClear: true }, olga)
+  expect(alarm(drill).closed.reason).toBe('all-clear')
 })
 
 test("a roll call's escalation outlasts the first answer, and taking it reports nobody as safe", () => {

@@ -161,15 +161,20 @@ class AlarmRules implements Rules {
     for (const alarm of alarmKey === undefined ? [] : this.#store.unclearedWithKey(message, alarmKey)) {
       // An all-clear that was queued at a site says nothing about a later report.
       if (alarm.isMixed || at < (alarm.reportedAt ?? 0)) continue
-      const closes = transitionsOf(alarm).allClear === 'close' && alarm.help.length === 0
+      const closes = transitionsOf(alarm).allClear === 'close' && this.#endsAtAllClear(alarm)
       this.#store.update({ ...alarm, clearedAt: at }, closes ? 'changed' : 'cleared')
       if (closes) this.close(alarm.id, 'all-clear', at, senderNo)
     }
   }
 
+  /** A detector's reset does not account for missing people, so only a person's all-clear ends a roll call. */
+  #endsAtAllClear({ ack, help, senderNo }: Alarm): boolean {
+    return help.length === 0 && (!ack.rollCall || this.#directory.peopleByNo.get(senderNo)?.kind === 'person')
+  }
+
   #answer(alarm: Alarm, acknowledgement: Acknowledgement, isRecipient: boolean): void {
     const store = this.#store
-    const { id, ack, help } = alarm
+    const { id, ack } = alarm
     const { personNo, at } = acknowledgement
     const isFirst = isEarliest(alarm, acknowledgement)
     if (isRecipient && (isFirst || !store.hasAcknowledged(id, personNo)))
@@ -182,7 +187,8 @@ class AlarmRules implements Rules {
       store.update({ ...alarm, closed, taken: isFirst ? { personNo, at } : alarm.taken }, 'taken')
     if (settles && (ack.from === 'any' || this.#isComplete(alarm)))
       this.close(id, 'acknowledged', at, personNo)
-    else if (alarm.clearedAt !== null && help.length === 0) this.close(id, 'all-clear', at, alarm.senderNo)
+    else if (alarm.clearedAt !== null && this.#endsAtAllClear(alarm))
+      this.close(id, 'all-clear', at, alarm.senderNo)
     this.#reconcile(id, at, personNo)
   }
 
