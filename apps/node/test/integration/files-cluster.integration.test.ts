@@ -218,3 +218,25 @@ test('when too few nodes have room for a file, its sender learns why within a mi
   for (const folder of folders) mkdirSync(folder, { mode: 0o700 })
   expect(await client.say(channel, 'the pump', { id, files: [file] })).toMatchObject({ id })
 })
+
+test('an alarm reaches the other nodes while its file cannot be replicated, and is confirmed afterwards', async () => {
+  const { owner } = cluster.first
+  const channel = await newChannel()
+  const [sender, reader] = [await cluster.first.connect(owner), await cluster.nodes[1].connect(owner)]
+  const folders = cluster.nodes.slice(1).map(({ dataDir }) => join(dataDir, 'uploads'))
+  const id = nextId()
+  const volumes = folders.map((folder) => new Volume(folder, 4))
+  try {
+    for (const volume of volumes) volume.fill(0)
+    const file = await upload(cluster.first, owner, content, photo)
+    const ack = { withinMs: minutes(10), from: 'any' }
+    sender.send({ t: 'send', channel, id, body: 'Pump 3 is on fire', files: [file], ack })
+    await eventually('the alarm arrives', () => reader.all('entry').some((entry) => entry.id === id))
+    expect((await ask(cluster.nodes[1], owner, `/files/${file}`))?.body.equals(content)).toBe(true)
+    expect(sender.all('ack')).toEqual([])
+  } finally {
+    for (const volume of volumes) volume[Symbol.dispose]()
+  }
+  for (const folder of folders) mkdirSync(folder, { mode: 0o700, recursive: true })
+  await eventually('the sender is confirmed', () => sender.all('ack').some((frame) => frame.id === id))
+})

@@ -48,7 +48,7 @@ export async function spread({ takers, needed, isWanted, now, pause }: SpreadOpt
   const why = [...hindrances].map(([name, hindrance]) => `${name} ${hindrance}`).toSorted()
   throw new HoldfastError(
     'no-quorum',
-    `The files of this message could not be replicated to enough nodes${why.length > 0 ? `: ${why.join(', ')}` : ''}. Tell an administrator. The message can be sent once more nodes can store its files.`,
+    `The files of this message could not be replicated to enough nodes${why.length > 0 ? `: ${why.join(', ')}` : ''}. Tell an administrator. The message can be confirmed once more nodes can store its files.`,
   )
 }
 

@@ -1,3 +1,4 @@
+import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
 import { limits } from '@holdfast/api/contract/limits'
@@ -49,6 +50,7 @@ import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { MarkCollector } from './mark-collector.ts'
 import { type Target, withMessageData } from './message-data.ts'
+import { storeWithFiles } from './store-with-files.ts'
 
 /** A participant, for as long as their connection lasts; each protocol keeps its own. */
 export interface Participant {
@@ -187,16 +189,16 @@ export class Conversations {
     }
     if (!this.isAdmitted(by, operation, settled)) return
     const startedAt = clock.monotonic()
-    const propose = () =>
+    const propose = (done: Settled) =>
       this.propose(by, operation, (error, stored, at) => {
         if (error === null && !by.closed && !stored.pending) {
           metrics.messageStored(clock.monotonic() - startedAt)
           this.readOwn(by, operation.channelNo, stored.seq)
         }
-        settled(error, stored, at)
+        done(error, stored, at)
       })
-    if (files === undefined) propose()
-    else void this.afterSpread(files, propose, settled)
+    if (files === undefined) propose(settled)
+    else void this.proposeWithFiles(files, isTimeCritical(message), propose, settled)
   }
 
   /**
@@ -327,14 +329,23 @@ export class Conversations {
   }
 
   /** Messages of the same connection that carry no files do not wait for this one. */
-  private async afterSpread(files: readonly string[], propose: () => void, settled: Settled): Promise<void> {
-    try {
-      await this.options.spread(files)
-      propose()
-    } catch (error) {
-      if (!(error instanceof HoldfastError)) throw error
-      settled(error, { seq: 0 }, 0)
-    }
+  private async proposeWithFiles(
+    files: readonly string[],
+    isTimeCritical: boolean,
+    propose: (done: Settled) => void,
+    settled: Settled,
+  ): Promise<void> {
+    const store = () =>
+      new Promise<[Stored, number]>((resolve, reject) =>
+        propose((error, stored, at) => (error === null ? resolve([stored, at]) : reject(error))),
+      )
+    await storeWithFiles({ isTimeCritical, replicated: this.options.spread(files), store }).then(
+      (result) => settled(null, ...result),
+      (error: unknown) => {
+        if (!(error instanceof HoldfastError)) throw error
+        settled(error, { seq: 0 }, 0)
+      },
+    )
   }
 
   /** Where and when the operation with this id was stored in the channel; null when it was not. */
