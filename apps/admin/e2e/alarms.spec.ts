@@ -58,11 +58,12 @@ test('an alarm for everyone rings until it is acknowledged, and its sender follo
   await expect(row('Ingrid')).toContainText(/Read.*Chat open/)
   await expect(row('Maximiliane')).toContainText(/Not received.*Cannot be rung/)
   const tones = await playedTones(page)
-  // A ring within 3 s of the previous one is silent.
-  await expect(async () => {
-    await panel.getByRole('button', { name: 'Remind' }).click()
-    await expect.poll(() => playedTones(page), { timeout: 3_000 }).toBeGreaterThan(tones)
-  }).toPass()
+  const remind = () => panel.getByRole('button', { name: 'Remind', exact: true }).click()
+  await remind()
+  await expect(panel.getByRole('button', { name: 'Reminder sent' })).toBeVisible()
+  // A ring within 3 s of the previous one is silent, so only the second reminder is certain to sound.
+  await remind()
+  await expect.poll(() => playedTones(page)).toBeGreaterThan(tones)
 
   await page.goto(`${node.url}/account`)
   await expect(banner(page)).toContainText('Evacuate berth 4')

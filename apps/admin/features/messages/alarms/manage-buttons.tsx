@@ -2,6 +2,7 @@
 import { targetFields } from '@holdfast/api/client/queued'
 import { t } from '@lingui/core/macro'
 import { useMutation } from '@tanstack/react-query'
+import { useEffect } from 'react'
 import { useToasts } from '../../../components/toasts.tsx'
 import { failureOf } from '../../../lib/errors.ts'
 import { Confirm } from '../ui/confirm.tsx'
@@ -10,6 +11,9 @@ import { useMessaging } from '../use-messaging.tsx'
 import { AlarmText } from './alarm-card.tsx'
 import css from './lists.module.css'
 import type { Alarm } from './store/alarm.ts'
+
+/** The button confirms a reminder itself, because a toast would cover it. The node rings at most 1 reminder in this time. */
+const confirmationMs = 5_000
 
 /** Remind and Cancel alarm, for the sender and managers of an open alarm. */
 export function ManageButtons({ alarm }: { alarm: Alarm }) {
@@ -23,9 +27,15 @@ export function ManageButtons({ alarm }: { alarm: Alarm }) {
     )
   const remind = useMutation({
     mutationFn: () => perform('remind', alarm),
-    onSuccess: () => toasts.info(t`Reminder sent`, t`It rings the recipients who have not acknowledged.`),
     onError: onFailure,
   })
+  const { isSuccess: isSent, reset } = remind
+  useEffect(() => {
+    if (!isSent) return
+    const timer = setTimeout(reset, confirmationMs)
+    return () => clearTimeout(timer)
+  }, [isSent, reset])
+  const isBusy = remind.isPending || isSent
   if (!alarm.canManage || alarm.closed !== null) return null
   const cancel = () =>
     showDialog((close) => (
@@ -47,10 +57,11 @@ export function ManageButtons({ alarm }: { alarm: Alarm }) {
     <>
       <button
         type="button"
-        aria-disabled={remind.isPending}
-        onClick={() => remind.isPending || remind.mutate()}
+        aria-live="polite"
+        aria-disabled={isBusy}
+        onClick={() => isBusy || remind.mutate()}
       >
-        {t`Remind`}
+        {isSent ? t`Reminder sent` : t`Remind`}
       </button>
       <button type="button" onClick={cancel}>
         {t`Cancel alarm`}
