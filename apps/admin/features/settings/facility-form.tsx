@@ -12,6 +12,7 @@ import { useToasts } from '../../components/toasts.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { RetentionField } from '../channels/retention-field.tsx'
 import { FactorRulesField } from './factor-rules-field.tsx'
+import { PagerTextFields } from './pager-text-fields.tsx'
 
 const schema = settingsUpdate.required()
 
@@ -113,11 +114,7 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
           label={t`Store messages in browsers`}
           description={t`The chat opens without a connection, and unsent messages survive closing the tab. Turn this off for shared computers: each browser then deletes its stored messages when it next connects.`}
         />
-        <CheckboxField
-          field={form.field('pagerText')}
-          label={t`Show message text on pagers`}
-          description={t`The ntfy app stores notifications and can show them on the lock screen. If this is off, pagers still ring, but users read the message in the chat.`}
-        />
+        <PagerTextFields text={form.field('pagerText')} ackWithoutText={form.field('pagerAckWithoutText')} />
         <NumberField
           field={form.field('serviceBudget')}
           label={t`Rate limit for programs`}

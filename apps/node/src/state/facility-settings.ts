@@ -16,6 +16,8 @@ export const defaultPolicy = {
   factorGraceDays: 14,
   browserStorage: true,
   pagerText: true,
+  // Scripts that turn off only `pagerText` expect the button, as in 0.3.0.
+  pagerAckWithoutText: true,
   serviceBudget: 20,
   allowedOrigins: '',
   largestFileMb: limits.fileBytes / 1024 ** 2,

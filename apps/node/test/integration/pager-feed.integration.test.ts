@@ -232,12 +232,32 @@ test('a test rings, a fifth stream replaces the oldest, and the policy leaves th
   await person.api.pagers.test.mutate({ id: pager.id })
   await live!.until(({ title }) => title === 'Test alarm')
 
-  await setPagerText(node, false)
+  await setPolicy(node, { pagerText: false })
   await post('Secret', { ack })
   await live!.until(({ title }) => title === 'Reminder: Alarm')
   expect(JSON.stringify([live!.events, await phone.poll()])).not.toMatch(/Secret|olga|#channel/i)
   expect(live!.rings.at(-1)?.actions).toHaveLength(1)
-  await setPagerText(node, true)
+  await setPolicy(node, { pagerAckWithoutText: false })
+  await live!.until(({ title, actions }) => title === 'Reminder: Alarm' && actions === undefined)
+  await setPolicy(node, { pagerText: true, pagerAckWithoutText: true })
+})
+
+test("an all-clear's own text replaces its alarm", async () => {
+  const { post, phone } = await setUp()
+  const live = await phone.stream()
+  for (const [ppm, instruction] of [
+    [40, 'stay out of hall 2'],
+    [55, 'air hall 2 for 10 min'],
+  ]) {
+    await post(`Gas at ${ppm} ppm`, { ack, alarmKey: 'gas\nhall 2' })
+    await live.until(`Gas at ${ppm} ppm`)
+    await post(`Valve closed, but ${instruction}`, { alarmKey: 'gas', allClear: true })
+    expect(await live.until(({ message }) => message?.includes(instruction))).toMatchObject({
+      title: 'All clear',
+      message: `Valve closed, but ${instruction}\nAlarm: Gas at ${ppm} ppm\nTap to stop the sound.`,
+      priority: 2,
+    })
+  }
 })
 
 test("a site rings during an outage, only once, and resumes with the core's older messages", async () => {
@@ -298,7 +318,7 @@ test('an alarm that ended during an outage does not wake a pager at the site aft
   expect([ended.priority, ended.actions, open.priority]).toEqual([2, undefined, 5])
 })
 
-async function setPagerText({ owner }: TestNode, pagerText: boolean): Promise<void> {
+async function setPolicy({ owner }: TestNode, policy: object): Promise<void> {
   const { version } = await owner.api.settings.get.query()
-  await owner.api.settings.update.mutate({ version, pagerText })
+  await owner.api.settings.update.mutate({ version, ...policy })
 }

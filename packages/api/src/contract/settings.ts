@@ -47,6 +47,8 @@ export const settingsUpdate = z.object({
   browserStorage: z.boolean().optional(),
   /** Whether notifications on pagers contain the message's text. */
   pagerText: z.boolean().optional(),
+  /** Whether an alarm keeps its buttons on pagers while `pagerText` is off. */
+  pagerAckWithoutText: z.boolean().optional(),
   /** How many times the budget of a person an account of a service has. */
   serviceBudget: z.int().min(1).max(1000).optional(),
   /** Pages of other servers that may come in with a token. */

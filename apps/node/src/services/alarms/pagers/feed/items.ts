@@ -98,6 +98,8 @@ export class Items {
     const isRollCall = alarm.ack.rollCall === true && alarm.ack.from === 'all'
     const kind = isRollCall ? 'Roll call' : 'Alarm'
     const message = this.#hasText() ? text.trim() : ''
+    const hasButtons =
+      text.trim() !== '' && (this.#hasText() || facilitySettings(this.#directory).pagerAckWithoutText)
     return {
       title: this.#hasText()
         ? `${kind} from ${this.#source(ref)}, deadline ${formatDeadline(alarm.ack.withinMs)}`
@@ -105,7 +107,7 @@ export class Items {
       message: message || withoutText,
       priority: priorityOf(priorities[alarm.priority], true),
       path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq),
-      ...(text.trim() !== '' && { alarm: { ...ref, shown: revisionOf(alarm), isRollCall } }),
+      ...(hasButtons && { alarm: { ...ref, shown: revisionOf(alarm), isRollCall } }),
     }
   }
 

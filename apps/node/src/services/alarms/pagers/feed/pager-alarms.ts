@@ -9,6 +9,7 @@ import type { Directory } from '../../../../state/directory.ts'
 import { coreSupports } from '../../../../state/feature-gates.ts'
 import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
+import { AllClears } from './all-clears.ts'
 import type { Items } from './items.ts'
 import type { Item } from './notifications.ts'
 import type { Page } from './pages.ts'
@@ -26,6 +27,7 @@ export interface PagerAlarmsOptions {
 }
 
 export class PagerAlarms {
+  readonly allClears: AllClears
   readonly #o: PagerAlarmsOptions
   readonly #items: Items
   readonly #rows: AlarmRows
@@ -35,6 +37,7 @@ export class PagerAlarms {
   constructor(options: PagerAlarmsOptions, items: Items) {
     this.#o = options
     this.#items = items
+    this.allClears = new AllClears(options.directory)
     this.#rows = AlarmRows.of(options.db)
   }
 
@@ -86,7 +89,9 @@ export class PagerAlarms {
     const isHelp = id.startsWith(helpPrefix)
     const alarm = liveAlarms.overlay.get(isHelp ? id.slice(helpPrefix.length) : id)
     if (alarm === undefined) return () => null
-    const text = liveAlarms.open.get(id)?.text ?? alarmText(liveAlarms.overlay.withContent(alarm).content)
+    const ownText = liveAlarms.open.get(id)?.text ?? alarmText(liveAlarms.overlay.withContent(alarm).content)
+    const allClear = this.allClears.textFor(alarm)
+    const text = allClear === '' ? ownText : `${allClear}\nAlarm: ${ownText}`
     const stored = alarm.help.length === 0 ? [] : (this.#rows.get(alarm.id)?.help ?? [])
     const byOutcome = new Map<string, Item>()
     const subject = isHelp ? { ...alarm, priority: priorities.indexOf('urgent') } : alarm

@@ -66,7 +66,8 @@ export function storedPages({ text }: EntriesEffect, channel: ChannelRecord, tar
     .map(pageOf)
 }
 
-export function queuedPages(queue: readonly PendingEffect[], directory: Directory, targets: Targets): Page[] {
+/** The messages and edits among a site's queued operations. */
+export function queuedEntries(queue: readonly PendingEffect[], directory: Directory): Entry[] {
   return queue.flatMap(({ name, channelNo, personNo, clientId, at, body, priority, data, views, target }) => {
     const channel = directory.channelsByNo.get(channelNo)
     const from = directory.peopleByNo.get(personNo)?.id
@@ -78,6 +79,13 @@ export function queuedPages(queue: readonly PendingEffect[], directory: Director
       ...(data && { data }),
       ...(views && { files: views }),
     }
+    return entry
+  })
+}
+
+export function queuedPages(queue: readonly PendingEffect[], directory: Directory, targets: Targets): Page[] {
+  return queuedEntries(queue, directory).flatMap((entry) => {
+    const channel = directory.channels.get(entry.channel) as ChannelRecord
     const rated = withPriority(entry, channel, targets)
     return isPage(rated, channel) ? pageOf(rated) : []
   })
