@@ -6,6 +6,7 @@ import type { Logger } from '../platform/logger.ts'
 import { Metrics } from '../platform/metrics.ts'
 import type { DataFolder } from './data-folder.ts'
 import { Holds } from './holds.ts'
+import { Incidents } from './incidents.ts'
 import { bootId, keptTime } from './kept-time.ts'
 import { NodeValues } from './node-values.ts'
 
@@ -18,6 +19,7 @@ export interface Host {
   /** What this machine's own clock says; nobody else may believe it. */
   machineClock: MachineClock
   alerts: Alerts
+  incidents: Incidents
   metrics: Metrics
   disk: DiskGuard
   /** What this node remembers for itself. */
@@ -40,6 +42,7 @@ export function makeHost(folder: DataFolder, logger: Logger, machineClock: Machi
     clock,
     machineClock,
     alerts,
+    incidents: new Incidents({ alerts, clock, values }),
     metrics,
     disk,
     values,

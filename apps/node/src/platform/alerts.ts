@@ -1,7 +1,7 @@
 import type { Alert } from '@holdfast/api/contract/overview'
 import type { Clock } from './clock.ts'
 
-/** What is wrong now. An alert stays until the part that raised it clears it. */
+/** The open alerts of this process. Each stays until its part clears it. Report a past event through `data/incidents.ts`. */
 export class Alerts {
   private readonly clock: Clock
   private readonly standing = new Map<string, Alert>()
@@ -10,13 +10,16 @@ export class Alerts {
     this.clock = clock
   }
 
-  /** @param code names the condition; raising it again changes its text and keeps its time */
-  raise(level: Alert['level'], code: string, message: string): void {
+  /**
+   * @param code names the condition; raising it again changes its text and keeps its time
+   * @param since of an alert that began before this process
+   */
+  raise(level: Alert['level'], code: string, message: string, since?: number): void {
     this.standing.set(code, {
       level,
       code,
       message,
-      since: this.standing.get(code)?.since ?? this.clock.now(),
+      since: this.standing.get(code)?.since ?? since ?? this.clock.now(),
     })
   }
 
@@ -31,7 +34,7 @@ export class Alerts {
   }
 }
 
-export type Finding = Omit<Alert, 'since'>
+export type Finding = Omit<Alert, 'since'> & { since?: number }
 
 /** The alerts of a periodic check, which reports all of its findings each time. */
 export class AlertSet {
@@ -45,7 +48,7 @@ export class AlertSet {
   replace(findings: readonly Finding[]): void {
     const codes = new Set(findings.map(({ code }) => code))
     for (const code of this.#codes) if (!codes.has(code)) this.#alerts.clear(code)
-    for (const { level, code, message } of findings) this.#alerts.raise(level, code, message)
+    for (const { level, code, message, since } of findings) this.#alerts.raise(level, code, message, since)
     this.#codes = codes
   }
 }

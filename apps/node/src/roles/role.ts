@@ -13,18 +13,19 @@ export class Role {
   }
 
   async start(): Promise<void> {
-    const { log, directory, values } = this.core
+    const { log, directory, values, incidents } = this.core
     log.onCommit((commit) => {
       follow(this.core, commit)
       this.parts.committed(commit)
     })
     await log.start()
     directory.load()
-    await this.parts.start([values.job, ...(log.jobs ?? [])])
+    await this.parts.start([values.job, incidents.job, ...(log.jobs ?? [])])
   }
 
   async stop(): Promise<void> {
     await this.parts.stop()
+    this.core.incidents.flush()
     await this.core.passwords.stop()
     await this.core.log.stop()
     this.core.db.close()

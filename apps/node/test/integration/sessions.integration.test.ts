@@ -440,6 +440,7 @@ test('regression: an owner who lost password and codes gets a new code from root
   await node.startAgain()
   await recover(offline)
   const again = await node.signIn(ownerName, newPassword)
+  expect((await again.api.overview.status.query()).alerts).toMatchObject([{ code: 'owner-code' }])
   const { rows } = await again.api.audit.search.query({ action: 'auth.owner-code-made' })
   expect(rows).toHaveLength(2)
 })

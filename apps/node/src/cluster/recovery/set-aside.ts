@@ -1,11 +1,12 @@
 import type { Authority } from '../../data/authority.ts'
+import { keptFor } from '../../data/incidents.ts'
 import { readLeftMessages, removeLeftMessages } from '../../data/left-messages.ts'
 import { fileSteps } from '../../peer/file-steps.ts'
 import { setAsideRows } from '../../state/apply/set-aside.ts'
 import { systemActor } from '../../state/commands.ts'
 
 /** Gives the messages that this node's former state had, and the present one lacks, back to their senders. */
-export async function setLeftMessagesAside({ folder, proposer, alerts }: Authority): Promise<void> {
+export async function setLeftMessagesAside({ folder, proposer, incidents }: Authority): Promise<void> {
   const left = readLeftMessages(folder.path)
   if (left.length === 0) return
   const node = folder.identity.nodeName
@@ -15,9 +16,10 @@ export async function setLeftMessagesAside({ folder, proposer, alerts }: Authori
       messages: left.slice(from, from + setAsideRows),
     })
   await removeLeftMessages(folder.path, fileSteps)
-  alerts.raise(
-    'warning',
-    'set-aside',
-    `${left.length} messages that ${node} had acknowledged are undelivered, because the facility continued without them. Their senders are asked whether to post them again.`,
-  )
+  incidents.report({
+    level: 'warning',
+    code: 'set-aside',
+    message: `${left.length} messages that ${node} had acknowledged are undelivered, because the facility continued without them. Their senders are asked whether to post them again.`,
+    keepMs: keptFor.week,
+  })
 }

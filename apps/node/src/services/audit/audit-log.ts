@@ -1,5 +1,6 @@
 import type { Authority } from '../../data/authority.ts'
 import type { Listeners } from '../../data/changes.ts'
+import { keptFor } from '../../data/incidents.ts'
 import type { Part } from '../../data/part.ts'
 import type { Standing } from '../../data/standing.ts'
 import type { JobRunner } from '../../platform/jobs/job-runner.ts'
@@ -49,7 +50,7 @@ export class AuditLog implements Part {
       reader: this.#reader,
       proposer,
       log: core.log,
-      alerts: core.alerts,
+      incidents: core.incidents,
       folder: folder.auditFolder,
       database: folder.clusterFile,
       key: { node: folder.identity.nodeId, file: auditKeyFile(folder.path) },
@@ -81,14 +82,15 @@ export class AuditLog implements Part {
 
   /** Files that lacked events were cut by a crash, which leaves a few, or by somebody, who has to be asked about it. */
   #restored(lacked: { fromSeq: number; events: number }): void {
-    const { proposer, alerts, logger, folder } = this.#core
+    const { proposer, incidents, logger, folder } = this.#core
     // A state that was just taken from another node brings its whole history.
     if (lacked.events > crashEvents && !folder.installation.installed)
-      alerts.raise(
-        'warning',
-        'audit-restored',
-        `${lacked.events} events were missing from the audit files, starting at event ${lacked.fromSeq}, and were restored from the database. Find out who removed them.`,
-      )
+      incidents.report({
+        level: 'warning',
+        code: 'audit-restored',
+        message: `${lacked.events} events were missing from the audit files, starting at event ${lacked.fromSeq}, and were restored from the database. Find out who removed them.`,
+        keepMs: keptFor.week,
+      })
     proposer
       .propose('audit.used', systemActor, { action: 'audit.restored', detail: lacked })
       .catch((error: Error) => logger.warn({ err: error }, 'the repair of the audit files was not recorded'))

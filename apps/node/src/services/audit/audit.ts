@@ -12,9 +12,9 @@ import type {
 import type { Caller, Page } from '@holdfast/api/contract/calls'
 import { isReversed, reversedRangeText } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { type Incidents, keptFor } from '../../data/incidents.ts'
 import type { Log } from '../../log/log.ts'
 import type { Proposer } from '../../log/proposer.ts'
-import type { Alerts } from '../../platform/alerts.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { AuditReader } from './audit-reader.ts'
 import type { AuditCheckpoints } from './checkpoints.ts'
@@ -27,7 +27,7 @@ export class AuditService {
   private readonly reader: AuditReader
   private readonly proposer: Proposer
   private readonly log: Pick<Log, 'readIndex'>
-  private readonly alerts: Alerts
+  private readonly incidents: Pick<Incidents, 'report'>
   private readonly folder: string
   private readonly database: string
   private readonly key: OwnKey
@@ -38,7 +38,7 @@ export class AuditService {
     reader: AuditReader
     proposer: Proposer
     log: Pick<Log, 'readIndex'>
-    alerts: Alerts
+    incidents: Pick<Incidents, 'report'>
     folder: string
     database: string
     key: OwnKey
@@ -48,7 +48,7 @@ export class AuditService {
     this.reader = options.reader
     this.proposer = options.proposer
     this.log = options.log
-    this.alerts = options.alerts
+    this.incidents = options.incidents
     this.folder = options.folder
     this.database = options.database
     this.key = options.key
@@ -91,11 +91,12 @@ export class AuditService {
       },
     })
     if (differsFrom !== undefined)
-      this.alerts.raise(
-        'alert',
-        'checkpoint-differs',
-        `The audit log does not match the checkpoint signed at event ${differsFrom}. Either a snapshot, data folder or backup was restored and later messages are lost, or someone rewrote the log. Investigate the cause.`,
-      )
+      this.incidents.report({
+        level: 'alert',
+        code: 'checkpoint-differs',
+        message: `The audit log does not match the checkpoint signed at event ${differsFrom}. Either a snapshot, data folder or backup was restored and later messages are lost, or someone rewrote the log. Investigate the cause.`,
+        keepMs: keptFor.day,
+      })
     return verdict
   }
 

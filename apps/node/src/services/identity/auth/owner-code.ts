@@ -5,15 +5,16 @@ import type { OwnerCodeInput } from '@holdfast/api/contract/local'
 import { findByName } from '@holdfast/api/contract/name-text'
 import type { Services } from '@holdfast/api/contract/services'
 import type { Authority } from '../../../data/authority.ts'
+import { keptFor } from '../../../data/incidents.ts'
 import { systemActor } from '../../../state/commands.ts'
 import { notRoot, takeProof } from '../../../trust/local-proof.ts'
 import { newRecoveryCodes } from '../../../trust/recovery-codes.ts'
 
-type Core = Pick<Authority, 'folder' | 'directory' | 'proposer' | 'alerts' | 'logger'>
+type Core = Pick<Authority, 'folder' | 'directory' | 'proposer' | 'incidents' | 'logger'>
 
 /** @throws HoldfastError `not-found` with the names that there are */
 export async function newOwnerCode(core: Core, name?: string): Promise<{ owner: string; code: string }> {
-  const { directory, proposer, folder, alerts, logger } = core
+  const { directory, proposer, folder, incidents, logger } = core
   const owners = [...directory.people.values()].filter(
     ({ role, status }) => role === 'owner' && status === 'active',
   )
@@ -35,11 +36,12 @@ export async function newOwnerCode(core: Core, name?: string): Promise<{ owner: 
     codeHashes: [code.hash],
   })
   const message = `Someone with access to the machine of ${nodeName} created a new recovery code for the owner ${owner.name}.`
-  alerts.raise(
-    'warning',
-    'owner-code',
-    `${message} If this is unexpected, check who can access that machine.`,
-  )
+  incidents.report({
+    level: 'warning',
+    code: 'owner-code',
+    message: `${message} If this is unexpected, check who can access that machine.`,
+    keepMs: keptFor.week,
+  })
   logger.warn({ owner: owner.name }, message)
   return { owner: owner.name, code: code.code }
 }

@@ -1,9 +1,11 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { Incidents, keptFor } from '../../../data/incidents.ts'
+import { testValues } from '../../../data/node-values-fixture.ts'
 import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { maxRejections, Outgoing, type OutgoingOptions, pollMs } from './outgoing.ts'
-import { skippedAlertMs, stuckAfterMs, WebhookAlerts } from './webhook-alerts.ts'
+import { stuckAfterMs, WebhookAlerts } from './webhook-alerts.ts'
 
 /** A webhook with 2 waiting messages. Its receiver gives `answers` in order (0: no connection), and then 200. */
 function webhook(answers: number[], { leads = true, imported = '' } = {}) {
@@ -28,33 +30,51 @@ function webhook(answers: number[], { leads = true, imported = '' } = {}) {
     ...{ channel, floor: 1, head: start + 2, more: false },
     text: JSON.stringify(entries.filter(({ seq }) => seq > after)).slice(1, -1),
   })
-  const outgoing = new Outgoing(
-    {
-      ...{ directory, clock, alerts, jobRunner, conversations: { page }, leads: () => state.leads },
-      marks: { mark: (_channel, _person, delivered) => void Object.assign(state, { delivered }) },
-      views: { mark: () => ({ delivered: state.delivered, read: 0 }) },
-      folder: { trust: { authority: { certificate: '' } } } as OutgoingOptions['folder'],
-      logger: createLogger({ level: 'silent' }),
-    },
-    () => ({
-      close: () => {},
-      post: async ({ body }) => {
-        const status = answers.shift() ?? 200
-        if (status === 0) throw new Error('connection refused')
-        if (status === 200) state.taken.push(JSON.parse(body).text)
-        return status
+  const values = testValues(clock)
+  const startProcess = () => {
+    const incidents = new Incidents({ alerts, clock, values })
+    const outgoing = new Outgoing(
+      {
+        ...{ directory, clock, alerts, incidents, values, jobRunner },
+        ...{ conversations: { page }, leads: () => state.leads },
+        marks: { mark: (_channel, _person, delivered) => void Object.assign(state, { delivered }) },
+        views: { mark: () => ({ delivered: state.delivered, read: 0 }) },
+        folder: { trust: { authority: { certificate: '' } } } as OutgoingOptions['folder'],
+        logger: createLogger({ level: 'silent' }),
       },
-    }),
-  )
-  onTestFinished(() => {
-    outgoing.stop()
+      () => ({
+        close: () => {},
+        post: async ({ body }) => {
+          const status = answers.shift() ?? 200
+          if (status === 0) throw new Error('connection refused')
+          if (status === 200) state.taken.push(JSON.parse(body).text)
+          return status
+        },
+      }),
+    )
+    const jobs = [incidents.job, ...outgoing.jobs]
+    outgoing.start()
+    jobRunner.start(jobs)
+    return async () => {
+      outgoing.stop()
+      await jobRunner.stop(jobs)
+      for (const { code } of alerts.list()) alerts.clear(code)
+    }
+  }
+  let stop = startProcess()
+  onTestFinished(async () => {
+    await stop()
     machine[Symbol.dispose]()
   })
-  outgoing.start()
-  jobRunner.start(outgoing.jobs)
   return {
     state,
     pass: (ms: number) => clock.advance(ms),
+    restart: async (whileDown = () => {}) => {
+      await stop()
+      whileDown()
+      stop = startProcess()
+      await clock.advance(pollMs)
+    },
     jobRunner,
     machine,
     id,
@@ -90,12 +110,13 @@ test('an imported message is not sent', async () => {
   expect(state.taken).toEqual(['two'])
 })
 
-test('a message that is rejected again and again is skipped, with an alert', async () => {
-  const { state, pass, alerts } = webhook(times(maxRejections + 1, 422))
+test('a message that is rejected again and again is skipped, with an alert that survives a restart', async () => {
+  const { state, pass, alerts, restart } = webhook(times(maxRejections + 1, 422))
   await pass(hourMs)
+  await restart()
   expect(state.taken).toEqual(['two'])
   expect(alerts()).toEqual([expect.stringMatching(/^webhook-skipped: .*pager, message \d+ .* answered 422/)])
-  await pass(skippedAlertMs)
+  await pass(keptFor.day)
   expect(alerts()).toEqual([])
 })
 
@@ -124,7 +145,7 @@ test('a follower reports the stall, and sends the backlog after a failover witho
 })
 
 test('a suspended or removed webhook is an alert, until it is repaired or revoked', async () => {
-  const { pass, alerts, machine, id } = webhook([])
+  const { pass, alerts, machine, id, restart } = webhook([])
   const after = async (command: string, payload: object) => {
     machine.control(command, payload)
     await pass(pollMs)
@@ -135,6 +156,8 @@ test('a suspended or removed webhook is an alert, until it is repaired or revoke
   expect(await after('person.resume', { id })).toBe('')
   expect(await after('channel.removeMembers', membership(1))).toContain('in no channel')
   expect(await after('channel.addMembers', membership(2))).toContain('removed from 1 of its channels')
+  await restart()
+  expect(alerts().join()).toContain('removed from 1 of its channels')
   expect(await after('token.revoke', { program: id })).toBe('')
 })
 
@@ -148,6 +171,22 @@ test.each([
   channel.floor = channel.head + 1
   await pass(pollMs)
   expect(alerts().join().includes('webhook-backlog-lost:pager')).toBe(isLost)
+})
+
+test('a backlog that is deleted while the node is down is an alert, although the receiver is back', async () => {
+  const answers = times(100, 503)
+  const { pass, alerts, machine, id, restart } = webhook(answers)
+  await pass(pollMs)
+  await restart(() => {
+    const channel = machine.machine.directory.channels.get(idOf('c', 1))!
+    channel.floor = channel.head
+    answers.length = 0
+  })
+  await restart()
+  expect(alerts()).toEqual([expect.stringMatching(/^webhook-backlog-lost:pager/)])
+  machine.control('token.revoke', { program: id })
+  await pass(pollMs)
+  expect(alerts()).toEqual([])
 })
 
 test('an open alert does not hide a second stuck webhook', async () => {

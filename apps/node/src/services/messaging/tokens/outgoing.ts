@@ -7,6 +7,8 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Listeners } from '../../../data/changes.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
+import { type Incidents, keptFor } from '../../../data/incidents.ts'
+import type { NodeValues } from '../../../data/node-values.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -44,6 +46,8 @@ export interface OutgoingOptions {
   folder: Pick<DataFolder, 'trust'>
   clock: Clock
   alerts: Pick<Alerts, 'raise' | 'clear'>
+  incidents: Pick<Incidents, 'report' | 'clear'>
+  values: Pick<NodeValues, 'read' | 'note'>
   logger: Logger
   jobRunner: Pick<JobRunner, 'start' | 'stop'>
 }
@@ -65,6 +69,7 @@ export class Outgoing implements Part {
     entries: () => {
       for (const { job } of this.#lines.values()) job.wake()
     },
+    expired: () => this.#stopped.check(),
     person: () => this.#follow(),
   }
   readonly jobs = [
@@ -92,6 +97,7 @@ export class Outgoing implements Part {
 
   start(): void {
     this.#isStopped = false
+    this.#stopped.check()
     this.#follow()
   }
 
@@ -198,7 +204,7 @@ export class Outgoing implements Part {
     program: PersonRecord,
     { channel, entry, line }: { channel: ChannelRecord; entry: Entry; line: Line },
   ): Promise<void> {
-    const { directory, logger, clock, folder } = this.#o
+    const { directory, logger, clock, folder, incidents } = this.#o
     const { seq } = entry
     const key = idempotencyKeyOf(entry)
     const rejections = line.rejected?.key === key ? line.rejected.count + 1 : 1
@@ -221,7 +227,13 @@ export class Outgoing implements Part {
         { program: program.name, channel: channel.name, seq, status },
         'the webhook receiver rejected a message; skipping it',
       )
-      this.#alerts.skipped(`${program.name}, message ${seq} of ${channel.name}; ${answer}`)
+      incidents.report({
+        level: 'warning',
+        code: 'webhook-skipped',
+        message: (count) =>
+          `Outgoing webhooks skipped messages that the receiver rejected: ${count}. The latest: ${program.name}, message ${seq} of ${channel.name}; ${answer}.`,
+        keepMs: keptFor.day,
+      })
     }
     line.job.resetBackoff()
   }

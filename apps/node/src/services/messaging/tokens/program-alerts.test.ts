@@ -1,4 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { Incidents } from '../../../data/incidents.ts'
+import { testValues } from '../../../data/node-values-fixture.ts'
 import { channelId, TestLog } from '../../../log/log-fixture.ts'
 import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import type { Actor } from '../../../state/commands.ts'
@@ -21,8 +23,10 @@ async function facility() {
   const { directory, proposer, db } = log
   const { clock: timers, alerts, runner } = startJobs({})
   const clock = { now: () => log.clock.now(), monotonic: timers.monotonic }
-  const posts = new RefusedPosts({ directory, alerts, clock, values: { read: () => null, note: () => {} } })
-  runner.start(posts.jobs)
+  const values = testValues(clock)
+  const incidents = new Incidents({ alerts, clock: timers, values })
+  const posts = new RefusedPosts({ directory, incidents, clock, values })
+  runner.start([incidents.job, ...posts.jobs])
   runner.start(programAlertsPart({ directory, proposer, alerts, clock, leads: () => true }).jobs)
   const alertsAfter = async (days: number) => {
     log.clock.advance(days * dayMs)

@@ -1,8 +1,9 @@
 /** Alerts for the webhook posts of known programs that this node refuses. Most monitors do not retry a 4xx, so such a post is lost. */
 import { type ErrorCode, errorStatus } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
+import { type Incidents, keptFor } from '../../../data/incidents.ts'
 import type { NodeValues } from '../../../data/node-values.ts'
-import { AlertSet, type Alerts, utc } from '../../../platform/alerts.ts'
+import { utc } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -13,7 +14,6 @@ export const refusedPostLimits = {
   checkMs: 5000,
   /** An accepted post clears the alert only this long after the last refusal, so that rules have time to send it. */
   minOpenMs: 5 * 60_000,
-  maxOpenMs: 24 * 3_600_000,
   expiredTokens: 1000,
 } as const
 
@@ -32,24 +32,15 @@ const reasons: Partial<Record<RefusalCode, string>> = {
   'too-large': 'the body is too large',
 }
 
+const codePrefix = 'webhook-refused:'
 const expiredKey = 'tokens.expired'
 const expiredSchema = z.array(z.tuple([z.string(), z.string()])).catch([])
 
 interface Options {
   directory: Directory
-  alerts: Pick<Alerts, 'raise' | 'clear'>
-  clock: Pick<Clock, 'now' | 'monotonic'>
+  incidents: Pick<Incidents, 'report' | 'shorten' | 'clear'>
+  clock: Pick<Clock, 'now'>
   values: Pick<NodeValues, 'read' | 'note'>
-}
-
-interface Refusals {
-  name: string
-  count: number
-  /** Time and reason of the latest. */
-  detail: string
-  /** Monotonic. */
-  latestAt: number
-  hasRecovered: boolean
 }
 
 export class RefusedPosts {
@@ -62,14 +53,11 @@ export class RefusedPosts {
     }),
   ]
   readonly #o: Options
-  readonly #raised: AlertSet
-  readonly #byProgram = new Map<string, Refusals>()
   /** Program IDs by the token's verifier. The state forgets a rotated-out token, which a sender may still use. */
   #expired: Map<string, string>
 
   constructor(options: Options) {
     this.#o = options
-    this.#raised = new AlertSet(options.alerts)
     this.#expired = new Map(expiredSchema.parse(options.values.read(expiredKey)?.value))
   }
 
@@ -77,24 +65,25 @@ export class RefusedPosts {
   refused(token: string, code: RefusalCode): void {
     // Senders retry these, and their causes have alerts of their own.
     if (code !== 'bad-method' && errorStatus[code] >= 500) return
-    const { directory, clock } = this.#o
+    const { directory, clock, incidents } = this.#o
     const hash = hashToken(token)
     // An edge node may have only the verifier in place of the hash.
     const program = directory.people.get(this.#ownerOf(hash) ?? this.#ownerOf(verifierOf(hash)) ?? '')
     if (!program?.can) return
     const reason = program.status === 'active' ? (reasons[code] ?? code) : 'the program is suspended'
-    this.#byProgram.set(program.id, {
-      name: program.name,
-      count: (this.#byProgram.get(program.id)?.count ?? 0) + 1,
-      detail: `${utc(clock.now())}: ${reason}`,
-      latestAt: clock.monotonic(),
-      hasRecovered: false,
+    incidents.report({
+      level: 'alert',
+      code: codePrefix + program.name,
+      message: (count) =>
+        `Posts of the program ${program.name} were refused: ${count}. The latest, at ${utc(clock.now())}: ${reason}. Check the sender for lost alarms; the node's log has the details.`,
+      keepMs: keptFor.day,
     })
   }
 
   accepted(programId: string): void {
-    const refusals = this.#byProgram.get(programId)
-    if (refusals !== undefined) refusals.hasRecovered = true
+    const { directory, incidents } = this.#o
+    const program = directory.people.get(programId)
+    if (program !== undefined) incidents.shorten(codePrefix + program.name, refusedPostLimits.minOpenMs)
   }
 
   #ownerOf(hash: string): string | undefined {
@@ -102,19 +91,10 @@ export class RefusedPosts {
   }
 
   #check(): void {
-    const { directory, clock } = this.#o
-    const { minOpenMs, maxOpenMs } = refusedPostLimits
+    const { directory, incidents } = this.#o
     const tokens = lastIssuedTokens(directory)
-    for (const [id, { latestAt, hasRecovered }] of this.#byProgram)
-      if (!tokens.has(id) || clock.monotonic() - latestAt >= (hasRecovered ? minOpenMs : maxOpenMs))
-        this.#byProgram.delete(id)
-    this.#raised.replace(
-      [...this.#byProgram.values()].map(({ name, count, detail }) => ({
-        level: 'alert',
-        code: `webhook-refused:${name}`,
-        message: `Posts of the program ${name} were refused: ${count}. The latest, at ${detail}. Check the sender for lost alarms; the node's log has the details.`,
-      })),
-    )
+    const isRevoked = (name: string) => !tokens.has(directory.peopleByName.get(name)?.id ?? '')
+    incidents.clear((code) => code.startsWith(codePrefix) && isRevoked(code.slice(codePrefix.length)))
     this.#rememberExpired(tokens)
   }
 

@@ -1,73 +1,89 @@
 /** Alerts for outgoing webhooks that miss messages because of a change in the facility. Revoking the tokens retires a webhook. */
+import { isDeepStrictEqual } from 'node:util'
+import * as z from 'zod'
+import { type Incidents, keptFor } from '../../../data/incidents.ts'
+import type { NodeValues } from '../../../data/node-values.ts'
 import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
-import { skippedAlertMs } from './webhook-alerts.ts'
 
 interface Options {
   directory: Directory
   views: Pick<ChannelViews, 'mark'>
   alerts: Pick<Alerts, 'raise' | 'clear'>
-  clock: Pick<Clock, 'monotonic'>
+  incidents: Pick<Incidents, 'report' | 'clear'>
+  values: Pick<NodeValues, 'read' | 'note'>
+  clock: Pick<Clock, 'now'>
 }
 
-/** Times are monotonic. */
-interface Watched {
-  /** By number: the channel's oldest sequence at the last check that found the program in it. */
-  channels: Map<number, { floor: number; seenAt: number }>
-  backlogLostAt: number
-}
+const valueKey = 'webhooks.channels'
+const lostPrefix = 'webhook-backlog-lost:'
+
+/** By channel number: its oldest sequence at the last check that found the program in it, and when the program was removed. */
+const channelsSchema = z.record(z.string(), z.object({ floor: z.number(), leftAt: z.number().nullable() }))
+const watchedSchema = z.record(z.string(), channelsSchema).catch({})
+type Channels = z.infer<typeof channelsSchema>
 
 export class StoppedWebhooks {
   readonly #o: Options
   readonly #raised: AlertSet
-  /** By program ID. Every member keeps it, so that the alerts survive a failover. */
-  readonly #watched = new Map<string, Watched>()
+  /** By program ID. Every member stores it, so that it also notices the changes that were made while it was down. */
+  #watched: Record<string, Channels>
 
   constructor(options: Options) {
     this.#o = options
     this.#raised = new AlertSet(options.alerts)
+    this.#watched = watchedSchema.parse(options.values.read(valueKey)?.value)
   }
 
+  /** Must run between a deletion and the next delivery, whose receipt would hide the gap. */
   check(): void {
-    const { directory } = this.#o
-    const tokens = lastIssuedTokens(directory)
-    for (const id of this.#watched.keys()) if (!tokens.has(id)) this.#watched.delete(id)
-    const programs = [...tokens.keys()].flatMap((id) => directory.people.get(id) ?? [])
-    this.#raised.replace(
-      programs.flatMap((program) => (program.pushTo === null ? [] : [...this.#findings(program)])),
+    const { directory, incidents, values } = this.#o
+    const programs = [...lastIssuedTokens(directory).keys()]
+      .flatMap((id) => directory.people.get(id) ?? [])
+      .filter(({ pushTo }) => pushTo !== null)
+    const watched = Object.fromEntries(programs.map((program) => [program.id, this.#observe(program)]))
+    this.#raised.replace(programs.flatMap((program) => stopped(program, watched[program.id] ?? {})))
+    incidents.clear(
+      (code) => code.startsWith(lostPrefix) && !programs.some(({ name }) => code === lostPrefix + name),
     )
+    if (!isDeepStrictEqual(watched, this.#watched)) values.note(valueKey, watched)
+    this.#watched = watched
   }
 
-  *#findings({ id, no: personNo, name, status }: PersonRecord): Generator<Finding> {
-    const { directory, views, clock } = this.#o
-    const now = clock.monotonic()
-    const watched: Watched = this.#watched.get(id) ?? { channels: new Map(), backlogLostAt: -Infinity }
-    this.#watched.set(id, watched)
-    const joined = [...directory.channelsOf(personNo)]
-    for (const { no, floor } of joined) {
+  #observe({ id, no: personNo, name }: PersonRecord): Channels {
+    const { directory, views, clock, incidents } = this.#o
+    const now = clock.now()
+    const previous = this.#watched[id] ?? {}
+    const channels: Channels = {}
+    for (const [no, { floor, leftAt }] of Object.entries(previous))
+      if (Math.abs(now - (leftAt ?? now)) < keptFor.day) channels[no] = { floor, leftAt: leftAt ?? now }
+    for (const { no, floor } of directory.channelsOf(personNo)) {
+      channels[no] = { floor, leftAt: null }
       const next = (views.mark(no, personNo)?.delivered ?? 0) + 1
-      if (floor > Math.max(next, watched.channels.get(no)?.floor ?? floor)) watched.backlogLostAt = now
-      watched.channels.set(no, { floor, seenAt: now })
+      if (floor > Math.max(next, previous[no]?.floor ?? floor))
+        incidents.report({
+          level: 'alert',
+          code: lostPrefix + name,
+          message: `Retention deleted messages before the outgoing webhook ${name} had delivered them. Repair the webhook, or lengthen the channel's retention.`,
+          keepMs: keptFor.day,
+        })
     }
-    for (const [no, { seenAt }] of watched.channels)
-      if (now - seenAt >= skippedAlertMs) watched.channels.delete(no)
-    const left = watched.channels.size - joined.length
-    const stopped = (cause: string): Finding => ({
-      level: 'alert',
-      code: `webhook-stopped:${name}`,
-      message: `The outgoing webhook ${name} ${cause}, or revoke its token if it is obsolete.`,
-    })
-    if (status !== 'active') yield stopped('has stopped, because its program is suspended. Resume it')
-    else if (joined.length === 0) yield stopped('has stopped, because it is in no channel. Add it to one')
-    else if (left > 0) yield stopped(`was removed from ${left} of its channels. Add it again`)
-    if (now - watched.backlogLostAt < skippedAlertMs)
-      yield {
-        level: 'alert',
-        code: `webhook-backlog-lost:${name}`,
-        message: `Retention deleted messages before the outgoing webhook ${name} had delivered them. Repair the webhook, or lengthen the channel's retention.`,
-      }
+    return channels
   }
+}
+
+function stopped({ name, status }: PersonRecord, channels: Channels): Finding[] {
+  const all = Object.values(channels)
+  const left = all.filter(({ leftAt }) => leftAt !== null).length
+  const finding = (cause: string): Finding => ({
+    level: 'alert',
+    code: `webhook-stopped:${name}`,
+    message: `The outgoing webhook ${name} ${cause}, or revoke its token if it is obsolete.`,
+  })
+  if (status !== 'active') return [finding('has stopped, because its program is suspended. Resume it')]
+  if (left === all.length) return [finding('has stopped, because it is in no channel. Add it to one')]
+  return left > 0 ? [finding(`was removed from ${left} of its channels. Add it again`)] : []
 }

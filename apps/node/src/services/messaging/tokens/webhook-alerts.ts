@@ -4,7 +4,6 @@ import type { Clock } from '../../../platform/clock.ts'
 
 /** With a rule's default delay, staff are notified within 2 minutes. */
 export const stuckAfterMs = 60_000
-export const skippedAlertMs = 24 * 3_600_000
 
 export interface Backlog {
   name: string
@@ -16,17 +15,14 @@ export interface Backlog {
 }
 
 export class WebhookAlerts {
-  readonly #alerts: Pick<Alerts, 'raise' | 'clear'>
   readonly #clock: Pick<Clock, 'monotonic'>
   /** By program name: the receipts, and since when they have not changed. */
   #progress = new Map<string, { delivered: number; sinceMs: number }>()
   readonly #stuck: AlertSet
   /** The webhooks that `webhook-stuck` named when it was raised, while they stay stuck. Null: it is not open. */
   #firstStuck: string[] | null = null
-  #skipped = { count: 0, atMs: 0 }
 
   constructor(alerts: Pick<Alerts, 'raise' | 'clear'>, clock: Pick<Clock, 'monotonic'>) {
-    this.#alerts = alerts
     this.#clock = clock
     this.#stuck = new AlertSet(alerts)
   }
@@ -45,9 +41,6 @@ export class WebhookAlerts {
         stuck.set(name, `${name} (${waiting} waiting${error === null ? '' : `; ${error}`})`)
     }
     this.#reportStuck(stuck)
-    if (now - this.#skipped.atMs < skippedAlertMs) return
-    this.#skipped.count = 0
-    this.#alerts.clear('webhook-skipped')
   }
 
   /** A change of an alert's text notifies nobody, so a webhook that gets stuck later also has an alert of its own. */
@@ -63,15 +56,5 @@ export class WebhookAlerts {
     for (const [name, detail] of stuck)
       if (!first.includes(name)) findings.push(finding(`webhook-stuck:${name}`, detail))
     this.#stuck.replace(findings)
-  }
-
-  /** @param detail names the program, the message and the answer */
-  skipped(detail: string): void {
-    this.#skipped = { count: this.#skipped.count + 1, atMs: this.#clock.monotonic() }
-    this.#alerts.raise(
-      'warning',
-      'webhook-skipped',
-      `Outgoing webhooks skipped messages that the receiver rejected: ${this.#skipped.count}. The latest: ${detail}.`,
-    )
   }
 }

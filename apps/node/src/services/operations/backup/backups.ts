@@ -22,6 +22,7 @@ import type { Config } from '../../../config/config.ts'
 import { readEnvironment } from '../../../config/env.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
+import { type Incidents, keptFor } from '../../../data/incidents.ts'
 import { NodeValues } from '../../../data/node-values.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Log } from '../../../log/log.ts'
@@ -68,6 +69,7 @@ export interface BackupsOptions {
   /** Whether this node does what one node does for all. */
   leads: () => boolean
   alerts: Alerts
+  incidents: Pick<Incidents, 'report' | 'clear'>
   clock: Clock
   logger: Logger
 }
@@ -241,7 +243,7 @@ export class Backups implements BackupsApi {
   }
 
   private async make(recipient: string, by: { actor: Actor; scheduled: boolean }): Promise<void> {
-    const { folder, directory, clock, alerts, logger, version } = this.o
+    const { folder, directory, clock, incidents, logger, version } = this.o
     const { nodeId, nodeName } = folder.identity
     try {
       // A backup without the authority's key would make a node that no client trusts.
@@ -270,15 +272,14 @@ export class Backups implements BackupsApi {
         },
       })
       this.failure = null
-      alerts.clear(alertCode)
+      incidents.clear((code) => code === alertCode)
       if (created.isShortOfRoom)
-        alerts.raise(
+        this.alert(
           'warning',
-          alertCode,
           `The latest backup omits attached files: the disk for ${this.folder} does not have enough space. Keep fewer backups, or set backupDir to another disk.`,
         )
       const { missing } = this.disk
-      if (missing !== null) alerts.raise('alert', alertCode, missing)
+      if (missing !== null) this.alert('alert', missing)
       logger.info({ file: created.file, bytes: created.bytes, index: created.index }, 'backup created')
       await this.note(created, by)
       this.copies.poll()
@@ -287,6 +288,11 @@ export class Backups implements BackupsApi {
     } catch (error) {
       if (!this.abort.signal.aborted) await this.failed(error as Error, by)
     }
+  }
+
+  /** The alert describes the latest backup, so it stays until the next one. */
+  private alert(level: 'warning' | 'alert', message: string): void {
+    this.o.incidents.report({ level, code: alertCode, message, keepMs: keptFor.untilCleared })
   }
 
   private async note(
@@ -305,10 +311,10 @@ export class Backups implements BackupsApi {
     error: Error,
     { actor, scheduled }: { actor: Actor; scheduled: boolean },
   ): Promise<void> {
-    const { alerts, clock, logger, proposer, folder } = this.o
+    const { clock, logger, proposer, folder } = this.o
     const message = error.message
     this.failure = { at: clock.now(), message }
-    alerts.raise('alert', alertCode, `The backup failed: ${message}`)
+    this.alert('alert', `The backup failed: ${message}`)
     logger.error({ err: error }, 'backup failed')
     const { nodeId: node } = folder.identity
     await proposer

@@ -31,7 +31,9 @@ export class StickCopies {
     this.label = runningSlot(options.paths) === null ? null : backupStickLabel
     // A copy from before this start is recorded already; a problem is an alert again.
     const last = stickAnswer(options.paths, 'copy')
-    if (last?.problem === null) this.#seen = last.at
+    if (last?.problem !== null) return
+    this.#seen = last.at
+    this.#reportFiles(last.withoutFiles)
   }
 
   /** Asks for a copy of the backup that was just made. */
@@ -53,17 +55,17 @@ export class StickCopies {
     this.#seen = answer.at
     if (answer.copied !== null) {
       logger.info({ file: answer.copied.file }, 'backup copied to the USB stick')
-      if (answer.withoutFiles === null) alerts.clear(alertCode)
-      else
-        alerts.raise(
-          'warning',
-          alertCode,
-          `The latest backup was copied to the USB stick without attached files: ${answer.withoutFiles}`,
-        )
+      this.#reportFiles(answer.withoutFiles)
       copied({ ...answer.copied, to: 'stick' })
     } else if (isOn()) {
       logger.warn({ reason: answer.problem }, 'the backup was not copied to the USB stick')
       alerts.raise('alert', alertCode, `The latest backup was not copied to the USB stick: ${answer.problem}`)
     }
+  }
+
+  #reportFiles(withoutFiles: string | null): void {
+    const message = `The latest backup was copied to the USB stick without attached files: ${withoutFiles}`
+    if (withoutFiles === null) this.#o.alerts.clear(alertCode)
+    else this.#o.alerts.raise('warning', alertCode, message)
   }
 }
