@@ -123,7 +123,7 @@ export class EdgeLog implements Log {
       ask: (frame) => requests.ask(frame),
     })
     this.#control = localCommands({ ...options, store, log: this, isLive, tell })
-    const isTextUsedUp = () => this.#line.usage.isUsedUp('text')
+    const isTextUsedUp = () => this.isTextUsedUp
     const link = { clock, quota, isTextUsedUp, isLive }
     this.#waiting = new QueuedWrites({
       ...link,
@@ -169,6 +169,10 @@ export class EdgeLog implements Log {
   /** The link's hourly text cap; null: it has none. */
   get textCapBytes(): number | null {
     return this.#line.usage.allowedBytes('text')
+  }
+
+  get isTextUsedUp(): boolean {
+    return this.#line.usage.isUsedUp('text')
   }
 
   onCommit(listener: (commit: Commit) => void): void {

@@ -145,7 +145,7 @@ export async function edge(
     new Announced(shared),
     new EdgeWays({ clock, authorities, kind: 'edge', edgeId, line: log, members }),
     line,
-    edgeAlertsPart(shared),
+    edgeAlertsPart(shared, () => log.state.isLive && !log.isTextUsedUp),
     edgeCallsPart(shared, log),
     shared.trial,
     // Home counts the messages itself.

@@ -17,6 +17,7 @@ import { AlertHistory } from './history.ts'
 import { shareAlerts } from './node-alerts.ts'
 import { type Duty, RuleNotifier } from './notifier.ts'
 import { AlertRules } from './rules.ts'
+import { UnrecordedStore } from './unrecorded-store.ts'
 
 const stepMs = 1000
 /** A stopping node waits this long to record a delivery, which it would otherwise repeat. */
@@ -40,6 +41,7 @@ export class AlertsService implements Part {
   readonly #collector: AlertCollector
   readonly #history: AlertHistory
   readonly #delivery: Delivery
+  readonly #unrecorded: UnrecordedStore
   readonly #notifiers = new Map<string, { target: string; notifier: RuleNotifier }>()
   #configVersion = 0
   #absenceAlerts = 0
@@ -61,6 +63,7 @@ export class AlertsService implements Part {
     })
     this.#history = new AlertHistory(options)
     this.#delivery = new Delivery(options)
+    this.#unrecorded = new UnrecordedStore(options.values)
     const rules = new AlertRules(options, this.#delivery)
     this.api = {
       alerts: {
@@ -111,7 +114,7 @@ export class AlertsService implements Part {
     const { rules } = directory.settings.get('alerts.config')
     const duty: Duty = standing.leads() ? 'all' : standing.readOnly() === null ? 'none' : 'own'
     for (const id of this.#o.edgeAlerts.flush()) this.#collector.invalidate(id)
-    if (rules.length > 0 && duty === 'all') void this.#collector.refresh()
+    if (duty === 'all') void this.#collector.refresh({ onlyAnnounced: rules.length === 0 })
     const collected = this.#collector.current()
     this.#history.observe(collected)
     this.#absenceAlerts = collected.alerts.filter(({ code }) => absenceCodes.has(code)).length
@@ -124,6 +127,7 @@ export class AlertsService implements Part {
     if (this.#configVersion === directory.settings.version('alerts.config')) return
     this.#configVersion = directory.settings.version('alerts.config')
     const targets = new Map(rules.map(({ id, target }) => [id, JSON.stringify(target)]))
+    this.#unrecorded.keepOnly(targets)
     for (const [id, { target, notifier }] of this.#notifiers) {
       // The change may have fixed the cause of a failure.
       notifier.retryNow()
@@ -138,6 +142,7 @@ export class AlertsService implements Part {
         alerts,
         recorded: () => directory.settings.get(`alerts.notified.${id}`),
         record: (changes) => proposer.propose('alert.notified', systemActor, { rule: id, changes }),
+        unrecorded: this.#unrecorded.of(id, target),
         keyOf: (alert) => storedAlertKey(directory, alert),
         isMuted: (alert) => this.#mutedUntil(alert) !== null,
         deliver: async (rule, notification) => {

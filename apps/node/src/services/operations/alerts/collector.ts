@@ -95,14 +95,14 @@ export class AlertCollector {
   }
 
   /** Asks the connected nodes whose last answer is too old. Never rejects. */
-  async refresh(): Promise<void> {
-    await within(collectorLimits.waitMs, Promise.all(this.#sources().map((source) => this.#ask(source))))
+  async refresh({ onlyAnnounced = false } = {}): Promise<void> {
+    const sources = this.#sources().filter(({ id }) => !onlyAnnounced || this.#fetched.get(id)?.isStale)
+    await within(collectorLimits.waitMs, Promise.all(sources.map((source) => this.#ask(source))))
   }
 
   /** Has an edge node asked again as soon as a member would be. */
   invalidate(nodeId: string): void {
-    const entry = this.#fetched.get(nodeId)
-    if (entry !== undefined) entry.isStale = true
+    this.#entryOf(nodeId).isStale = true
   }
 
   /** The alerts as last fetched. Sends nothing. */
@@ -170,10 +170,15 @@ export class AlertCollector {
     return { alerts, absentNodes }
   }
 
-  #ask({ id, maxAgeMs, maxAlerts }: Source): Promise<void> | null {
-    const { clock, fetch } = this.#o
+  #entryOf(id: string): Fetched {
     const entry = this.#fetched.get(id) ?? { askedAt: Number.NEGATIVE_INFINITY, alerts: null, pending: null }
     this.#fetched.set(id, entry)
+    return entry
+  }
+
+  #ask({ id, maxAgeMs, maxAlerts }: Source): Promise<void> | null {
+    const { clock, fetch } = this.#o
+    const entry = this.#entryOf(id)
     const ageMs = clock.monotonic() - entry.askedAt
     // A silent node delays only the first callers.
     if (entry.pending !== null) return ageMs < collectorLimits.waitMs ? entry.pending : null

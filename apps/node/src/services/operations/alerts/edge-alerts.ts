@@ -8,6 +8,7 @@ import type { Standing } from '../../../data/standing.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
+import { EdgeReport, type EdgeReportOptions } from './edge-report.ts'
 import { type NodeAlertsOptions, shareAlerts } from './node-alerts.ts'
 
 /** On an edge link and between members. */
@@ -15,20 +16,28 @@ export const alertsChangedKind = 'alerts.changed'
 const checkMs = 1000
 const edgeIdSchema = z.string().max(40)
 
+interface EdgeAlertsOptions extends NodeAlertsOptions, Omit<EdgeReportOptions, 'canReport'> {
+  directory: Directory
+  standing: Pick<Standing, 'peers'>
+}
+
 /** The edge node's end. */
-export function edgeAlertsPart(
-  options: NodeAlertsOptions & { directory: Directory; standing: Pick<Standing, 'peers'> },
-): Part {
-  const { alerts, directory, standing } = options
-  shareAlerts(options)
+export function edgeAlertsPart(options: EdgeAlertsOptions, canReport: () => boolean): Part {
+  const { nodeCalls, directory, standing } = options
+  const report = new EdgeReport({ ...options, canReport })
+  shareAlerts({ nodeCalls, alerts: { list: () => report.fetch() } })
   let announced: string | null = null
   standing.peers?.onStale(() => {
     announced = null
   })
   const run = () => {
-    if (!coreSupports(directory, 'edgeAlertReports')) return
+    report.update()
+    if (!canReport() || !coreSupports(directory, 'edgeAlertReports')) {
+      announced = null
+      return
+    }
     // Without the texts, whose counters would keep a metered link busy.
-    const current = JSON.stringify(alerts.list().map(({ code, level }) => [code, level]))
+    const current = JSON.stringify(report.list().map(({ code, level }) => [code, level]))
     if (current !== announced) standing.peers?.send(alertsChangedKind, {})
     announced = current
   }

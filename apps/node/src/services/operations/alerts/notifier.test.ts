@@ -1,11 +1,13 @@
 import { type AlertRule, alertKey } from '@holdfast/api/contract/alerts'
 import { expect, test } from 'vitest'
+import { testValues } from '../../../data/node-values-fixture.ts'
 import { Alerts } from '../../../platform/alerts.ts'
 import { legacyAlertKey } from '../../../state/alert-key.ts'
 import { type Notified, withChanges } from '../../../state/alert-settings.ts'
 import type { Collected, OpenAlert } from './collector.ts'
 import type { Notification } from './notification.ts'
 import { type Duty, RuleNotifier } from './notifier.ts'
+import { UnrecordedStore } from './unrecorded-store.ts'
 
 const mailRule: AlertRule = {
   id: 'ar_1',
@@ -32,8 +34,8 @@ function facility(rule = mailRule) {
     isWritable: true,
     isMuted: false,
   }
-  /** A process; a second one shares only the replicated record. */
-  const start = () => {
+  /** A process. It shares the replicated record with the others, and `values` with those of its node. */
+  const start = (values = testValues(clock)) => {
     const alerts = new Alerts(clock)
     const notifier = new RuleNotifier({
       clock,
@@ -43,6 +45,7 @@ function facility(rule = mailRule) {
         if (!world.isWritable) throw new Error('read-only')
         recorded = withChanges(recorded, changes)
       },
+      unrecorded: new UnrecordedStore(values).of(rule.id, 'target'),
       keyOf: (alert) => world.keyOf(alert),
       isMuted: () => world.isMuted,
       deliver: async (_rule, { subject, text, alarm }) => {
@@ -64,7 +67,7 @@ function facility(rule = mailRule) {
         await notifier.step(rule, collected, more.duty ?? 'all')
       }
     }
-    return { run, alerts }
+    return { run, alerts, restart: () => start(values) }
   }
   return { world, start }
 }
@@ -200,6 +203,23 @@ test('a lost quorum is posted afterwards, also by another node', async () => {
   await start().run(40, [], { ownNode: 'b' })
   expect(world.texts).toEqual([expect.stringContaining('ended before it could be delivered')])
   expect(world.alarms).toEqual([{ priority: 'urgent' }])
+})
+
+test.each([
+  ['channel', ringing, ['Resolved: disk on a']],
+  ['mail', mailRule, [opened, resolved]],
+])('a restart without a quorum neither loses nor repeats a %s notification', async (_kind, rule, sent) => {
+  const { world, start } = facility(rule)
+  const first = start()
+  world.isWritable = false
+  await first.run(100, [disk], { duty: 'own' })
+  const second = first.restart()
+  await second.run(100, [], { duty: 'own' })
+  world.isWritable = true
+  await second.run(1, [], { duty: 'none' })
+  await start().run(200, [], { ownNode: 'b' })
+  await second.restart().run(200, [])
+  expect(world.sent).toEqual(sent)
 })
 
 test('an alert that begins and ends between 2 retries is reported', async () => {

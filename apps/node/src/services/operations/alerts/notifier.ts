@@ -33,6 +33,8 @@ export interface NotifierOptions {
   /** The rule's replicated record of notifications. */
   recorded: () => Record<string, Notified>
   record: (changes: NotifiedChanges) => Promise<unknown>
+  /** Node-local storage for the changes that `record` has not taken yet. */
+  unrecorded: { load(): NotifiedChanges; save(changes: NotifiedChanges): void }
   keyOf: (alert: OpenAlert) => string
   isMuted: (alert: OpenAlert) => boolean
   deliver: (rule: AlertRule, notification: Notification) => Promise<void>
@@ -51,7 +53,7 @@ export class RuleNotifier {
   readonly #episodes = new Map<string, Episode>()
   readonly #flaps = new Map<string, { count: number; at: number }>()
   /** Sent or owed, but not yet in the replicated record, which is read-only without a quorum or on a full disk. */
-  #unrecorded: NotifiedChanges = {}
+  #unrecorded: NotifiedChanges
   #sending: Promise<void> | null = null
   #recording: Promise<void> | null = null
   #failures = 0
@@ -60,6 +62,7 @@ export class RuleNotifier {
 
   constructor(options: NotifierOptions) {
     this.#o = options
+    this.#unrecorded = options.unrecorded.load()
   }
 
   /** Resolves when the work that is under way has ended. Never rejects. */
@@ -71,6 +74,7 @@ export class RuleNotifier {
       this.#migrateKeys()
       const events = this.#due(rule, collected, duty)
       this.#owe(events)
+      this.#save()
       const canSend = duty === 'all' || rule.target.kind === 'mail'
       if (events.length === 0) {
         // An undelivered alert that has ended is still owed, as an all-clear.
@@ -87,6 +91,7 @@ export class RuleNotifier {
   /** Waits for the delivery that is under way, and records it. */
   async settle(): Promise<void> {
     await this.#sending
+    this.#save()
     if (Object.keys(this.#unrecorded).length > 0)
       this.#recording ??= this.#record().finally(() => {
         this.#recording = null
@@ -102,6 +107,14 @@ export class RuleNotifier {
   close(ruleId: string): void {
     this.#isClosed = true
     this.#o.alerts.clear(deliveryAlertCode(ruleId))
+  }
+
+  #save(): void {
+    try {
+      if (!this.#isClosed) this.#o.unrecorded.save(this.#unrecorded)
+    } catch {
+      // A failing disk must not stop the notification about it. The next step tries again.
+    }
   }
 
   #notified(): Record<string, Notified> {
@@ -222,5 +235,6 @@ export class RuleNotifier {
     this.#unrecorded = Object.fromEntries(
       Object.entries(this.#unrecorded).filter(([key, value]) => changes[key] !== value),
     )
+    this.#save()
   }
 }
