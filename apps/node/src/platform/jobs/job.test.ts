@@ -37,7 +37,7 @@ test('a step of the wall clock does not change the schedule', async () => {
 test('an hourly job backs off, raises its alert within 2 minutes, and clears it on success', async () => {
   const { clock, runs, world, alerts, job } = setUp({ everyMs: 3_600_000, runsAtStart: true })
   world.work = fail
-  await clock.advance(74_000)
+  await clock.advance(59_000)
   expect(alerts.list()).toEqual([])
   expect(job.status()).toMatchObject({ lastSuccessAt: null, error: 'the folder is missing', failures: 4 })
   await clock.advance(1000)
@@ -48,6 +48,7 @@ test('an hourly job backs off, raises its alert within 2 minutes, and clears it 
         'The background job "sweep" keeps failing: the folder is missing. Fix the cause; the node retries by itself.',
     },
   ])
+  await clock.advance(15_000)
   world.work = () => null
   await clock.advance(600_000)
   expect(runs).toEqual([0, 5000, 15_000, 35_000, 75_000, 135_000])
@@ -78,9 +79,9 @@ test('a run that never ends raises the alert, unless it waits for a quorum', asy
   await clock.advance(500_000, blocked)
   expect(alerts.list()).toEqual([])
   world.isReadOnly = false
-  await clock.advance(100_000, blocked)
+  await clock.advance(60_000, blocked)
   expect(runs).toEqual([1000])
-  expect(alerts.list()[0]?.message).toContain('has not ended after 100 s')
+  expect(alerts.list()[0]?.message).toContain('has not ended after 60 s')
   run.resolve()
   await setImmediate()
   expect(alerts.list()).toEqual([])

@@ -9,8 +9,9 @@ import { type Backoff, backoffMs } from './backoff.ts'
 const jobLimits = {
   firstRetryMs: 5000,
   maxRetryMs: 60_000,
+  /** With these 2 and a rule's default delay, staff are notified within 2 minutes. */
   alertAfterMs: 60_000,
-  stalledAfterMs: 100_000,
+  stalledAfterMs: 60_000,
   errorChars: 300,
 } as const
 
@@ -30,7 +31,7 @@ export interface JobSpec {
   leaderOnly?: true
   /** By default 5 s to 60 s, and never longer than `everyMs`. */
   backoff?: Backoff
-  /** Duration of consecutive failures that raises the alert. Infinity: the part raises a more specific one. */
+  /** Time from the start of the first failed run to the alert. Infinity: the part raises a more specific one. */
   alertAfterMs?: number
   alertLevel?: 'alert'
   /** A run that lasts longer raises the alert, and continues. Infinity: the duration depends on the amount of data. */
@@ -59,6 +60,7 @@ export class Job {
   #running: Promise<void> | null = null
   #failures = 0
   #failingSince: number | null = null
+  #cancelAlertTimer = (): void => {}
   #isRetryRequested = false
   #wasWokenEarly = false
   #error: string | null = null
@@ -158,9 +160,10 @@ export class Job {
     ended.resolve()
   }
 
-  async #attempt({ clock, logger, leads }: JobContext): Promise<void> {
+  async #attempt({ clock, logger, leads, after, isReadOnly }: JobContext): Promise<void> {
     const { name, leaderOnly, alertAfterMs = jobLimits.alertAfterMs } = this.#spec
     const { signal } = this.#abort
+    const startedAt = clock.monotonic()
     try {
       if (leaderOnly && !leads()) return this.#reset()
       await this.#spec.run(signal)
@@ -173,9 +176,14 @@ export class Job {
         error instanceof ReportedError || (error instanceof HoldfastError && outageCodes.includes(error.code))
       this.#failures += 1
       this.#record(error, isReported ? 'debug' : 'warn')
+      this.#cancelAlertTimer()
       if (isReported) return
-      this.#failingSince ??= clock.monotonic()
-      if (clock.monotonic() - this.#failingSince >= alertAfterMs) this.#raiseAlert()
+      this.#failingSince ??= startedAt
+      const waitMs = this.#failingSince + alertAfterMs - clock.monotonic()
+      if (waitMs <= 0) this.#raiseAlert()
+      // The next failure may come much later, after the backoff and a timeout.
+      else if (waitMs < Infinity)
+        this.#cancelAlertTimer = after(waitMs, () => isReadOnly() || this.#raiseAlert())
     }
   }
 
@@ -194,6 +202,7 @@ export class Job {
   }
 
   #reset(): void {
+    this.#cancelAlertTimer()
     if (this.#error !== null) this.#context?.alerts.clear(`job-failing:${this.#spec.name}`)
     this.#error = null
     this.#failures = 0

@@ -8,6 +8,7 @@ function setUp(head: number) {
   const state = {
     head,
     nowMs: 0,
+    sendMs: 0,
     leads: true,
     isReadOnly: false,
     problem: null as LogServerProblem | null,
@@ -29,6 +30,7 @@ function setUp(head: number) {
     },
     send: async (_server, fromSeq, toSeq) => {
       state.sent.push([fromSeq, toSeq])
+      state.nowMs += state.sendMs
       return state.problem
     },
   })
@@ -79,4 +81,12 @@ it('repeats nothing while the position cannot be saved', async () => {
   await run(5)
   expect(state.sent).toEqual([[1, 3]])
   expect(state.saves).toMatchObject([{ position: 3 }])
+})
+
+it('raises the alert after the second 30 s timeout, which leaves time for a rule', async () => {
+  const { state, alerts, run } = setUp(3)
+  state.problem = { code: 'closed', message: 'No answer.' }
+  state.sendMs = 30_000
+  await run(2)
+  expect([state.sent.length, alerts.list().map(({ code }) => code)]).toEqual([2, ['audit-forwarding']])
 })

@@ -84,6 +84,7 @@ export class Forwarder {
     const { batchEvents, retry } = forwardingLimits
     const { position, failure } = run.progress
     const toSeq = Math.min(this.#o.head(), position + batchEvents)
+    const startedAt = clock.now()
     const problem = await this.#o.send(run.server, position + 1, toSeq)
     if (problem === null) {
       run.progress = { position: toSeq, deliveredAt: clock.now(), failure: null }
@@ -93,7 +94,7 @@ export class Forwarder {
     run.retryAtMs = clock.monotonic() + backoffMs(retry, ++run.failures)
     // Compared by code: some messages contain the time, and would be saved again at every attempt.
     if (problem.code !== failure?.code)
-      run.progress = { ...run.progress, failure: { ...problem, since: failure?.since ?? clock.now() } }
+      run.progress = { ...run.progress, failure: { ...problem, since: failure?.since ?? startedAt } }
   }
 
   #updateAlert({ position, failure }: ForwardingProgress): void {

@@ -5,6 +5,8 @@ import type { Clock } from '../../../../platform/clock.ts'
 /** A line that is silent for so long is cut. */
 const silenceMs = 30_000
 const pingMs = 10_000
+/** The longest time until a silent link is closed. */
+export const silentLinkMs = silenceMs + pingMs
 
 /**
  * Cuts a line that is silent, and measures its round trip by pings of WebSocket (RFC 6455, section 5.5.2).
