@@ -40,6 +40,7 @@ import { TokensService } from '../services/messaging/tokens/tokens.ts'
 import { coreCourier } from '../services/network/edges/courier/core-courier.ts'
 import type { edgesParts } from '../services/network/edges/edges-parts.ts'
 import { AlertsService } from '../services/operations/alerts/alerts.ts'
+import { CertificateExpiry } from '../services/operations/alerts/certificate-expiry.ts'
 import { type Backups, backupsPart } from '../services/operations/backup/backups.ts'
 import { machinePart } from '../services/operations/machine/machine-part.ts'
 import { nodeConfigPart } from '../services/operations/node-config/node-config.ts'
@@ -94,6 +95,7 @@ export function coreParts(
     new NoticesService(core),
     new NodeRestart(shared, options),
     new AlertsService({ ...shared, edges: edges.registry, isReachable }),
+    new CertificateExpiry(shared),
     shared.use,
     new ChannelsService(shared),
     new AlarmPolicyService(shared),

@@ -45,7 +45,7 @@ export function certificateProblem(
   return { code: 'tls', message: `The ${noun}’s certificate is invalid (${quote(code)}). Replace it.` }
 }
 
-function chainOf(leaf: DetailedPeerCertificate): Set<DetailedPeerCertificate> {
+export function chainOf(leaf: DetailedPeerCertificate): Set<DetailedPeerCertificate> {
   // A root is its own issuer, which ends the iteration.
   const chain = new Set([leaf])
   for (const { issuerCertificate } of chain) if (issuerCertificate) chain.add(issuerCertificate)
@@ -53,13 +53,17 @@ function chainOf(leaf: DetailedPeerCertificate): Set<DetailedPeerCertificate> {
 }
 
 /** @throws HoldfastError `bad-request` for a damaged certificate, which TLS would silently ignore */
-export function caFingerprints(pem: string | null): string[] {
+export function caCertificates(pem: string | null): X509Certificate[] {
   const begin = '-----BEGIN CERTIFICATE-----'
   return (pem?.split(begin).slice(1) ?? []).map((block, index) => {
     try {
-      return new X509Certificate(begin + block).fingerprint256
+      return new X509Certificate(begin + block)
     } catch {
       throw new HoldfastError('bad-request', `ca: certificate ${index + 1} is damaged or incomplete`)
     }
   })
 }
+
+/** @throws like `caCertificates` */
+export const caFingerprints = (pem: string | null): string[] =>
+  caCertificates(pem).map(({ fingerprint256 }) => fingerprint256)

@@ -33,6 +33,7 @@ const facilityCodes: ReadonlySet<string> = new Set([
   'backup-copy-overdue',
   'backup-missing',
   'built-in-program',
+  'certificate-expiry',
   'device-offline',
   'devices-offline',
   'directory-sync-failing',
