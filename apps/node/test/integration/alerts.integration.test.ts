@@ -247,3 +247,37 @@ test("a rule rings for its test, a refused post and an edge node's alert, and th
   expect(await run('alert-rule', 'set', 'On call', '--no-require-ack')).not.toContain('deadline')
   expect(await run('alert-rule', 'remove', 'On call')).toContain('Removed')
 })
+
+test('the alert about a refused post survives a restart, with its count and time', async () => {
+  await using node = await startNode()
+  const [allowed, other] = [await node.newChannel([]), await node.newChannel([])]
+  const { token } = await node.owner.api.tokens.create.mutate({
+    name: 'ups',
+    channels: [allowed],
+    can: ['post'],
+  })
+  for (const body of ['On battery', 'Battery low'])
+    await node.http().call(`/hooks/${other}/${token}`, { method: 'POST', body })
+  const before = await openAlert(node, 'webhook-refused:ups')
+  await node.restart()
+  expect(before.message).toContain('were refused: 2')
+  expect((await node.owner.api.alerts.list.query()).alerts).toContainEqual(before)
+})
+
+test('a link that closes without a quorum is dated correctly, and recorded when the quorum returns', async () => {
+  await using cluster = await startCluster(2)
+  const [first, second] = cluster.nodes as [TestNode, TestNode]
+  await using edge = await startEdge(first)
+  const viewAt = async (node: TestNode, state: string) =>
+    await eventually(state, async () =>
+      (await cluster.api(node).edges.list.query()).find((each) => each.state === state),
+    )
+  const connected = await viewAt(second, 'connected')
+  await second.stop()
+  // A node without a quorum closes its links.
+  const cut = await viewAt(first, 'cut')
+  edge.line.cut()
+  expect(cut.since).toBeGreaterThan(connected.since ?? Infinity)
+  await second.startAgain()
+  expect(await viewAt(second, 'cut')).toMatchObject({ name: 'pier' })
+})

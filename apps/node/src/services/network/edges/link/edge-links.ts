@@ -10,6 +10,7 @@ import type { EdgeFrame, StateFrame } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import { noChanges } from '../../../../log/settle.ts'
 import type { Alerts } from '../../../../platform/alerts.ts'
+import { Job } from '../../../../platform/jobs/job.ts'
 import type { Logger } from '../../../../platform/logger.ts'
 import { throughEdge } from '../../../../platform/networks.ts'
 import { systemActor } from '../../../../state/commands.ts'
@@ -52,6 +53,8 @@ import type { TypingPeers } from './typing-peers.ts'
 /** Within the JSON of an entry; quotation marks of its text are escaped. */
 const urgentSign = /"priority":"urgent"|"ack":|"allClear":/
 
+const closedLinksMs = 5000
+
 export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOptions, 'snmpUsers'> {
   log: Log
   dpop: DpopVerifier
@@ -90,6 +93,16 @@ export class EdgeLinks implements Part {
   readonly #usage = new Map<string, LinkUsage>()
   readonly #copies = new CloneWatch()
   readonly #relays: RelayLinks
+  /** By edge node: when its link closed, until the state has recorded that. */
+  readonly #closedAt = new Map<string, number>()
+  readonly jobs = [
+    new Job({
+      name: 'closed-links',
+      everyMs: closedLinksMs,
+      runsAtStart: true,
+      run: () => this.#recordClosed(),
+    }),
+  ]
   /** Takes over an upgraded WebSocket, which has to show whose it is. */
   readonly accept: LinkHandshake['accept']
 
@@ -144,11 +157,15 @@ export class EdgeLinks implements Part {
     }
   }
 
-  /** A node that was killed could not say that its lines were cut. */
-  start(): void {
-    const node = this.#o.folder.identity.nodeId
-    for (const { id, node: followed, version, remote } of this.#o.directory.edges.values())
-      if (followed === node) void this.#met({ id, node, isOpen: false, version, remote })
+  /** A node that was killed or had no quorum could not record its closed links, so the other members still count them as connected. */
+  async #recordClosed(): Promise<void> {
+    const { folder, directory, proposer } = this.#o
+    const node = folder.identity.nodeId
+    for (const id of this.#closedAt.keys())
+      if (directory.edges.get(id)?.node !== node) this.#closedAt.delete(id)
+    for (const { id, node: followed, version, remote } of directory.edges.values())
+      if (followed === node && !this.#links.has(id) && !this.#relays.has(id))
+        await proposer.propose('edge.met', systemActor, { id, node, isOpen: false, version, remote })
   }
 
   stop(): void {
@@ -273,7 +290,9 @@ export class EdgeLinks implements Part {
     version: string
     remote: string
   }): Promise<unknown> {
-    const { proposer, logger } = this.#o
+    const { proposer, logger, clock } = this.#o
+    if (line.isOpen) this.#closedAt.delete(line.id)
+    else this.#closedAt.set(line.id, clock.now())
     return proposer
       .propose('edge.met', systemActor, line)
       .catch((error: Error) => logger.debug({ err: error }, "could not record an edge node's link state"))
@@ -352,6 +371,8 @@ export class EdgeLinks implements Part {
       edge.node === folder.identity.nodeId
         ? this.#links.has(edge.id) || this.#relays.has(edge.id)
         : edge.node !== null && directory.nodes.has(edge.node)
-    return edgeView(edge, directory, { isOpen, usage: this.#usage.get(edge.id) })
+    const view = edgeView(edge, directory, { isOpen, usage: this.#usage.get(edge.id) })
+    const closedAt = edge.node === folder.identity.nodeId ? this.#closedAt.get(edge.id) : undefined
+    return { ...view, since: closedAt ?? view.since }
   }
 }
