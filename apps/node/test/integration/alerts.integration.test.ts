@@ -4,10 +4,12 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { AlertRuleSave, MailRelay } from '@holdfast/api/contract/alerts'
 import PostalMime from 'postal-mime'
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server'
 import { expect, onTestFinished, test } from 'vitest'
+import { edgeReportLimits } from '../../src/services/operations/alerts/edge-report.ts'
 import { createAuthority, createKeyPair, issueNodeCertificate } from '../../src/trust/ca.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { runCommand } from '../command.ts'
@@ -280,4 +282,24 @@ test('a link that closes without a quorum is dated correctly, and recorded when 
   expect(cut.since).toBeGreaterThan(connected.since ?? Infinity)
   await second.startAgain()
   expect(await viewAt(second, 'cut')).toMatchObject({ name: 'pier' })
+})
+
+test("an edge node's alert from an outage is sent afterwards", { tags: 'full' }, async () => {
+  await using node = await startNode()
+  await using edge = await startEdge(node)
+  const channel = await node.newChannel([])
+  await addRule(node.owner, { kind: 'channel', channel })
+  edge.line.cut()
+  await eventually('the outage', async () => edge.node.log.includes('the link to the core is down'))
+  await edge.node.http().call('/metrics', {})
+  await sleep(edgeReportLimits.minOpenMs + 5000)
+  // The restart ends the alert.
+  await edge.node.restart()
+  edge.line.repair()
+  const { body } = await eventually('the post', async () =>
+    (await node.owner.api.messages.page.query({ channel })).entries.find((entry) =>
+      entry.body.includes('metrics-refused on pier'),
+    ),
+  )
+  expect(body).toContain('has ended')
 })
