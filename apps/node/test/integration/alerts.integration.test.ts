@@ -278,7 +278,7 @@ test('a link that closes without a quorum is dated correctly, and recorded when 
   await second.stop()
   // A node without a quorum closes its links.
   const cut = await viewAt(first, 'cut')
-  edge.line.cut()
+  await edge.node.stop()
   expect(cut.since).toBeGreaterThan(connected.since ?? Infinity)
   await second.startAgain()
   expect(await viewAt(second, 'cut')).toMatchObject({ name: 'pier' })
