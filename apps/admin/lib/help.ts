@@ -46,6 +46,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'backup-missing': 'operating/backup#set-up-backups',
   'backup-stick': 'operating/backup-copies#download-a-backup-or-copy-it-to-a-stick',
   'built-in-program': 'operating/integrations#built-in-programs',
+  'certificate-expiry': 'operating/monitoring#certificates-of-other-servers',
   chain: 'operating/cluster#check-the-status',
   clock: 'operating/clock',
   copy: 'operating/disaster-recovery#two-copies-of-a-node',
