@@ -118,12 +118,54 @@ test('several alarms share one banner, and each is taken or cleared', async ({ b
 
   await banner(page).getByRole('button', { name: 'View all' }).click()
   await expect(page.getByRole('button', { name: 'Alarms 2' })).toBeVisible()
+  await expect(banner(page)).toContainText('Newest: Smoke in the store')
   const closed = page.getByRole('region', { name: 'Recently closed' }).getByRole('listitem')
   await expect(closed).toHaveCount(2)
   await expectAccessibleAtBothWidths(page)
   await page.getByRole('button', { name: 'Acknowledge all on screen (2)' }).click()
   await expect(closed).toHaveCount(4)
   await expect(banner(page)).toHaveCount(0)
+  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
+})
+
+test('a photo and a voice note are in their alarm, and a late voice note asks again', async ({
+  browser,
+  node,
+}) => {
+  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
+  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+  const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
+  const { page } = ingrid
+  await page.goto(`${node.url}/account`)
+  await openChannel(sigrid.page, node, channel)
+  const field = sigrid.page.getByRole('textbox', { name: `Message ${channel.name}` })
+
+  const photo = { name: 'valve.png', mimeType: 'image/png', buffer: await sigrid.page.screenshot() }
+  await sigrid.page.locator('input[type=file][multiple]').setInputFiles(photo)
+  await field.fill('Close this valve')
+  await chooseAlarm(sigrid.page, 'Anyone')
+  await field.press('Enter')
+  await expect(banner(page).getByRole('img', { name: 'valve.png' })).toBeVisible()
+  await expectAccessibleAtBothWidths(page)
+  await banner(page).getByRole('button', acknowledge).press('Enter')
+  await expect(banner(page)).toHaveCount(0)
+
+  const upload = Promise.withResolvers<void>()
+  await sigrid.page.route('**/files/uploads', (route) => upload.promise.then(() => route.continue()))
+  await field.fill('Chlorine in room 4')
+  await chooseAlarm(sigrid.page, 'Anyone')
+  await sigrid.page.getByRole('button', { name: 'Record a voice note' }).press('Enter')
+  const recording = sigrid.page.getByRole('region', { name: 'New voice note' })
+  await expect(recording).toContainText(/0:0[1-9]/)
+  await recording.getByRole('button', { name: 'Send' }).click()
+  await expect(field).toHaveValue('')
+  await expect(banner(page)).toContainText(/Chlorine in room 4\s+A voice note follows/)
+  await banner(page).getByRole('button', acknowledge).press('Enter')
+  await expect(message(sigrid.page, 'A voice note follows')).toContainText('Taken by')
+  upload.resolve()
+  await expect(banner(page).getByRole('button', { name: 'Play voice note' })).toBeVisible()
+  await expect(banner(page)).toContainText('Chlorine in room 4')
+  await expectAccessibleAtBothWidths(page)
   expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
 })
 

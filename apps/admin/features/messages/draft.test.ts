@@ -22,6 +22,14 @@ test('an urgent voice note is announced, and a text of the maximum length stays 
   expect(sendsOf({ ...alarm, body }, context)[0]?.body).toBe(body)
 })
 
+test("an alarm's voice note joins its announcement, so that it needs its own acknowledgement", () => {
+  const note = { id: null, name: 'Voice note (3 s).webm', type: 'audio/webm' }
+  const [text, audio] = sendsOf(alarm, { ...context, files: [note] })
+  expect(text).toMatchObject({ ...alarm, body: 'Leak\n\nA voice note follows.', withFiles: false })
+  expect(audio).toMatchObject({ ...alarm, alarmKey: `voice-note-${text?.id}`, withFiles: true })
+  expect([text?.alarmKey, text?.id === audio?.id]).toEqual([audio?.alarmKey, false])
+})
+
 test('files stay with an ordinary message, and with an alarm that they cannot delay', () => {
   const uploaded = { ...context, files: [{ ...photo, id: 'f_1' }] }
   expect(sendsOf({ ...alarm, ack: undefined }, context)).toMatchObject([{ withFiles: true }])

@@ -3,11 +3,11 @@ import type { MessageRef } from '@holdfast/api/client/queued'
 import { isTimeCritical, withFileNotice } from '@holdfast/api/client/text-first'
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { fileNames } from '@holdfast/api/contract/file-name'
+import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import type { Priority } from '@holdfast/api/contract/names'
 import { plural, t } from '@lingui/core/macro'
 import type { FileUpload } from '../files/file-upload.ts'
 import type { PendingSend } from './sends.ts'
-import { voiceNoteSeconds } from './voice/voice-note.ts'
 
 /** The setting of the composer's Alarm control. */
 export interface Urgency {
@@ -45,9 +45,11 @@ interface SendContext {
   replicatesFiles: boolean
 }
 
+const isVoiceNote = (files: readonly Attachment[]): boolean =>
+  files.length === 1 && files.every((file) => voiceNoteSeconds(file) !== null)
+
 function fileNotice(files: readonly Attachment[]): string {
-  if (files.length === 1 && files.every((file) => voiceNoteSeconds(file) !== null))
-    return t`A voice note follows.`
+  if (isVoiceNote(files)) return t`A voice note follows.`
   const names = fileNames(files)
   return plural(files.length, { one: `# file follows: ${names}`, other: `# files follow: ${names}` })
 }
@@ -61,6 +63,14 @@ export function sendsOf(draft: Draft, { files, from, nextId, replicatesFiles }: 
   if (!isTimeCritical(draft) || !files.some(({ id }) => id === null || replicatesFiles)) return [whole]
   const names = fileNames(files)
   const body = withFileNotice(draft.body === names ? '' : draft.body, fileNotice(files))
+  // A voice note is the alarm's content. It joins its announcement by key, and so needs an acknowledgement of its own.
+  if (draft.ack !== undefined && isVoiceNote(files)) {
+    const keyed = { ...whole, alarmKey: `voice-note-${whole.id}` }
+    return [
+      { ...keyed, body, withFiles: false },
+      { ...keyed, id: nextId() },
+    ]
+  }
   return [
     { ...whole, body, withFiles: false },
     { ...pending, id: nextId(), body: names, priority: 'high', reply: { from, id: whole.id }, withFiles },

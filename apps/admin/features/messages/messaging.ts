@@ -396,7 +396,7 @@ export class Messaging {
   }
 
   async #submit(channel: string, send: PendingSend): Promise<void> {
-    const { id, body, priority, reply, format, ack, withFiles, fileIds = [] } = send
+    const { id, body, priority, reply, format, ack, alarmKey, withFiles, fileIds = [] } = send
     this.#update((state) => ({ ...state, sends: begin(state.sends, channel, send) }))
     if (withFiles && priority !== 'normal') this.uploads.prioritize(id)
     try {
@@ -413,6 +413,7 @@ export class Messaging {
         ...(ack ? { ack, priority } : priority === 'normal' ? {} : { priority }),
         ...(reply === null ? {} : { reply }),
         ...(format && { format }),
+        ...(alarmKey && { alarmKey }),
         ...(files.length === 0 ? {} : { files, signal: cancel.signal, onDelayed }),
       })
       // The entry may come a moment after the acknowledgement, and takes the place of what is shown as pending. That of a

@@ -11,6 +11,7 @@ export interface PendingSend {
   priority: Priority
   reply: MessageRef | null
   ack?: AckRequest | undefined
+  alarmKey?: string
   /** Whether it waits for files, which are at the place with its id (features/files/uploads.ts). */
   withFiles?: boolean
   /** Files that the node already has, as in a forwarded message. */

@@ -1,6 +1,7 @@
 'use client'
 /** Writing below a list of messages, for a channel and for a thread: the composer, the actions on messages, and their dialogs. */
 import { type MessageRef, queuedRevision, refOf } from '@holdfast/api/client/queued'
+import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
@@ -134,8 +135,10 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
   const sendFile = (file: File) => {
     const own = `${place} single`
     messaging.uploads.add(own, [file])
-    messaging.send(id, { body: fileNames(messaging.uploads.at(own)), ...urgency, reply, place: own })
-    onDraft({ urgency: undefined })
+    // The Alarm control was set for the typed text too.
+    const text = isTimeCritical(urgency) && draft.text.trim() !== '' ? draft.text : null
+    messaging.send(id, { body: text ?? fileNames(messaging.uploads.at(own)), ...urgency, reply, place: own })
+    onDraft({ urgency: undefined, ...(text !== null && { text: '' }) })
     setMode({ kind: 'new' })
     onSent?.()
   }

@@ -93,7 +93,7 @@ export class AlarmFrames implements BoardListener {
 const frameOf = (frame: AlarmFrame): Buffer => textFrame(JSON.stringify(frame))
 
 /** A change of this value goes to every member of the channel. */
-const publicState = ({ alarm, text }: BoardAlarm): string =>
+const publicState = ({ alarm, text, files }: BoardAlarm): string =>
   JSON.stringify([
     alarm.seq,
     alarm.step,
@@ -102,4 +102,5 @@ const publicState = ({ alarm, text }: BoardAlarm): string =>
     alarm.revision,
     alarm.clearedAt,
     text,
+    files.map(({ id }) => id),
   ])

@@ -13,7 +13,7 @@ const banner = '[role=alert], [role=alertdialog]'
 /** The elements that hold an alarm's text together with its buttons. */
 const container = `li, ${banner}`
 /** The banner's answer buttons do not cover its previews of other alarms. */
-const previews = /Also waiting:.*/s
+const previews = /(Also waiting|Newest):.*/s
 const listPath = '/messages?view=alarms'
 const contextOptions = { locale: 'en-GB', ignoreHTTPSErrors: true, reducedMotion: 'reduce' } as const
 const pressesPerLook = 5

@@ -1,4 +1,5 @@
 /** An alarm is a message that asks for acknowledgement. No schemas here, so that any client can load this file. */
+import type { FileView } from './files.ts'
 import type { Priority } from './names.ts'
 
 export interface AckRequest {
@@ -44,6 +45,8 @@ export interface AlarmView extends AlarmRef {
   revision?: string
   /** Sequence of the message with the current text, if that is not `seq`; 0: it is queued at this site. */
   textSeq?: number
+  /** Of an open alarm: the files of that message and of its sender's replies to it. Show them with the text. */
+  files?: FileView[]
   /** When the source reported the all-clear, also of an alarm that was taken before. */
   clearedAt?: number
   /** Number of recipients who need help, if any. They also count as `acknowledged`. */

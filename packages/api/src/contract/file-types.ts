@@ -47,3 +47,9 @@ export function mediaTypeOf(name: string, told = 'application/octet-stream'): st
   if (kindOfFile(told) !== 'other') return told
   return byEnding.get(name.split('.').at(-1)?.toLowerCase() ?? '') ?? told
 }
+
+/** A voice note's name holds its duration. Null: the file is not a voice note. */
+export function voiceNoteSeconds({ name, type }: { name: string; type: string }): number | null {
+  const seconds = /^Voice note \(([1-9]\d{0,3}) s\)\.\w+$/.exec(name)?.[1]
+  return seconds === undefined || kindOfFile(type) !== 'audio' ? null : Number(seconds)
+}

@@ -4,13 +4,17 @@ import type { ComponentProps, ReactNode } from 'react'
 import { AlarmState } from './alarm-state.tsx'
 import css from './alarms.module.css'
 import { AnswerButtons } from './answer-buttons.tsx'
+import { Attachments } from './attachments.tsx'
 import type { Alarm } from './store/alarm.ts'
 
-/** The whole text. Each line has its own direction. */
+/** The whole text, and its files. Each line has its own direction. */
 export const AlarmText = ({ alarm }: { alarm: Alarm }) => (
-  <p className={css.text} dir="auto">
-    {alarm.text || <i>{t`This message is no longer available.`}</i>}
-  </p>
+  <>
+    <p className={css.text} dir="auto">
+      {alarm.text || <i>{t`This message is no longer available.`}</i>}
+    </p>
+    <Attachments alarm={alarm} />
+  </>
 )
 
 interface AlarmCardProps extends ComponentProps<typeof AnswerButtons> {

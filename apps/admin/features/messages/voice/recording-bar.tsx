@@ -1,10 +1,11 @@
 'use client'
+import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
 import { useEffect, useState } from 'react'
 import type { RecorderState } from './use-recorder.ts'
 import css from './voice.module.css'
-import { minutesAndSeconds, voiceNoteMaxSeconds, voiceNoteSeconds } from './voice-note.ts'
+import { minutesAndSeconds, voiceNoteMaxSeconds } from './voice-note.ts'
 import { VoicePlayer } from './voice-player.tsx'
 
 const tickMs = 250

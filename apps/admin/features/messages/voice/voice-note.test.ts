@@ -1,6 +1,6 @@
-import { mediaTypeOf } from '@holdfast/api/contract/file-types'
+import { mediaTypeOf, voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { expect, test } from 'vitest'
-import { minutesAndSeconds, voiceNoteFile, voiceNoteSeconds } from './voice-note.ts'
+import { minutesAndSeconds, voiceNoteFile } from './voice-note.ts'
 
 test.each([
   ['audio/webm;codecs=opus', 'Voice note (65 s).webm', 'audio/webm'],

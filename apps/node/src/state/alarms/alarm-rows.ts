@@ -2,6 +2,8 @@
 
 import type { AckRequest, AlarmRef, CloseReason } from '@holdfast/api/contract/alarm-state'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
+import type { FileView } from '@holdfast/api/contract/files'
+import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
@@ -173,6 +175,17 @@ export class AlarmRows implements AlarmSource {
     const sql = 'SELECT body, data FROM message WHERE key = ? AND kind = 0'
     const [row] = this.#rows.all<{ body: string; data: string | null }>(sql, messageKey(channelNo, seq))
     return row && { body: row.body, ...(row.data !== null && { data: JSON.parse(row.data) }) }
+  }
+
+  /** The files of a message, and of the first replies with files that its sender wrote to it. */
+  files({ channelNo, senderNo }: Origin, seq: number): FileView[] {
+    const sql = `SELECT files FROM message WHERE key = ? AND files IS NOT NULL UNION ALL SELECT * FROM (
+      SELECT files FROM message INDEXED BY message_reply
+       WHERE kind = 0 AND target = ? AND key > ? AND key < ? AND +sender = ? AND files IS NOT NULL LIMIT ?)`
+    const [key, end] = [messageKey(channelNo, seq), messageKey(channelNo + 1, 0)]
+    return this.#rows
+      .all<{ files: string }>(sql, key, seq, key, end, senderNo, limits.messageFiles)
+      .flatMap(({ files }) => JSON.parse(files))
   }
 
   recipients(id: string): readonly number[] {

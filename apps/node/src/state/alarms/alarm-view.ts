@@ -1,5 +1,6 @@
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import type { AlarmActor, AlarmRef, AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { FileView } from '@holdfast/api/contract/files'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { priorities } from '@holdfast/api/contract/names'
 import { firstReadable, mayRead } from '../conversation.ts'
@@ -23,7 +24,10 @@ export const alarmText = (message: { body: string; data?: MessageData } | undefi
 export function sharedAlarmView(
   directory: Directory,
   alarm: Alarm,
-  facts: Pick<AlarmView, 'text' | 'remainingMs' | 'recipients' | 'acknowledged'>,
+  {
+    files,
+    ...facts
+  }: Pick<AlarmView, 'text' | 'remainingMs' | 'recipients' | 'acknowledged'> & { files: FileView[] },
 ): SharedAlarmView {
   const { seq, at, ack, step, grouped, taken, closed, textSeq, clearedAt, help } = alarm
   const currentSeq = textSeq !== null && textSeq > queuedPositions ? 0 : (textSeq ?? seq)
@@ -36,6 +40,7 @@ export function sharedAlarmView(
     ...alarmRefOf(directory, alarm),
     ...{ seq, at, ack, step, grouped },
     ...facts,
+    ...(files.length > 0 && { files }),
     ...(coreSupports(directory, 'alarmLifecycle') && { revision: revisionOf(alarm) }),
     ...(currentSeq !== seq && { textSeq: currentSeq }),
     ...(clearedAt !== null && { clearedAt }),

@@ -12,6 +12,7 @@ import { useLiveOr } from '../../use-messaging.tsx'
 import { messageUrl } from '../addresses.ts'
 import { Countdown, groupedText, shortTime } from '../alarm-state.tsx'
 import { AnswerButtons } from '../answer-buttons.tsx'
+import { Attachments } from '../attachments.tsx'
 import { GuardedButton } from '../guarded-button.tsx'
 import { type Alarm, contentKey, isRevised } from '../store/alarm.ts'
 import { useAlarms } from '../use-alarms.ts'
@@ -25,7 +26,10 @@ const shortCharacters = 200
 const countText = (count: number) =>
   plural(count, { one: '# alarm to acknowledge', other: '# alarms to acknowledge' })
 
-/** Has no answers, because it shows no text. */
+const newestFirst = (alarms: readonly Alarm[]): Alarm[] =>
+  alarms.toSorted((a, b) => b.askedAt - a.askedAt || b.at - a.at)
+
+/** Has no answers, because it shows only the start of the newest text, which may be far down the list. */
 export function AlarmBar({ onExpand }: { onExpand: () => void }) {
   const { waiting, isSilenced } = useAlarms((state) => state)
   return (
@@ -34,6 +38,11 @@ export function AlarmBar({ onExpand }: { onExpand: () => void }) {
       <p className={css.text}>
         <strong>{countText(waiting.length)}</strong>
         {isSilenced && ` · ${t`Silenced`}`}
+        {waiting.length > 1 && (
+          <span className={css.newest}>
+            {t`Newest:`} <bdi>{shorten(newestFirst(waiting)[0]?.text ?? '', previewCharacters, 1)}</bdi>
+          </span>
+        )}
       </p>
       <div className={css.actions}>
         <button type="button" onClick={onExpand}>{t`Show alarm`}</button>
@@ -66,9 +75,7 @@ export function AlarmBanner({ layout, isSoundBlocked }: { layout: BannerSize; is
   }, [])
   if (alarm === undefined || strictest === undefined) return null
   const count = waiting.length
-  const previews = [
-    ...new Set([strictest, ...waiting.toSorted((a, b) => b.askedAt - a.askedAt || b.at - a.at)]),
-  ]
+  const previews = [...new Set([strictest, ...newestFirst(waiting)])]
     .filter((each) => each !== alarm)
     .slice(0, previewsMax)
   return (
@@ -84,6 +91,7 @@ export function AlarmBanner({ layout, isSoundBlocked }: { layout: BannerSize; is
         <p className={css.body} dir="auto" data-long={alarm.text.length > shortCharacters}>
           {alarm.text || t`This message is no longer available.`}
         </p>
+        <Attachments alarm={alarm} />
         <p>
           <strong>{countText(count)}</strong> · <Origin alarm={alarm} />
         </p>

@@ -1,4 +1,6 @@
 import type { AlarmRef, AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { FileView } from '@holdfast/api/contract/files'
+import type { Entry } from '@holdfast/api/contract/frames'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
@@ -35,6 +37,7 @@ export interface BoardAlarm {
   readonly alarm: Alarm
   readonly ref: AlarmRef
   readonly text: string
+  readonly files: FileView[]
   /** Undefined: the message has not reached this edge node yet. */
   readonly data: MessageData | undefined
   readonly recipients: ReadonlySet<number>
@@ -141,7 +144,12 @@ export class AlarmBoard {
     const counts = { recipients: recipients.size, acknowledged: acknowledged.size }
     const answer = acknowledged.has(personNo) ? 'acknowledged' : 'waiting'
     return {
-      ...sharedAlarmView(directory, alarm, { ...counts, text, remainingMs: this.remainingMs(alarm) }),
+      ...sharedAlarmView(directory, alarm, {
+        ...counts,
+        text,
+        files: current.files,
+        remainingMs: this.remainingMs(alarm),
+      }),
       ...helpField(alarm, personNo),
       mine: recipients.has(personNo) ? answer : null,
       canManage: mayManage(directory, alarm, personNo),
@@ -250,6 +258,7 @@ export class AlarmBoard {
     const channels = new Set(all.map(({ channelNo }) => channelNo))
     const stale = [...this.#incomplete].filter((id) => channels.has(this.#open.get(id)?.alarm.channelNo ?? 0))
     for (const { channelNo, text } of all) {
+      if (text.includes('"files":')) stale.push(...this.#answeredWithFiles(channelNo, text))
       const isRevised = /"kind":"(edit|delete)"/.test(text)
       if (!isRevised && !text.includes('"joins":')) continue
       for (const { alarm } of this.#open.values()) {
@@ -259,6 +268,12 @@ export class AlarmBoard {
       }
     }
     this.#refreshAll(stale)
+  }
+
+  #answeredWithFiles(channelNo: number, text: string): string[] {
+    return (JSON.parse(`[${text}]`) as Entry[])
+      .flatMap(({ files, target }) => (files && target && this.#rows.ofMessage(channelNo, target)?.id) || [])
+      .filter((id) => this.#open.has(id))
   }
 
   #refreshAll(ids: readonly string[]): void {
@@ -295,6 +310,7 @@ export class AlarmBoard {
       alarm,
       ref: alarmRefOf(this.#o.directory, alarm),
       text: content ? alarmText(content) : (previous?.text ?? ''),
+      files: this.#overlay.filesOf(alarm),
       data: content?.data,
       recipients: this.#recipientsOf(alarm),
       acknowledged: new Set(this.#overlay.acknowledgements(id).map(({ personNo }) => personNo)),

@@ -153,6 +153,7 @@ export class AlarmQueries implements Part, AlarmsApi {
     return {
       ...sharedAlarmView(directory, alarm, {
         text: alarmText(content),
+        files: this.#source.filesOf(alarm),
         remainingMs: liveAlarms.remainingMs(alarm),
         recipients: this.#recipientsOf(alarm).size,
         acknowledged: this.#source.countAcknowledged(id),

@@ -1,4 +1,5 @@
 /** The text of an escalation: the alarm's whole text, then the reason for the escalation as far as it fits. */
+import { fileNames } from '@holdfast/api/contract/file-name'
 import { limits } from '@holdfast/api/contract/limits'
 import type { HelpRequest } from '../../../state/alarms/alarm.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -16,7 +17,7 @@ const maxNames = 100
 
 export function escalationText(
   directory: Directory,
-  { alarm, text, acknowledged }: BoardAlarm,
+  { alarm, text, files, acknowledged }: BoardAlarm,
   { step, help, missing }: Reason,
 ): string {
   const nameOf = (personNo: number) => directory.peopleByNo.get(personNo)?.displayName ?? 'Unknown'
@@ -25,6 +26,8 @@ export function escalationText(
   if (help !== null)
     return fit(`${nameOf(help.personNo)} needs help.\n\n${text}`, [`Answer to an alarm ${source}`])
   const notes = [`Unacknowledged alarm ${source}`]
+  if (files.length > 0)
+    notes.unshift(`Not included: ${fileNames(files)}. Open #${channel} or ask ${nameOf(alarm.senderNo)}.`)
   if (alarm.grouped > 0) notes.push(`It has ${alarm.grouped + 1} messages.`)
   if (alarm.ack.from === 'all' && missing.length > 0) {
     const names = missing.map(nameOf).sort().slice(0, maxNames).join(', ')

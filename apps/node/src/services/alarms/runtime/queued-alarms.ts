@@ -1,5 +1,7 @@
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { FileView } from '@holdfast/api/contract/files'
+import { limits } from '@holdfast/api/contract/limits'
 import { editedData, type MessageData } from '@holdfast/api/contract/message-data'
 import {
   type Acknowledgement,
@@ -26,9 +28,9 @@ export interface QueuedAlarmsOptions {
   conversations: Pick<Conversations, 'sentBefore'>
 }
 
-export const concernsAlarms = ({ name, data }: PendingEffect): boolean =>
+export const concernsAlarms = ({ name, data, views }: PendingEffect): boolean =>
   name === 'send'
-    ? data?.ack !== undefined || data?.alarmKey !== undefined
+    ? data?.ack !== undefined || data?.alarmKey !== undefined || views !== undefined
     : name === 'delete' || name === 'edit' || isAlarmOperation(name)
 
 /** The stored alarms with a site's queued operations applied in order. On a core node, the queue is always empty. */
@@ -38,6 +40,8 @@ export class QueuedAlarms extends AlarmOverlay {
   readonly #alarmOfMessage = new Map<string, string>()
   /** The texts of queued messages and edits, by channel number and the message's position. */
   readonly #contents = new Map<string, AlarmContent>()
+  /** The queued files of each message and of its sender's replies, by channel number, sender number and position. */
+  readonly #files = new Map<string, FileView[]>()
   /** The positions of queued messages and edits, by sender number and client ID. */
   readonly #positions = new Map<string, number>()
   /** IDs of the alarms that the current operation has changed. */
@@ -75,10 +79,23 @@ export class QueuedAlarms extends AlarmOverlay {
     const isAhead = revisionSeq !== null && revisionSeq > head && revisionSeq < queuedPositions
     const { revision = null, textSeq = null } = previous ?? {}
     const alarm = isAhead ? { ...latest, revision, textSeq } : latest
-    const position =
-      alarm.textSeq ?? (alarm.seq || this.positionOf(alarm, alarm.id.slice(alarm.id.indexOf(' ') + 1)))
-    const content = this.#contents.get(`${channelNo} ${position}`) ?? storedContent(this.#o.rows, alarm)
+    const content =
+      this.#contents.get(`${channelNo} ${this.#textPosition(alarm)}`) ?? storedContent(this.#o.rows, alarm)
     return { alarm, content, isComplete: content !== undefined && !isAhead }
+  }
+
+  /** The attachments of an open alarm. Files that would have delayed its text follow in a reply. */
+  filesOf(alarm: Alarm): FileView[] {
+    if (alarm.closed !== null) return []
+    const position = this.#textPosition(alarm)
+    const stored = position < queuedPositions ? this.#o.rows.files(alarm, position) : []
+    const all = [...stored, ...(this.#files.get(`${alarm.channelNo} ${alarm.senderNo} ${position}`) ?? [])]
+    return [...new Map(all.map((file) => [file.id, file])).values()].slice(0, limits.messageFiles)
+  }
+
+  #textPosition(alarm: Alarm): number {
+    const clientId = alarm.id.slice(alarm.id.indexOf(' ') + 1)
+    return alarm.textSeq ?? (alarm.seq || (this.positionOf(alarm, clientId) ?? 0))
   }
 
   acknowledgements(id: string): Acknowledgement[] {
@@ -122,11 +139,21 @@ export class QueuedAlarms extends AlarmOverlay {
     if (this.#o.rows.get(alarmId({ from, id: clientId })) !== undefined) return
     if (conversations.sentBefore(channel, personNo, clientId) !== null) return
     const position = this.#place(entry)
+    this.#attach(entry, position)
     const message = alarmMessageOf(entry, { seq: 0, position, at }, this, directory)
     const id = message && this.#rules.post(message)
     if (!message || !id) return
     this.#alarmOfMessage.set(message.id, id)
     this.#contents.set(`${channelNo} ${position}`, { body, data: data as MessageData })
+  }
+
+  #attach({ channelNo, personNo: senderNo, queued, target, views }: PendingEffect, own: number): void {
+    if (views === undefined) return
+    const answered = queued ? this.positionOf({ channelNo, senderNo }, queued.id) : target
+    for (const key of [own, answered].map((position) => `${channelNo} ${senderNo} ${position}`))
+      this.#files.set(key, [...(this.#files.get(key) ?? []), ...views].slice(0, limits.messageFiles))
+    const alarm = queued ? this.ofRef(queued) : this.#o.rows.ofMessage(channelNo, target ?? 0)
+    if (alarm !== undefined) this.#changed.add(alarm.id)
   }
 
   #edit(entry: PendingEffect, alarm: Alarm): void {

@@ -2,6 +2,8 @@
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import type { CloseReason } from '@holdfast/api/contract/alarm-state'
 import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { fileNames } from '@holdfast/api/contract/file-name'
+import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { type Alarm, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
 import type { Directory } from '../../../../state/directory.ts'
@@ -94,12 +96,15 @@ export class Items {
     return `${people.get(from)?.displayName ?? 'Unknown sender'}${name ? ` in #${name}` : ''}`
   }
 
-  #alarm({ alarm, ref, text }: BoardAlarm): Item {
+  #alarm({ alarm, ref, text, files }: BoardAlarm): Item {
     const isRollCall = alarm.ack.rollCall === true && alarm.ack.from === 'all'
     const kind = isRollCall ? 'Roll call' : 'Alarm'
-    const message = this.#hasText() ? text.trim() : ''
+    const attached = files.length === 0 ? '' : `\nTap to open: ${fileNames(files)}`
+    const message = this.#hasText() ? text.trim() + attached : ''
+    // A pager cannot play a voice note.
+    const isReadable = text.trim() !== '' && files.every((file) => voiceNoteSeconds(file) === null)
     const hasButtons =
-      text.trim() !== '' && (this.#hasText() || facilitySettings(this.#directory).pagerAckWithoutText)
+      isReadable && (this.#hasText() || facilitySettings(this.#directory).pagerAckWithoutText)
     return {
       title: this.#hasText()
         ? `${kind} from ${this.#source(ref)}, deadline ${formatDeadline(alarm.ack.withinMs)}`

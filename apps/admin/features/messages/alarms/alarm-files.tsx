@@ -1,0 +1,19 @@
+'use client'
+import type { FileView } from '@holdfast/api/contract/files'
+import { paths } from '../../../lib/paths.ts'
+import { MessageFiles } from '../../files/message-files.tsx'
+import css from './alarms.module.css'
+
+/** An alarm's photos, voice notes and other files. A file opens in a new tab, because the banner would cover the viewer. */
+export function AlarmFiles({ files }: { files: readonly FileView[] }) {
+  return (
+    <div className={css.files}>
+      <MessageFiles
+        files={files}
+        mayRemove={false}
+        tabIndex={0}
+        onOpen={({ id }) => window.open(paths.file(id), '_blank', 'noopener')}
+      />
+    </div>
+  )
+}
