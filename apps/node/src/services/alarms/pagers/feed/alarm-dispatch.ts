@@ -3,7 +3,7 @@ import { type AlarmRef, type AlarmView, alarmId } from '@holdfast/api/contract/a
 import type { Clock } from '../../../../platform/clock.ts'
 import type { AlarmListener, RingCause } from '../../runtime/alarm-feed.ts'
 import type { PageForwarder } from '../forwarding/page-forwarder.ts'
-import type { Ask } from './alarm-tray.ts'
+import type { Ask } from './backlog.ts'
 import { helpItemId, type PagerAlarms, type PagerAlarmsOptions } from './pager-alarms.ts'
 import type { Page } from './pages.ts'
 import type { Subscription } from './subscription.ts'

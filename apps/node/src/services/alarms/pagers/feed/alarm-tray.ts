@@ -1,5 +1,5 @@
 /** The alarm notifications on 1 phone. Each open alarm is due, visible or in the backlog; its text is read when it is sent. */
-import { firstOf } from '../../../../platform/first-of.ts'
+import { type Ask, Backlog, type Listed, strictestOf, subjectOf } from './backlog.ts'
 import type { EventWriter } from './event-writer.ts'
 import {
   alarmNotification,
@@ -13,20 +13,13 @@ import type { EventHead } from './ntfy-events.ts'
 import type { PagerAlarms } from './pager-alarms.ts'
 import { RingBudget } from './ring-budget.ts'
 
-export const alarmTrayLimits = { visible: 8, burst: 5, groupsPerRing: 3 } as const
+/** `carriedOver`: the unseen subjects of a storm that stay due when its ring is full. Further ones join the backlog. */
+export const alarmTrayLimits = { visible: 8, burst: 5, groupsPerRing: 3, carriedOver: 50 } as const
 /** With 3 times as many sequence IDs as notifications, an ID is not reused in the ring that cleared it. */
 const slots = Array.from({ length: 3 * alarmTrayLimits.visible }, (_, n) => `alarm${n}`)
 
 const prefixes = { new: '', updated: 'Updated: ', reminder: 'Reminder: ' } as const
 
-export interface Ask {
-  id: string
-  cause: keyof typeof prefixes
-  /** The ID and time of its message, if the cursor may move there. */
-  head?: EventHead | undefined
-}
-
-type Listed = Ask & { item: Item }
 type Queue = Map<string, Ask>
 type Level = 'urgent' | 'other'
 const levels = ['urgent', 'other'] as const
@@ -36,7 +29,7 @@ interface Card {
   slot: string
   level: Level
   /** Its alarms that are still open. */
-  ids: string[]
+  alarms: Listed[]
 }
 
 const lane = () => ({ due: new Map() as Queue, budget: new RingBudget(alarmTrayLimits.burst) })
@@ -48,7 +41,7 @@ export class AlarmTray {
   /** Each has its own budget, so that a storm delays neither a correction nor a higher priority. */
   readonly #lanes = { replacement: lane(), urgent: lane(), other: lane() }
   readonly #allLanes = Object.values(this.#lanes)
-  readonly #backlog: Record<Level, Queue> = { urgent: new Map(), other: new Map() }
+  readonly #backlog: Record<Level, Backlog> = { urgent: new Backlog(), other: new Backlog() }
   readonly #backlogBudget = new RingBudget(1)
   /** Oldest first. */
   readonly #cards: Card[] = []
@@ -71,7 +64,7 @@ export class AlarmTray {
   }
 
   get #backlogSize(): number {
-    return this.#backlog.urgent.size + this.#backlog.other.size
+    return this.#backlog.urgent.byId.size + this.#backlog.other.byId.size
   }
 
   get #room(): number {
@@ -95,26 +88,28 @@ export class AlarmTray {
   showAlone({ id, cause, head }: Ask, item: Item, now: number): boolean {
     const isAlone = item.priority === 5 && this.#cards.length === 0 && !this.isPending
     if (!isAlone || this.#lanes.urgent.budget.take(now) === 0) return false
-    this.#add([id], alarmNotification([item], prefixes[cause], 0), head)
+    this.#add([{ id, cause, item }], alarmNotification([item], prefixes[cause], 0), head)
     return true
   }
 
   ask(ask: Ask): void {
     const item = this.#alarms.item(ask.id, this.#personNo)
     if (item === null) return
+    // A reminder does not turn an unseen text into a seen one.
+    const unseen = ask.cause === 'reminder' ? this.#backlog[levelOf(item)].byId.get(ask.id) : undefined
     this.#dequeue(ask.id)
     this.#mayHaveQueued = true
-    this.#lanes[this.isVisible(ask.id) ? 'replacement' : levelOf(item)].due.set(ask.id, ask)
+    this.#lanes[this.isVisible(ask.id) ? 'replacement' : levelOf(item)].due.set(ask.id, unseen ?? ask)
   }
 
   /** @returns whether the alarm was on the phone, or on its way there */
   end(id: string): boolean {
-    const wasQueued = this.isDue(id) || this.#backlog.urgent.has(id)
+    const wasQueued = this.isDue(id) || this.#backlog.urgent.byId.has(id)
     this.#dequeue(id)
     const card = this.#cardOf(id)
     if (card === undefined) return wasQueued
-    card.ids = card.ids.filter((each) => each !== id)
-    if (card.ids.length === 0) this.#remove(card)
+    card.alarms = card.alarms.filter((each) => each.id !== id)
+    if (card.alarms.length === 0) this.#remove(card)
     return true
   }
 
@@ -126,8 +121,11 @@ export class AlarmTray {
       if (granted === 0) continue
       const asks = [...due.values()]
       due.clear()
-      if (granted < asks.length) this.#showStorm(asks)
+      if (granted < asks.length) this.#showStorm(asks, due)
       else for (const listed of this.#audible(asks)) this.#show([listed])
+      // A correction may have dissolved the group of the strictest alarm.
+      const strictest = this.#strictest()
+      if (strictest && !this.isVisible(strictest.id)) this.#showGroups([strictest], 1)
     }
     if (this.#backlogSize > 0 && this.#room > 0 && this.#backlogBudget.take(now) > 0) this.fill()
     this.#mayHaveQueued = this.#backlogSize > 0 || this.isPending
@@ -137,17 +135,18 @@ export class AlarmTray {
     for (const level of levels) this.#showBacklog(level, Math.min(this.#room, alarmTrayLimits.groupsPerRing))
   }
 
-  /** Rings the alarms that have waited longest, so that repeats rotate over all of them. */
+  /** Rings the alarms that have waited longest, so that repeats rotate over all of them, and then the strictest. */
   repeat(): void {
+    const strictest = this.#strictest()
+    const pinned = this.#cardOf(strictest?.id ?? '')
     for (const level of levels) {
-      if (this.#showBacklog(level, 1)) continue
-      for (const card of this.#cards.filter((each) => each.level === level)) {
-        const [group] = groupAlarms(this.#audible(card.ids.map((id) => ({ id, cause: 'reminder' }))), 1)
-        if (group === undefined) continue
-        this.#show(group)
-        break
-      }
+      const others = this.#cards.filter((card) => card.level === level && card !== pinned)
+      if (!this.#showBacklog(level, 1)) others.some((card) => this.#ringAgain(card))
+      // Eviction has spared this card, so it does not return through the backlog.
+      else if (others[0] && others[0] === this.#cards.find((card) => card !== pinned))
+        this.#ringAgain(others[0])
     }
+    if (pinned && this.#cards.includes(pinned)) this.#ringAgain(pinned)
   }
 
   test(): void {
@@ -155,27 +154,51 @@ export class AlarmTray {
     this.#add([], testAlarm)
   }
 
-  /** Senders take turns, newest alarm first, so that 1 device's storm cannot bury another's fault. */
-  #showStorm(asks: readonly Ask[]): void {
-    const counts = new Map<string, number>()
-    const ranked = asks.toReversed().map((ask) => {
-      const sender = ask.id.slice(0, ask.id.indexOf(' '))
-      const rank = counts.get(sender) ?? 0
-      counts.set(sender, rank + 1)
-      return { ask, rank }
-    })
-    const { groupsPerRing } = alarmTrayLimits
-    const first = ranked.sort((a, b) => a.rank - b.rank).slice(0, groupsPerRing * alarmsPerGroup)
-    for (const ask of asks) {
-      this.#remove(this.#cardOf(ask.id))
-      this.#defer(ask)
-    }
-    for (const group of groupAlarms(this.#audible(first.map(({ ask }) => ask)), groupsPerRing))
+  #ringAgain({ alarms }: Card): boolean {
+    return this.#showGroups(
+      alarms.map(({ id }) => ({ id, cause: 'reminder' })),
+      1,
+    )
+  }
+
+  /** Of the alarms that are not due. */
+  #strictest(): Listed | undefined {
+    return strictestOf(this.#visible(), ...levels.map((level) => this.#backlog[level].byId.values()))
+  }
+
+  #visible(): Listed[] {
+    return this.#cards.flatMap(({ alarms }) => alarms)
+  }
+
+  /** The alarms take turns as in the backlog, but newest first. */
+  #showStorm(asks: readonly Ask[], due: Queue): void {
+    const { groupsPerRing, carriedOver } = alarmTrayLimits
+    for (const { id } of asks) this.#remove(this.#cardOf(id))
+    const deferred = asks.flatMap((ask) => this.#defer(ask) ?? [])
+    const storm = new Backlog()
+    for (const alarm of deferred.toReversed()) storm.add(alarm)
+    const count = groupsPerRing * alarmsPerGroup
+    const next = storm.next(count + carriedOver, strictestOf(deferred))
+    for (const group of groupAlarms(this.#audible(next.slice(0, count)), groupsPerRing))
       this.#show(group.reverse())
+    const subjects = new Set(this.#visible().map(subjectOf))
+    for (const alarm of next) {
+      const isUnseen =
+        alarm.cause !== 'reminder' && this.#backlog[levelOf(alarm.item)].byId.get(alarm.id) === alarm
+      if (!isUnseen || subjects.has(subjectOf(alarm)) || due.size === carriedOver) continue
+      subjects.add(subjectOf(alarm))
+      this.#dequeue(alarm.id)
+      due.set(alarm.id, alarm)
+    }
   }
 
   #showBacklog(level: Level, limit: number): boolean {
-    const asks = firstOf(this.#backlog[level].values(), limit * alarmsPerGroup)
+    const backlog = this.#backlog[level]
+    if (limit === 0 || backlog.byId.size === 0) return false
+    return this.#showGroups(backlog.next(limit * alarmsPerGroup, this.#strictest()), limit)
+  }
+
+  #showGroups(asks: readonly Ask[], limit: number): boolean {
     const groups = groupAlarms(this.#audible(asks), limit)
     for (const group of groups) this.#show(group)
     return groups.length > 0
@@ -184,21 +207,23 @@ export class AlarmTray {
   /** Adds the current texts. A silenced alarm moves to the end of the backlog. */
   #audible(asks: readonly Ask[]): Listed[] {
     const listed: Listed[] = []
-    for (const ask of asks) {
-      const { id, cause, head } = ask
+    for (const { id, cause, head } of asks) {
       const item = this.#alarms.item(id, this.#personNo)
       if (item && (item.priority === 5 || this.#alarms.notifies(id, this.#personNo)))
         listed.push({ id, cause, head, item })
-      else this.#defer(ask)
+      else this.#defer({ id, cause: 'reminder' }, true)
     }
     return listed
   }
 
-  #defer({ id, cause }: Ask): void {
+  #defer({ id, cause }: Ask, isSilenced = false): Listed | null {
     this.#dequeue(id)
     this.#mayHaveQueued = true
     const item = this.#alarms.item(id, this.#personNo)
-    if (item !== null) this.#backlog[levelOf(item)].set(id, { id, cause })
+    if (item === null) return null
+    const alarm: Listed = { id, cause, item, ...(isSilenced && { isSilenced }) }
+    this.#backlog[levelOf(item)].add(alarm)
+    return alarm
   }
 
   #dequeue(id: string): void {
@@ -207,7 +232,7 @@ export class AlarmTray {
   }
 
   /** The app is silent when a visible notification is updated, so the previous one is cleared and a new one is added. */
-  #show(group: readonly Listed[]): void {
+  #show(group: Listed[]): void {
     const ids = group.map(({ id }) => id)
     for (const id of ids) this.#remove(this.#cardOf(id))
     for (const id of ids) this.#dequeue(id)
@@ -219,17 +244,27 @@ export class AlarmTray {
       prefix,
       this.#backlogSize,
     )
-    this.#add(ids, notification, group.length === 1 ? head : undefined)
+    this.#add(group, notification, group.length === 1 ? head : undefined)
   }
 
-  #add(ids: string[], notification: Notification, head?: EventHead): void {
+  #add(alarms: Listed[], notification: Notification, head?: EventHead): void {
     const slot = this.#freeSlots.shift() as string
-    this.#cards.push({ slot, level: levelOf(notification), ids })
+    this.#cards.push({ slot, level: levelOf(notification), alarms })
     this.#writer.show(slot, notification, head)
   }
 
+  /** Evicts an old card, but never that of the strictest alarm. It prefers one whose subjects are also on other cards. */
   #makeRoom(): void {
-    if (this.#room === 0) this.#remove(this.#cards[0])
+    if (this.#room > 0) return
+    const pinned = this.#cardOf(strictestOf(this.#visible())?.id ?? '')
+    const old = this.#cards.filter((card) => card !== pinned).slice(0, -alarmTrayLimits.groupsPerRing)
+    const isRedundant = (card: Card) =>
+      card.alarms.every((alarm) =>
+        this.#cards.some(
+          (other) => other !== card && other.alarms.some((each) => subjectOf(each) === subjectOf(alarm)),
+        ),
+      )
+    this.#remove(old.find(isRedundant) ?? old[0])
   }
 
   #remove(card: Card | undefined): void {
@@ -237,10 +272,10 @@ export class AlarmTray {
     this.#cards.splice(this.#cards.indexOf(card), 1)
     this.#freeSlots.push(card.slot)
     this.#writer.clear(card.slot)
-    for (const id of card.ids) if (!this.isDue(id)) this.#defer({ id, cause: 'reminder' })
+    for (const { id } of card.alarms) if (!this.isDue(id)) this.#defer({ id, cause: 'reminder' })
   }
 
   #cardOf(id: string): Card | undefined {
-    return this.#cards.find(({ ids }) => ids.includes(id))
+    return this.#cards.find(({ alarms }) => alarms.some((each) => each.id === id))
   }
 }

@@ -4,6 +4,7 @@ import { TestMachine } from '../../../../state/machine-fixture.ts'
 import { TestClock } from '../../../../trust/clock-fixture.ts'
 import { ackToken, verifyAckToken } from './ack-token.ts'
 import { AlarmTray } from './alarm-tray.ts'
+import { Backlog } from './backlog.ts'
 import { eventId, groupId, isEventId, positionOf, sentAt, timeOf, uniqueId } from './event-ids.ts'
 import { EventWriter } from './event-writer.ts'
 import { Items } from './items.ts'
@@ -47,11 +48,11 @@ const alarm = (id: string): Item => ({
   alarm: { channel: 'c', from: 'p', id, shown: id, isRollCall: false },
 })
 
-function phone() {
+function phone(item: (id: string) => Item = alarm) {
   const events: NtfyEvent[] = []
   const send = (event: string) => events.push(JSON.parse(event))
   const writer = new EventWriter({ pager, origin: 'https://node', send }, new TestClock(), eventId(0, ''))
-  const alarms = new AlarmTray(writer, { item: alarm, notifies: () => true }, 1)
+  const alarms = new AlarmTray(writer, { item, notifies: () => true }, 1)
   const rings = () => events.filter(({ priority = 0 }) => priority > 2).map(({ message }) => message)
   return { events, writer, alarms, rings }
 }
@@ -96,18 +97,96 @@ test("5,000 alarms ring a few times without burying another sender's, and repeat
   expect(visibleAfter(events)).toHaveLength(8)
 })
 
-test('repeats alternate between 2 alarms', () => {
-  const { events, alarms, rings } = phone()
-  for (const id of ['a', 'b']) alarms.ask({ id, cause: 'new' })
+test('each repeat rings the strictest alarm, and the others in turn', () => {
+  const { events, alarms, rings } = phone((id) => ({ ...alarm(id), dueAt: id === 'b' ? 1 : 2 }))
+  for (const id of ['a', 'b', 'c']) alarms.ask({ id, cause: 'new' })
   alarms.flush(0)
   for (let n = 0; n < 3; n++) alarms.repeat()
-  expect([rings().join(''), visibleAfter(events).length]).toEqual(['ababa', 2])
+  expect([rings().join(''), visibleAfter(events).length]).toEqual(['abcabcbab', 3])
 })
+
+const modules = (count: number, from = 0) =>
+  Array.from(
+    { length: count },
+    (_, n) => `plc Input module ${from + n} in cabinet 4 has lost communication with the controller`,
+  )
+
+/** A phone whose alarms arrive in rings, 5 seconds apart. */
+function stormPhone(fields: Record<string, Partial<Item>> = {}) {
+  const { events, alarms, rings } = phone((id) => ({ ...alarm(id), dueAt: 1_800_000, ...fields[id] }))
+  let now = 0
+  const ring = (ids: string[], cause: 'new' | 'updated' | 'reminder' = 'new') => {
+    for (const id of ids) {
+      alarms.ask({ id, cause })
+      if (cause === 'new') alarms.flush(now)
+    }
+    now += 5000
+    alarms.flush(now)
+  }
+  const repeat = () => {
+    const before = rings().length
+    alarms.repeat()
+    return rings().slice(before).join()
+  }
+  const visible = () =>
+    visibleAfter(events)
+      .map(({ message }) => message)
+      .join()
+  return { ring, repeat, visible, rings }
+}
+
+test.each([40, 150])('another text among %i alarms is in the next ring, stays and repeats', (count) => {
+  const { ring, repeat, visible } = stormPhone()
+  ring(modules(count).toSpliced(16, 0, 'plc FIRE in cabinet 4'))
+  expect(visible()).toContain('FIRE')
+  for (let n = 1; n <= 5; n++) ring(modules(40, 1000 * n))
+  expect(visible()).toContain('FIRE')
+  expect(Array.from({ length: 8 }, repeat).join()).toContain('FIRE')
+})
+
+test('different texts that exceed a ring follow in the next rings', () => {
+  const { ring, rings } = stormPhone()
+  const texts = modules(40).map((text, n) => `${text} ${'i'.repeat(n + 1)}.`)
+  for (const ids of [texts, [], [], []]) ring(ids)
+  expect(texts.filter((text) => !rings().join().includes(text))).toEqual([])
+})
+
+test('in the backlog, subjects take turns and unseen alarms precede reminders', () => {
+  const backlog = new Backlog()
+  backlog.add({ id: 'gas seen', cause: 'reminder', item: alarm('gas seen') })
+  for (const id of ['plc a1', 'plc a2', 'plc a3', 'plc fire', 'ups low'])
+    backlog.add({ id, cause: 'new', item: alarm(id) })
+  const order = () => backlog.next(10, undefined).map(({ id }) => id)
+  expect(order()).toEqual(['plc a1', 'ups low', 'plc fire', 'plc a2', 'plc a3', 'gas seen'])
+  backlog.delete('plc a1')
+  expect(order()).toEqual(['ups low', 'plc fire', 'plc a2', 'plc a3', 'gas seen'])
+})
+
+test.each<Partial<Item>>([{ dueAt: 300_000 }, { isAboutPeople: true, dueAt: 3_600_000 }])(
+  'the strictest alarm survives a storm of its own subject, and is in every repeat: %j',
+  (fields) => {
+    const all = modules(400)
+    const strictest = all[20] as string
+    const { ring, repeat, visible } = stormPhone({ [strictest]: fields })
+    for (let n = 0; n < all.length; n += 40) {
+      ring(all.slice(n, n + 40))
+      expect(visible()).toContain(strictest)
+    }
+    ring(
+      all.filter((id) => id !== strictest && visible().includes(id)),
+      'updated',
+    )
+    expect(visible()).toContain(strictest)
+    const repeats = Array.from({ length: 10 }, repeat)
+    for (const each of repeats) expect(each).toContain(strictest)
+    expect(new Set(repeats).size).toBe(10)
+  },
+)
 
 test('held chat does not delay an urgent message, and groups list every text', () => {
   using machine = new TestMachine().setUp()
   const { events, writer, rings } = phone()
-  const tray = new MessageTray(writer, new Items(machine.machine.directory), () => false)
+  const tray = new MessageTray(writer, new Items(machine.machine.directory, () => 0), () => false)
   for (let seq = 1; seq <= 56; seq++) tray.add(page(seq, 'normal'), 0)
   tray.add(page(57, 'urgent'), 0)
   expect(rings().at(-1)).toBe('text 57')

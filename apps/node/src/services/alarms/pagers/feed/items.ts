@@ -25,12 +25,14 @@ const pathOf = (channel: string, seq: number): string =>
 
 export class Items {
   readonly #directory: Directory
+  readonly #dueAt: (alarm: Alarm) => number
   /** An item is rendered once for all its pagers. */
   #rendered = new WeakMap<Page | BoardAlarm, Item>()
   #showsText: boolean | null = null
 
-  constructor(directory: Directory) {
+  constructor(directory: Directory, dueAt: (alarm: Alarm) => number) {
     this.#directory = directory
+    this.#dueAt = dueAt
   }
 
   settingsChanged(): void {
@@ -51,11 +53,12 @@ export class Items {
   help(current: BoardAlarm): Item {
     const { help } = current.alarm
     const { message, path } = this.of(current)
-    if (!this.#hasText()) return { title: 'Someone needs help', message, priority: 5, path }
+    const fields = { priority: 5, path, isAboutPeople: true, dueAt: help[0]?.at ?? 0 } as const
+    if (!this.#hasText()) return { title: 'Someone needs help', message, ...fields }
     const names = help.map(({ personNo }) => this.#name(personNo)).reverse()
     const title = `${names.join(', ')} ${names.length === 1 ? 'needs' : 'need'} help`
     const short = names.length > 2 ? `${names.length} people need help` : title
-    return { title: short, message: `${title}.\n${message}`, priority: 5, path }
+    return { title: short, message: `${title}.\n${message}`, ...fields }
   }
 
   /** Replaces an alarm that no longer waits for the user. */
@@ -107,6 +110,8 @@ export class Items {
       message: message || withoutText,
       priority: priorityOf(priorities[alarm.priority], true),
       path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq),
+      dueAt: this.#dueAt(alarm),
+      ...(isRollCall && { isAboutPeople: true }),
       ...(hasButtons && { alarm: { ...ref, shown: revisionOf(alarm), isRollCall } }),
     }
   }

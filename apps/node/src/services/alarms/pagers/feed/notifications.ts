@@ -24,6 +24,10 @@ export interface Notification {
 export interface Item extends Omit<Notification, 'buttons'> {
   /** No page has the rest of its text, so it may exceed the limit, which only ntfy's server enforces. */
   isUncut?: true
+  /** Of an alarm: its deadline in ms since 1970. An older core forwards neither this nor `isAboutPeople`. */
+  dueAt?: number
+  /** A roll call or a request for help. */
+  isAboutPeople?: true
   /** The content that a button acknowledges. */
   alarm?: AlarmRef & { shown: string; isRollCall: boolean }
 }

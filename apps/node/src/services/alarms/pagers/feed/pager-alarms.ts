@@ -21,7 +21,7 @@ export interface PagerAlarmsOptions {
   directory: Directory
   db: Database.Database
   alarmFeed: AlarmFeed
-  liveAlarms: Pick<AlarmBoard, 'hasAcknowledged' | 'overlay' | 'open'>
+  liveAlarms: Pick<AlarmBoard, 'hasAcknowledged' | 'overlay' | 'open' | 'remainingMs'>
   /** At an edge node: a user's open alarms in channels that it does not replicate. */
   forwardedTo?: (personNo: number) => ReadonlyMap<string, { item: Item; notifies: boolean }> | undefined
 }

@@ -83,7 +83,11 @@ export class PagerFeed implements Part {
     const { directory, reader, home, clock, values, views } = options
     this.#o = options
     this.registry = options.pagers
-    const items = new Items(directory)
+    const items = new Items(directory, (alarm) => {
+      const remainingMs = options.liveAlarms.remainingMs(alarm)
+      // Overdue alarms go by age.
+      return remainingMs > 0 ? clock.now() + remainingMs : alarm.at
+    })
     const forwardedTo = (personNo: number) => this.#forwarded?.alarmsOf(personNo)?.open
     const alarms = new PagerAlarms({ ...options, forwardedTo }, items)
     const isRead = ({ channel, seq }: Entry, personNo: number) =>

@@ -1,7 +1,7 @@
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { PagerLink, PagerLinkOptions } from '../../../../edge/link/pager-requests.ts'
 import type { RingCause } from '../../runtime/alarm-feed.ts'
-import type { Ask } from '../feed/alarm-tray.ts'
+import type { Ask } from '../feed/backlog.ts'
 import type { Page } from '../feed/pages.ts'
 import { type ForwardingOptions, SiteLink } from './site-link.ts'
 

@@ -1,5 +1,5 @@
 /** The data that the core sends for the pagers at an edge node. Later versions may only add fields. */
-import type { Ask } from '../feed/alarm-tray.ts'
+import type { Ask } from '../feed/backlog.ts'
 import { type Item, truncate } from '../feed/notifications.ts'
 import type { Page } from '../feed/pages.ts'
 

@@ -1,6 +1,6 @@
 import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { RingCause } from '../../runtime/alarm-feed.ts'
-import type { Ask } from '../feed/alarm-tray.ts'
+import type { Ask } from '../feed/backlog.ts'
 import { type CatchUpOptions, missedPages } from '../feed/catch-up.ts'
 import { messageBytes } from '../feed/notifications.ts'
 import type { Page } from '../feed/pages.ts'
