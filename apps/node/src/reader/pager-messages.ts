@@ -1,4 +1,4 @@
-/** Reads the messages that may ring a user's pager: urgent messages, alarms, direct messages and mentions. */
+/** Reads the messages that may ring a user's pager: urgent messages, alarms, all-clears, direct messages and mentions. */
 
 import { addsMention } from '@holdfast/api/contract/mentions'
 import { priorities } from '@holdfast/api/contract/names'
@@ -36,7 +36,8 @@ export class PagerMessages {
        FROM message m LEFT JOIN message t ON m.kind = 1 AND t.key = m.key - m.key % 4294967296 + m.target
          CROSS JOIN person p ON p.no = m.sender
        WHERE m.key > ? AND m.key <= ? AND (m.kind = 1 OR (m.kind = 0 AND m.body <> ''
-         AND (? OR m.priority = ${urgent} OR instr(m.data, '"mentions":') > 0 OR instr(m.data, '"ack":') > 0)))
+         AND (? OR m.priority = ${urgent} OR instr(m.data, '"mentions":') > 0 OR instr(m.data, '"ack":') > 0
+           OR instr(m.data, '"allClear":') > 0)))
        ORDER BY m.key DESC`,
     )
     this.#entry = db.prepare(
@@ -96,7 +97,7 @@ export class PagerMessages {
   }
 }
 
-type PageClass = 'alarm' | 'urgent' | 'chat'
+type PageClass = 'alarm' | 'urgent' | 'allClear' | 'chat'
 
 function classOf(row: Candidate, user: PagerMessagesQuestion['user'], isDirect: boolean): PageClass | null {
   const data = row.data === null ? undefined : JSON.parse(row.data)
@@ -104,10 +105,11 @@ function classOf(row: Candidate, user: PagerMessagesQuestion['user'], isDirect: 
   if (row.from === user.id || (kind === 'text' && data?.repeats)) return null
   if (data?.ack !== undefined) return 'alarm'
   if (row.priority === urgent) return 'urgent'
+  if (kind === 'text' && data?.allClear) return 'allClear'
   return (isDirect && kind === 'text') || addsMention({ ...row, kind, data }, user) ? 'chat' : null
 }
 
 function quota(limit: number): (type: PageClass) => boolean {
-  const counts = { alarm: 0, urgent: 0, chat: 0 }
+  const counts = { alarm: 0, urgent: 0, allClear: 0, chat: 0 }
   return (type) => ++counts[type] <= limit
 }

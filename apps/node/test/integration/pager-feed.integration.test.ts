@@ -216,12 +216,15 @@ test('another node limits and clears the chat on a phone; an alarm taken at a si
   await eventually('the link is down', () => edge.node.log.includes('the link to the core is down'))
   const stored = ['Taken', 'Open'].map((text) => client.send(channel, text, { ack: slow }))
   await atSite.press(await site.until('Taken'))
+  stored.push(client.send(channel, 'Stay out', { alarmKey: 'gas', allClear: true }))
+  await site.until('Stay out')
   edge.line.repair()
   await Promise.all(stored)
   expect([await live.until('Taken'), await live.until('Open')]).toMatchObject([
     { priority: 2 },
     { priority: 5 },
   ])
+  await live.until('Stay out')
 })
 
 test('a test rings, a fifth stream replaces the oldest, and the policy leaves the text out', async () => {
@@ -242,22 +245,38 @@ test('a test rings, a fifth stream replaces the oldest, and the policy leaves th
   await setPolicy(node, { pagerText: true, pagerAckWithoutText: true })
 })
 
-test("an all-clear's own text replaces its alarm", async () => {
-  const { post, phone } = await setUp()
+test('an all-clear reaches the taker, a roll call and an absent pager, silently unless it is urgent', async () => {
+  const { node, person, channel, post, phone } = await setUp()
+  const [welcome] = await phone.poll()
   const live = await phone.stream()
-  for (const [ppm, instruction] of [
-    [40, 'stay out of hall 2'],
-    [55, 'air hall 2 for 10 min'],
-  ]) {
-    await post(`Gas at ${ppm} ppm`, { ack, alarmKey: 'gas\nhall 2' })
-    await live.until(`Gas at ${ppm} ppm`)
-    await post(`Valve closed, but ${instruction}`, { alarmKey: 'gas', allClear: true })
-    expect(await live.until(({ message }) => message?.includes(instruction))).toMatchObject({
-      title: 'All clear',
-      message: `Valve closed, but ${instruction}\nAlarm: Gas at ${ppm} ppm\nTap to stop the sound.`,
-      priority: 2,
-    })
+  const client = node.sdk(person)
+  await client.perform({ t: 'prefer', channel, notify: 'none' })
+  await post('Gas', { ack: slow, alarmKey: 'gas' })
+  await phone.press(await live.until('Gas'))
+  await post('Do not enter before 06:00', { alarmKey: 'gas', allClear: true })
+  await post('Evacuate', { ack: { ...slow, from: 'all', rollCall: true }, alarmKey: 'fire' })
+  await phone.press(await live.until('Evacuate'))
+  await post('Return by gate 2', { alarmKey: 'fire', allClear: true, priority: 'urgent' })
+  for (const log of [live, await phone.stream(welcome!.id)]) {
+    const title = expect.stringMatching(/^All clear: /)
+    expect([await log.until('Do not enter before 06:00'), await log.until('Return by gate 2')]).toMatchObject(
+      [
+        { title, priority: 2 },
+        { title, priority: 5 },
+      ],
+    )
   }
+})
+
+test('an escalation target outside the channel is told of an all-clear without its text', async () => {
+  const [{ node, channel, post }, target] = [await setUp(), await setUp()]
+  await node.owner.api.alarmPolicy.set.mutate({ channel, steps: [{ people: [target.person.id] }] })
+  const live = await target.phone.stream()
+  await post('Gas', { ack: { ...slow, withinMs: 1000 }, alarmKey: 'gas' })
+  await live.until(({ actions }) => actions !== undefined)
+  await post('Do not enter', { alarmKey: 'gas', allClear: true })
+  expect((await live.until(titled(/^All clear/))).message).toContain('may contain instructions')
+  expect(JSON.stringify([live.events, await target.phone.poll()])).not.toContain('Do not enter')
 })
 
 test("a site rings during an outage, only once, and resumes with the core's older messages", async () => {

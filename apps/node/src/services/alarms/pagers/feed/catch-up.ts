@@ -10,7 +10,7 @@ import type { LatePages } from './late-pages.ts'
 import { recentPages } from './message-tray.ts'
 import { type Page, type PageRules, pageOf, queuedPages } from './pages.ts'
 
-/** One request considers this many of the newest alarms, urgent messages and other pages each. */
+/** One request considers this many of the newest alarms, urgent messages, all-clears and other pages each. */
 const maxPages = 500
 
 /** `from`: milliseconds since 1970, inclusive. */

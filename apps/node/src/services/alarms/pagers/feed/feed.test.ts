@@ -201,6 +201,22 @@ test('held chat does not delay an urgent message, and groups list every text', (
   expect(visibleAfter(events).length).toBeLessThanOrEqual(9)
 })
 
+test('a flapping source’s all-clears are silent, and take only 1 place from chat', () => {
+  using machine = new TestMachine().setUp()
+  const { events, writer, rings } = phone()
+  const tray = new MessageTray(writer, new Items(machine.machine.directory, () => 0), () => false)
+  const allClear = (seq: number) => pageOf({ ...page(seq, 'normal').entry, data: { allClear: true } })
+  tray.resume([], [page(1, 'normal'), page(2, 'normal')])
+  for (let seq = 3; seq <= 100; seq++) tray.add(allClear(seq), seq * 5000)
+  expect(visibleAfter(events).map(({ message }) => message)).toEqual(['text 1', 'text 2', 'text 100'])
+  expect(rings()).toEqual(['text 1', 'text 2'])
+  tray.resume(
+    [],
+    [101, 102, 103].flatMap((seq) => [page(seq, 'normal'), allClear(seq + 10)]),
+  )
+  expect(visibleAfter(events)).toHaveLength(3)
+})
+
 test('a late page rewinds only the cursors that preceded its arrival, also after a restart', () => {
   let stored: unknown
   const values = {

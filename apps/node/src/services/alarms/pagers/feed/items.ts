@@ -116,7 +116,9 @@ export class Items {
     }
   }
 
-  #message({ entry, isAlarm, outcome }: Page): Item {
+  #message({ entry, isAlarm, isAllClear, outcome: ended }: Page): Item {
+    const outcome = isAllClear ? outcomes['all-clear'] : ended
+    const isSilent = isAllClear ? entry.priority !== 'urgent' : ended !== undefined
     const kind = isAlarm ? 'Alarm' : entry.priority === 'urgent' ? 'Urgent message' : 'New message'
     const title = this.#hasText() ? `${isAlarm ? 'Alarm from ' : ''}${this.#source(entry)}` : kind
     const text = messagePlainText(entry).trim() || entry.files?.map(({ name }) => name).join(', ')
@@ -126,7 +128,7 @@ export class Items {
           ? `${entry.kind === 'edit' ? 'Updated: ' : ''}${title}`
           : `${outcome}: ${title}`,
       message: (this.#hasText() && text) || withoutText,
-      priority: outcome === undefined ? priorityOf(entry.priority, isAlarm) : 2,
+      priority: isSilent ? 2 : priorityOf(entry.priority, isAlarm),
       path: pathOf(entry.channel, entry.kind === 'edit' ? (entry.target ?? 0) : entry.seq),
     }
   }

@@ -7,13 +7,14 @@ import { earlierUrgent, groupMessages, type Notification, notificationOf } from 
 import type { Page } from './pages.ts'
 import { RingBudget } from './ring-budget.ts'
 
-/** Urgent messages have their own limits, so that chat can neither delay nor replace them. */
+/** Urgent messages have their own limits, so that chat can neither delay nor replace them. All-clears share chat's places. */
 const laneLimits = {
   urgent: { visible: 5, burst: 5, groups: 4 },
   chat: { visible: 3, burst: 10, groups: 1 },
+  allClear: { visible: 3, burst: 5, groups: 1 },
 } as const
-type Lane = keyof typeof laneLimits
-const lanes = ['urgent', 'chat'] as const
+export type Lane = keyof typeof laneLimits
+const lanes = ['urgent', 'chat', 'allClear'] as const
 /** A notification is cleared after this many newer pages of its lane, which limits the search for it after a reconnection. */
 export const recentPages = 32
 /** More held pages are sent without waiting for the budget. */
@@ -21,8 +22,10 @@ const maxHeld = 500
 /** The sequence ID of the welcome and of the note on earlier urgent messages. */
 export const infoSlot = 'info'
 
-const laneOf = ({ entry, outcome }: Page): Lane =>
-  entry.priority === 'urgent' && outcome === undefined ? 'urgent' : 'chat'
+export const laneOf = ({ entry, outcome, isAllClear }: Page): Lane =>
+  entry.priority === 'urgent' && outcome === undefined ? 'urgent' : isAllClear ? 'allClear' : 'chat'
+
+const sharesPlaces = (a: Lane, b: Lane): boolean => (a === 'urgent') === (b === 'urgent')
 
 export interface Delivery {
   /** Oldest first; never empty. */
@@ -41,7 +44,8 @@ export function messageDeliveries(
   return lanes.flatMap((lane) => {
     const own = pages.filter((page) => laneOf(page) === lane).map((page) => ({ page, item: items.of(page) }))
     const { visible, groups: limit } = laneLimits[lane]
-    const groups = isStorm || own.length > visible ? groupMessages(own, limit) : own.map((each) => [each])
+    const count = pages.filter((page) => sharesPlaces(laneOf(page), lane)).length
+    const groups = isStorm || count > visible ? groupMessages(own, limit) : own.map((each) => [each])
     const omitted = own.slice(0, own.length - groups.flat().length)
     return groups.map((group, n) => ({
       pages: (n === 0 ? [...omitted, ...group] : group).map(({ page }) => page),
@@ -88,6 +92,7 @@ export class MessageTray {
   readonly #budgets = {
     urgent: new RingBudget(laneLimits.urgent.burst),
     chat: new RingBudget(laneLimits.chat.burst),
+    allClear: new RingBudget(laneLimits.allClear.burst),
   }
   readonly #heldLanes = new Set<Lane>()
   #held: Page[] = []
@@ -112,9 +117,9 @@ export class MessageTray {
       (a, b) => timeOf(a.id) - timeOf(b.id),
     )
     this.clearRead()
-    for (const lane of lanes) this.#trim(lane, 0)
+    this.#trim([])
     this.#send(
-      missed.filter((page) => laneOf(page) === 'urgent' || !this.#isRead(page.entry)),
+      missed.filter((page) => laneOf(page) !== 'chat' || !this.#isRead(page.entry)),
       false,
     )
   }
@@ -136,11 +141,11 @@ export class MessageTray {
     this.#send(held, held.length > 1)
   }
 
-  /** Urgent messages stay, because an unattended browser also marks them as read. */
+  /** Urgent messages and all-clears stay, because an unattended browser also marks them as read. */
   clearRead(): void {
     for (const card of this.cards)
       if (card.lane === 'chat' && card.entries.every(this.#isRead)) this.#clear(card)
-    this.#held = this.#held.filter((page) => laneOf(page) === 'urgent' || !this.#isRead(page.entry))
+    this.#held = this.#held.filter((page) => laneOf(page) !== 'chat' || !this.#isRead(page.entry))
   }
 
   #send(pages: readonly Page[], isStorm: boolean): void {
@@ -148,20 +153,26 @@ export class MessageTray {
     const added = deliveries.map(cardOf)
     this.cards = this.cards.filter(({ id }) => !added.some((card) => card.id === id))
     for (const page of pages) for (const card of this.cards) if (card.lane === laneOf(page)) card.newer += 1
-    const cleared = lanes.flatMap((lane) =>
-      this.#trim(lane, added.filter((card) => card.lane === lane).length),
-    )
+    const cleared = this.#trim(added)
     if (cleared.some(({ lane, entries }) => lane === 'urgent' && !entries.every(this.#isRead)))
       this.#writer.show(infoSlot, earlierUrgent)
     this.cards.push(...added)
     deliver(this.#writer, deliveries, pages)
   }
 
-  /** Makes room for `count` notifications. @returns the cleared ones */
-  #trim(lane: Lane, count: number): MessageCard[] {
-    const own = this.cards.filter((card) => card.lane === lane)
-    const excess = own.length + count - laneLimits[lane].visible
-    const cleared = own.filter(({ newer }, n) => n < excess || newer >= recentPages)
+  /**
+   * Makes room for new notifications. Earlier all-clears go first, so a flapping source takes only 1 place from chat.
+   * @returns the cleared ones
+   */
+  #trim(added: readonly MessageCard[]): MessageCard[] {
+    const latest = [...this.cards, ...added].findLast(({ lane }) => lane === 'allClear')
+    const rank = (card: MessageCard) => (card.lane === 'allClear' && card !== latest ? 0 : 1)
+    const cleared = (['urgent', 'chat'] as const).flatMap((lane) => {
+      const isOwn = (card: MessageCard) => sharesPlaces(card.lane, lane)
+      const own = this.cards.filter(isOwn).sort((a, b) => rank(a) - rank(b))
+      const excess = own.length + added.filter(isOwn).length - laneLimits[lane].visible
+      return own.filter(({ newer }, n) => n < excess || newer >= recentPages)
+    })
     for (const card of cleared) this.#clear(card)
     return cleared
   }

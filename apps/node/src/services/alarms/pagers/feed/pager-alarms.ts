@@ -9,11 +9,12 @@ import type { Directory } from '../../../../state/directory.ts'
 import { coreSupports } from '../../../../state/feature-gates.ts'
 import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
-import { AllClears } from './all-clears.ts'
 import type { Items } from './items.ts'
 import type { Item } from './notifications.ts'
 import type { Page } from './pages.ts'
 
+/** An escalation's recipients may have no access to the channel of the all-clear, so they do not get its text. */
+const allClearHint = 'The all-clear in the alarm’s channel may contain instructions.'
 const helpPrefix = 'help:'
 export const helpItemId = (id: string): string => helpPrefix + id
 
@@ -27,7 +28,6 @@ export interface PagerAlarmsOptions {
 }
 
 export class PagerAlarms {
-  readonly allClears: AllClears
   readonly #o: PagerAlarmsOptions
   readonly #items: Items
   readonly #rows: AlarmRows
@@ -37,7 +37,6 @@ export class PagerAlarms {
   constructor(options: PagerAlarmsOptions, items: Items) {
     this.#o = options
     this.#items = items
-    this.allClears = new AllClears(options.directory)
     this.#rows = AlarmRows.of(options.db)
   }
 
@@ -90,8 +89,8 @@ export class PagerAlarms {
     const alarm = liveAlarms.overlay.get(isHelp ? id.slice(helpPrefix.length) : id)
     if (alarm === undefined) return () => null
     const ownText = liveAlarms.open.get(id)?.text ?? alarmText(liveAlarms.overlay.withContent(alarm).content)
-    const allClear = this.allClears.textFor(alarm)
-    const text = allClear === '' ? ownText : `${allClear}\nAlarm: ${ownText}`
+    const isClearedCopy = alarm.escalates !== null && alarm.closed?.reason === 'all-clear'
+    const text = isClearedCopy ? `${allClearHint}\n${ownText}` : ownText
     const stored = alarm.help.length === 0 ? [] : (this.#rows.get(alarm.id)?.help ?? [])
     const byOutcome = new Map<string, Item>()
     const subject = isHelp ? { ...alarm, priority: priorities.indexOf('urgent') } : alarm

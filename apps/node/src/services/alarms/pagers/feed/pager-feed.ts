@@ -25,7 +25,7 @@ import { deliver, infoSlot, type MessageCard, messageDeliveries } from './messag
 import { alarmNotification, groupAlarms, welcome } from './notifications.ts'
 import { OutageNotice } from './outage-notice.ts'
 import { PagerAlarms, type PagerAlarmsOptions } from './pager-alarms.ts'
-import { type Page, PageRules, queuedEntries, queuedPages, storedPages } from './pages.ts'
+import { type Page, PageRules, queuedPages, storedPages } from './pages.ts'
 import { Subscription, type SubscriptionContext, splitMissed } from './subscription.ts'
 import { Subscriptions } from './subscriptions.ts'
 
@@ -297,9 +297,6 @@ export class PagerFeed implements Part {
     const channel = this.#o.directory.channelsByNo.get(effect.channelNo)
     if (channel === undefined) return
     if (effect.text.includes('"writtenAt":')) this.#dispatch.draining()
-    if (effect.text.includes('"allClear":'))
-      for (const entry of JSON.parse(`[${effect.text}]`) as Entry[])
-        this.#context.alarms.allClears.note(entry)
     const pages = storedPages(effect, channel, this.#sources.rules).filter(({ entry }) => {
       const queued = this.#rung.get(alarmId(entry))
       // Its notification needs the sequence to be cleared when it is read.
@@ -310,7 +307,6 @@ export class PagerFeed implements Part {
   }
 
   #queued(all: readonly PendingEffect[]): void {
-    for (const entry of queuedEntries(all, this.#o.directory)) this.#context.alarms.allClears.note(entry)
     for (const page of queuedPages(all, this.#o.directory, this.#sources.rules)) {
       if (this.#rung.has(alarmId(page.entry))) continue
       this.#rung.set(alarmId(page.entry), page.entry)

@@ -22,6 +22,8 @@ export interface Page {
   entry: Entry
   /** Whether it asks for acknowledgement. */
   isAlarm: boolean
+  /** An all-clear may carry an instruction, so it reaches every member. It is silent unless it is urgent. */
+  isAllClear?: true
   /** How its alarm ended before the pager had it. Such a page is silent. */
   outcome?: string
   /** Of a channel that this edge node does not replicate: its text, and its alarm if that is open. */
@@ -32,10 +34,11 @@ export const pageOf = (entry: Entry): Page => ({
   id: eventId(entry.writtenAt ?? entry.at, alarmId(entry)),
   entry,
   isAlarm: entry.data?.ack !== undefined,
+  ...(entry.kind === 'text' && entry.data?.allClear && { isAllClear: true }),
 })
 
 /** Quotes within a message's text are escaped, so only the fields match. */
-const pageFields = /"priority":"urgent"|"mentions":|"ack":|"kind":"edit"/
+const pageFields = /"priority":"urgent"|"mentions":|"ack":|"allClear":|"kind":"edit"/
 
 const isPage = (entry: Entry, channel: ChannelRecord): boolean =>
   entry.kind === 'edit'
@@ -47,6 +50,7 @@ const isPage = (entry: Entry, channel: ChannelRecord): boolean =>
       (channel.kind === 'direct' ||
         entry.priority === 'urgent' ||
         entry.data?.ack !== undefined ||
+        entry.data?.allClear === true ||
         entry.data?.mentions !== undefined)
 
 type Targets = Pick<PageRules, 'isUrgent'>
@@ -67,7 +71,7 @@ export function storedPages({ text }: EntriesEffect, channel: ChannelRecord, tar
 }
 
 /** The messages and edits among a site's queued operations. */
-export function queuedEntries(queue: readonly PendingEffect[], directory: Directory): Entry[] {
+function queuedEntries(queue: readonly PendingEffect[], directory: Directory): Entry[] {
   return queue.flatMap(({ name, channelNo, personNo, clientId, at, body, priority, data, views, target }) => {
     const channel = directory.channelsByNo.get(channelNo)
     const from = directory.peopleByNo.get(personNo)?.id
@@ -107,7 +111,7 @@ export class PageRules {
     return priorities[this.#priority.get(messageKey(channelNo, seq))?.priority ?? 0] === 'urgent'
   }
 
-  rings({ entry, isAlarm }: Page, { personId, personNo, createdAt }: Pager): boolean {
+  rings({ entry, isAlarm, isAllClear }: Page, { personId, personNo, createdAt }: Pager): boolean {
     const channel = this.#directory.channels.get(entry.channel)
     if (channel === undefined || !mayRead(channel, personNo) || entry.from === personId) return false
     if (entry.seq > 0 && (entry.seq < firstReadable(channel, personNo) || entry.at < createdAt)) return false
@@ -115,6 +119,8 @@ export class PageRules {
     if (entry.kind === 'edit' && entry.target && entry.target < firstReadable(channel, personNo)) return false
     // `notifies` says the same, but an alarm to thousands should not read their preferences.
     if (entry.priority === 'urgent') return true
+    // It is silent, and an urgent alarm rings in a muted channel too.
+    if (isAllClear) return true
     const groups = entry.data?.mentions?.groups && this.#directory.groupIdsOf(personId)
     const isMentioned = (isAlarm && entry.kind === 'edit') || addsMention(entry, { id: personId, groups })
     if (!isMentioned && !isAlarm && channel.kind !== 'direct') return false

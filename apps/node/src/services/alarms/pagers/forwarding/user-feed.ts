@@ -2,18 +2,17 @@ import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { RingCause } from '../../runtime/alarm-feed.ts'
 import type { Ask } from '../feed/backlog.ts'
 import { type CatchUpOptions, missedPages } from '../feed/catch-up.ts'
+import { type Lane, laneOf } from '../feed/message-tray.ts'
 import { messageBytes } from '../feed/notifications.ts'
 import type { Page } from '../feed/pages.ts'
 import { type SubscriptionContext, splitMissed } from '../feed/subscription.ts'
 import type { Pager } from '../pager-registry.ts'
 import { type AlarmUpdate, forwardedItem, forwardedPage, type Missed, type Update } from './updates.ts'
 
-/** Beyond `queued` pages of a class, or `missed` in a catch-up, the oldest are dropped. Open alarms are not pages here. */
+/** Beyond `queued` pages of a lane, or `missed` in a catch-up, the oldest are dropped. Open alarms are not pages here. */
 const limits = { queued: 500, missed: 50, perUpdate: 10, notices: 20 } as const
 
 export type PageClass = 'urgent' | 'text'
-const classOf = ({ entry, outcome }: Page): PageClass =>
-  entry.priority === 'urgent' && outcome === undefined ? 'urgent' : 'text'
 
 export interface UserFeedOptions {
   context: SubscriptionContext
@@ -35,7 +34,7 @@ export class UserFeed {
   /** The newest ended alarms, whose notices may still be corrected. */
   #ended: string[] = []
   readonly #changed = new Map<string, Ask | null>()
-  readonly #pages: Record<PageClass, Page[]> = { urgent: [], text: [] }
+  readonly #pages: Record<Lane, Page[]> = { urgent: [], chat: [], allClear: [] }
   #isRepeatDue = false
 
   constructor(options: UserFeedOptions, personNo: number, known: readonly string[]) {
@@ -69,9 +68,9 @@ export class UserFeed {
   }
 
   page(page: Page): void {
-    const queue = this.#pages[classOf(page)]
+    const queue = this.#pages[laneOf(page)]
     if (queue.push(page) > limits.queued) queue.shift()
-    this.#o.wake(classOf(page))
+    this.#o.wake(laneOf(page) === 'chat' ? 'text' : 'urgent')
   }
 
   /** The next changes of a class; null: there are none. */
@@ -83,7 +82,8 @@ export class UserFeed {
       const isLong = Buffer.byteLength(update.item?.message ?? '') > messageBytes
       if (alarms.push(update) === limits.perUpdate || isLong) break
     }
-    const pages = this.#pages[kind].splice(0, limits.perUpdate)
+    const { urgent, chat, allClear } = this.#pages
+    const pages = (kind === 'text' ? chat : urgent.length > 0 ? urgent : allClear).splice(0, limits.perUpdate)
     const isRepeatDue = this.#isRepeatDue
     if (alarms.length + pages.length === 0 && !isRepeatDue) return null
     this.#isRepeatDue = false
@@ -104,9 +104,9 @@ export class UserFeed {
     const all = await missedPages(sources, pager, { from })
     const own = all.filter(({ entry }) => isForwarded(entry.channel))
     const { messages, open } = splitMissed(own, context.alarms, pager.personNo)
-    const { urgent = [], text = [] } = Object.groupBy(messages, classOf)
-    const unread = text.filter(({ entry }) => !context.isRead(entry, pager.personNo))
-    const pages = [urgent, unread]
+    const { urgent = [], chat = [], allClear = [] } = Object.groupBy(messages, laneOf)
+    const unread = chat.filter(({ entry }) => !context.isRead(entry, pager.personNo))
+    const pages = [urgent, unread, allClear]
       .flatMap((list) => list.slice(-limits.missed))
       .map((page) => forwardedPage(page, context.items.of(page)))
     for (const [id, { page, item }] of [...open].slice(-limits.missed))
