@@ -19,7 +19,7 @@ const lanes = ['urgent', 'chat', 'allClear'] as const
 export const recentPages = 32
 /** More held pages are sent without waiting for the budget. */
 const maxHeld = 500
-/** The sequence ID of the welcome and of the note on earlier urgent messages. */
+/** The sequence ID of the welcome, the outage notice and the note on earlier urgent messages. */
 export const infoSlot = 'info'
 
 export const laneOf = ({ entry, outcome, isAllClear }: Page): Lane =>

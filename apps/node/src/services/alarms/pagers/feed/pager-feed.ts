@@ -4,7 +4,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
-import type { Home } from '../../../../data/standing.ts'
+import type { Home, Standing } from '../../../../data/standing.ts'
 import type { StateView } from '../../../../data/state-view.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import type { TimeSlices } from '../../../../platform/time-slices.ts'
@@ -34,6 +34,7 @@ const maxCursorLeadMs = 366 * 86_400_000
 
 export interface PagerFeedOptions extends PagerAlarmsOptions, Pick<StateView, 'reader' | 'clock' | 'values'> {
   home: Pick<Home, 'pending' | 'state'> | null
+  standing: Pick<Standing, 'mode' | 'readOnly'>
   slices: TimeSlices
   pagers: PagerRegistry
   views: Pick<ChannelViews, 'mark'>
@@ -75,7 +76,7 @@ export class PagerFeed implements Part {
   readonly #trays = new Map<string, { cursor: string; cards: MessageCard[] }>()
   /** By `alarmId`, each page that rang while it was queued at this site; the size of the queue limits it. */
   readonly #rung = new Map<string, Entry>()
-  readonly #outage = new OutageNotice()
+  readonly #outage: OutageNotice
   #stopListening: (() => void)[] = []
 
   /** @param core only at an edge node */
@@ -83,6 +84,7 @@ export class PagerFeed implements Part {
     const { directory, reader, home, clock, values, views } = options
     this.#o = options
     this.registry = options.pagers
+    this.#outage = new OutageNotice(clock, home ? 'link' : 'quorum')
     const items = new Items(directory, (alarm) => {
       const remainingMs = options.liveAlarms.remainingMs(alarm)
       // Overdue alarms go by age.
@@ -243,7 +245,10 @@ export class PagerFeed implements Part {
   async #catchUp(subscription: Subscription, since: Since, lastSent: string | undefined): Promise<void> {
     const { pager, writer } = subscription
     const cursor = typeof since === 'object' && 'after' in since ? since.after : null
-    if (cursor !== null) subscription.clearAlarms()
+    if (cursor !== null) {
+      subscription.clearAlarms()
+      this.#outage.resumed(subscription, sentAt(cursor))
+    }
     if (since === 'none') sendWelcome(writer, pager)
     const missed = since === 'none' ? [] : await this.#missed(writer, pager, since, false)
     if (since === 'none' && this.#forwarded)
@@ -282,8 +287,9 @@ export class PagerFeed implements Part {
   #sendHeld(): void {
     this.#dispatch.dispatch()
     this.#subscriptions.flushPending()
-    const { home, clock } = this.#o
-    if (home) this.#outage.update(home.state.isLive, clock.monotonic(), () => this.#subscriptions.of())
+    const { home, standing } = this.#o
+    if (standing.mode === 'single') return
+    this.#outage.update(home?.state.isLive ?? standing.readOnly() === null, () => this.#subscriptions.of())
   }
 
   #read(marks: readonly MovedMark[]): void {
