@@ -240,7 +240,13 @@ test('a test rings, a fifth stream replaces the oldest, and the policy leaves th
   await live!.until(({ title }) => title === 'Reminder: Alarm')
   expect(JSON.stringify([live!.events, await phone.poll()])).not.toMatch(/Secret|olga|#channel/i)
   expect(live!.rings.at(-1)?.actions).toHaveLength(1)
+  const withoutText = live!.rings.at(-1)!
+  await post('Evacuate', { ack: { ...slow, from: 'all', rollCall: true } })
+  const call = await live!.until(titled(/^Roll call/))
   await setPolicy(node, { pagerAckWithoutText: false })
+  for (const event of [withoutText, call])
+    expect(await phone.press(event)).toMatchObject({ status: 403, error: expect.stringContaining('policy') })
+  expect(await phone.press(call, call.actions![1]!.headers)).toMatchObject({ status: 200 })
   await live!.until(({ title, actions }) => title === 'Reminder: Alarm' && actions === undefined)
   await setPolicy(node, { pagerText: true, pagerAckWithoutText: true })
 })

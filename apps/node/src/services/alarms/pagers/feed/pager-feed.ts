@@ -10,6 +10,7 @@ import { Job } from '../../../../platform/jobs/job.ts'
 import type { TimeSlices } from '../../../../platform/time-slices.ts'
 import { covers, isReplacedCopy } from '../../../../state/alarms/alarm.ts'
 import type { EntriesEffect, MovedMark, PendingEffect } from '../../../../state/effects.ts'
+import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { ChannelViews } from '../../../messaging/channels/channel-views.ts'
 import { type CoreAccess, ForwardedPages } from '../forwarding/forwarded-pages.ts'
 import { PageForwarder } from '../forwarding/page-forwarder.ts'
@@ -144,6 +145,13 @@ export class PagerFeed implements Part {
   }
 
   async #answer(pager: Pager, answer: PagerAnswer): Promise<{ duplicate: boolean }> {
+    const { pagerText, pagerAckWithoutText } = facilitySettings(this.#o.directory)
+    // A token does not say whether its notification had the text.
+    if (!pagerText && !pagerAckWithoutText && answer.answer !== 'help')
+      throw new HoldfastError(
+        'forbidden',
+        'The facility policy does not allow answers on pagers. Open Holdfast to read and answer the alarm.',
+      )
     if (this.#forwarded?.isRemote(answer)) return await this.#forwarded.acknowledge(pager, answer)
     const { liveAlarms } = this.#o
     const alarm = liveAlarms.overlay.ofRef(answer)
