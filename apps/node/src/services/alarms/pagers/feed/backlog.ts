@@ -42,16 +42,17 @@ export function strictestOf(...lists: Iterable<Listed>[]): Listed | undefined {
   return strictest
 }
 
-/** Yields 1 value of each source in turn. */
-function* inTurns<T>(sources: Iterable<Iterator<T>>): Generator<T> {
+/** Yields 1 value of each source in turn. A source is opened at its first turn. */
+function* inTurns<S, T>(sources: Iterable<S>, open: (source: S) => Iterator<T>): Generator<T> {
   const remaining: Iterator<T>[] = []
   for (const source of sources) {
-    const { done, value } = source.next()
+    const values = open(source)
+    const { done, value } = values.next()
     if (done) continue
-    remaining.push(source)
+    remaining.push(values)
     yield value
   }
-  if (remaining.length > 0) yield* inTurns(remaining)
+  if (remaining.length > 0) yield* inTurns(remaining, (values) => values)
 }
 
 /** By sender, subject and alarm ID, each in the order of their turns. */
@@ -91,7 +92,7 @@ export class Backlog {
     const first = this.byId.get(leader?.id ?? '')
     const inOrder = [this.#unseen, this.#reminders].flatMap((tier) =>
       firstOf(
-        inTurns(tier.values().map((bySubject) => inTurns(bySubject.values().map((ids) => ids.values())))),
+        inTurns(tier.values(), (bySubject) => inTurns(bySubject.values(), (byId) => byId.values())),
         count,
       ),
     )
