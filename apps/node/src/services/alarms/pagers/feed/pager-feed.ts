@@ -4,12 +4,13 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
-import type { Home } from '../../../../data/standing.ts'
+import type { Home, Standing } from '../../../../data/standing.ts'
 import type { StateView } from '../../../../data/state-view.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import type { TimeSlices } from '../../../../platform/time-slices.ts'
 import { covers, isReplacedCopy } from '../../../../state/alarms/alarm.ts'
 import type { EntriesEffect, MovedMark, PendingEffect } from '../../../../state/effects.ts'
+import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { ChannelViews } from '../../../messaging/channels/channel-views.ts'
 import { type CoreAccess, ForwardedPages } from '../forwarding/forwarded-pages.ts'
 import { PageForwarder } from '../forwarding/page-forwarder.ts'
@@ -25,7 +26,7 @@ import { deliver, infoSlot, type MessageCard, messageDeliveries } from './messag
 import { alarmNotification, groupAlarms, welcome } from './notifications.ts'
 import { OutageNotice } from './outage-notice.ts'
 import { PagerAlarms, type PagerAlarmsOptions } from './pager-alarms.ts'
-import { type Page, PageRules, queuedEntries, queuedPages, storedPages } from './pages.ts'
+import { type Page, PageRules, queuedPages, storedPages } from './pages.ts'
 import { Subscription, type SubscriptionContext, splitMissed } from './subscription.ts'
 import { Subscriptions } from './subscriptions.ts'
 
@@ -34,6 +35,7 @@ const maxCursorLeadMs = 366 * 86_400_000
 
 export interface PagerFeedOptions extends PagerAlarmsOptions, Pick<StateView, 'reader' | 'clock' | 'values'> {
   home: Pick<Home, 'pending' | 'state'> | null
+  standing: Pick<Standing, 'mode' | 'readOnly'>
   slices: TimeSlices
   pagers: PagerRegistry
   views: Pick<ChannelViews, 'mark'>
@@ -75,7 +77,7 @@ export class PagerFeed implements Part {
   readonly #trays = new Map<string, { cursor: string; cards: MessageCard[] }>()
   /** By `alarmId`, each page that rang while it was queued at this site; the size of the queue limits it. */
   readonly #rung = new Map<string, Entry>()
-  readonly #outage = new OutageNotice()
+  readonly #outage: OutageNotice
   #stopListening: (() => void)[] = []
 
   /** @param core only at an edge node */
@@ -83,7 +85,12 @@ export class PagerFeed implements Part {
     const { directory, reader, home, clock, values, views } = options
     this.#o = options
     this.registry = options.pagers
-    const items = new Items(directory)
+    this.#outage = new OutageNotice(clock, home ? 'link' : 'quorum')
+    const items = new Items(directory, (alarm) => {
+      const remainingMs = options.liveAlarms.remainingMs(alarm)
+      // Overdue alarms go by age.
+      return remainingMs > 0 ? clock.now() + remainingMs : alarm.at
+    })
     const forwardedTo = (personNo: number) => this.#forwarded?.alarmsOf(personNo)?.open
     const alarms = new PagerAlarms({ ...options, forwardedTo }, items)
     const isRead = ({ channel, seq }: Entry, personNo: number) =>
@@ -138,6 +145,13 @@ export class PagerFeed implements Part {
   }
 
   async #answer(pager: Pager, answer: PagerAnswer): Promise<{ duplicate: boolean }> {
+    const { pagerText, pagerAckWithoutText } = facilitySettings(this.#o.directory)
+    // A token does not say whether its notification had the text.
+    if (!pagerText && !pagerAckWithoutText && answer.answer !== 'help')
+      throw new HoldfastError(
+        'forbidden',
+        'The facility policy does not allow answers on pagers. Open Holdfast to read and answer the alarm.',
+      )
     if (this.#forwarded?.isRemote(answer)) return await this.#forwarded.acknowledge(pager, answer)
     const { liveAlarms } = this.#o
     const alarm = liveAlarms.overlay.ofRef(answer)
@@ -239,7 +253,10 @@ export class PagerFeed implements Part {
   async #catchUp(subscription: Subscription, since: Since, lastSent: string | undefined): Promise<void> {
     const { pager, writer } = subscription
     const cursor = typeof since === 'object' && 'after' in since ? since.after : null
-    if (cursor !== null) subscription.clearAlarms()
+    if (cursor !== null) {
+      subscription.clearAlarms()
+      this.#outage.resumed(subscription, sentAt(cursor))
+    }
     if (since === 'none') sendWelcome(writer, pager)
     const missed = since === 'none' ? [] : await this.#missed(writer, pager, since, false)
     if (since === 'none' && this.#forwarded)
@@ -278,8 +295,9 @@ export class PagerFeed implements Part {
   #sendHeld(): void {
     this.#dispatch.dispatch()
     this.#subscriptions.flushPending()
-    const { home, clock } = this.#o
-    if (home) this.#outage.update(home.state.isLive, clock.monotonic(), () => this.#subscriptions.of())
+    const { home, standing } = this.#o
+    if (standing.mode === 'single') return
+    this.#outage.update(home?.state.isLive ?? standing.readOnly() === null, () => this.#subscriptions.of())
   }
 
   #read(marks: readonly MovedMark[]): void {
@@ -293,9 +311,6 @@ export class PagerFeed implements Part {
     const channel = this.#o.directory.channelsByNo.get(effect.channelNo)
     if (channel === undefined) return
     if (effect.text.includes('"writtenAt":')) this.#dispatch.draining()
-    if (effect.text.includes('"allClear":'))
-      for (const entry of JSON.parse(`[${effect.text}]`) as Entry[])
-        this.#context.alarms.allClears.note(entry)
     const pages = storedPages(effect, channel, this.#sources.rules).filter(({ entry }) => {
       const queued = this.#rung.get(alarmId(entry))
       // Its notification needs the sequence to be cleared when it is read.
@@ -306,7 +321,6 @@ export class PagerFeed implements Part {
   }
 
   #queued(all: readonly PendingEffect[]): void {
-    for (const entry of queuedEntries(all, this.#o.directory)) this.#context.alarms.allClears.note(entry)
     for (const page of queuedPages(all, this.#o.directory, this.#sources.rules)) {
       if (this.#rung.has(alarmId(page.entry))) continue
       this.#rung.set(alarmId(page.entry), page.entry)
