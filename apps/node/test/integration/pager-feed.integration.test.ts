@@ -274,6 +274,17 @@ test('an all-clear reaches the taker, a roll call and an absent pager, silently 
   }
 })
 
+test('an all-clear with a mention, or in a direct conversation, rings', async () => {
+  const { node, person, post, phone } = await setUp()
+  const live = await phone.stream()
+  const direct = await node.owner.api.channels.direct.mutate({ person: person.id })
+  await post(`@${person.name} check hall 2`, { alarmKey: 'gas', allClear: true })
+  await post('Pump runs', { channel: direct.id, alarmKey: 'pump', allClear: true })
+  await live.until('Pump runs')
+  for (const events of [live.rings, await phone.poll()])
+    expect(events.slice(-2).map(({ priority }) => priority)).toEqual([3, 3])
+})
+
 test('an escalation target outside the channel is told of an all-clear without its text', async () => {
   const [{ node, channel, post }, target] = [await setUp(), await setUp()]
   await node.owner.api.alarmPolicy.set.mutate({ channel, steps: [{ people: [target.person.id] }] })

@@ -92,5 +92,7 @@ async function readPages(
   if (channels.length === 0) return []
   const user = { id: personId, groups: directory.groupIdsOf(personId) }
   const texts = await reader.askFor(personId, 'pagerMessages', { user, channels, ...range })
-  return texts.map((text) => pageOf(JSON.parse(text) as Entry))
+  return texts
+    .map((text) => JSON.parse(text) as Entry)
+    .map((entry) => pageOf(entry, directory.channels.get(entry.channel)))
 }

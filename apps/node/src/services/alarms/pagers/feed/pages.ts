@@ -30,11 +30,15 @@ export interface Page {
   forwarded?: { item: Item; alarmId: string | undefined }
 }
 
-export const pageOf = (entry: Entry): Page => ({
+/** An all-clear that addresses someone, by a mention or in a direct conversation, rings like any such message. */
+export const pageOf = (entry: Entry, channel?: Pick<ChannelRecord, 'kind'>): Page => ({
   id: eventId(entry.writtenAt ?? entry.at, alarmId(entry)),
   entry,
   isAlarm: entry.data?.ack !== undefined,
-  ...(entry.kind === 'text' && entry.data?.allClear && { isAllClear: true }),
+  ...(entry.kind === 'text' &&
+    entry.data?.allClear &&
+    !entry.data.mentions &&
+    channel?.kind !== 'direct' && { isAllClear: true }),
 })
 
 /** Quotes within a message's text are escaped, so only the fields match. */
@@ -67,7 +71,7 @@ export function storedPages({ text }: EntriesEffect, channel: ChannelRecord, tar
   return (JSON.parse(`[${text}]`) as Entry[])
     .map((entry) => withPriority(entry, channel, targets))
     .filter((entry) => isPage(entry, channel))
-    .map(pageOf)
+    .map((entry) => pageOf(entry, channel))
 }
 
 /** The messages and edits among a site's queued operations. */
@@ -91,7 +95,7 @@ export function queuedPages(queue: readonly PendingEffect[], directory: Director
   return queuedEntries(queue, directory).flatMap((entry) => {
     const channel = directory.channels.get(entry.channel) as ChannelRecord
     const rated = withPriority(entry, channel, targets)
-    return isPage(rated, channel) ? pageOf(rated) : []
+    return isPage(rated, channel) ? pageOf(rated, channel) : []
   })
 }
 
@@ -123,7 +127,7 @@ export class PageRules {
     if (isAllClear) return true
     const groups = entry.data?.mentions?.groups && this.#directory.groupIdsOf(personId)
     const isMentioned = (isAlarm && entry.kind === 'edit') || addsMention(entry, { id: personId, groups })
-    if (!isMentioned && !isAlarm && channel.kind !== 'direct') return false
+    if (!isMentioned && !isAlarm && !entry.data?.allClear && channel.kind !== 'direct') return false
     const recipient = {
       personId,
       isMentioned,
