@@ -12,6 +12,7 @@ const heavy = [
   'aedes',
   'smtp-server',
   'postal-mime',
+  'parse5',
   'nodemailer',
   'ldapts',
   'openid-client',

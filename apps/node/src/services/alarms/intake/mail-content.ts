@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import PostalMime, { type Email } from 'postal-mime'
 import type { Alarm, Attachment } from './alarm.ts'
+import { textOfHtml } from './mail-html.ts'
 
 const contentLimits = {
   /** Lines parsed before other work gets a turn. */
@@ -23,13 +24,26 @@ const importantValues = new Map([
 const standardHeader =
   /^(?:from|to|b?cc|date|subject|sender|reply-to|return-path|received|message-id|mime-version|importance|priority|user-agent|auto-submitted|(?:content|x|dkim)-.*)$/
 
+type Mail = Email & { isHtmlTruncated: boolean }
+/** `subMessage`: the headers of a forwarded mail. */
+type TextEntry = { type: 'text'; value: string } | { type: 'subMessage' }
+
+/** The internals of the pinned postal-mime. */
+interface ParserInternals {
+  processLine(...line: unknown[]): Promise<void>
+  renderTextContent(): void
+  /** The texts of each part. Alternatives share an entry. */
+  textMap: Map<unknown, { plain?: TextEntry[]; html?: TextEntry[] }>
+  textTypes: Set<string>
+}
+
 /**
  * `SUBJECT: TEXT`, with the attachments as files.
  * @throws when the mail exceeds a limit of the parser, such as the nesting depth
  */
 export async function alarmOfMail(raw: Buffer, envelopeSender: string): Promise<Alarm> {
   const mail = await parse(raw)
-  const { subject = '', text: plain = '', html = '' } = await withRightCharset(mail, raw)
+  const { subject = '', text: plain = '', html = '', isHtmlTruncated } = await withRightCharset(mail, raw)
   const files = mail.attachments.map(
     ({ filename, mimeType, content }, index): Attachment => ({
       name: filename || `attachment-${index + 1}.${extensionOf(mimeType)}`,
@@ -38,12 +52,9 @@ export async function alarmOfMail(raw: Buffer, envelopeSender: string): Promise<
     }),
   )
   let body = plain.trim()
-  // Some senders write only a note such as "Please use an HTML viewer" into the plain part.
-  const mayBeStub = body.length < contentLimits.stubLength && /\bhtml\b/i.test(body)
-  if ((body === '' || mayBeStub) && html !== '') {
-    body = (await textOfHtml(html.slice(0, contentLimits.htmlLength))) || body
-    if (html.length > contentLimits.htmlLength)
-      files.unshift({ name: 'full-text.html', type: 'text/html', content: Buffer.from(html) })
+  if (isHtmlTruncated) {
+    body = `${body}\n[truncated]`.trim()
+    files.unshift({ name: 'full-text.html', type: 'text/html', content: Buffer.from(html) })
   }
   const hasNoParts = plain === '' && html === '' && files.length === 0
   // Without an empty line before it, a text such as "Alarm: pump 3" is parsed as a header.
@@ -72,9 +83,9 @@ export async function alarmOfMail(raw: Buffer, envelopeSender: string): Promise<
 }
 
 /** The parser never yields to the event loop, and a large mail has 300,000 lines. */
-function parse(raw: Buffer): Promise<Email> {
+async function parse(raw: Buffer): Promise<Mail> {
   const parser = new PostalMime()
-  const internal = parser as unknown as { processLine(...line: unknown[]): Promise<void> }
+  const internal = parser as unknown as ParserInternals
   const processLine = internal.processLine.bind(parser)
   let lines = 0
   internal.processLine = (...line) => {
@@ -83,11 +94,44 @@ function parse(raw: Buffer): Promise<Email> {
       ? nextTurn().then(() => processLine(...line))
       : processLine(...line)
   }
-  return parser.parse(raw)
+  const render = internal.renderTextContent.bind(parser)
+  let isHtmlTruncated = false
+  internal.renderTextContent = () => {
+    isHtmlTruncated = convertHtmlParts(internal)
+    render()
+  }
+  return { ...(await parser.parse(raw)), isHtmlTruncated }
 }
 
+/**
+ * Gives every HTML part a plain alternative, because the parser's own conversion drops all text between `<` and `>`.
+ * @returns whether the HTML exceeds its limit
+ */
+function convertHtmlParts({ textMap, textTypes }: ParserInternals): boolean {
+  let remaining: number = contentLimits.htmlLength
+  const convert = (entry: TextEntry): TextEntry => {
+    if (entry.type !== 'text') return entry
+    const source = entry.value.slice(0, Math.max(remaining, 0))
+    remaining -= entry.value.length
+    return { type: 'text', value: textOfHtml(source, remaining < 0) }
+  }
+  for (const part of textMap.values()) {
+    const plain = textOf(part.plain)
+    // Some senders write only a note such as "Please use an HTML viewer" into the plain part.
+    const mayBeStub = plain.length < contentLimits.stubLength && /\bhtml\b/i.test(plain)
+    if (part.html === undefined || (plain !== '' && !mayBeStub)) continue
+    const converted = part.html.map(convert)
+    if (part.plain === undefined || textOf(converted) !== '') part.plain = converted
+    textTypes.add('plain')
+  }
+  return remaining < 0
+}
+
+const textOf = (entries: readonly TextEntry[] = []): string =>
+  entries.map((entry) => (entry.type === 'text' ? entry.value.trim() : '')).join('')
+
 /** Some firmware declares UTF-8 or ASCII whatever it sends. The parser detects the encoding if it does not know the declared one. */
-async function withRightCharset(mail: Email, raw: Buffer): Promise<Email> {
+async function withRightCharset(mail: Mail, raw: Buffer): Promise<Mail> {
   const texts = [mail.subject ?? '', mail.text ?? '', mail.html ?? '']
   if (raw.length > contentLimits.reparseBytes || !texts.some((text) => /\P{ASCII}/u.test(text))) return mail
   const isNotUtf8 = texts.some((text) => text.includes('\ufffd') && !/[^\p{ASCII}\ufffd]/u.test(text))
@@ -95,17 +139,6 @@ async function withRightCharset(mail: Email, raw: Buffer): Promise<Email> {
   const source = raw.toString('latin1')
   const relabelled = source.replaceAll(label, '$1unknown-8bit')
   return relabelled === source ? mail : await parse(Buffer.from(relabelled, 'latin1'))
-}
-
-/** The parser converts HTML to text only for a mail that has a plain part as well. */
-async function textOfHtml(html: string): Promise<string> {
-  const mail = [
-    ...['Content-Type: multipart/mixed; boundary=x', '', '--x', '', '', '--x'],
-    ...['Content-Type: text/html; charset=utf-8', 'Content-Transfer-Encoding: base64', ''],
-    ...[Buffer.from(html).toString('base64'), '--x--'],
-  ]
-  const { text = '' } = await PostalMime.parse(mail.join('\n'))
-  return text.trim()
 }
 
 function extensionOf(type: string): string {

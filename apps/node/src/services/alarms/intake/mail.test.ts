@@ -23,6 +23,12 @@ test.each([
     multipart('alternative', '\nUse an HTML viewer.', 'Content-Type: text/html\n\n<p>Disk 3 FAILED</p>'),
     'NAS: Disk 3 FAILED',
   ],
+  ['only an HTML part', 'Content-Type: text/html\n\nO2 <19.5%, CO >30 ppm', 'O2 <19.5%, CO >30 ppm'],
+  [
+    'an HTML part and a plain footer',
+    multipart('mixed', 'Content-Type: text/html\n\nO2 <19.5%, CO >30 ppm', '\nSent by gas-2'),
+    'NAS: O2 <19.5%, CO >30 ppm\nSent by gas-2',
+  ],
   [
     'text behind an attachment',
     multipart('mixed', image(`${'a'.repeat(76)}\n`.repeat(6000)), '\nfirst\nsecond'),
@@ -45,6 +51,13 @@ test('attachments keep their bytes, and a mail whose parts are not found is atta
   ])
   const { files } = await read(multipart('mixed', '\ntext').replace('boundary=b', 'boundary=other'))
   expect(files).toMatchObject([{ name: 'original.eml' }])
+})
+
+test('HTML beyond the limit is marked and attached', async () => {
+  const html = `Fire<img src="${'a'.repeat(300_000)}">in hall 2`
+  const { text, files } = await read(`Content-Type: text/html\n\n${html}`)
+  expect(text).toBe('Fire\n[truncated]')
+  expect(files).toMatchObject([{ name: 'full-text.html' }])
 })
 
 test.each([
