@@ -2,13 +2,15 @@
 import { hash } from 'node:crypto'
 import { priorities } from '@holdfast/api/contract/names'
 import type { Alert } from '@holdfast/api/contract/overview'
+import type Database from 'better-sqlite3'
 import type { Standing } from '../../../data/standing.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import { lifecycleLimits } from '../../../state/alarms/alarm-lifecycle.ts'
+import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import type { AlarmBoard, BoardAlarm } from './alarm-board.ts'
-import type { Chain } from './alarm-deadlines.ts'
+import { type Chain, helpTimer } from './alarm-deadlines.ts'
 import { EscalationPlan } from './escalation-plan.ts'
 
 const alertLimits = {
@@ -22,6 +24,7 @@ const alertLimits = {
 
 export interface AlarmAlertsOptions {
   board: Pick<AlarmBoard, 'open'>
+  db: Database.Database
   ages: AlarmAges
   directory: Directory
   alerts: Pick<Alerts, 'raise' | 'clear'>
@@ -34,13 +37,15 @@ type Finding = Pick<Alert, 'level' | 'code' | 'message'>
 
 export class AlarmAlerts {
   readonly #o: AlarmAlertsOptions
+  readonly #rows: AlarmRows
   #raised = new Set<string>()
 
   constructor(options: AlarmAlertsOptions) {
     this.#o = options
+    this.#rows = AlarmRows.of(options.db)
   }
 
-  /** The leader reports for the facility, and an edge node for its site during an outage. */
+  /** The leader reports for the facility, and an edge node during an outage for the part that is queued at its site. */
   check(): void {
     const { alerts, standing } = this.#o
     const plan = new EscalationPlan(this.#o)
@@ -77,7 +82,7 @@ export class AlarmAlerts {
 
   /** Each has its own alert, so that an acknowledged alert cannot hide the next alarm. */
   *#unanswered(plan: EscalationPlan): Generator<Finding> {
-    const { board, directory } = this.#o
+    const { board, directory, standing } = this.#o
     // An alert about a ringing alert would sustain itself.
     const alertSender = directory.settings.get('alerts.config').senderId
     const found = [...board.open.values()]
@@ -85,6 +90,7 @@ export class AlarmAlerts {
       .flatMap((current) =>
         plan
           .chainsOf(current)
+          .filter((chain) => standing.home === null || this.#isQueued(current, chain))
           .map((chain) => ({ current, chain, problem: this.#problemOf(current, chain, plan) })),
       )
       .filter(({ problem }) => problem !== null)
@@ -104,6 +110,18 @@ export class AlarmAlerts {
         }
       }
     }
+  }
+
+  /**
+   * Whether the alarm, its current revision or the request for help is still in the site's outbox. The core judges all others,
+   * because an isolated site sees neither the core's pagers nor its acknowledgements.
+   */
+  #isQueued({ alarm }: BoardAlarm, { timer, help }: Chain): boolean {
+    const stored = this.#rows.get(alarm.id)
+    if (stored === undefined || stored.closed !== null) return true
+    return help === null
+      ? stored.revisionSeq !== alarm.revisionSeq
+      : !stored.help.some((request) => helpTimer(stored, request) === timer)
   }
 
   /** Null: a recipient or an escalation step may still answer in time. */
