@@ -36,5 +36,5 @@ export async function terminal(node: TestNode, user: string, ...loginFlags: stri
   const who = ['--user', user, '--password-file', password, ...loginFlags]
   const login = () => run('login', '--url', node.url, '--ca', caFile(node), ...who)
   await login()
-  return Object.assign(run, { login, json, result })
+  return Object.assign(run, { login, json, result, configHome: folder })
 }

@@ -1,9 +1,11 @@
 /** Alarms from the command line and both SDKs. */
-import { execFile } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { connect } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
+import { command } from '../command.ts'
 import { sharedNode, testPassword } from '../harness.ts'
 import { repoRoot } from '../source-files.ts'
 import { caFile, terminal } from '../terminal.ts'
@@ -56,6 +58,40 @@ test('send, ack, acks and alarms', async () => {
   expect(await asAnn.json('alarms', channel)).toEqual([])
   expect(await asAnn('alarms', '--all')).toContain('cleared')
   await expect(asSender('send', channel, 'x', '--require-ack', '10')).rejects.toThrow('such as 30s')
+})
+
+test('at a terminal, ack confirms an updated text and acknowledges only that revision', async () => {
+  const { node, sender, ann, channel } = await crew()
+  const asAnn = await terminal(node, ann.name)
+  const ack = { withinMs: 600_000, from: 'all' } as const
+  const post = (text: string) => sender.api.messages.post.mutate({ channel, text, ack, alarmKey: 'dose' })
+  const { seq } = await post('Give 5 mg')
+  await post('Give 0.5 mg')
+  const answer = async (typed: string, meanwhile?: () => Promise<unknown>) => {
+    // script(1) gives the command a terminal of its own.
+    const child = spawn('script', ['-qefc', `${command} ack ${channel} ${seq}`, '/dev/null'], {
+      env: { ...process.env, XDG_CONFIG_HOME: asAnn.configHome },
+    })
+    onTestFinished(() => void child.kill())
+    const closed = once(child, 'close')
+    let out = ''
+    child.stdout.on('data', (chunk) => {
+      out += chunk
+    })
+    await expect.poll(() => out).toContain('Acknowledge this text?')
+    await meanwhile?.()
+    child.stdin.write(`${typed}\r`)
+    const [code] = await closed
+    const [alarm] = (await ann.api.alarms.list.query({ channel })).alarms
+    return { code, out, mine: alarm?.mine }
+  }
+  const showing = (text: string) => expect.stringContaining(text)
+  expect(await answer('no')).toEqual({ code: 1, out: showing('Give 0.5 mg'), mine: 'waiting' })
+  expect(await answer('yes', () => post('Give 0.05 mg'))).toMatchObject({
+    out: showing('has changed'),
+    mine: 'waiting',
+  })
+  expect(await answer('yes')).toEqual({ code: 0, out: showing('Give 0.05 mg'), mine: 'acknowledged' })
 })
 
 test('the TypeScript and Python SDKs', async () => {

@@ -9,8 +9,10 @@ import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { clientIdSchema } from '@holdfast/api/contract/names'
 import { type Command, Option } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
+import { CommandError } from '../errors.ts'
 import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { ask } from '../secrets.ts'
 import { changeTimeoutMs, channelId, demandStore, queuedText } from './conversation.ts'
 import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
 import { WaitingEntries } from './waiting-entries.ts'
@@ -42,6 +44,10 @@ export const ackCommand = (): Command =>
       '--revision <id>',
       "fail if the alarm has changed since this revision of 'holdfast alarms --json'",
       matching(clientIdSchema),
+    )
+    .addHelpText(
+      'after',
+      '\nAt a terminal, an updated alarm is shown and needs confirmation. Scripts acknowledge the current text unless they pass --revision.',
     )
     .action((reference: string, typed: TypedMessage, flags: AnswerFlags) =>
       perform('acknowledge', { reference, typed }, flags),
@@ -89,14 +95,11 @@ async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: Answ
   const { client, channel, message } = await locate(remote, alarm)
   demandStore(client)
   const target = { channel, ...targetFields(message) }
+  const view = t === 'acknowledge' && !flags.json ? await findAlarm(remote.api, channel, message) : undefined
+  const shown = view ? await revisionToAcknowledge(view, flags) : flags.revision
   const signal = AbortSignal.timeout(changeTimeoutMs)
-  const isShown = t === 'acknowledge' && !flags.json && typeof message === 'number'
-  const [view] = isShown ? (await remote.api.alarms.list.query({ channel, seqs: [message] })).alarms : []
-  // The sequence names the alarm, whose text may differ from that of the message.
-  if (view?.revision !== undefined && view.revision !== view.id)
-    note(`The alarm was updated. Its current text:\n${view.text}`)
   const reply = {
-    ...(flags.revision && { shown: flags.revision }),
+    ...(shown && { shown }),
     ...(flags.answer && { answer: flags.answer }),
   }
   const doneText = flags.answer === 'help' ? 'Requested help.' : doneTexts[t]
@@ -106,6 +109,29 @@ async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: Answ
   const isQueued = 'pending' in done
   if (flags.json) printJson({ ...target, at: done.at, ...(isQueued && { pending: true }) })
   else print(isQueued ? `${doneText} ${queuedText}` : doneText)
+}
+
+async function findAlarm(api: Api, channel: string, message: MessageRef): Promise<AlarmView | undefined> {
+  if (typeof message === 'number')
+    return (await api.alarms.list.query({ channel, seqs: [message] })).alarms[0]
+  const { alarms } = await api.alarms.list.query({ channel })
+  return alarms.find(({ from, id }) => from === message.from && id === message.id)
+}
+
+/**
+ * The sequence names the alarm, whose text may differ from that of the message, so an updated text is shown.
+ * @returns undefined: whichever revision is current
+ * @throws CommandError if the user declines
+ */
+async function revisionToAcknowledge(view: AlarmView, flags: AnswerFlags): Promise<string | undefined> {
+  const isUpdated = view.revision !== undefined && view.revision !== view.id
+  if (isUpdated) note(`The alarm was updated. Its current text:\n${view.text}`)
+  const isInteractive = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
+  // A request for help must not wait for a prompt.
+  if (!isInteractive || flags.revision || flags.answer === 'help') return flags.revision
+  if (isUpdated && !/^y(es)?$/i.test((await ask('Acknowledge this text? Type yes or no: ')).trim()))
+    throw new CommandError('The alarm was not acknowledged.')
+  return view.revision
 }
 
 async function listRecipients(typed: TypedAlarm, flags: AcksFlags): Promise<void> {
