@@ -24,7 +24,13 @@ interface Parsed {
 /** A form, or JSON of another media type than `application/json`. `text` is the unparsed body. */
 export type LenientBody = Parsed & { kind: 'lenient'; text: string }
 
-export type Body = { kind: 'text'; text: string } | { kind: 'json'; value: unknown } | LenientBody
+/** `literal` is `value` for display, with the digits of its numbers as they were sent. It is absent if they cannot differ. */
+type JsonBody = { kind: 'json'; value: unknown; literal?: unknown }
+
+export type Body = { kind: 'text'; text: string } | JsonBody | LenientBody
+
+/** A fraction, an exponent, a long integer or -0. */
+const inexactNumber = /\d[.e][-+\d]|\d{16}|-0\b/i
 
 /** @throws HoldfastError `bad-request` for invalid JSON */
 export async function decodeBody(bytes: Buffer, contentType = ''): Promise<Body> {
@@ -34,7 +40,12 @@ export async function decodeBody(bytes: Buffer, contentType = ''): Promise<Body>
   // Case-sensitive: senders written for 0.2.0 rely on any other spelling being accepted with any body.
   if (contentType.startsWith('application/json') && text.trim() !== '') {
     const value = lenientJson(text)
-    if (value !== undefined) return { kind: 'json', value }
+    if (value !== undefined)
+      return {
+        kind: 'json',
+        value,
+        literal: inexactNumber.test(text) ? lenientJson(text, literalJson) : undefined,
+      }
     throw new HoldfastError(
       'bad-request',
       'The body is not valid JSON. Correct it, or send it as text/plain.',
@@ -98,7 +109,7 @@ function exactJson(text: string): unknown {
 }
 
 /** Numbers that would be shown with other digits, such as `1.10`, become strings. Numeric options stay numbers. */
-function literalJson(text: string): unknown {
+export function literalJson(text: string): unknown {
   // A reviver is slow, and a larger body does not fit into a message in any case.
   if (text.length > limits.bodyBytes) return exactJson(text)
   try {

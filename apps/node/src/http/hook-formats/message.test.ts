@@ -314,3 +314,20 @@ test('regression: a severity beside `text` sets the priority, and a Teams card k
   }
   expect((await json(card)).text).toMatch(/^Pump 4\ndown\n.*Hall.*: B$/s)
 })
+
+test.each([
+  ['{"version":1.10,"at":[2.50,1e3,-0]}', 'version: 1.10\nat: 2.50, 1e3, -0'],
+  [
+    '{"count":12345678901234567890,"ratio":0.12345678901234567890}',
+    'count: 12345678901234567890\nratio: 0.12345678901234567890',
+  ],
+  ['{"text":1.10}', '1.10'],
+  ['12345678901234567890', '12345678901234567890'],
+])('the numbers of %s keep their digits', async (body, text) => {
+  expect(await raw(body, 'application/json')).toEqual({ text })
+})
+
+test('a numeric option counts by its value', async () => {
+  const post = await raw('{"text":"ok","key":7.0,"clear":1.0}', 'application/json')
+  expect(post).toEqual({ text: 'ok', alarmKey: '7', allClear: true })
+})

@@ -44,7 +44,9 @@ export async function hookMessage({ channel, query, contentType, bytes }: HookRe
     }
     return { post: validated({ ...options, ...alarm, channel, text }), isTruncated: false }
   }
-  const value = isFields(body.value) && 'text' in inQuery ? { text: inQuery.text, ...body.value } : body.value
+  const withUrlText = (json: unknown) =>
+    isFields(json) && 'text' in inQuery ? { text: inQuery.text, ...json } : json
+  const value = withUrlText(body.value)
   if (body.kind === 'lenient') {
     const [draft, ...fallbacks] = lenientDrafts({ ...body, value }, inQuery, channel)
     return { ...finished(draft), fallbacks: fallbacks.map(finished), ...sourceOf(fieldsIn(value)) }
@@ -59,7 +61,9 @@ export async function hookMessage({ channel, query, contentType, bytes }: HookRe
   const floor = isNative(fieldsIn(value)) ? undefined : priorityOf(urlPriority(inQuery, alarm))
   const asked = floor ? highest([floor, priorityOf(inBody.priority)]) : options.priority
   const priority = isRecovery ? inBody.priority : (asked ?? (alarm.ack ? 'urgent' : level))
-  const message = finished({ ...options, ...alarm, priority, channel, text: notification.text })
+  // Only the text uses the literal numbers: as a key, an ID or a status, 1.0 equals 1.
+  const { text } = body.literal === undefined ? notification : render(withUrlText(body.literal))
+  const message = finished({ ...options, ...alarm, priority, channel, text })
   return isNative(fieldsIn(value)) ? message : { ...message, ...sourceOf(fieldsIn(value)) }
 }
 

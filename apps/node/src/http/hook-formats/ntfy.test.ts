@@ -16,3 +16,7 @@ test('the text of an image is posted without it', () => {
   const image = Buffer.from('ffd8ffe000104a46494600010100', 'hex')
   expect(post('alarms', image, { message: 'Gate \x96 4' }).text).toBe('Gate – 4\n[File not stored]')
 })
+
+test('a number as the message keeps its digits', () => {
+  expect(post(null, Buffer.from('{"topic":"alarms","message":1.10}')).text).toBe('1.10')
+})

@@ -8,6 +8,7 @@ import type { MessagePost } from '@holdfast/api/contract/messages'
 import { parseJson } from '../../platform/parse-json.ts'
 import { decodeLegacyText } from '../../services/alarms/intake/legacy-text.ts'
 import { alarmFieldsOf, alarmOptionsIn } from './alarm-options.ts'
+import { literalJson } from './body.ts'
 import { fitted, validated } from './message.ts'
 import { type Fields, isFields, joined, labelled, textIn } from './notification.ts'
 
@@ -167,8 +168,8 @@ function textBody(
 const fieldNames = new Map(['topic', ...Object.keys(aliases)].map((name) => [name.toLowerCase(), name]))
 
 /** Like ntfy's, the field names are case-insensitive. */
-function jsonOf(bytes: Buffer): Fields | undefined {
-  const value = parseJson(decoded(bytes))
+function jsonOf(bytes: Buffer, parse: (text: string) => unknown = parseJson): Fields | undefined {
+  const value = parse(decoded(bytes))
   if (!isFields(value)) return undefined
   const renamed = Object.entries(value).map(([name, each]) => [
     fieldNames.get(name.toLowerCase()) ?? name,
@@ -179,7 +180,11 @@ function jsonOf(bytes: Buffer): Fields | undefined {
 
 function jsonBody(bytes: Buffer | null): Fields {
   const value = bytes && jsonOf(bytes)
-  if (isFields(value)) return value
+  if (bytes && isFields(value)) {
+    const numeric = ['title', 'message'].filter((name) => typeof value[name] === 'number')
+    for (const name of numeric) value[name] = jsonOf(bytes, literalJson)?.[name] ?? value[name]
+    return value
+  }
   throw new PublishError(
     40024,
     'The body must be a JSON object, such as {"topic": "alarms", "message": "…"}.',
