@@ -134,7 +134,8 @@ assert program.alarms(channel)[0]["ack"]["rollCall"]
 person.acknowledge(channel, seq)
 program.remind(channel, seq)
 acknowledged = [each["person"] for each in program.acks(channel, seq) if each["acknowledged"]]
-program.send(channel, "Cool", alarm_key="p4", all_clear=True)
+program.send(channel, "Dry", ack="10m", alarm_key="p5")
+program.send(channel, "Wet", alarm_key="p5", all_clear=True)
 program.cancel_alarm(channel, program.send(channel, "Oops", ack="1d", ack_from="any", priority="normal")["seq"])
 alarms = [[each["priority"], each["closed"]["reason"]] for each in program.alarms(channel, all=True)[:2]]
 print(json.dumps([acknowledged, alarms, person.add_pager("Phone")["url"]]))`
