@@ -10,6 +10,7 @@ import { paths } from '../../../lib/paths.ts'
 import { useDirectory } from '../../people/use-directory.ts'
 import { AlarmBanner, AlarmBar } from '../alarms/banner/alarm-banner.tsx'
 import { AlarmNotices, hasNotices } from '../alarms/banner/alarm-notices.tsx'
+import { UnsentAlarms, useUnsentAlarms } from '../alarms/banner/unsent-alarms.tsx'
 import { useAlarmRings } from '../alarms/banner/use-alarm-rings.ts'
 import { useBannerSize } from '../alarms/banner/use-banner-size.ts'
 import { useAlarms } from '../alarms/use-alarms.ts'
@@ -41,13 +42,15 @@ export function UrgentAlert() {
   const alarmKey = useAlarms(({ waiting, helpNotice }) =>
     [waiting.reduce((at, { askedAt }) => Math.max(at, askedAt), 0) || '', helpNotice?.key].join(''),
   )
-  const showsNotices = useAlarms(hasNotices)
+  const unsent = useUnsentAlarms()
+  const showsNotices = useAlarms(hasNotices) || unsent.length > 0
   const isRingBlocked = useAlarmRings()
   const layout = useBannerSize()
   const { size, reveal } = layout
   if (newest === undefined && size === 'none' && !showsNotices) return null
   return (
     <Banners isFullScreen={size === 'full-screen'} alarmKey={alarmKey}>
+      <UnsentAlarms unsent={unsent} reveal={reveal} />
       <AlarmNotices reveal={reveal} />
       {size === 'bar' && <AlarmBar onExpand={layout.expand} />}
       {(size === 'banner' || size === 'full-screen') && (

@@ -45,7 +45,7 @@ export function AlarmNotices({ reveal }: { reveal: () => void }) {
   )
 }
 
-function Notice({
+export function Notice({
   title,
   isUrgent,
   actions,
