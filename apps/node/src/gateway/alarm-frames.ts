@@ -2,6 +2,7 @@
 import type { AlarmFrame, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Clock } from '../platform/clock.ts'
 import type { AlarmBoard, BoardAlarm, BoardListener } from '../services/alarms/runtime/alarm-board.ts'
+import type { RingCause } from '../services/alarms/runtime/alarm-feed.ts'
 import type { Directory } from '../state/directory.ts'
 import { type Connection, textFrame } from './connection.ts'
 import type { FanOut } from './fan-out.ts'
@@ -52,13 +53,15 @@ export class AlarmFrames implements BoardListener {
   }
 
   /** One frame stands for all of the user's alarms: the oldest urgent one, or else the oldest. */
-  ring(personNo: number, alarms: readonly AlarmView[]): void {
+  ring(personNo: number, alarms: readonly AlarmView[], cause: RingCause): void {
     const { fanOut, directory } = this.#o
     const alarm = alarms.find(({ priority }) => priority === 'urgent') ?? alarms[0]
     const channel = alarm && directory.channels.get(alarm.channel)
     if (alarm === undefined || channel === undefined) return
     fanOut.inOrder(channel.no, fanOut.ofPeople(channel.no, [personNo]), (connection) =>
-      connection.sendFrame(frameOf({ t: 'alarm', alarm, ring: true })),
+      connection.sendFrame(
+        frameOf({ t: 'alarm', alarm, ring: true, ...(cause === 'reminder' && { reminder: true }) }),
+      ),
     )
   }
 

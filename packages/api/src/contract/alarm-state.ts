@@ -98,4 +98,6 @@ export interface AlarmFrame {
   t: 'alarm'
   alarm: AlarmView
   ring?: true
+  /** With `ring`: it is a reminder, which also rings on a client that the user has silenced. */
+  reminder?: true
 }

@@ -201,6 +201,15 @@ test('a silence sends nothing, and ends by itself or with a new alarm', async ()
   expect([rings.at(-1), store.state.isSilenced]).toEqual(['m2', false])
 })
 
+test('a reminder ends a silence', () => {
+  const { store, emit, rings } = tab()
+  emit('alarm', { alarm: view(1) })
+  store.perform({ kind: 'silence' })
+  emit('alarm', { alarm: view(1), ring: true, reminder: true })
+  expect(rings).toEqual(['m1', 'm1'])
+  expect(store.state).toMatchObject({ isSilenced: false, isMinimized: false })
+})
+
 test('a new member loads the open alarms of the channel', async () => {
   const { channels, emit, connect, respond, waiting } = tab()
   connect()

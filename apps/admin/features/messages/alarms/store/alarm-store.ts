@@ -6,7 +6,7 @@
  * 3. A response never replaces a frame that arrived after its request.
  */
 import type { Client } from '@holdfast/api/client'
-import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
+import { type AlarmFrame, type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { AlarmsApi, AlarmsQuery } from '@holdfast/api/contract/alarms'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Alarm, type AlarmMessage, type Answer, contentKey, isWaiting, strictestFirst } from './alarm.ts'
@@ -142,9 +142,9 @@ export class AlarmStore {
       client.on('state', ({ state }) => {
         if (state === 'live' || state === 'read-only') void this.#loadOpen()
       }),
-      client.on('alarm', ({ alarm, ring }) => {
+      client.on('alarm', ({ alarm, ...flags }) => {
         this.#changedAt.set(alarmId(alarm), ++this.#changes)
-        this.#put(alarm, ring === true)
+        this.#put(alarm, flags)
         this.#publishSoon()
       }),
       // A grouped message causes no frame, but changes its alarm's count.
@@ -190,7 +190,7 @@ export class AlarmStore {
     for (const { forSeq, ...view } of page.alarms) {
       const key = alarmId(view)
       if (forSeq !== undefined) this.#lookedUp.set(placeOf({ channel: view.channel, seq: forSeq }), key)
-      if ((this.#changedAt.get(key) ?? 0) <= since) this.#put(view, false, now)
+      if ((this.#changedAt.get(key) ?? 0) <= since) this.#put(view, {}, now)
     }
     this.#publish()
     return page
@@ -200,7 +200,7 @@ export class AlarmStore {
   restore(views: readonly AlarmView[]): void {
     if (this.#connects > 0 || this.#isRestored || this.#isStopped) return
     this.#isRestored = true
-    for (const view of views) if (!this.#alarms.has(alarmId(view))) this.#put(view, false)
+    for (const view of views) if (!this.#alarms.has(alarmId(view))) this.#put(view, {})
     this.#publish()
   }
 
@@ -237,7 +237,11 @@ export class AlarmStore {
     this.#publishSoon()
   }
 
-  #put(view: AlarmView, isRing: boolean, now = performance.now()): void {
+  #put(
+    view: AlarmView,
+    { ring, reminder }: Pick<AlarmFrame, 'ring' | 'reminder'>,
+    now = performance.now(),
+  ): void {
     const key = alarmId(view)
     const known = this.#alarms.get(key)
     const dueAt = now + view.remainingMs
@@ -260,8 +264,8 @@ export class AlarmStore {
     if (known === undefined || !isWaiting(known) || contentKey(known) !== contentKey(alarm)) {
       alarm.askedAt = now
       // Below urgent, the user's notification rules apply, so the sound is left to the message or the node's ring.
-      this.#ringer.asked(alarm, isRing || alarm.priority === 'urgent')
-    } else if (isRing) this.#ringer.repeat(alarm)
+      this.#ringer.asked(alarm, ring || alarm.priority === 'urgent')
+    } else if (ring) this.#ringer.repeat(alarm, reminder)
   }
 
   #reloadAfter(ms: number): void {

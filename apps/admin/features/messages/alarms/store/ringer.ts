@@ -41,8 +41,9 @@ export class Ringer {
     }
   }
 
-  /** The node has already grouped repeats and reminders. */
-  repeat(alarm: Alarm): void {
+  /** The node has already grouped repeats and reminders. Only a reminder ends a silence. */
+  repeat(alarm: Alarm, isReminder = false): void {
+    if (isReminder) this.#endSilence()
     if (this.isSilenced) this.#deferred.add(alarm.key)
     else this.#ring(alarm)
   }

@@ -1,4 +1,3 @@
-import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -6,6 +5,7 @@ import { Job } from '../../../platform/jobs/job.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import { AlarmAlerts, type AlarmAlertsOptions } from './alarm-alerts.ts'
 import type { AlarmBoard, BoardListener } from './alarm-board.ts'
+import type { AlarmListener } from './alarm-feed.ts'
 import { AlarmReach, type AlarmReachOptions } from './alarm-reach.ts'
 import { AlarmRepeats } from './alarm-repeats.ts'
 import type { AlarmRinger } from './alarm-ringer.ts'
@@ -19,8 +19,7 @@ const alertsEveryMs = 2000
 const critical = { everyMs: tickMs, alertAfterMs: 10_000, alertLevel: 'alert' } as const
 
 /** Sends alarms to the connected clients. */
-interface AlarmOutput extends BoardListener {
-  ring(personNo: number, alarms: readonly AlarmView[]): void
+interface AlarmOutput extends BoardListener, Pick<AlarmListener, 'ring'> {
   sendCountsIfDue(): void
 }
 
@@ -73,7 +72,10 @@ export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = fals
     committed: board.committed,
     async start() {
       ages.load()
-      ringer.listen({ ring: (personNo, alarms) => frames.ring(personNo, alarms), ended: () => {} })
+      ringer.listen({
+        ring: (personNo, alarms, cause) => frames.ring(personNo, alarms, cause),
+        ended: () => {},
+      })
       await board.start({
         changed: (current, previous) => {
           for (const listener of listeners) listener.changed(current, previous)
