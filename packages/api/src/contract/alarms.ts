@@ -3,7 +3,7 @@ import * as z from 'zod'
 import type { AlarmRecipient, AlarmView } from './alarm-state.ts'
 import { type Caller, reference } from './calls.ts'
 import { limits } from './limits.ts'
-import { clientIdSchema, idSchema, seqSchema } from './names.ts'
+import { clientIdSchema, idSchema, priorities, seqSchema } from './names.ts'
 
 /** A message by its sequence, or by its sender and client ID. */
 export const alarmTarget = z.union([
@@ -28,6 +28,13 @@ export const alarmsQuery = z
   .prefault({})
 export type AlarmsQuery = z.infer<typeof alarmsQuery>
 
+export const unreachableQuery = z.object({
+  channel: reference,
+  /** The alarm's priority, by default urgent. Below urgent, a muted channel or quiet hours also make a member unreachable. */
+  priority: z.enum(priorities).optional(),
+})
+export type UnreachableQuery = z.infer<typeof unreachableQuery>
+
 export interface AlarmsApi {
   /** Alarms in the caller's channels, newest first. With `seqs`, `forSeq` names the message that was asked for. `total` counts all pages of open alarms. */
   list(
@@ -36,9 +43,9 @@ export interface AlarmsApi {
   ): Promise<{ alarms: (AlarmView & { forSeq?: number })[]; total?: number }>
   /** For the sender and the channel's managers. */
   recipients(target: AlarmTarget, caller: Caller): Promise<{ alarm: AlarmView; recipients: AlarmRecipient[] }>
-  /** Members of a channel, other than the caller, with neither a connected pager nor an open chat. */
+  /** Members of a channel, other than the caller, whom an alarm would not ring now. */
   unreachable(
-    value: { channel: string },
+    query: UnreachableQuery,
     caller: Caller,
   ): Promise<{ recipients: number; total: number; people: { id: string; displayName: string }[] }>
 }

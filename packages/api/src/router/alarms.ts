@@ -1,6 +1,4 @@
-import * as z from 'zod'
-import { alarmsQuery, alarmTarget } from '../contract/alarms.ts'
-import { reference } from '../contract/calls.ts'
+import { alarmsQuery, alarmTarget, unreachableQuery } from '../contract/alarms.ts'
 import { procedure, router } from './trpc.ts'
 
 export const alarms = router({
@@ -9,6 +7,6 @@ export const alarms = router({
     .input(alarmTarget)
     .query(({ ctx, input }) => ctx.services.alarms.recipients(input, ctx.caller)),
   unreachable: procedure
-    .input(z.object({ channel: reference }))
+    .input(unreachableQuery)
     .query(({ ctx, input }) => ctx.services.alarms.unreachable(input, ctx.caller)),
 })

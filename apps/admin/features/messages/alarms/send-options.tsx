@@ -68,16 +68,16 @@ export function SendOptions({ channel, urgency, onChange, onClear }: SendOptions
       )}
       {isTimeCritical(urgency) && (
         <p role="status">
-          <Unreachable channel={channel} />
+          <Unreachable channel={channel} priority={priority} />
         </p>
       )}
     </div>
   )
 }
 
-function Unreachable({ channel }: { channel: string }) {
+function Unreachable({ channel, priority }: { channel: string; priority: Priority }) {
   const { data, isError } = useQuery({
-    ...trpc.alarms.unreachable.queryOptions({ channel }),
+    ...trpc.alarms.unreachable.queryOptions({ channel, priority }),
     refetchInterval: pollMs,
     gcTime: 0,
   })

@@ -5,6 +5,7 @@ import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import { type MessageRef, targetFields } from '@holdfast/api/client/queued'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { UnreachableQuery } from '@holdfast/api/contract/alarms'
 import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { clientIdSchema } from '@holdfast/api/contract/names'
 import { type Command, Option } from 'commander'
@@ -212,9 +213,9 @@ function stateText({ closed, remainingMs, step, ack, takenBy, clearedAt, helpReq
 }
 
 /** The alarm is already sent, so a failure of this query is no failure of the command. */
-export async function tellOfUnreachable(api: Api, channel: string): Promise<void> {
+export async function tellOfUnreachable(api: Api, query: UnreachableQuery): Promise<void> {
   const signal = AbortSignal.timeout(changeTimeoutMs)
-  const found = await api.alarms.unreachable.query({ channel }, { signal }).catch(() => null)
+  const found = await api.alarms.unreachable.query(query, { signal }).catch(() => null)
   if (found?.recipients === 0)
     note('holdfast: This channel has no other people, so nobody can acknowledge the alarm.')
   if (found === null || found.total === 0) return
@@ -223,7 +224,8 @@ export async function tellOfUnreachable(api: Api, channel: string): Promise<void
     ...people.map(({ displayName }) => displayName),
     ...(total > people.length ? [`${total - people.length} more`] : []),
   ]
+  const silenced = (query.priority ?? 'urgent') === 'urgent' ? '' : ', muted channel or quiet hours'
   note(
-    `holdfast: ${total} of ${count(recipients, 'recipient')} cannot be rung now (no connected pager or chat): ${names.join(', ')}`,
+    `holdfast: ${total} of ${count(recipients, 'recipient')} cannot be rung now (no connected pager or chat${silenced}): ${names.join(', ')}`,
   )
 }

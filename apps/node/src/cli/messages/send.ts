@@ -178,7 +178,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     if (error instanceof HoldfastError && isRefusal) await withdraw()
     throw error
   }
-  if (ack) await tellOfUnreachable(remote.api, to)
+  if (ack) await tellOfUnreachable(remote.api, { channel: to, priority: options.priority })
 }
 
 function tellOnce(): (refusal: { message: string }) => void {

@@ -1,3 +1,4 @@
+import type { Priority } from '@holdfast/api/contract/names'
 import { expect, test } from 'vitest'
 import { startEdge } from '../../../../test/edge-harness.ts'
 import { eventually, type Person, startNode, type TestNode } from '../../../../test/harness.ts'
@@ -111,6 +112,33 @@ test('alarms are acknowledged, grouped, cleared and audited, and survive a resta
   })
   await again('acknowledge', rollCall)
   expect(await open()).toEqual([])
+})
+
+test('the frame of a reminder differs from that of a repeat', async () => {
+  await using node = await startNode()
+  const anna = await node.newPerson()
+  const channel = await node.newChannel([anna])
+  const [atAnna, byOwner] = [await node.connect(anna), await operator(node, node.owner, channel)]
+  const ack = { ...any, withinMs: 1000 }
+  const { seq } = await node.owner.api.messages.post.mutate({ channel, text: 'Pump 3 failed', ack })
+  expect(await atAnna.next('alarm', ({ ring }) => ring === true)).not.toHaveProperty('reminder')
+  await byOwner('remind', seq)
+  expect(await atAnna.next('alarm', ({ reminder }) => reminder === true)).toMatchObject({ ring: true })
+})
+
+test('a member who has muted the channel is unreachable for an alarm below urgent', async () => {
+  await using node = await startNode()
+  const [anna, ben] = [await node.newPerson(), await node.newPerson()]
+  const channel = await node.newChannel([anna, ben])
+  const [atAnna] = [await node.connect(anna), await node.connect(ben)]
+  const unreachable = async (priority?: Priority) =>
+    (await node.owner.api.alarms.unreachable.query({ channel, priority })).people.map(({ id }) => id)
+  await expect.poll(() => unreachable('high')).toEqual([])
+  atAnna.send({ t: 'prefer', channel, id: 'mute', notify: 'none' })
+  await expect.poll(() => unreachable('high')).toEqual([anna.id])
+  expect(await unreachable('normal')).toEqual([anna.id])
+  expect(await unreachable('urgent')).toEqual([])
+  expect(await unreachable()).toEqual([])
 })
 
 test('a site has the alarms of its channels, and queues acknowledgements during an outage', async () => {

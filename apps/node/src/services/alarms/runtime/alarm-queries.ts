@@ -1,5 +1,5 @@
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
-import type { AlarmsApi, AlarmsQuery, AlarmTarget } from '@holdfast/api/contract/alarms'
+import type { AlarmsApi, AlarmsQuery, AlarmTarget, UnreachableQuery } from '@holdfast/api/contract/alarms'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
@@ -104,14 +104,17 @@ export class AlarmQueries implements Part, AlarmsApi {
     return { alarm: this.#view(alarm, personNo), recipients }
   }
 
-  async unreachable({ channel }: { channel: string }, caller: Caller) {
+  async unreachable({ channel, priority = 'urgent' }: UnreachableQuery, caller: Caller) {
     const { directory, presence } = this.#o
     const personNo = this.#personNo(caller)
     const joined = this.#joined(channel, personNo)
     const members = audienceOf(directory)
       .members(joined.no)
       .flatMap((no) => (no === personNo ? [] : (directory.peopleByNo.get(no) ?? [])))
-    const unreachable = members.filter(({ id }) => presence.reachOf(id, joined) === null)
+    const draft = { channelNo: joined.no, from: caller.personId, priority }
+    const unreachable = members.filter(
+      ({ id, no }) => presence.reachOf(id, joined) === null || !this.#reach.wouldNotify(draft, no),
+    )
     const people = unreachable.slice(0, limits.listRows).map(({ id, displayName }) => ({ id, displayName }))
     return { recipients: members.length, total: unreachable.length, people }
   }

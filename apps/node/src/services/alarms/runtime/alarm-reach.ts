@@ -1,6 +1,6 @@
 import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
 import { mentionsUser } from '@holdfast/api/contract/mentions'
-import { priorities } from '@holdfast/api/contract/names'
+import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { notifies } from '@holdfast/api/contract/notifications'
 import type { ChannelPreferences } from '@holdfast/api/contract/preferences'
 import type Database from 'better-sqlite3'
@@ -21,6 +21,14 @@ export interface AlarmReachOptions {
 
 type Ringing = Pick<BoardAlarm, 'alarm' | 'data'>
 
+interface AlarmDraft {
+  channelNo: number
+  /** The sender's ID. */
+  from: string
+  priority: Priority | undefined
+  data?: Ringing['data']
+}
+
 /** Whether an alarm would ring a recipient now. */
 export class AlarmReach {
   readonly #o: AlarmReachOptions
@@ -40,19 +48,22 @@ export class AlarmReach {
 
   /** Applies the user's notification rules. */
   notifies({ alarm, data }: Ringing, personNo: number): boolean {
+    const { channelNo, priority } = alarm
+    return this.wouldNotify(
+      { channelNo, from: senderIdOf(alarm), priority: priorities[priority], data },
+      personNo,
+    )
+  }
+
+  /** The same for an alarm that may not be sent yet. */
+  wouldNotify({ channelNo, from, priority, data }: AlarmDraft, personNo: number): boolean {
     const { directory, clock } = this.#o
-    const priority = priorities[alarm.priority]
     if (priority === 'urgent') return true
     const personId = directory.peopleByNo.get(personNo)?.id ?? ''
-    const channel = directory.channelsByNo.get(alarm.channelNo)
+    const channel = directory.channelsByNo.get(channelNo)
     const read = (scope: string): ChannelPreferences & AccountPreferences =>
       JSON.parse(this.#preferences.get(personId, scope)?.value ?? '{}')
-    const entry = {
-      kind: 'text',
-      from: senderIdOf(alarm),
-      priority,
-      data: { ...data, ack: alarm.ack },
-    } as const
+    const entry = { kind: 'text', from, priority, data } as const
     const recipient = {
       personId,
       level: read(channel?.id ?? '').notify,
