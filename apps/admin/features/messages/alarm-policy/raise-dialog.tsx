@@ -2,10 +2,10 @@
 import type { AlarmTemplateView } from '@holdfast/api/contract/alarm-policy'
 import { t } from '@lingui/core/macro'
 import { Alert } from '@patternfly/react-core'
-import { useRouter } from 'next/navigation'
 import { useEffect, useRef, useState } from 'react'
 import { ConfirmDialog } from '../../../components/confirm-dialog.tsx'
 import { formatNumber } from '../../../lib/format.ts'
+import { changeQuery } from '../../../lib/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useLive, useMessaging } from '../use-messaging.tsx'
 import { ackText } from './ack-text.ts'
@@ -39,7 +39,6 @@ export function RaiseDialog({ onClose }: { onClose: () => void }) {
 function Confirmation({ template, onClose }: { template: AlarmTemplateView; onClose: () => void }) {
   const { name, channel, channelName, text, ack, priority, recipients } = template
   const messaging = useMessaging()
-  const router = useRouter()
   const isConnected = useLive((state) => state.link.state === 'live')
   const isOutage = useLive((state) => state.home?.isConnected === false)
   const [isArmed, setArmed] = useState(false)
@@ -53,7 +52,8 @@ function Confirmation({ template, onClose }: { template: AlarmTemplateView; onCl
     isSent.current = true
     // With `fileIds`, the alarm neither takes the attachments of the channel's draft nor waits for them.
     messaging.send(channel, { body: text, priority, ack, reply: null, format: undefined, fileIds: [] })
-    router.push(paths.messages(channel))
+    // Without a connection, the router would reload the page and could lose the alarm.
+    changeQuery(paths.messages(channel))
   }
   return (
     <ConfirmDialog

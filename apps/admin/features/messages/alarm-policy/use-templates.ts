@@ -6,16 +6,19 @@ import { useAllowed } from '../../session/use-session.ts'
 import { useLive } from '../use-messaging.tsx'
 
 /** No frame announces a new template, so a page that stays open polls for it. */
-const refreshMs = 5 * 60_000
+const refreshMs = 60_000
 
-/** The alarm templates that the user may send. The last list stays available while the node is unreachable. */
+/** The alarm templates that the user may send. Without a connection, the last list stays available (offline/stored-history.ts). */
 export function useTemplates(): AlarmTemplateView[] {
   const may = useAllowed()
   const channels = useLive((state) => state.channels)
   const isLive = useLive((state) => state.link.state === 'live')
   const { data } = useQuery({
     ...trpc.alarmPolicy.templates.queryOptions(),
-    enabled: isLive && may('alarmPolicy.templates'),
+    // Each reconnect enables the query again, which refetches it because it is always stale.
+    enabled: ({ state }) => may('alarmPolicy.templates') && (isLive || state.data === undefined),
+    staleTime: 0,
+    gcTime: Number.POSITIVE_INFINITY,
     refetchInterval: refreshMs,
   })
   return data?.templates.filter(({ channel }) => channels.get(channel)?.mayPost === true) ?? []

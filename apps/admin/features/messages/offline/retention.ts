@@ -1,7 +1,7 @@
 /**
  * When stored messages are kept and when they are deleted.
  *
- * | Event | History and open alarms | Drafts, unsent messages and answers |
+ * | Event | History, open alarms and alarm templates | Drafts, unsent messages and answers |
  * |---|---|---|
  * | sign-out, revocation, another person's sign-in | deleted | deleted |
  * | the session expires, also by a restore or a shorter lifetime | deleted | kept for the same person's next sign-in |

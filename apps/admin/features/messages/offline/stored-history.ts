@@ -1,6 +1,6 @@
 /**
- * Keeps the channel list, names and the newest messages of recent conversations in the message store, as one row. It
- * follows the connection independently of the conversations on screen, whose windows may be anywhere in the past.
+ * Keeps the channel list, names, alarm templates and the newest messages of recent conversations in the message store, as one row.
+ * It follows the connection independently of the conversations on screen, whose windows may be anywhere in the past.
  * Every edit or deletion advances a channel's head, so a stored page with the node's head is current.
  */
 import type { Client } from '@holdfast/api/client'
@@ -40,8 +40,14 @@ interface History {
 }
 
 const directoryKey = [...trpc.people.list.queryKey(), 'directory']
-/** The API results that the chat needs to open. */
-const storedQueryKeys = [directoryKey, trpc.devices.mine.queryKey(), trpc.setup.state.queryKey()]
+const templatesKey = trpc.alarmPolicy.templates.queryKey()
+/** The API results that the chat needs to open and to raise an alarm. */
+const storedQueryKeys = [
+  directoryKey,
+  templatesKey,
+  trpc.devices.mine.queryKey(),
+  trpc.setup.state.queryKey(),
+]
 
 export async function readHistory(person: string): Promise<History | null> {
   return mayStore(person) ? ((await readRows<History>(person, 'history'))?.[0] ?? null) : null
@@ -84,6 +90,7 @@ export class StoredHistory {
       else if (state.channels !== channels || state.conversations !== conversations) this.#schedule()
       ;({ channels, conversations } = state)
     }
+    let templates = queryClient.getQueryData(templatesKey)
     const onHidden = () => this.#write()
     document.addEventListener('visibilitychange', onHidden)
     this.#endings = [
@@ -92,7 +99,10 @@ export class StoredHistory {
       messaging.subscribe(onChange),
       subscribeStoreStatus(() => this.#schedule()),
       queryClient.getQueryCache().subscribe(({ type, query }) => {
-        if (type === 'updated' && query.queryKey.at(-1) === 'directory') this.#schedule()
+        if (type !== 'updated') return
+        const previous = templates
+        templates = queryClient.getQueryData(templatesKey)
+        if (templates !== previous || query.queryKey.at(-1) === 'directory') this.#schedule()
       }),
       client.on('state', () => this.#schedule()),
       client.on('entry', (entry) => this.#receive(entry)),

@@ -1,0 +1,94 @@
+/** An alarm that is raised without a connection. The test has its own node, so its alarms reach no other test. */
+import { chromium } from '@playwright/test'
+import { addPerson, asOwner, signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { stored } from './message-store.ts'
+import { startNode } from './node.ts'
+import { addChannel, message, openChannel } from './talk.ts'
+
+test('an alarm can be raised offline, and a bar shows it until it is sent or its refusal is dismissed', async ({
+  launchOptions,
+}) => {
+  await using node = await startNode()
+  await using browser = await chromium.launch({
+    ...launchOptions,
+    // `ignoreHTTPSErrors` does not cover service workers.
+    args: [...(launchOptions.args ?? []), '--ignore-certificate-errors'],
+  })
+  const context = await browser.newContext({ ignoreHTTPSErrors: true, serviceWorkers: 'allow' })
+  const ana = await addPerson(node, { displayName: 'Ana Keller' })
+  const quay = await addChannel(node, { members: [ana.id] })
+  const office = await addChannel(node, { members: [ana.id] })
+  const setTemplate = (name: string) => {
+    const template = { name, text: `${name} at berth 4`, ack: { withinMs: 600_000, from: 'any' } }
+    return asOwner(node, (call) => call('alarmPolicy.set', { channel: quay.id, templates: [template] }))
+  }
+  await setTemplate('Fire')
+  await signIn(context, node, ana)
+  const page = await context.newPage()
+  let isOffline = false
+  let disconnect = async () => {}
+  await page.routeWebSocket('**/client/v1', (socket) => {
+    if (isOffline) return socket.close()
+    const server = socket.connectToServer()
+    disconnect = async () => void (await Promise.all([server.close(), socket.close()]))
+  })
+  const setOffline = async (offline: boolean) => {
+    isOffline = offline
+    await context.setOffline(offline)
+    if (offline) await disconnect()
+  }
+  const bar = (text: string) => page.getByRole('alert').filter({ hasText: text })
+  const select = ({ name }: { name: string }) =>
+    page.getByRole('navigation').getByText(name, { exact: true }).click()
+  const raise = async (name: string) => {
+    await page.getByRole('button', { name: 'Raise alarm' }).click()
+    await page.getByRole('button', { name: `${name} #${quay.name}` }).click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Raise alarm' }).click()
+    await expect(page.getByRole('textbox', { name: `Message ${quay.name}` })).toBeVisible()
+  }
+  await openChannel(page, node, office)
+  await expect.poll(() => stored(page)).toContain('Fire at berth 4')
+  await expect
+    .poll(() =>
+      page.evaluate(
+        async () =>
+          (await caches.match('/messages', { ignoreVary: true })) !== undefined &&
+          navigator.serviceWorker.controller !== null,
+      ),
+    )
+    .toBe(true)
+
+  await test.step('the templates survive a reload, and raising an alarm does not reload', async () => {
+    await setOffline(true)
+    await page.reload()
+    let loads = 0
+    page.on('load', () => loads++)
+    await raise('Fire')
+    await select(office)
+    await expect(bar('1 alarm not sent yet')).toBeVisible()
+    await expectAccessible(page)
+    expect(loads).toBe(0)
+  })
+
+  await test.step('a reconnect sends the alarm and loads new templates', async () => {
+    await setTemplate('Flood')
+    await setOffline(false)
+    await expect(bar('not sent')).toHaveCount(0)
+    await select(quay)
+    await expect(message(page, 'Fire at berth 4')).toHaveCount(1)
+    await expect.poll(() => stored(page)).toContain('Flood at berth 4')
+  })
+
+  await test.step('a refusal outlasts the channel', async () => {
+    await setOffline(true)
+    await raise('Flood')
+    await asOwner(node, (call) => call('channels.removeMembers', { id: quay.id, members: [ana.id] }))
+    await setOffline(false)
+    await expect(bar('Alarm not sent').filter({ hasText: 'Flood at berth 4' })).toContainText('not a member')
+    await expectAccessible(page)
+    await page.goto(`${node.url}/account`)
+    await bar('Flood at berth 4').getByRole('button', { name: 'Dismiss' }).press('Enter')
+    await expect(bar('not sent')).toHaveCount(0)
+  })
+})
