@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { type ReactNode, useLayoutEffect } from 'react'
 import { useOnTop } from '../../../components/use-on-top.ts'
+import { joinDialogTabOrder } from './dialog-tab-order.ts'
 import css from './urgent.module.css'
 
 export const SoundBlocked = () => (
@@ -33,6 +34,7 @@ export function Banners({ isFullScreen, alarmKey, children }: BannersProps) {
   useLayoutEffect(() => {
     if (stack.current !== null) return isFullScreen ? coverPage(stack.current) : movePageDown(stack.current)
   }, [stack, isFullScreen])
+  useLayoutEffect(() => (stack.current ? joinDialogTabOrder(stack.current) : undefined), [stack])
   return (
     <div ref={stack} popover="manual" tabIndex={-1} className={css.banners} data-full-screen={isFullScreen}>
       {children}

@@ -1,0 +1,32 @@
+import { asOwner } from './calls.ts'
+import { expect, test } from './fixtures.ts'
+import { addChannel, addTalker, chooseAction, endAlarms, message, openChannel, write } from './talk.ts'
+
+test.afterAll(({ node }) => endAlarms(node))
+
+test('the keyboard reaches the alarm banner from an open dialog, and returns to it', async ({
+  browser,
+  node,
+}) => {
+  const { id, page } = await addTalker(browser, node, 'Ana Keller')
+  const channel = await addChannel(node, { members: [id] })
+  await openChannel(page, node, channel)
+  await write(page, channel.name, 'Shift report')
+  await chooseAction(message(page, 'Shift report'), 'Forward')
+  const dialog = page.getByRole('dialog')
+  await expect(dialog).toBeVisible()
+  const ack = { withinMs: 600_000, from: 'any' }
+  await asOwner(node, (call) => call('messages.post', { channel: channel.id, text: 'Fire', ack }))
+  const banner = page.getByRole('alert').filter({ hasText: 'to acknowledge' })
+  const acknowledge = banner.getByRole('button', { name: 'Acknowledge', exact: true })
+  await expect(acknowledge).toBeVisible()
+  for (const key of ['Tab', 'Shift+Tab'])
+    for (const focused of [dialog.locator(':focus'), acknowledge.and(page.locator(':focus'))]) {
+      for (let presses = 0; presses < 30 && (await focused.count()) === 0; presses++)
+        await page.keyboard.press(key)
+      await expect(focused).toHaveCount(1)
+    }
+  await page.keyboard.press('Enter')
+  await expect(banner).toHaveCount(0)
+  await expect(dialog).toBeVisible()
+})
