@@ -63,6 +63,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'input-dropped': 'operating/equipment#dropped-input',
   'input-port': 'operating/node-settings#inputs',
   'input-refused': 'operating/equipment#dropped-input',
+  'input-unknown-sender': 'operating/equipment#dropped-input',
   'alarm-unanswered': 'using/escalation',
   'escalation-empty': 'using/escalation',
   'alarm-flood': 'concepts/alarms#repeats-and-all-clears',

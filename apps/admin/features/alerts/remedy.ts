@@ -41,6 +41,7 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'input-delayed':
     case 'input-dropped':
     case 'input-refused':
+    case 'input-unknown-sender':
     case 'input-port':
       return { label: t`Open node`, path: paths.nodes(node, 'inputs') }
     case 'edge-copy':

@@ -27,8 +27,8 @@ export class HookRefusals {
     { code, message }: { code: RefusalCode; message: string },
     token: string | null,
   ): void {
-    if (token !== null) this.#posts?.refused(token, code)
     const { remote: address, userAgent } = originOf(request)
+    if (token !== null) this.#posts?.refused(token, code, address)
     if (!this.#lines.take(`${caller?.personId ?? addressKey(address)} ${code}`)) return
     this.#logger.warn(
       { address, userAgent, program: caller?.name, code, reason: message },

@@ -25,7 +25,7 @@ const levels = {
 
 export type { DropReason }
 
-/** The explanation in the alert about a known device; null: no alarm is lost. The log's detail is not used, because it can quote the input. */
+/** The explanation in the alert about a known device; null: none of its alarms is lost. The log's detail is not used, because it can quote the input. */
 const causes: Record<Exclude<DropReason, 'not-stored'>, string | null> = {
   'unknown-sender': null,
   unauthenticated: 'The SNMPv3 user, password or security level is wrong.',
@@ -62,7 +62,7 @@ export class Drops {
   readonly #metrics: Pick<Metrics, 'alarmsDropped'>
   readonly #logger: Logger
   readonly #activity: Pick<Activity, 'refused'>
-  readonly #alerts: Pick<InputAlerts, 'dropped'>
+  readonly #alerts: Pick<InputAlerts, 'dropped' | 'unknownSender'>
   readonly #lines = new Map<string, Line>()
   readonly jobs = [
     new Job({ name: 'input-drop-log', everyMs: logLimits.intervalMs, run: () => this.flush() }),
@@ -71,7 +71,7 @@ export class Drops {
   constructor(
     { metrics, logger }: { metrics: Pick<Metrics, 'alarmsDropped'>; logger: Logger },
     activity: Pick<Activity, 'refused'>,
-    alerts: Pick<InputAlerts, 'dropped'>,
+    alerts: Pick<InputAlerts, 'dropped' | 'unknownSender'>,
   ) {
     this.#alerts = alerts
     this.#activity = activity
@@ -91,6 +91,7 @@ export class Drops {
     const keyOf = (address: string) => `${address} ${protocol} ${reason}`
     const address = this.#lines.size < logLimits.lines || this.#lines.has(keyOf(sender)) ? sender : 'others'
     const detail = wholeDetail.slice(0, logLimits.detailLength)
+    if (reason === 'unknown-sender') this.#alerts.unknownSender(sender)
     const cause = reason === 'not-stored' ? detail : causes[reason]
     if (programId !== undefined && cause !== null)
       this.#alerts.dropped(

@@ -14,6 +14,7 @@ export const alertLimits = {
   keepDelayedMs: 3_600_000,
   keepDroppedMs: 24 * 3_600_000,
   saveEveryMs: 60_000,
+  unknownSenders: 20,
 } as const
 
 const incidentSchema = z.object({
@@ -30,6 +31,7 @@ export interface InputAlertsOptions {
   alerts: Pick<Alerts, 'raise' | 'clear'>
   directory: Pick<Directory, 'people'>
   clock: Clock
+  hasProgram: (address: string) => boolean
 }
 
 /** Raises the alerts about delayed and dropped input. They survive a restart, and contain no alarm text, because all staff see them. */
@@ -37,10 +39,24 @@ export class InputAlerts {
   readonly #o: InputAlertsOptions
   /** By alert code. */
   readonly #incidents: Table<Incident>
+  /** The time of the latest input, by address. */
+  readonly #unknownSenders: Table<number>
 
   constructor(options: InputAlertsOptions) {
     this.#o = options
     this.#incidents = options.spool.journal.table('alert', incidentSchema)
+    this.#unknownSenders = options.spool.journal.table('unknown-sender', z.number())
+  }
+
+  /** A device whose address has changed would otherwise lose its alarms unnoticed. */
+  unknownSender(address: string): void {
+    const { rows } = this.#unknownSenders
+    const [at, previous] = [this.#o.clock.now(), rows.get(address)]
+    const isDue =
+      previous === undefined
+        ? rows.size < alertLimits.unknownSenders
+        : Math.abs(at - previous) >= alertLimits.saveEveryMs
+    if (isDue) this.#unknownSenders.set(address, at)
   }
 
   /** @param programId null if the sender is not known */
@@ -56,6 +72,7 @@ export class InputAlerts {
 
   update(): void {
     const { alerts, clock } = this.#o
+    this.#reportUnknownSenders()
     const delays = this.#recordDelays()
     for (const [code, { level, message, at, keepMs }] of this.#incidents.rows) {
       const current = delays.get(code)
@@ -66,6 +83,23 @@ export class InputAlerts {
         alerts.clear(code)
       }
     }
+  }
+
+  /** Anyone on the network can cause this, so it is 1 warning for all addresses. */
+  #reportUnknownSenders(): void {
+    const { alerts, clock, hasProgram } = this.#o
+    const { rows } = this.#unknownSenders
+    for (const [address, at] of rows)
+      if (hasProgram(address) || Math.abs(clock.now() - at) >= alertLimits.keepDroppedMs)
+        this.#unknownSenders.set(address, null)
+    const others = rows.size < alertLimits.unknownSenders ? '' : ' and possibly others'
+    if (rows.size === 0) alerts.clear('input-unknown-sender')
+    else
+      alerts.raise(
+        'warning',
+        'input-unknown-sender',
+        `Input from ${[...rows.keys()].join(', ')}${others} was dropped, because no program has the sender's address. If a device has a new address, assign it to its program, and check the device for missed alarms.`,
+      )
   }
 
   /** @returns by alert code, the messages about alarms that are still waiting */

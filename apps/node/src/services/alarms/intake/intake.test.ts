@@ -162,6 +162,20 @@ test('the log names a sender at once and then sums up its drops', async () => {
   expect([dropped('unknown-sender', 'mqtt'), dropped('malformed', 'mqtt')]).toEqual([1205, 0])
 })
 
+test('input from an unassigned address is a warning until a program has it, or for 24 hours', async () => {
+  const facility = new TestFacility()
+  const { intake, send, raised } = facility.start()
+  for (const from of ['10.0.1.8', '10.0.1.9', '10.0.1.8']) await send('Battery empty', { from })
+  expect(await raised()).toMatch(/^warning input-unknown-sender Input from 10.0.1.8, 10.0.1.9 was dropped/)
+  facility.program.networks = ['10.0.1.8']
+  intake.committed.person(['p_1'])
+  expect(await raised()).toContain('Input from 10.0.1.9 was')
+  for (let n = 0; n < 100; n++) await send('Scan', { from: `10.9.0.${n}` })
+  expect(await raised()).toContain('10.9.0.18 and possibly others was')
+  facility.clock.advance(24 * 3_600_000)
+  expect(await raised()).toBe('')
+})
+
 test('stopping stores the alarms that wait', async () => {
   const facility = new TestFacility()
   const { send, intake } = facility.start()

@@ -94,7 +94,8 @@ export class Intake implements Part {
     const spool = new Spool(join(options.folder.path, 'spool'), options.clock)
     this.spool = spool
     this.#runs = new Runs(options.clock)
-    this.#alerts = new InputAlerts({ ...options, spool })
+    const hasProgram = (address: string) => this.#entryAt(address) !== undefined
+    this.#alerts = new InputAlerts({ ...options, spool, hasProgram })
     this.#drops = new Drops(options, this.activity, this.#alerts)
     this.jobs = [
       ...this.#drops.jobs,

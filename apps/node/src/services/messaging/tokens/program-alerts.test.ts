@@ -51,7 +51,15 @@ test('a token warns before its expiry and alerts after it, until it is rotated o
   expect(await alertsAfter(0)).toEqual([])
 })
 
-test('a post with a rotated-out token is an alert until the program posts again; an unknown token is none', async () => {
+test('posts with a revoked or unknown program token are 1 warning for 24 hours', async () => {
+  const { posts, timers, alertsAfter } = await facility()
+  for (const each of ['hf_one', 'hf_two']) posts.refused(each, 'session-ended', '10.0.1.8')
+  expect(await alertsAfter(0)).toEqual(['warning webhook-unknown-token'])
+  await timers.advance(dayMs)
+  expect(await alertsAfter(1)).toEqual([])
+})
+
+test('a post with a rotated-out token is an alert until the program posts again; other text is no token', async () => {
   const { log, posts, timers, alertsAfter } = await facility()
   await alertsAfter(1)
   await log.control('token.rotate', { program, token: token(2), overlapMs: dayMs })

@@ -8,7 +8,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
-import { hashToken, verifierOf } from '../../../trust/tokens.ts'
+import { hashToken, looksLikeProgramToken, verifierOf } from '../../../trust/tokens.ts'
 
 export const refusedPostLimits = {
   checkMs: 5000,
@@ -61,14 +61,14 @@ export class RefusedPosts {
     this.#expired = new Map(expiredSchema.parse(options.values.read(expiredKey)?.value))
   }
 
-  /** An unknown or revoked token raises nothing, so an unauthenticated client cannot ring anyone. */
-  refused(token: string, code: RefusalCode): void {
+  refused(token: string, code: RefusalCode, address: string): void {
     // Senders retry these, and their causes have alerts of their own.
     if (code !== 'bad-method' && errorStatus[code] >= 500) return
     const { directory, clock, incidents } = this.#o
     const hash = hashToken(token)
     // An edge node may have only the verifier in place of the hash.
     const program = directory.people.get(this.#ownerOf(hash) ?? this.#ownerOf(verifierOf(hash)) ?? '')
+    if (program === undefined && looksLikeProgramToken(token)) this.#reportUnknownToken(address)
     if (!program?.can) return
     const reason = program.status === 'active' ? (reasons[code] ?? code) : 'the program is suspended'
     incidents.report({
@@ -84,6 +84,18 @@ export class RefusedPosts {
     const { directory, incidents } = this.#o
     const program = directory.people.get(programId)
     if (program !== undefined) incidents.shorten(codePrefix + program.name, refusedPostLimits.minOpenMs)
+  }
+
+  /** Anyone on the network can cause this, so it is 1 warning for all senders. */
+  #reportUnknownToken(address: string): void {
+    const { clock, incidents } = this.#o
+    incidents.report({
+      level: 'warning',
+      code: 'webhook-unknown-token',
+      message: (count) =>
+        `Posts with a revoked or unknown token were refused: ${count}. The latest came from ${address} at ${utc(clock.now())}. Give that sender a valid token, or stop it.`,
+      keepMs: keptFor.day,
+    })
   }
 
   #ownerOf(hash: string): string | undefined {
