@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test'
-import { addPerson, mutate, signIn } from './calls.ts'
+import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { stored } from './message-store.ts'
 import { addChannel, addTalker, chooseAction, endAlarms, message, openChannel, write } from './talk.ts'
@@ -18,6 +18,10 @@ test('a roll call fills a phone, and a request for help rings its sender', async
   const sigrid = await addTalker(browser, node, 'Sigrid Berg')
   const ingrid = await addTalker(browser, node, 'Ingrid Holm')
   const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
+  const kari = await addTalker(browser, node, 'Kari Lund')
+  const duty = await addChannel(node, { members: [kari.id] })
+  const steps = [{ afterMs: 600_000, channels: [duty.id] }]
+  await asOwner(node, (call) => call('alarmPolicy.set', { channel: channel.id, steps }))
   const { page } = ingrid
   const phone = { width: 390, height: 844 }
   await page.setViewportSize(phone)
@@ -43,6 +47,9 @@ test('a roll call fills a phone, and a request for help rings its sender', async
   await expect.poll(() => playedTones(sigrid.page)).toBeGreaterThanOrEqual(4)
   await expect(group('Need help')).toContainText('Ingrid Holm')
   await expectAccessible(sigrid.page)
+  await openChannel(kari.page, node, duty)
+  await choose(kari.page, 'Acknowledge')
+  await expect(alert(page, 'You asked for help')).toContainText(/Kari Lund.? has taken your request/)
   await choose(page, 'Change answer')
   await page.getByRole('button', { name: 'I am safe' }).click()
   await expect(group('Safe')).toContainText('Ingrid Holm')

@@ -34,9 +34,8 @@ export class AlarmFrames implements BoardListener {
       this.#send(current, this.#o.fanOut.ofChannel(channelNo))
       return
     }
-    const needingHelp = ({ alarm }: BoardAlarm) => new Set(alarm.help.map(({ personNo }) => personNo))
-    const [now, before] = [needingHelp(current), needingHelp(previous)]
-    const people = new Set([...now, ...before].filter((no) => now.has(no) !== before.has(no)))
+    const [now, before] = [helpTakers(current), helpTakers(previous)]
+    const people = new Set([...now.keys(), ...before.keys()].filter((no) => now.get(no) !== before.get(no)))
     if (current.recipients !== previous.recipients)
       for (const personNo of current.recipients) if (!previous.recipients.has(personNo)) people.add(personNo)
     for (const personNo of previous.acknowledged)
@@ -85,7 +84,7 @@ export class AlarmFrames implements BoardListener {
     this.#o.fanOut.inOrder(current.alarm.channelNo, connections, (connection) => {
       const alarm = this.#o.board.viewFor(current, connection.personNo)
       if (alarm === null) return
-      const variant = `${alarm.mine} ${alarm.canManage} ${alarm.needsHelp} ${alarm.text === ''}`
+      const variant = `${alarm.mine} ${alarm.canManage} ${alarm.needsHelp} ${alarm.text === ''} ${alarm.helpTakenBy}`
       const frame = frames.get(variant) ?? frameOf({ t: 'alarm', alarm })
       frames.set(variant, frame)
       connection.sendFrame(frame)
@@ -94,6 +93,10 @@ export class AlarmFrames implements BoardListener {
 }
 
 const frameOf = (frame: AlarmFrame): Buffer => textFrame(JSON.stringify(frame))
+
+/** By the person who needs help; null: nobody has taken the request. */
+const helpTakers = ({ alarm }: BoardAlarm): Map<number, number | null> =>
+  new Map(alarm.help.map(({ personNo, takenBy }) => [personNo, takenBy ?? null]))
 
 /** A change of this value goes to every member of the channel. */
 const publicState = ({ alarm, text, files }: BoardAlarm): string =>

@@ -53,6 +53,8 @@ export interface AlarmView extends AlarmRef {
   helpRequests?: number
   /** The user has answered "I need help". */
   needsHelp?: true
+  /** Display name of the person who acknowledged the escalation of that request. */
+  helpTakenBy?: string
   priority: Priority
   at: number
   ack: AckRequest
@@ -88,11 +90,13 @@ export interface AlarmRecipient {
   reachable: 'pager' | 'chat' | null
   /** The person has answered "I need help". */
   needsHelp?: true
+  /** Display name of the person who acknowledged the escalation of that request. */
+  helpTakenBy?: string
   /** A muted channel or quiet hours silence this alarm, so `reachable` is null. */
   silenced?: true
   /** The person is no recipient, but has acknowledged an escalation. */
   viaEscalation?: true
-  /** The person has left the channel or is suspended, so the alarm does not wait for an answer. */
+  /** The person has left the channel or is suspended, so the alarm does not wait for an answer. Never in a roll call. */
   hasLeft?: true
 }
 

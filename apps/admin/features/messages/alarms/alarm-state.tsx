@@ -14,7 +14,7 @@ export const shortTime = (at: number): string =>
   dayKey(at) === dayKey(nodeNow()) ? formatTime(at) : formatDateTime(at)
 
 /** Isolates a name, which may be written in the other direction. */
-const isolated = (name: string) => `\u2068${name}\u2069`
+export const isolated = (name: string) => `\u2068${name}\u2069`
 
 export const groupedText = (count: number): string =>
   plural(count, { one: '# more message grouped', other: '# more messages grouped' })

@@ -27,6 +27,13 @@ export const audienceOf = (directory: Directory): Audience => ({
   },
 })
 
+/** A recipient who has left the channel or is suspended cannot answer, but may still be in the building: a roll call keeps waiting. */
+export const isAwaited = (
+  { ack }: Pick<Alarm, 'ack'>,
+  members: ReadonlySet<number>,
+  personNo: number,
+): boolean => ack.rollCall === true || members.has(personNo)
+
 export const followsMembers = (directory: Directory, { ack, closed }: Alarm): boolean =>
   closed === null && ack.from === 'any' && coreSupports(directory, 'alarmLifecycle')
 

@@ -21,7 +21,7 @@ import {
   revisionId,
   timerOf,
 } from './alarm.ts'
-import { audienceOf, recipientsOf } from './alarm-access.ts'
+import { audienceOf, isAwaited, recipientsOf } from './alarm-access.ts'
 import {
   lifecycleLimits,
   type ReportAction,
@@ -268,10 +268,10 @@ class AlarmRules implements Rules {
     if (all.size > stored.length) this.#store.setRecipients(alarm.id, [...all])
   }
 
-  /** Recipients who have left the channel or are no longer active cannot answer, so the alarm does not wait for them. */
-  #isComplete({ id, channelNo, help }: Alarm): boolean {
+  #isComplete(alarm: Alarm): boolean {
+    const { id, channelNo, help } = alarm
     const members = new Set(this.#audience.members(channelNo))
-    const expected = this.#store.recipients(id).filter((no) => members.has(no))
+    const expected = this.#store.recipients(id).filter((no) => isAwaited(alarm, members, no))
     return (
       help.length === 0 &&
       this.#store.countAcknowledged(id) >= expected.length &&

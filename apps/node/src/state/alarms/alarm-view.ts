@@ -53,8 +53,15 @@ export function sharedAlarmView(
   }
 }
 
-export const helpField = ({ help }: Alarm, personNo: number): Pick<AlarmView, 'needsHelp'> =>
-  help.some((each) => each.personNo === personNo) ? { needsHelp: true } : {}
+export function helpFields(
+  directory: Directory,
+  { help }: Alarm,
+  personNo: number,
+): Pick<AlarmView, 'needsHelp' | 'helpTakenBy'> {
+  const request = help.find((each) => each.personNo === personNo)
+  const taker = directory.peopleByNo.get(request?.takenBy ?? 0)
+  return request ? { needsHelp: true, ...(taker && { helpTakenBy: taker.displayName }) } : {}
+}
 
 /**
  * A user's access to an alarm. `asked`: its text precedes the user's history, which must not hide it from the next shift while it

@@ -16,7 +16,7 @@ import { useAlarm } from '../../urgent/use-alarm.ts'
 import { useOpen } from '../../urgent/use-open.ts'
 import { useLiveOr } from '../../use-messaging.tsx'
 import { recipientsUrl } from '../addresses.ts'
-import { helpText } from '../alarm-state.tsx'
+import { helpText, isolated } from '../alarm-state.tsx'
 import { GuardedButton } from '../guarded-button.tsx'
 import type { Alarm } from '../store/alarm.ts'
 import type { AlarmsState, Refusal } from '../store/alarm-store.ts'
@@ -135,6 +135,7 @@ function Unsent({ count, hasHelp }: { count: number; hasHelp: boolean }) {
 function OwnRequest({ reveal }: { reveal: () => void }) {
   const open = useOpen()
   const isOutage = useLiveOr(false, ({ home }) => home?.isConnected === false)
+  const taker = useAlarms(({ all }) => all.find(hasAskedForHelp)?.helpTakenBy)
   const change = () => {
     reveal()
     open(paths.alarms())
@@ -144,7 +145,8 @@ function OwnRequest({ reveal }: { reveal: () => void }) {
       title={t`You asked for help`}
       actions={<button type="button" onClick={change}>{t`Change answer`}</button>}
     >
-      {isOutage
+      {taker !== undefined && `${t`${{ name: isolated(taker) }} has taken your request.`} `}
+      {isOutage && taker === undefined
         ? t`The link to the core is down. Your request may have reached only this site.`
         : t`Send a message with your location.`}
     </Notice>

@@ -13,7 +13,7 @@ import {
   accessTo,
   alarmRefOf,
   alarmText,
-  helpField,
+  helpFields,
   mayManage,
   sharedAlarmView,
 } from '../../../state/alarms/alarm-view.ts'
@@ -150,7 +150,7 @@ export class AlarmBoard {
         files: current.files,
         remainingMs: this.remainingMs(alarm),
       }),
-      ...helpField(alarm, personNo),
+      ...helpFields(directory, alarm, personNo),
       mine: recipients.has(personNo) ? answer : null,
       canManage: mayManage(directory, alarm, personNo),
     }

@@ -5,12 +5,12 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Part } from '../../../data/part.ts'
 import { type Alarm, isCurrentCopy } from '../../../state/alarms/alarm.ts'
-import { audienceOf, notAnAlarm, recipientsOf } from '../../../state/alarms/alarm-access.ts'
+import { audienceOf, isAwaited, notAnAlarm, recipientsOf } from '../../../state/alarms/alarm-access.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import {
   accessTo,
   alarmText,
-  helpField,
+  helpFields,
   mayManage,
   sharedAlarmView,
 } from '../../../state/alarms/alarm-view.ts'
@@ -96,9 +96,10 @@ export class AlarmQueries implements Part, AlarmsApi {
       .flatMap((no): AlarmRecipient[] => {
         const recipient = this.#recipient(alarm, no, answers.get(no))
         if (recipient === undefined) return []
-        const row = { ...recipient, ...this.#reach.of(ringing, no), ...helpField(alarm, no) }
+        const row = { ...recipient, ...this.#reach.of(ringing, no), ...helpFields(directory, alarm, no) }
         if (!asked.has(no)) return [{ ...row, viaEscalation: true }]
-        return [members.has(no) ? row : { ...row, reachable: null, hasLeft: true }]
+        if (members.has(no)) return [row]
+        return [{ ...row, reachable: null, ...(!isAwaited(alarm, members, no) && { hasLeft: true }) }]
       })
       .sort((a, b) => (a.person < b.person ? -1 : 1))
     return { alarm: this.#view(alarm, personNo), recipients }
@@ -161,7 +162,7 @@ export class AlarmQueries implements Part, AlarmsApi {
         recipients: this.#recipientsOf(alarm).size,
         acknowledged: this.#source.countAcknowledged(id),
       }),
-      ...helpField(alarm, personNo),
+      ...helpFields(directory, alarm, personNo),
       mine: this.#answerOf(alarm, personNo),
       canManage: mayManage(directory, alarm, personNo),
     }

@@ -1,6 +1,6 @@
 import type { StoredStep } from '../../../state/alarm-policy.ts'
 import { timerOf } from '../../../state/alarms/alarm.ts'
-import { audienceOf } from '../../../state/alarms/alarm-access.ts'
+import { audienceOf, isAwaited } from '../../../state/alarms/alarm-access.ts'
 import { may } from '../../../state/conversation.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
@@ -65,11 +65,11 @@ export class EscalationPlan {
     return [...chains, { timer, hasStarted, postedStep: alarm.step, help: null }]
   }
 
-  /** The recipients who can still answer and have not. */
+  /** The recipients for whose answer the alarm still waits. */
   *missing({ alarm, recipients, acknowledged }: BoardAlarm): Generator<number> {
     const members = this.#membersOf(alarm.channelNo)
     for (const personNo of recipients)
-      if (members.has(personNo) && !acknowledged.has(personNo)) yield personNo
+      if (isAwaited(alarm, members, personNo) && !acknowledged.has(personNo)) yield personNo
   }
 
   #membersOf(channelNo: number): Set<number> {

@@ -70,6 +70,7 @@ test('a roll call escalates a request for help at once, and the missing names at
     'acknowledge',
     await nextAlarm(atChief, ({ text }) => text.includes('needs help.\n\nEvacuate')),
   )
+  const { helpTakenBy } = await nextAlarm(atAnna, (alarm) => 'helpTakenBy' in alarm)
   const board = async () =>
     Object.fromEntries(
       (await api.alarms.recipients.query({ channel, seq })).recipients.map((row) => [row.personId, row]),
@@ -77,12 +78,34 @@ test('a roll call escalates a request for help at once, and the missing names at
   await expect.poll(board).toMatchObject({
     [anna.id]: { needsHelp: true },
     [ben.id]: { acknowledged: false },
-    [chief.id]: { viaEscalation: true },
+    [chief.id]: { viaEscalation: true, displayName: helpTakenBy },
   })
 
   atAnna.send({ t: 'acknowledge', channel, id: nextId(), seq: (await call(1000)).seq, answer: 'safe' })
   const { text } = await nextAlarm(atChief, ({ text }) => text.includes('No answer from 1 of 2'))
   expect(text).toContain(`: ${(await board())[ben.id].displayName}.`)
+})
+
+test('a roll call keeps waiting for a person who is removed from the channel, and an order does not', async () => {
+  await using node = await startNode()
+  const { anna, ben, chief, channel } = await escalatingChannel(node)
+  const { api } = node.owner
+  const [atAnna, atChief] = [await node.connect(anna), await node.connect(chief)]
+  const post = (text, ack) => api.messages.post.mutate({ channel, text, ack: { from: 'all', ...ack } })
+  const order = await post('Wear masks', { withinMs: 3_600_000 })
+  const call = await post('Evacuate', { withinMs: 3000, rollCall: true })
+  const board = ({ seq }) => api.alarms.recipients.query({ channel, seq })
+  await api.channels.removeMembers.mutate({ id: channel, members: [ben.id] })
+  for (const { seq } of [order, call]) atAnna.send({ t: 'acknowledge', channel, id: nextId(), seq })
+  await expect.poll(async () => (await board(call)).alarm.acknowledged).toBe(1)
+  expect((await board(order)).alarm.closed?.reason).toBe('acknowledged')
+  const { alarm, recipients } = await board(call)
+  const missing = recipients.find(({ personId }) => personId === ben.id)
+  expect([alarm.closed, missing.acknowledged, missing.hasLeft]).toEqual([null, false, undefined])
+  await nextAlarm(
+    atChief,
+    ({ text }) => text.includes('No answer from') && text.includes(missing.displayName),
+  )
 })
 
 test('a storm of 100 alarms a second stays separate, and acknowledgements cause a linear number of frames', async () => {
