@@ -77,8 +77,8 @@ export const spooledAlarmSchema = z.object({
   kind: z.enum(['fault', 'condition', 'all-clear', 'attachments']),
   /** Equal for alarms that differ only in numbers, as those of a flood do. */
   subject: z.string(),
-  /** Whether it continues a run of identical input: directly, or `periodic` among other input. `unknown`: the first since the node started. */
-  run: z.enum(['begins', 'continues', 'periodic', 'unknown']),
+  /** Whether it continues a run of identical input: directly, or `periodic` among other input. Every run `begins` again after a start. */
+  run: z.enum(['begins', 'continues', 'periodic']),
   /** Size of its `Enclosure` on disk; 0: that did not fit. */
   attachmentBytes: z.number().optional(),
   /** IDs of the channels that have it already. */
@@ -115,8 +115,8 @@ export const laneOf = ({ programId, address, protocol, device, kind }: SpooledAl
 export const hasOwnState = ({ protocol, kind }: Pick<SpooledAlarm, 'protocol' | 'kind'>): boolean =>
   protocol === 'mqtt' || kind !== 'fault'
 
-/** Whether other input or a silence preceded it, so that it is posted even if the latest message is identical. */
-export const followsGap = ({ run }: SpooledAlarm): boolean => run === 'begins' || run === 'periodic'
+/** Whether other input, a silence or a restart preceded it, so that it is posted even if the latest message is identical. */
+export const followsGap = ({ run }: SpooledAlarm): boolean => run !== 'continues'
 
 export function receive(
   alarm: Alarm,

@@ -22,7 +22,7 @@ test('only a repeat of the latest text and priority is dropped, for one minute',
 
 test('a state returns across restarts, protocols and MQTT clients', async () => {
   const facility = new TestFacility()
-  for (const text of ['A', 'B', 'A', 'A']) await facility.start().send(text)
+  for (const text of ['A', 'B', 'A']) await facility.start().send(text)
   expect(facility.texts()).toEqual(['A', 'B', 'A'])
   const { send } = facility.start()
   await send('C', { protocol: 'snmp', device: '10.0.0.1' })
@@ -31,6 +31,21 @@ test('a state returns across restarts, protocols and MQTT clients', async () => 
   await send('A')
   for (const device of ['OPEN', 'CLOSED', 'OPEN']) await send(device, { protocol: 'mqtt', device })
   expect(facility.texts().slice(3)).toEqual(['C', 'A', 'D', 'A', 'OPEN', 'CLOSED', 'OPEN'])
+})
+
+test('a fault that returns just after a restart is posted, because its recovery left no message', async () => {
+  for (const pauseMs of [1000, 20_000]) {
+    const facility = new TestFacility()
+    const before = facility.start()
+    await before.send('Wind above 25 knots')
+    before.intake.forProtocol('syslog').endRun(address, '')
+    await before.intake.stop()
+    facility.clock.advance(pauseMs)
+    const after = facility.start()
+    await after.intake.start()
+    for (let n = 0; n < 2; n++) await after.send('Wind above 25 knots')
+    expect(facility.texts()).toHaveLength(2)
+  }
 })
 
 test('a state returns at a cluster node that has not applied the state in between', async () => {

@@ -58,7 +58,7 @@ export class Runs {
     const [scope, previous] = [this.#scopes.get(scopeKey), this.#reports.get(key)]
     const intervalMs = atMs - (previous?.atMs ?? -Infinity)
     const followsNotice = (scope?.noticeNo ?? 0) > (previous?.no ?? 0)
-    let run: Run = scope === undefined ? 'unknown' : 'begins'
+    let run: Run = 'begins'
     if (scope !== undefined && previous !== undefined && intervalMs < runLimits.silenceMs) {
       if (scope.latestNo === previous.no) run = 'continues'
       else if (isAlarm && isPeriodic(previous, intervalMs, followsNotice)) run = 'periodic'

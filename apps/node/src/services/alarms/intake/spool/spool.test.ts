@@ -121,11 +121,10 @@ test('an alarm is not confirmed while the spool cannot be written', async () => 
   expect(readFileSync(join(path, 'spool/alarms.jsonl'), 'utf8')).toContain('held')
 })
 
-test("alerts about a known device's input survive a restart, and end after a day", async () => {
+test('alerts about input survive a restart, and end after a day', async () => {
   const facility = new TestFacility()
   const first = facility.start()
   await first.send('hot', { from: '10.9.9.9' })
-  expect(await first.raised()).toBe('')
   first.intake.forProtocol('snmp').drop(address, 'malformed', '')
   facility.program.status = 'suspended'
   expect(await first.send('hot')).toBe(false)
@@ -133,7 +132,9 @@ test("alerts about a known device's input survive a restart, and end after a day
   appendFileSync(join(first.path, 'spool/alarms.jsonl'), 'damage\n')
   const { intake, raised } = facility.start()
   await intake.start()
-  expect(await raised()).toMatch(/dropped:ups .*suspended.*\n.*damaged.*\n.*refused:ups .*unreadable/)
+  expect(await raised()).toMatch(
+    /dropped:ups .*suspended.*\n.*damaged.*\n.*from 10.9.9.9.*\n.*refused:ups .*unreadable/,
+  )
   facility.clock.advance(alertLimits.keepDroppedMs)
   expect(await raised()).toBe('')
 })
