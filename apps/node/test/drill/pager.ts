@@ -187,7 +187,8 @@ export class Pager {
     const reply = await this.#http.call(pathname + search, action).catch(() => null)
     run.note(`${person} pressed ${action.label} on ${shown.id}: ${reply?.status} ${reply?.body.trim()}`)
     if (reply === null || reply.status >= 500) return false
-    press.told = reply.status === 200 ? 'accepted' : 'refused'
+    // A group's reply does not say which of its alarms were acknowledged.
+    if (!/Acknowledged \d+ of/.test(reply.body)) press.told = reply.status === 200 ? 'accepted' : 'refused'
     return reply.status !== 429
   }
 }

@@ -119,6 +119,23 @@ test('each button in a storm covers exactly its texts, and the next alarms follo
   expect(live.rings).toHaveLength(10)
 })
 
+test("a group's button acknowledges its unchanged alarms, and says how many", async () => {
+  const { node, person, channel, phone } = await setUp()
+  const client = node.sdk(node.owner)
+  const sent = await Promise.all(
+    Array.from({ length: 40 }, (_, n) => client.send(channel, `Sensor ${n}`, { ack: slow })),
+  )
+  const group = await (await phone.stream()).until(({ actions }) => actions?.[0].label.includes('these'))
+  const numbers = group.message.match(/(?<=Sensor )\d+/g)
+  await client.edit(channel, sent[Number(numbers[0])].seq, 'Ammonia')
+  const { status, error } = await phone.press(group)
+  expect(status).toBe(409)
+  expect(error).toContain(`Acknowledged ${numbers.length - 1} of ${numbers.length} alarms.`)
+  const { alarms } = await person.api.alarms.list.query({})
+  expect(alarms).toHaveLength(41 - numbers.length)
+  expect(alarms.map(({ text }) => text)).toContain('Ammonia')
+})
+
 test('changed text replaces an alarm and outdates its button; the taker is named, and a repeat is silent', async () => {
   const { node, person, channel, post, phone } = await setUp()
   const live = await phone.stream()

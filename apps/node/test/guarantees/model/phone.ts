@@ -96,9 +96,9 @@ export class Phone implements Device {
     const press: Buttons['press'] = async (answer) => {
       const { url, method, headers } = buttons[answer === 'help' ? 1 : 0]!
       const { pathname, search } = new URL(url)
-      const { status } = await this.account.node.http.call(pathname + search, { method, headers })
+      const { status, body } = await this.account.node.http.call(pathname + search, { method, headers })
       // A group's button fails if 1 of its alarms has changed, but still acknowledges the others.
-      if (status !== 200) return /\d+ alarms/.test(title) ? 'unknown' : 'refused'
+      if (status !== 200) return /Acknowledged \d+ of/.test(body) ? 'unknown' : 'refused'
       if (this.#tray.get(sequenceId)?.shown === shown) this.#tray.delete(sequenceId)
       return 'accepted'
     }

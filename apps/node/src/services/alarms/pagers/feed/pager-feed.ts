@@ -140,7 +140,17 @@ export class PagerFeed implements Part {
   async acknowledge(pager: Pager, answers: readonly PagerAnswer[]): Promise<{ duplicate: boolean }> {
     const results = await Promise.allSettled(answers.map((answer) => this.#answer(pager, answer)))
     this.#subscriptions.each(this.#streamsOf(pager), ({ alarms }) => alarms.fill())
-    for (const result of results) if (result.status === 'rejected') throw result.reason
+    const errors = results.flatMap((result): unknown[] =>
+      result.status === 'rejected' ? [result.reason] : [],
+    )
+    const [error] = errors
+    if (error instanceof HoldfastError && errors.length < answers.length)
+      throw new HoldfastError(
+        error.code,
+        `Acknowledged ${answers.length - errors.length} of ${answers.length} alarms. ${error.message}`,
+        error.retryAfterMs === null ? {} : { retryAfterMs: error.retryAfterMs },
+      )
+    if (errors.length > 0) throw error
     return { duplicate: results.every((result) => result.status === 'fulfilled' && result.value.duplicate) }
   }
 
