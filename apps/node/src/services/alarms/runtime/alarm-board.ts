@@ -62,6 +62,8 @@ export class AlarmBoard {
   readonly committed: Listeners
   readonly #o: AlarmBoardOptions
   readonly #rows: AlarmRows
+  /** The writer thread may commit between 2 statements, which would pair an open alarm with the answer that closed it. */
+  readonly #readSnapshot: (id: string, previous: BoardAlarm | undefined) => BoardAlarm | undefined
   readonly #open = new Map<string, BoardAlarm>()
   readonly #closed = new Map<string, BoardAlarm>()
   /** IDs of the open alarms whose entries have not reached this edge node yet. */
@@ -81,6 +83,7 @@ export class AlarmBoard {
   constructor(options: AlarmBoardOptions) {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
+    this.#readSnapshot = options.db.transaction(this.#read.bind(this))
     this.#overlay = new QueuedAlarms({ ...options, rows: this.#rows })
     const dequeue = (all: readonly { entry: PendingEffect }[]) => {
       for (const { entry } of all) if (this.#queue.delete(keyOf(entry))) this.#needsReplay = true
@@ -284,7 +287,7 @@ export class AlarmBoard {
     const listener = this.#listener
     if (listener === null) return undefined
     const previous = this.#open.get(id) ?? this.#closed.get(id)
-    const current = this.#read(id, previous)
+    const current = this.#readSnapshot(id, previous)
     if (current === undefined) return undefined
     this.#remember(current)
     const { closed, clearedAt } = current.alarm
