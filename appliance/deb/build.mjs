@@ -139,8 +139,8 @@ function control(tree, version) {
     // Those of Debian 12. The service needs systemd; its helpers make the user and the folder.
     'Pre-Depends: init-system-helpers (>= 1.54)',
     'Depends: libc6 (>= 2.36), libstdc++6 (>= 12), libgcc-s1, systemd (>= 252)',
-    // Copies backups to SMB shares.
-    'Recommends: smbclient',
+    // For a cluster's shared address, and for copying backups to SMB shares.
+    'Recommends: keepalived, smbclient',
     'Section: net',
     'Priority: optional',
     'Description: secure messaging for places with no internet',

@@ -38,6 +38,8 @@ export const maskedUnits = [
   'systemd-user-sessions.service',
   'systemd-ask-password-console.path',
   'systemd-ask-password-wall.path',
+  // holdfast-keepalived.service runs it instead.
+  'keepalived.service',
   // Nothing asks a mirror or tends a disk that is not changed.
   'apt-daily.timer',
   'apt-daily-upgrade.timer',

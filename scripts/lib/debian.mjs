@@ -21,6 +21,7 @@ const programs = [
   { program: 'avahi-daemon', package: 'avahi-daemon', runners: ['integration'] },
   { program: 'avahi-browse', package: 'avahi-utils', runners: ['integration'] },
   // Links that drop and narrow what they carry, and clocks that jump; `tc` comes with iproute2.
+  { program: 'keepalived', package: 'keepalived', runners: ['integration', 'drill'] },
   { program: 'nft', package: 'nftables', runners: ['integration', 'packages'] },
   {
     program: `${libraries}/faketime/libfaketime.so.1`,

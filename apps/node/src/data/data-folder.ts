@@ -180,7 +180,8 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
       .prepare('SELECT nodeId, nodeName, facility FROM identity WHERE id = 1')
       .get() as NodeIdentity
     const membership = new MembershipFile(nodeDb)
-    const names = () => ownNames([...options.publicNames, ...addressOf(membership)])
+    const names = (shared?: string) =>
+      ownNames([...options.publicNames, ...addressOf(membership), ...(shared ? [shared] : [])])
     const renewInterconnect = (nowMs: number) =>
       // The machine's own etcd checks it by the machine's clock.
       loadOrRenewInterconnect(path, {
@@ -235,7 +236,7 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
         if (!isKept && forgetFormerTrust(path)) untold = true
         const { renewed, ...current } = await loadOrRenewTrust(path, {
           nodeName,
-          ...withRelays(names(), inForce.relays ?? []),
+          ...withRelays(names(inForce.sharedAddress), inForce.relays ?? []),
           ...facilityNames(path, identity.nodeName, inForce),
           nowMs,
           // A clock that jumps ahead while the node runs replaces no certificate.

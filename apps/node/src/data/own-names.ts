@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { isIP, isIPv4 } from 'node:net'
-import { hostname, type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import { hostname, type NetworkInterfaceInfo } from 'node:os'
 import { checkHost, hostOf } from '@holdfast/api/contract/domain'
-import { httpsUrl, isProvisional } from '../platform/addresses.ts'
+import { httpsUrl, isProvisional, ownInterfaces } from '../platform/addresses.ts'
 import { certificateLimits, isHostname } from '../trust/ca.ts'
 
 export interface OwnNames {
@@ -16,7 +16,7 @@ export interface OwnNames {
  */
 export function ownNames(
   publicNames: readonly string[],
-  { interfaces = networkInterfaces(), isHardware = hasDevice } = {},
+  { interfaces = ownInterfaces(), isHardware = hasDevice } = {},
 ): OwnNames {
   const host = safeHostname()
   const isAddress = (name: string) => isIP(name) !== 0

@@ -45,6 +45,8 @@ export interface News {
   certificates(): void
   /** The machine's IP addresses have changed. */
   addresses(): unknown
+  /** This node has become the holder of the cluster's shared address. */
+  sharedAddressAcquired(): void
   /** The node's own settings have changed. */
   nodeSettings(): void
   /** Whether the node gives way to a copy of itself. */
@@ -74,6 +76,8 @@ export interface Status {
   /** Entries handed to connections since the start. */
   deliveries: number
   peopleOnline: number
+  /** The listening port of each input, by its setting; 0: off. */
+  inputPorts: Record<string, number>
   /** Open alerts about unreachable nodes and disconnected sites, which are not in the node's own list. */
   absenceAlerts: number
   disk: DiskSpace
@@ -89,6 +93,7 @@ const nothing: Status = {
   connections: 0,
   deliveries: 0,
   peopleOnline: 0,
+  inputPorts: {},
   absenceAlerts: 0,
   disk: { freeBytes: 0, totalBytes: 0 },
   audit: { seq: 0, hash: '' },

@@ -33,6 +33,11 @@ export interface AppliancePaths {
   machineRequest: string
   /** Root's answers to those requests; in memory. */
   machineStatus: string
+  /** The daemon's files for the shared address; in memory, and absent where root cannot provide one. */
+  sharedAddress: string
+  /** Root's files for the shared address; in memory. */
+  keepalived: string
+  keepalivedProgram: string
   /** The saved network settings and time servers. */
   network: string
   /** The network settings in effect, as files of systemd-networkd; in memory. */
@@ -68,6 +73,9 @@ export function appliancePaths(root = '/'): AppliancePaths {
     stickAnswers: at('run/holdfast-stick'),
     machineRequest: at('var/lib/holdfast/machine-request.json'),
     machineStatus: at('run/holdfast-machine.json'),
+    sharedAddress: at('run/holdfast-address'),
+    keepalived: at('run/holdfast-keepalived'),
+    keepalivedProgram: at('usr/sbin/keepalived'),
     network: at('data/network'),
     networkd: at('run/systemd/network'),
     cards: at('sys/class/net'),

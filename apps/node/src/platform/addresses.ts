@@ -13,8 +13,20 @@ export const httpsUrl = (address: string, httpsPort: number): string =>
 /** An address that a machine gives to itself until somebody else does (RFC 3927). */
 export const isProvisional = (address: string): boolean => address.startsWith('169.254.')
 
+/** keepalived adds the cluster's shared address under this label, so it is listed like a separate interface. */
+export const sharedAddressLabel = 'hf-shared'
+
+/** The machine's interfaces without the shared address, which is never a node's own. */
+export function ownInterfaces(): ReturnType<typeof networkInterfaces> {
+  const { [sharedAddressLabel]: _, ...own } = networkInterfaces()
+  return own
+}
+
+export const heldSharedAddress = (): string | undefined =>
+  networkInterfaces()[sharedAddressLabel]?.[0]?.address
+
 /** Addresses of this machine that others on its networks may reach, IPv4 first, provisional ones last. */
-export function lanAddresses(interfaces = networkInterfaces()): string[] {
+export function lanAddresses(interfaces = ownInterfaces()): string[] {
   const all = Object.values(interfaces)
     .flatMap((list) => list ?? [])
     .filter(({ internal, address }) => !internal && !/^fe[89ab]/i.test(address))

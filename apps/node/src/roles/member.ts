@@ -16,6 +16,7 @@ import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { copiesPart } from '../services/cluster/copies/copies-part.ts'
 import { MemberCluster } from '../services/cluster/membership/member-cluster.ts'
 import { CoreTransport } from '../services/cluster/nodes/core-transport.ts'
+import { SharedAddressService } from '../services/cluster/shared-address/shared-address.ts'
 import { Files } from '../services/files/files.ts'
 import { MemberFiles } from '../services/files/replication/member-files.ts'
 import { LostEntries } from '../services/messaging/messages/lost-entries.ts'
@@ -116,6 +117,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     caPart({ ...core, renewed }),
     copies,
     new Announced(shared, copies),
+    new SharedAddressService({ ...shared, peers: cluster.links }),
   ])
   return {
     role: new Role(core, parts),

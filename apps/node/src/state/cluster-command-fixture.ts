@@ -4,6 +4,10 @@ import { rotationEvents } from './rotation.ts'
 import { authority, byId, channelId, hash, line, nodeId, pick, retentionMs } from './value-fixture.ts'
 
 export const clusterPayloads = {
+  'sharedAddress.set': fc.record({
+    shared: fc.constantFrom(null, { address: '10.0.0.50', prefix: 24 }, { address: 'x', prefix: 24 }),
+  }),
+  'sharedAddress.test': fc.record({ node: fc.constant('node1') }),
   'node.add': fc.record({
     id: nodeId,
     name: fc.constantFrom('node1', 'node2', 'node3'),

@@ -35,6 +35,7 @@ import { restartHandlers } from './apply/restart.ts'
 import { rotationHandlers } from './apply/rotation.ts'
 import { setAsideHandlers } from './apply/set-aside.ts'
 import { settingsHandlers } from './apply/settings.ts'
+import { sharedAddressHandlers } from './apply/shared-address.ts'
 import { timeHandlers } from './apply/time.ts'
 import { tokenHandlers } from './apply/tokens.ts'
 import { topologyHandlers } from './apply/topology.ts'
@@ -75,6 +76,7 @@ const table = {
   ...clusterHandlers,
   ...copyHandlers,
   ...edgeHandlers,
+  ...sharedAddressHandlers,
   ...topologyHandlers,
   ...restartHandlers,
   ...rotationHandlers,

@@ -24,7 +24,7 @@ export class CertificateRenewal {
   private readonly o: CertificateRenewalOptions
   readonly committed = {
     setting: (keys: readonly string[]) => {
-      if (keys.includes('domain') || keys.includes('ca')) this.job.retry()
+      if (['domain', 'ca', 'cluster.shared-address'].some((key) => keys.includes(key))) this.job.retry()
     },
     // It may be a relay, whose names belong into the certificate.
     edge: () => this.job.retry(),

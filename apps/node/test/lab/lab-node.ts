@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { appliancePaths } from '../../src/machine/paths.ts'
 import { Daemon, type Finished, holdfast, initialize } from '../node-process.ts'
 import { Volume } from '../volume.ts'
 import { Clock } from './clock.ts'
@@ -36,6 +37,11 @@ export class LabNode {
     this.disk =
       diskMebibytes === undefined ? null : new Volume(join(lab.folder, `${host}.disk`), diskMebibytes)
     this.dataDir = this.disk?.dataDir ?? join(lab.folder, host)
+  }
+
+  /** Stands for `/` in the paths of the privileged programs. */
+  get machineRoot(): string {
+    return join(this.lab.folder, `${this.host}.root`)
   }
 
   get url(): string {
@@ -83,10 +89,11 @@ export class LabNode {
   /** `holdfast serve`; resolves when it serves. */
   async start(): Promise<void> {
     if (this.isRunning) throw new Error(`${this.host} runs already.`)
+    mkdirSync(appliancePaths(this.machineRoot).sharedAddress, { recursive: true })
     this.#daemon = new Daemon(this.dataDir, ['--port', String(httpsPort), ...this.#flags], {
       within: this.lab.within(this.host),
       log: this.log,
-      ...(this.clock ? { env: this.clock.env } : {}),
+      env: { ...this.clock?.env, HOLDFAST_MACHINE_ROOT: this.machineRoot },
     })
     await this.#daemon.started()
   }

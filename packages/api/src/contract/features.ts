@@ -90,6 +90,7 @@ export const features = {
   /** The audit events of failed updates have the outcome `refused`. */
   failedUpdateOutcomes: '0.4.0',
   restoreDrills: '0.4.0',
+  sharedAddress: '0.4.0',
   /** The core accepts a device's signature for both parts of a message that an edge node has split into text and files. */
   splitMessages: '0.4.0',
   /** The audit event `sso.configured` names `idTokenOnly` and `trustPromptLogin`. */

@@ -120,6 +120,8 @@ export const inputsViewSchema = z.object({
   platform: platformSchema,
   /** The node's addresses that devices can send to. */
   addresses: z.array(z.string()),
+  /** The cluster's shared address, which is also the first of `addresses`. */
+  sharedAddress: z.string().max(64).optional(),
   /** Null on a gateway or an edge node before 0.3.0, which have no inputs. */
   inputs: z.array(inputViewSchema).nullable(),
 })

@@ -43,6 +43,7 @@ import type { ProfilesApi } from './profiles.ts'
 import type { RestoreApi } from './restore.ts'
 import type { SettingsApi } from './settings.ts'
 import type { SetupApi } from './setup.ts'
+import type { SharedAddressApi } from './shared-address.ts'
 import type { StoredFilesApi } from './stored-files.ts'
 import type { TerminalsApi } from './terminals.ts'
 import type { TimeApi } from './time.ts'
@@ -101,6 +102,8 @@ export interface Services {
   ca: CaApi
   discovery: DiscoveryApi
   cluster: ClusterApi
+  /** Absent on a single node. */
+  sharedAddress?: SharedAddressApi
   edges: EdgesApi
   offlineSignIn: OfflineSignInApi
   topology: TopologyApi

@@ -26,7 +26,7 @@ export const setupInput = z.object({
 export type SetupInput = z.infer<typeof setupInput>
 
 export interface SetupApi {
-  state(): {
+  state(origin?: Origin): {
     setUp: boolean
     nodeName: string
     facility: string | null
@@ -35,6 +35,8 @@ export interface SetupApi {
     host: string | null
     /** Where a browser shows that it trusts the CA; null: the facility has no domain. */
     checkHost: string | null
+    /** The cluster's shared address, if the caller has used the address or name of 1 member. */
+    sharedAddress?: string
     version: string
     /** The facility's time, by which codes are checked. */
     now: number

@@ -39,6 +39,7 @@ import { profiles } from './profiles.ts'
 import { restore } from './restore.ts'
 import { settings } from './settings.ts'
 import { setup } from './setup.ts'
+import { sharedAddress } from './shared-address.ts'
 import { storedFiles } from './stored-files.ts'
 import { terminals } from './terminals.ts'
 import { time } from './time.ts'
@@ -87,6 +88,7 @@ export const appRouter = router({
   cluster,
   edges,
   offlineSignIn,
+  sharedAddress,
   topology,
   copies,
   grants,

@@ -3,7 +3,7 @@ import { handOver } from './session-cookie.ts'
 import { open, router } from './trpc.ts'
 
 export const setup = router({
-  state: open.query(({ ctx }) => ctx.services.setup.state()),
+  state: open.query(({ ctx }) => ctx.services.setup.state(ctx.origin)),
   // A mutation, because a query would put the code into an address.
   checkCode: open
     .input(setupCodeInput)

@@ -15,6 +15,7 @@ import { carriedOut, findMember, type NodeFlags, nodeCommand, openNode, waitFor 
 import { invitationsCommand, inviteCommand, revokeInvitationCommand } from './invitations.ts'
 import { joinCommand } from './join.ts'
 import { recoverCommand } from './recover.ts'
+import { sharedAddressCommand } from './shared-address.ts'
 import { clusterStatusCommand } from './status.ts'
 
 /** A node restarts within seconds; a slow disk with a large database takes longer. */
@@ -82,6 +83,7 @@ export function clusterCommand(): Command {
         .argument('<address>', 'host name or IP address', address)
         .action(setAddress),
     )
+    .addCommand(sharedAddressCommand())
     .addCommand(recoverCommand())
 }
 

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { Command } from 'commander'
 import { readEnvironment } from '../../config/env.ts'
 import { exitCodes } from '../errors.ts'
@@ -42,6 +43,10 @@ export function applianceCommand(): Command {
     .command('open-inputs')
     .description('open the firewall for the inputs that the settings file enables')
     .action(openInputs)
+  command
+    .command('shared-address')
+    .description("configure keepalived for the cluster's shared address; also used by the Debian package")
+    .action(configureAddress)
   command
     .command('stick')
     .description(
@@ -90,6 +95,14 @@ async function openInputs(): Promise<void> {
   const { openInputPorts } = await import('../../machine/input-ports.ts')
   const options = await onAppliance()
   if (options) await openInputPorts(options.paths, options.run)
+}
+
+async function configureAddress(): Promise<void> {
+  const { configureSharedAddress } = await import('../../machine/shared-address/configure.ts')
+  const { appliancePaths } = await import('../../machine/paths.ts')
+  const { runTool } = await import('../../machine/tools.ts')
+  const paths = appliancePaths()
+  if (existsSync(paths.sharedAddress)) await configureSharedAddress(paths, runTool)
 }
 
 async function prepare(): Promise<void> {

@@ -1,4 +1,5 @@
 /** Declares every key of the table `setting` in cluster.db. Keys and released fields are stored data, and never change. */
+
 import { alarmTemplate } from '@holdfast/api/contract/alarm-policy'
 import { forwardingFailure, logServer } from '@holdfast/api/contract/audit-forwarding'
 import { backupTargetSchema } from '@holdfast/api/contract/backup-target'
@@ -6,6 +7,7 @@ import { backupCopy, backupMade, backupSettingsInput } from '@holdfast/api/contr
 import { ldapConfig } from '@holdfast/api/contract/ldap'
 import { oidcConfig } from '@holdfast/api/contract/oidc'
 import { settingsUpdate } from '@holdfast/api/contract/settings'
+import { sharedAddressSchema } from '@holdfast/api/contract/shared-address'
 import { snmpUserView } from '@holdfast/api/contract/snmp-users'
 import { deviceRule } from '@holdfast/api/contract/tokens'
 import { drawingSchema, topologySetPicture } from '@holdfast/api/contract/topology'
@@ -91,6 +93,7 @@ export const settingsByKey = {
   time: optional(z.record(text, z.object({ now: time, certain: time }))),
   /** The last time that an operator confirmed. A node whose clock agrees with it trusts that clock. */
   'time.confirmed': setting(z.object({ at: time }), { at: 0 }),
+  'cluster.shared-address': optional(sharedAddressSchema),
   interconnect: optional(rotationSchema),
   rollout: optional(rolloutSchema),
 

@@ -1,10 +1,14 @@
+import { EventEmitter } from 'node:events'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessagesApi } from '@holdfast/api/contract/messages'
-import { type InputKey, inputKinds } from '@holdfast/api/contract/node-config'
+import { type InputKey, inputKeys, inputKinds } from '@holdfast/api/contract/node-config'
 import type Database from 'better-sqlite3'
+import { readEnvironment } from '../../../config/env.ts'
 import type { Listeners } from '../../../data/changes.ts'
-import type { Part } from '../../../data/part.ts'
+import type { Part, Status } from '../../../data/part.ts'
+import { appliancePaths } from '../../../machine/paths.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
@@ -75,6 +79,7 @@ export class Intake implements Part {
     person: () => this.#forget(),
     session: () => this.#forget(),
   }
+  readonly hears = { sharedAddressAcquired: () => void this.#sharedAddress?.emit('acquired') }
   readonly jobs: readonly Job[]
   readonly ports: InputPorts
   readonly spool: Spool
@@ -87,6 +92,9 @@ export class Intake implements Part {
   readonly #runs: Runs
   readonly #dispatcher: Dispatcher
   readonly #udpDrops = new UdpDrops()
+  readonly #sharedAddress = existsSync(appliancePaths(readEnvironment().machineRoot).sharedAddress)
+    ? new EventEmitter<{ acquired: [] }>()
+    : undefined
 
   constructor(options: IntakeOptions) {
     this.#o = options
@@ -106,7 +114,15 @@ export class Intake implements Part {
     this.ports = new InputPorts(options, async (key, host, port) => {
       const listen = await protocols[key]()
       const intake = this.forProtocol(inputKinds[key].protocol)
-      return await listen({ port, host, intake, logger: options.logger, trust: () => this.#trust() })
+      const trust = () => this.#trust()
+      return await listen({
+        port,
+        host,
+        intake,
+        logger: options.logger,
+        trust,
+        sharedAddress: this.#sharedAddress,
+      })
     })
     const shared = { sleep: (ms: number) => sleep(ms), isEdge: false, ...options, drops: this.#drops }
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
@@ -128,6 +144,14 @@ export class Intake implements Part {
     await this.spool.journal
       .flush()
       .catch((err) => this.#o.logger.error({ err }, 'the alarm spool could not be written'))
+  }
+
+  status(): Pick<Status, 'inputPorts'> {
+    const portOf = (key: InputKey) => {
+      const { state, port } = this.ports.stateOf(key)
+      return state === 'listening' ? port : 0
+    }
+    return { inputPorts: Object.fromEntries(inputKeys.map((key) => [key, portOf(key)])) }
   }
 
   /** Confirms delayed alarms to their senders, and updates the alerts. @throws if the spool cannot be written */

@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Trust } from '../../../trust/files.ts'
 import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
@@ -25,6 +26,8 @@ export interface ProtocolOptions {
   /** The node's certificate, as it is now. */
   trust: () => Pick<Trust, 'node' | 'domain'>
   logger: Logger
+  /** Present on a machine that can hold a cluster's shared address. */
+  sharedAddress?: EventEmitter<{ acquired: [] }> | undefined
 }
 
 /** One way in which devices speak: listens, and returns what ends it. */

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
-import { createSocket, type RemoteInfo } from 'node:dgram'
+import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
+import { heldSharedAddress } from '../../../platform/addresses.ts'
 import { bindUdp } from './bind-udp.ts'
 import type { Protocol, ProtocolOptions } from './protocol.ts'
 import { type Element, MalformedSnmp } from './snmp-ber.ts'
@@ -14,24 +15,42 @@ const remembered = { informs: 1000, ms: 120_000 } as const
 type Sender = Pick<RemoteInfo, 'address' | 'port'>
 
 /** Traps and informs of SNMP versions 1, 2c and 3. The community is ignored. */
-export const takeSnmp: Protocol = async ({ port, host, intake, logger }) => {
+export const takeSnmp: Protocol = async ({ port, host, intake, logger, sharedAddress }) => {
   const receiver = new SnmpReceiver(intake)
-  const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4')
+  const isIPv6 = host.includes(':')
+  /** By local address. */
+  const sockets = new Map<string, Socket>()
   let isOpen = true
-  socket.on('message', (datagram, from) => {
-    if (!intake.knows(from.address)) return
-    const warn = (error: unknown) =>
-      error && logger.warn({ err: error, address: from.address }, 'an SNMP message could not be answered')
-    receiver
-      .receive(datagram, from)
-      .then((reply) => reply !== null && isOpen && socket.send(reply, from.port, from.address, warn))
-      .catch(warn)
-  })
-  await bindUdp(socket, port, host)
-  socket.on('error', (error) => logger.error({ err: error }, 'the SNMP socket failed'))
+  const listen = async (address: string): Promise<void> => {
+    const socket = createSocket({ type: isIPv6 ? 'udp6' : 'udp4', reusePort: sharedAddress !== undefined })
+    socket.on('message', (datagram, from) => {
+      if (!intake.knows(from.address)) return
+      const warn = (error: unknown) =>
+        error && logger.warn({ err: error, address: from.address }, 'an SNMP message could not be answered')
+      receiver
+        .receive(datagram, from)
+        .then((reply) => reply !== null && isOpen && socket.send(reply, from.port, from.address, warn))
+        .catch(warn)
+    })
+    await bindUdp(socket, port, address)
+    socket.on('error', (error) => logger.error({ err: error }, 'the SNMP socket failed'))
+    if (isOpen && !sockets.has(address)) sockets.set(address, socket)
+    else socket.close()
+  }
+  // A wildcard socket replies from the node's own address, which the sender of an inform or its firewall may discard.
+  const listenOnShared = (): void => {
+    const held = heldSharedAddress()
+    const address = isIPv6 ? `::ffff:${held}` : held
+    if (held === undefined || address === undefined || sockets.has(address)) return
+    listen(address).catch((err) => logger.warn({ err }, 'SNMP cannot reply from the shared address'))
+  }
+  await listen(host)
+  sharedAddress?.on('acquired', listenOnShared)
+  if (sharedAddress) listenOnShared()
   return () => {
     isOpen = false
-    socket.close()
+    sharedAddress?.off('acquired', listenOnShared)
+    for (const socket of sockets.values()) socket.close()
   }
 }
 

@@ -18,6 +18,7 @@ import type { DeviceRecord, Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 import { supports } from '../../../state/feature-gates.ts'
 import { pagerSessionId } from '../../../state/pager-session.ts'
+import { sharedAddressInsteadOf } from '../../../state/shared-address.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { credentialHash, newPagerPassword, thumbprintOf, topicOf } from './pager-credential.ts'
 import type { PagerRegistry } from './pager-registry.ts'
@@ -42,7 +43,7 @@ class PagersService implements PagersApi {
 
   async add({ name }: PagerAdd, caller: Caller, origin: Origin): Promise<AddedPager> {
     const { directory, proposer } = this.#o
-    const server = serverOf(origin)
+    const server = serverOf(directory, origin)
     const edge = directory.edgeOf(caller.remote)
     if (edge !== undefined && !supports(edge.version, 'pagers'))
       throw new HoldfastError(
@@ -77,7 +78,7 @@ class PagersService implements PagersApi {
       .map((device) => ({
         id: device.id,
         name: device.name,
-        url: `${serverOf(origin)}/${topicOf(device.thumbprint)}`,
+        url: `${serverOf(directory, origin)}/${topicOf(device.thumbprint)}`,
         status: device.status === 'approved' ? 'approved' : 'pending',
         approvalCode: approvalCode(device.thumbprint),
         isConnected: presence.ofDevice(device) !== 'offline',
@@ -146,10 +147,11 @@ class PagersService implements PagersApi {
 }
 
 /** An edge node forwards the Host header unchanged, so a call at a site yields that site's address. */
-function serverOf({ host = '' }: Origin): string {
-  const server = URL.parse(`https://${host}`)?.origin
-  if (server === undefined) throw new HoldfastError('bad-request', 'The request has no valid Host header.')
-  return server
+function serverOf(directory: Directory, { host = '' }: Origin): string {
+  const server = URL.parse(`https://${host}`)
+  if (server === null) throw new HoldfastError('bad-request', 'The request has no valid Host header.')
+  server.hostname = sharedAddressInsteadOf(directory, host) ?? server.hostname
+  return server.origin
 }
 
 export const pagersPart = (options: PagersOptions): Part => ({

@@ -38,6 +38,7 @@ import { actorSchema, leaderCall, noResult } from '../../../data/calls/definitio
 import { nextGeneration } from '../../../data/membership.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
+import { sharedAddressOf } from '../../../state/shared-address.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
 import { refuseEdge } from '../../../trust/edge-mark.ts'
 import { notRoot, takeProof } from '../../../trust/local-proof.ts'
@@ -181,6 +182,11 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
   async setAddress({ address }: ClusterAddress, caller: Caller): Promise<CarriedOut> {
     const { core, cluster, restart } = this.o
     const { nodeId } = cluster
+    if (address === sharedAddressOf(core.directory)?.address)
+      throw new HoldfastError(
+        'bad-request',
+        `${address} is the shared address. A node needs an address of its own.`,
+      )
     const { by } = await core.nodeCalls.callLeader(addressCall, {
       nodeId,
       address,

@@ -11,6 +11,7 @@ import { newId } from '../../../platform/random.ts'
 import { type Actor, systemActor } from '../../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
 import { defaultPolicy, facilitySettings } from '../../../state/facility-settings.ts'
+import { sharedAddressInsteadOf } from '../../../state/shared-address.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
 import { checkPassword } from '../../../trust/password-rules.ts'
 import type { Passwords } from '../../../trust/passwords.ts'
@@ -56,9 +57,10 @@ export class SetupService {
     return this.o.directory.people.size > 0
   }
 
-  state(): ReturnType<Services['setup']['state']> {
+  state(origin?: Origin): ReturnType<Services['setup']['state']> {
     const { folder, directory, version, clock } = this.o
     const domain = directory.settings.get('domain')
+    const sharedAddress = sharedAddressInsteadOf(directory, origin?.host)
     return {
       setUp: this.setUp,
       nodeName: folder.identity.nodeName,
@@ -67,6 +69,7 @@ export class SetupService {
       caFingerprint: folder.caFingerprint.colons,
       host: domain && hostOf(folder.identity.nodeName, domain),
       checkHost: domain && checkHost(domain),
+      ...(sharedAddress !== null && { sharedAddress }),
       version,
       now: clock.now(),
       passwordMinLength: facilitySettings(directory).passwordMinLength,

@@ -6,6 +6,7 @@ import { clientAddresses } from '../../../cluster/membership/client-addresses.ts
 import { httpsUrl } from '../../../platform/addresses.ts'
 import { knownNames } from '../../../state/ca-change.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { sharedAddressOf } from '../../../state/shared-address.ts'
 
 const callbackAt = (url: string): string => new URL(oidcCallbackPath, url).href
 
@@ -33,5 +34,7 @@ export function redirectUris(
           ),
           ...edges.map(({ name }) => httpsUrl(hostOf(name, domain), httpsPort)),
         ]
+  const shared = sharedAddressOf(directory)
+  if (shared !== null) others.push(httpsUrl(shared.address, httpsPort))
   return [...new Set([redirectUriOf(origin), ...others.map(callbackAt)])]
 }

@@ -11,6 +11,7 @@ import { Turns } from '../../../platform/turns.ts'
 import { beingReplaced, knownNames } from '../../../state/ca-change.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import type { Directory, SessionRecord } from '../../../state/directory.ts'
+import { sharedAddressOf } from '../../../state/shared-address.ts'
 import { fingerprint, keyHash } from '../../../trust/certificates.ts'
 import { prepareAuthority } from '../../../trust/files.ts'
 import { permittedNames, publicOf } from '../../../trust/name-constraints.ts'
@@ -109,7 +110,8 @@ export class CaService implements CaApi {
   /** Of the other members only the address in the cluster is known here. */
   private usedNames(): string[] {
     const { folder, directory } = this.o
-    return [...folder.publicNames(), ...[...directory.nodes.values()].flatMap(({ address }) => address ?? [])]
+    const places = [...directory.nodes.values(), sharedAddressOf(directory)]
+    return [...folder.publicNames(), ...places.flatMap((place) => place?.address ?? [])]
   }
 
   private laggards(id: string): { laggards: CaLaggard[]; others: number } {

@@ -3,9 +3,10 @@ import type { DnsRecord, DnsView } from '@holdfast/api/contract/dns'
 import { checkHost, hostOf } from '@holdfast/api/contract/domain'
 import { lanAddresses } from '../../../platform/addresses.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { sharedAddressOf } from '../../../state/shared-address.ts'
 
 /**
- * The nodes' names: each by its own, and all of them by the domain itself.
+ * The nodes' names: each by its own, and by the domain itself the shared address or else all of them.
  * @param ownAddresses of this node's machine, best first, for one that no other node has asked for its address
  */
 export function dnsRecords(directory: Directory, ownAddresses = lanAddresses()): DnsView {
@@ -17,13 +18,16 @@ export function dnsRecords(directory: Directory, ownAddresses = lanAddresses()):
   })
   /** Every node answers for these. */
   const shared = [domain, checkHost(domain)]
+  const sharedAddress = sharedAddressOf(directory)?.address
   const records = nodes.flatMap(({ host, at }): DnsRecord[] => {
     const type = typeOf(at)
     // A name in the domain says nothing of where it is; another one may be followed.
     if (type === 'CNAME')
       return at === host || at.endsWith(`.${domain}`) ? [] : [{ name: host, type, value: at }]
-    return [host, ...shared].map((name) => ({ name, type, value: at }))
+    return [host, ...(sharedAddress ? [] : shared)].map((name) => ({ name, type, value: at }))
   })
+  if (sharedAddress)
+    records.push(...shared.map((name): DnsRecord => ({ name, type: 'A', value: sharedAddress })))
   return {
     domain,
     records: records.toSorted((a, b) => shared.indexOf(a.name) - shared.indexOf(b.name)),

@@ -1,7 +1,8 @@
 import { readdirSync } from 'node:fs'
 import { BlockList } from 'node:net'
-import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import type { NetworkInterfaceInfo } from 'node:os'
 import { type AddressScope, addressScope, contains, plainAddress } from '../../../platform/address-scope.ts'
+import { ownInterfaces } from '../../../platform/addresses.ts'
 
 export type InterfaceAddress = { address: string; cidr: string; family: 'IPv4' | 'IPv6'; scope: AddressScope }
 
@@ -158,7 +159,7 @@ export function readInterfaces(): { table: InterfaceTable; otherNames: string[] 
   } catch {
     // Not Linux, or hidden by a sandbox: the table then shows only what has an address.
   }
-  return { table: networkInterfaces(), otherNames }
+  return { table: ownInterfaces(), otherNames }
 }
 
 function toAddress(info: NetworkInterfaceInfo): InterfaceAddress {

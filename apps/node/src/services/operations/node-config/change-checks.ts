@@ -1,8 +1,10 @@
 /** Checks beyond the schema: a change must neither stop the next start nor lock the administrator out. */
+
 import { isIP } from 'node:net'
-import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import type { NetworkInterfaceInfo } from 'node:os'
 import type { Platform } from '@holdfast/api/contract/node-config'
 import type { Config, ConfigKey } from '../../../config/config.ts'
+import { ownInterfaces } from '../../../platform/addresses.ts'
 import { listenProblem, probeTcpPort } from '../../../platform/listen-problem.ts'
 import { isLoopback, Networks } from '../../../platform/networks.ts'
 
@@ -68,7 +70,7 @@ export function hostProblem(
   host: string,
   client: string | null,
   own: readonly Pick<NetworkInterfaceInfo, 'address' | 'cidr' | 'internal'>[] = Object.values(
-    networkInterfaces(),
+    ownInterfaces(),
   ).flatMap((list) => list ?? []),
 ): string | null {
   if (host === '::') return null

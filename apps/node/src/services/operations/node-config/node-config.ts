@@ -1,4 +1,5 @@
 /** The API for any node's settings, inputs and metrics token. See DESIGN.md. */
+
 import { isIP } from 'node:net'
 import { proofNeeded } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
@@ -34,6 +35,7 @@ import type { Logger } from '../../../platform/logger.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { sharedAddressOf } from '../../../state/shared-address.ts'
 import type { Intake } from '../../alarms/intake/intake.ts'
 import { appliedChangeSchema, LocalSettings } from './local-settings.ts'
 import {
@@ -113,10 +115,12 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
   })
   const inputs = async (): Promise<InputsView> => {
     const rows = (await settings.list()).settings
+    const sharedAddress = sharedAddressOf(directory)?.address
     return {
       node: folder.identity.nodeName,
       platform,
-      addresses: listeningAddresses(config.host),
+      addresses: [...(sharedAddress ? [sharedAddress] : []), ...listeningAddresses(config.host)],
+      ...(sharedAddress && { sharedAddress }),
       inputs:
         intake &&
         inputKeys.map((key) => {

@@ -1,0 +1,87 @@
+import { chmodSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { AppliancePaths } from '../../../machine/paths.ts'
+import {
+  type AddressFiles,
+  type AddressRequest,
+  addressFiles,
+} from '../../../machine/shared-address/files.ts'
+
+/** keepalived runs its check every second. */
+const checkedWithinSeconds = 6
+/** Root fails, for example, while the interface has no address yet. */
+const repeatRequestSeconds = 15
+
+/** Unlike the wall clock, the daemon and keepalived's check read it alike, and nobody sets it. */
+const uptimeSeconds = (): number => Number.parseFloat(readFileSync('/proc/uptime', 'latin1'))
+
+function read(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+/** The daemon's side of machine/shared-address/files.ts. The files are in memory, so it accesses them synchronously. */
+export class Keepalived {
+  readonly #paths: AppliancePaths
+  readonly #files: AddressFiles
+  #request = { text: '', at: 0 }
+  #priority: number | null = null
+  #checkedAt = -Infinity
+
+  constructor(paths: AppliancePaths) {
+    this.#paths = paths
+    this.#files = addressFiles(paths)
+  }
+
+  /** The reason why this machine cannot run keepalived; null: it can. */
+  get unsupported(): string | null {
+    if (!existsSync(this.#paths.sharedAddress))
+      return 'Only the appliance and the Debian package can hold a shared address. Use a load balancer for containers.'
+    return existsSync(this.#paths.keepalivedProgram)
+      ? null
+      : 'keepalived is not installed. Run: apt install keepalived'
+  }
+
+  get isRunning(): boolean {
+    // The file is empty for a moment during each check.
+    this.#checkedAt = Number.parseFloat(read(this.#files.checked)) || this.#checkedAt
+    return uptimeSeconds() - this.#checkedAt < checkedWithinSeconds
+  }
+
+  get problem(): string | null {
+    const problem = read(this.#files.problem).slice(0, 300)
+    return problem || (this.isRunning ? null : 'keepalived is not running.')
+  }
+
+  request(request: AddressRequest | null): void {
+    const text = JSON.stringify(request)
+    const isKnown = text === this.#request.text
+    if (request === null) {
+      if (!isKnown && existsSync(this.#files.request)) this.#write(this.#files.request, text)
+      this.#request = { text, at: 0 }
+    } else if (!isKnown || (uptimeSeconds() - this.#request.at > repeatRequestSeconds && this.problem)) {
+      this.#write(this.#files.request, text)
+      this.#request = { text, at: uptimeSeconds() }
+    }
+  }
+
+  setPriority(priority: number): void {
+    if (priority !== this.#priority) this.#write(this.#files.priority, `${priority}\n`)
+    this.#priority = priority
+  }
+
+  heartbeat(validMs: number): void {
+    this.#write(this.#files.heartbeat, `${process.pid} ${Math.round(uptimeSeconds() * 100 + validMs / 10)}\n`)
+  }
+
+  #write(path: string, text: string): void {
+    const temporary = join(this.#paths.sharedAddress, 'next')
+    writeFileSync(temporary, text)
+    // keepalived runs without the capability to read other users' private files.
+    chmodSync(temporary, 0o644)
+    renameSync(temporary, path)
+  }
+}
