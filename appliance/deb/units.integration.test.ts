@@ -51,7 +51,7 @@ it('systemd understands every line of the units', async () => {
     '--recursive-errors=no',
     ...copies,
   ])
-  expect(files).toHaveLength(6)
+  expect(files).toHaveLength(9)
   expect(stdout + stderr).toBe('')
   expect(code).toBe(0)
 })

@@ -42,18 +42,24 @@ export class VmCluster implements AsyncDisposable {
   client!: CommandLine
   ca = ''
   readonly #image: string
-  readonly #clock = new SlowClock(clockRate)
+  readonly #clock: SlowClock
 
-  private constructor(lan: VmLan, image: string) {
+  private constructor(lan: VmLan, image: string, rate: number) {
+    this.#clock = new SlowClock(rate)
     this.#image = image
     this.lan = lan
   }
 
-  static async start(options: { folder: string; nodes: number; bootSeconds: number }): Promise<VmCluster> {
+  static async start(options: {
+    folder: string
+    nodes: number
+    bootSeconds: number
+    clockRate?: number
+  }): Promise<VmCluster> {
     const { nodes } = options
     const image = imageWithSettings(built('.raw'), join(options.folder, 'image'), slowRaft)
     disableTimerCheck(image)
-    const cluster = new VmCluster(await VmLan.make(nodes), image)
+    const cluster = new VmCluster(await VmLan.make(nodes), image, options.clockRate ?? clockRate)
     try {
       await cluster.#begin(options)
       for (let number = 2; number <= nodes; number++) await cluster.#grow(number, options)

@@ -14,7 +14,7 @@ export interface PageLink {
 type Subject = Pick<NodeAlert, 'code' | 'node'>
 
 const clusterCodes =
-  /^(address|chain|etcd|former-keys|generation|node-unreachable|peer-key|quorum|raft-log|unfit)$/
+  /^(address|chain|etcd|former-keys|generation|node-unreachable|peer-key|quorum|raft-log|shared-address.*|unfit)$/
 
 function remedyPage({ code, node }: Subject): PageLink {
   const base = baseCode(code)

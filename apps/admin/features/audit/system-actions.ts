@@ -68,6 +68,14 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Cluster keys rotated`,
     meaning: t`Online nodes no longer accept the cluster’s previous certificate authority. Offline nodes receive the new one when they reconnect.`,
   },
+  'cluster.shared-address-changed': {
+    title: t`Shared address changed`,
+    meaning: t`A user set, changed or removed the cluster’s shared address.`,
+  },
+  'cluster.shared-address-tested': {
+    title: t`Handover tested`,
+    meaning: t`A user moved the shared address to another node as a test.`,
+  },
   'cluster.recovered': {
     title: t`Cluster recovered from 1 node`,
     meaning: t`A majority of the nodes was declared lost, and 1 node continued as the only member. Data stored only on the lost nodes is gone.`,

@@ -36,6 +36,7 @@ import { MembersTable } from './members-table.tsx'
 import { RecoveryWizard } from './recovery-wizard.tsx'
 import { RemoveMemberDialog } from './remove-member-dialog.tsx'
 import { RestartProgress } from './restart-progress.tsx'
+import { SharedAddressCard } from './shared-address-card.tsx'
 import { SingleNode } from './single-node.tsx'
 import { useCluster } from './use-cluster.ts'
 import { type FoundNode, waitingNodes } from './waiting-nodes.ts'
@@ -180,6 +181,9 @@ export function ClusterPage() {
                     />
                   </CardBody>
                 </Card>
+              </StackItem>
+              <StackItem>
+                <SharedAddressCard />
               </StackItem>
               {mayGrow && waiting.length > 0 && (
                 <StackItem>

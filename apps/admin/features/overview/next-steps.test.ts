@@ -53,3 +53,8 @@ test('waiting devices come first, and only for people who may decide about them'
   expect(titles({ status })).toEqual(['2 devices waiting for approval'])
   expect(titles({ status, may: (action) => action !== 'devices.approve' })).toEqual([])
 })
+
+test('a cluster without a shared address is advised to set one, until that is marked as done', () => {
+  expect(titles({ lacksSharedAddress: true })).toEqual(['Give the cluster a shared address'])
+  expect(titles({ lacksSharedAddress: true, marked: ['trust', 'shared-address'] })).toEqual([])
+})

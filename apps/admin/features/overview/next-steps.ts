@@ -9,7 +9,7 @@ interface NextStep {
   text: string
   path: string
   /** The user may mark the step as done, under this key. */
-  markAs?: 'dns' | 'trust'
+  markAs?: 'dns' | 'trust' | 'shared-address'
 }
 
 interface Known {
@@ -22,10 +22,13 @@ interface Known {
   /** The node's name in the facility's domain, and the host by which this page was opened. */
   host: string | null
   pageHost: string
+  /** True only for a cluster. */
+  lacksSharedAddress?: boolean
 }
 
 /** Only steps that the signed-in person can take. */
-export function nextSteps({ status, backups, may, marked, host, pageHost }: Known): NextStep[] {
+export function nextSteps(known: Known): NextStep[] {
+  const { status, backups, may, marked, host, pageHost, lacksSharedAddress = false } = known
   const { people, channels, devices } = status
   const steps: (NextStep & { isOpen: boolean; action: string })[] = [
     {
@@ -58,6 +61,14 @@ export function nextSteps({ status, backups, may, marked, host, pageHost }: Know
       title: t`Copy backups off this machine`,
       text: t`Choose a USB stick, a file server or another node. A backup on the same disk is lost with it.`,
       path: paths.backups(),
+    },
+    {
+      isOpen: lacksSharedAddress,
+      action: 'sharedAddress.set',
+      title: t`Give the cluster a shared address`,
+      text: t`Pagers and equipment then keep working when a node fails. A load balancer does the same.`,
+      path: paths.cluster(),
+      markAs: 'shared-address',
     },
     {
       // A page that was opened by a name in the facility's domain proves that DNS works.

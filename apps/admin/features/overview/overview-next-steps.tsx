@@ -36,7 +36,11 @@ export function OverviewNextSteps({
   const may = useAllowed()
   const [marked, mark] = useMarkedSteps()
   const host = useQuery(trpc.setup.state.queryOptions()).data?.host ?? null
-  const steps = nextSteps({ status, backups, may, marked, host, pageHost: window.location.hostname })
+  const enabled = status.mode === 'cluster' && may('sharedAddress.set')
+  const shared = useQuery(trpc.sharedAddress.get.queryOptions(undefined, { enabled })).data
+  const pageHost = window.location.hostname
+  const lacksSharedAddress = shared?.address === null
+  const steps = nextSteps({ status, backups, may, marked, host, pageHost, lacksSharedAddress })
   if (steps.length === 0) return null
   return (
     <Card isCompact>

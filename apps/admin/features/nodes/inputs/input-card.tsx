@@ -32,6 +32,9 @@ export function Endpoints({ view, input: { key, port } }: InputProps) {
   return view.addresses.map((address) => (
     <div key={address}>
       <CopyableText text={endpointOf(address, port)} label={t`address`} isWrapped />
+      {address === view.sharedAddress && (
+        <div className="hf-subtle">{t`Shared address: keeps working when a node fails.`}</div>
+      )}
     </div>
   ))
 }

@@ -10,3 +10,7 @@ test.each([
 ])('opened at %s with the node name %s, an invitation shows %s', (origin, host, address) => {
   expect(invitationAddress(origin, host)).toBe(address)
 })
+
+test('an invitation shows the shared address instead of a member', () => {
+  expect(invitationAddress('https://10.0.0.5:7443', null, '10.0.0.50')).toBe('https://10.0.0.50:7443')
+})

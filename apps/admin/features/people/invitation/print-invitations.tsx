@@ -57,7 +57,7 @@ export function PrintInvitations({ people }: { people: readonly Invitee[] }) {
                 key={person.name}
                 person={person}
                 facility={data.facility ?? data.nodeName}
-                address={invitationAddress(window.location.origin, data.host)}
+                address={invitationAddress(window.location.origin, data.host, data.sharedAddress)}
                 caFingerprint={data.caFingerprint}
               />
             ))}

@@ -41,6 +41,8 @@ An appliance serves HTTPS on 443 instead of 7443.
 |---|---|---|---|---|
 ${needs.map(row).join('\n')}
 
+A [shared address](../operating/failover.md) also needs VRRP (IP protocol 112) between the core nodes.
+
 Allow only nodes to reach the peer link and Raft ports. \`holdfast edge paths\` tests every network path and prints
 firewall rules with this facility's addresses.
 
