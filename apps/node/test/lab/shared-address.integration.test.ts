@@ -14,7 +14,8 @@ let cluster: LabCluster
 let shared: LabSharedAddress
 
 // Slow Raft timing also lengthens the heartbeat, so a busy test machine does not move the address by itself.
-const flags = ['--raft-election-ms', '2000', '--raft-heartbeat-ms', '200']
+const timing = ['--raft-election-ms', '3000', '--raft-heartbeat-ms', '300']
+const flags = [...timing, '--snmp-port', '1162', '--smtp-port', '2525', '--mqtt-port', '1883']
 
 beforeAll(async () => {
   lab = await Lab.create({ nodes: 3 })
@@ -51,7 +52,7 @@ async function healthy(): Promise<LabNode> {
 
 /** A client that only reads. @returns its exit, once its connection has ended */
 async function subscribePager(name: string) {
-  const pager = await json('pager', 'add', name, '--password-file', join(lab.folder, 'password'))
+  const pager = await json('pager', 'add', name)
   expect(pager.server).toBe(shared.url)
   const child = lab.spawn(hub, [...curl, join(lab.folder, 'ca.pem'), '--config', '-', `${pager.url}/json`], {
     stdio: ['pipe', 'pipe', 'ignore'],
@@ -93,11 +94,7 @@ test('1 node holds the address with a valid certificate, and DNS names it', asyn
 })
 
 test('every input works on the address, and different ports raise an alert', async () => {
-  const ports = { syslogPort: '5514', snmpPort: '1162', smtpPort: '2525', mqttPort: '1883' }
-  const enable = async ({ host }: LabNode) => {
-    for (const [key, port] of Object.entries(ports))
-      await cluster.command('node', 'set', key, port, '--node', host)
-  }
+  const enable = ({ host }: LabNode) => cluster.command('node', 'set', 'syslogPort', '5514', '--node', host)
   const [first, ...others] = cluster.nodes
   await enable(first!)
   await expect.poll(alertCodes, guard).toEqual(['shared-address-inputs'])
@@ -130,7 +127,12 @@ test('every input works on the address, and different ports raise an alert', asy
   await run(`mosquitto_pub -h ${at} -q 1 -t alarms -m`, 'by-mqtt')
   await expect
     .poll(
-      async () => [...new Set((await cluster.command('history', 'alarms')).match(/by-\w+/g))].sort(),
+      async () =>
+        [
+          ...new Set(
+            (await cluster.command('tail', 'alarms', '--since', '0', '--no-follow')).match(/by-\w+/g),
+          ),
+        ].sort(),
       guard,
     )
     .toEqual(['by-inform', 'by-mail', 'by-mqtt', 'by-tcp', 'by-udp'])

@@ -12,14 +12,16 @@ export const addressRequestSchema = z.strictObject({
 })
 export type AddressRequest = z.infer<typeof addressRequestSchema>
 
-/** A value of the priority file that puts keepalived into its fault state, in which it gives up the address at once. */
-export const withdrawn = -254
-
 export const addressFiles = ({ sharedAddress: daemon, keepalived: root }: AppliancePaths) => ({
   /** From the daemon: an `AddressRequest`, or `null`. */
   request: join(daemon, 'request.json'),
   /** From the daemon: the amount to add to keepalived's base priority of 1. */
   priority: join(daemon, 'priority'),
+  /**
+   * From the daemon: 1 puts keepalived into its fault state, in which it gives up the address at once. A priority of -254 does
+   * the same, but keepalived 2.2.7 then ignores the next priority.
+   */
+  withdrawn: join(daemon, 'withdrawn'),
   /** From the daemon: its process ID, and the uptime in centiseconds until which it counts as alive. */
   heartbeat: join(daemon, 'heartbeat'),
   /** From keepalived's check: the uptime of its latest run. */

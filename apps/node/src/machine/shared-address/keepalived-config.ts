@@ -37,6 +37,10 @@ track_file priority {
   file "${files.priority}"
   weight 1
 }
+track_file withdrawn {
+  file "${files.withdrawn}"
+  weight 0
+}
 vrrp_instance holdfast {
   interface ${card}
   virtual_router_id 72
@@ -50,6 +54,7 @@ vrrp_instance holdfast {
   }
   track_file {
     priority
+    withdrawn
   }
 }
 `

@@ -6,6 +6,7 @@ import {
   type AddressRequest,
   addressFiles,
 } from '../../../machine/shared-address/files.ts'
+import { withdrawn } from './priority.ts'
 
 /** keepalived runs its check every second. */
 const checkedWithinSeconds = 6
@@ -69,7 +70,9 @@ export class Keepalived {
   }
 
   setPriority(priority: number): void {
-    if (priority !== this.#priority) this.#write(this.#files.priority, `${priority}\n`)
+    if (priority === this.#priority) return
+    this.#write(this.#files.priority, `${priority}\n`)
+    this.#write(this.#files.withdrawn, `${Number(priority === withdrawn)}\n`)
     this.#priority = priority
   }
 

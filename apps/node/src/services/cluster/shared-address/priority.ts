@@ -1,5 +1,3 @@
-import { withdrawn } from '../../../machine/shared-address/files.ts'
-
 export interface Situation {
   /** The node serves no clients, is stopping, or is handing the address over. */
   isWithdrawn: boolean
@@ -13,6 +11,8 @@ export interface Situation {
   rank: number
 }
 
+/** The node takes no part in the election. */
+export const withdrawn = 0
 /** At or above it, no other node preempts the holder. */
 export const holderPriority = 240
 
