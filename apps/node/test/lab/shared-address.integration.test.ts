@@ -54,6 +54,7 @@ async function healthy(): Promise<LabNode> {
 async function subscribePager(name: string) {
   const pager = await json('pager', 'add', name)
   expect(pager.server).toBe(shared.url)
+  await cluster.command('device', 'approve', pager.id)
   const child = lab.spawn(hub, [...curl, join(lab.folder, 'ca.pem'), '--config', '-', `${pager.url}/json`], {
     stdio: ['pipe', 'pipe', 'ignore'],
   })
@@ -177,10 +178,24 @@ test.for(['killed', 'frozen', 'unplugged', 'cut off from the other nodes', 'cut 
       repair.defer(async () => void (await nft('delete table inet raft')))
     }
     await expect.poll(answeringNode, guard).toBeOneOf(others)
+    if (fault !== 'unplugged') await expect.poll(() => shared.holders(), guard).not.toContain(holder)
     await repair.disposeAsync()
     await healthy()
   },
 )
+
+test('an isolated standby leaves the address to the holder', async () => {
+  const holder = await healthy()
+  const standby = cluster.nodes.find((node) => node !== holder)!
+  await using _ = await lab.cut(
+    standby.host,
+    lab.nodes.filter((host) => host !== standby.host),
+  )
+  const readiness = () => lab.run(hub, [...curl, join(lab.folder, 'ca.pem'), `${standby.url}/readyz`])
+  await expect.poll(readiness, guard).toContain('readOnly')
+  await expect.poll(() => shared.holders(), guard).toEqual([holder])
+  await expect.poll(answeringNode, guard).toBe(holder.host)
+})
 
 test('the address returns after a network manager has removed it', async () => {
   const holder = await healthy()

@@ -45,6 +45,7 @@ vrrp_instance holdfast {
   interface ${card}
   virtual_router_id 72
   priority 1
+  garp_master_refresh 30
   advert_int ${advertisementSeconds}${peers.length > 0 ? unicast : ''}
   virtual_ipaddress {
     ${address}/32 dev ${card} label ${sharedAddressLabel}

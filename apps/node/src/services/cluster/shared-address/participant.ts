@@ -10,12 +10,15 @@ import { candidatesFor, sharedAddressOf } from '../../../state/shared-address.ts
 import { SharedConnections } from './connections.ts'
 import type { Keepalived } from './keepalived.ts'
 import { holderPriority, priorityOf, withdrawn } from './priority.ts'
-import { tryConnection } from './probe.ts'
+import { isInUse, tryConnection } from './probe.ts'
+import { Vacancy } from './vacancy.ts'
 
 /** In election timeouts, which a site with slow machines raises. */
 const patience = { heartbeat: 1.8, readOnly: 0.75 } as const
+const wildcards = ['::', '0.0.0.0']
 const takeoverMs = 5000
 const probeMs = 100
+const vacancyProbeMs = 500
 
 export interface ParticipantOptions {
   nodeId: string
@@ -27,6 +30,8 @@ export interface ParticipantOptions {
   httpsPort: () => number
   /** Null: no other candidate is heard. */
   isOtherWritable: () => boolean | null
+  /** The members that this one does not hear could form a quorum. */
+  isIsolated: () => boolean
   clock: Pick<Clock, 'monotonic'>
   logger: Logger
 }
@@ -36,6 +41,7 @@ export class Participant {
   isHolder = false
   readonly #o: ParticipantOptions
   readonly #connections = new SharedConnections(() => this.#active?.address ?? null)
+  readonly #vacancy = new Vacancy((address) => isInUse(address, vacancyProbeMs))
   /** The address for which keepalived is configured. */
   #active: SharedAddress | null = null
   #priority = withdrawn
@@ -59,8 +65,7 @@ export class Participant {
     const own = candidatesFor(directory, shared).find(({ id }) => id === nodeId)?.address
     if (own === undefined)
       return `Its cluster address ${directory.nodes.get(nodeId)?.address} is not in the subnet of ${formatSharedAddress(shared)}.`
-    if (!['::', '0.0.0.0'].includes(config.host))
-      return `It listens only on ${config.host}. Remove the setting host.`
+    if (!wildcards.includes(config.host)) return `It listens only on ${config.host}. Remove the setting host.`
     const card = Object.values(ownInterfaces())
       .flat()
       .find((each) => each?.address === own)
@@ -82,6 +87,7 @@ export class Participant {
     const candidates = setting === null ? [] : candidatesFor(directory, setting)
     const own = candidates.find(({ id }) => id === nodeId)
     const wanted = own !== undefined && keepalived.unsupported === null ? setting : null
+    if (wanted?.address !== this.#active?.address) this.#vacancy.reset()
     if (wanted === null && this.#active === null) return void keepalived.request(null)
     keepalived.heartbeat(patience.heartbeat * config.raftElectionMs)
     if (this.#change !== null || this.#isStopped) return
@@ -92,12 +98,17 @@ export class Participant {
     if (wanted === null || own === undefined) return void keepalived.request(null)
     const { isWritable, isHolder } = this
     if (isWritable) this.#writableAt = clock.monotonic()
+    const isLastingReadOnly = clock.monotonic() - this.#writableAt > patience.readOnly * config.raftElectionMs
+    const isIsolated = this.#o.isIsolated()
+    if (!isIsolated) this.#vacancy.reset()
+    else if (!isHolder) this.#vacancy.search(wanted.address)
+    const isYielding = isIsolated && !this.#vacancy.isFound && (!isHolder || isLastingReadOnly)
     this.#setPriority(
       priorityOf({
-        isWithdrawn: this.#o.closed() !== null || !['::', '0.0.0.0'].includes(config.host),
+        isWithdrawn: isYielding || this.#o.closed() !== null || !wildcards.includes(config.host),
         isHolder,
         isWritable,
-        isLastingReadOnly: clock.monotonic() - this.#writableAt > patience.readOnly * config.raftElectionMs,
+        isLastingReadOnly,
         isOtherWritable: this.#o.isOtherWritable(),
         rank: candidates.indexOf(own),
       }),
@@ -130,6 +141,7 @@ export class Participant {
 
   async stop(): Promise<void> {
     this.#isStopped = true
+    this.#vacancy.reset()
     try {
       await this.handOver()
     } catch (error) {

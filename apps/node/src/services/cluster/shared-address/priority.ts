@@ -1,5 +1,5 @@
 export interface Situation {
-  /** The node serves no clients, is stopping, or is handing the address over. */
+  /** The node serves no clients, or leaves the address to a majority that it does not hear. */
   isWithdrawn: boolean
   isHolder: boolean
   isWritable: boolean

@@ -17,8 +17,8 @@ export function tryConnection(host: string, port: number, timeoutMs: number): Pr
 }
 
 /** Whether a device on this node's subnet has the address. Its firewall can drop or reject the connection, but not ARP. */
-export async function isInUse(address: string): Promise<boolean> {
-  const result = await tryConnection(address, probePort, probeMs)
+export async function isInUse(address: string, timeoutMs = probeMs): Promise<boolean> {
+  const result = await tryConnection(address, probePort, timeoutMs)
   if (result === 'connected' || result === 'ECONNREFUSED') return true
   const table = await readFile('/proc/self/net/arp', 'latin1')
   return table.split('\n').some((row) => {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { quorumOf } from '@holdfast/api/contract/quorum'
 import {
   formatSharedAddress,
   type HandoverTest,
@@ -36,7 +37,10 @@ import { findingsOf, holdersOf, type Member, nodeView, type Report, reportSchema
 
 const reportKind = 'shared-address'
 const tickMs = 200
-const reportMs = 1000
+/** Members report at every tick, but read keepalived's state less often. */
+const refreshMs = 1000
+/** Short enough for an isolated standby to withdraw before keepalived misses the holder. */
+const isolatedMs = 500
 /** A member whose last report is older counts as unreachable. */
 const silentMs = 4000
 /** A handover or the start of keepalived is over sooner, and raises no alert. */
@@ -52,7 +56,8 @@ const testCall = memberCall('shared-address.test', z.object({ id: z.uuid() }), n
   feature: 'sharedAddress',
 })
 
-interface Options extends Omit<ParticipantOptions, 'nodeId' | 'keepalived' | 'isOtherWritable' | 'clock'> {
+interface Options
+  extends Omit<ParticipantOptions, 'nodeId' | 'keepalived' | 'isOtherWritable' | 'isIsolated' | 'clock'> {
   folder: Pick<DataFolder, 'identity' | 'trust'>
   nodeCalls: NodeCalls
   proposer: Pick<Proposer, 'propose'>
@@ -93,6 +98,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
       clock,
       keepalived: this.#keepalived,
       isOtherWritable,
+      isIsolated: () => this.#isIsolated(),
     })
     this.#alerts = new AlertSet(options.alerts)
     peers.on(reportKind, (payload, from) => {
@@ -205,7 +211,8 @@ export class SharedAddressService implements Part, SharedAddressApi {
     const at = machineClock.monotonic()
     const last = this.#reports.get(folder.identity.nodeId)
     const isSame = last?.report.isHolder === isHolder && last.report.isWritable === isWritable
-    if (isSame && last.report.test === this.#test && at - last.at < reportMs) return
+    if (isSame && last.report.test === this.#test && at - last.at < refreshMs)
+      return void peers.send(reportKind, last.report)
     const problem = participant.obstacle(shared) ?? this.#keepalived.problem
     const report = {
       isHolder,
@@ -226,6 +233,16 @@ export class SharedAddressService implements Part, SharedAddressApi {
     this.#foundAt = new Map(findings.map(({ code }) => [code, this.#foundAt.get(code) ?? now]))
     const lasting = findings.filter(({ code }) => now - (this.#foundAt.get(code) ?? now) >= alertAfterMs)
     this.#alerts.replace(this.#o.leads() ? lasting : [])
+  }
+
+  #isIsolated(): boolean {
+    const { directory, folder, machineClock } = this.#o
+    const silent = [...directory.nodes.keys()].filter(
+      (id) =>
+        id !== folder.identity.nodeId &&
+        machineClock.monotonic() - (this.#reports.get(id)?.at ?? -Infinity) > isolatedMs,
+    )
+    return silent.length >= quorumOf(directory.nodes.size)
   }
 
   #members(): Member[] {
