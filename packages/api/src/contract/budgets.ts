@@ -90,7 +90,7 @@ export const rates = {
     burst: 1000,
     perSecond: 50,
     unit: 'new connections',
-    why: 'A TLS handshake costs about 1 ms of CPU time.',
+    why: 'A TLS handshake costs about 1 ms of CPU time. A higher `maxConnectionsPerAddress` raises this quota and `requests` in proportion.',
   },
   allLineHour: {
     of: 'everybody',

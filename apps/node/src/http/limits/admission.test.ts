@@ -11,7 +11,7 @@ import { TestClock } from '../../trust/clock-fixture.ts'
 import { testCaller } from '../http-fixture.ts'
 import { tellAddress } from '../server/client-address.ts'
 import { Admission } from './admission.ts'
-import { httpBounds } from './bounds.ts'
+import { addressScale, httpBounds } from './bounds.ts'
 
 afterEach(() => void vi.useRealTimers())
 
@@ -48,6 +48,14 @@ test('an address has only so many connections that say nothing', () => {
   expect(admission.holdSilent('10.0.0.2')).not.toBeNull()
   held[0]?.()
   expect(admission.holdSilent('10.0.0.1')).not.toBeNull()
+})
+
+test('a higher maxConnectionsPerAddress raises the quota of new connections', () => {
+  const clock = new TestClock()
+  const budgets = new Budgets({ clock, logger: createLogger({ level: 'silent' }), factorOf: () => 1 })
+  const admission = new Admission({ budgets, clock, countsAddresses: true, addressScale: addressScale(4000) })
+  const taken = Array.from({ length: 4100 }, () => admission.takeConnection('10.0.0.1'))
+  expect([taken[3999], taken[4099]]).toEqual([true, false])
 })
 
 test('regression: clients of an edge node that runs on this machine have the budgets of their addresses', () => {

@@ -26,14 +26,18 @@ export interface AdmissionOptions {
   clock: Pick<Clock, 'monotonic'>
   /** False: many people come from one address, such as that of a proxy. */
   countsAddresses: boolean
+  /** Multiplies the `handshakes` and `requests` quotas; default 1. */
+  addressScale?: number
 }
 
 export class Admission {
   readonly exchanges: Exchanges
   readonly #o: AdmissionOptions
+  readonly #scale: number
 
   constructor(options: AdmissionOptions) {
     this.#o = options
+    this.#scale = options.addressScale ?? 1
     this.exchanges = new Exchanges(options.clock)
   }
 
@@ -56,7 +60,7 @@ export class Admission {
       budgets.note('handshakes', holder)
       return false
     }
-    budgets.spend('handshakes', holder)
+    budgets.spend('handshakes', holder, 1 / this.#scale)
     return true
   }
 
@@ -70,7 +74,7 @@ export class Admission {
     const holder = addressKey(address)
     try {
       this.#demandRead(holder)
-      this.#o.budgets.demand('requests', holder, calls)
+      this.#o.budgets.demand('requests', holder, calls / this.#scale)
     } catch (error) {
       // Another request then costs another connection, of which the address has few.
       response.setHeader('Connection', 'close')

@@ -41,12 +41,22 @@ export const httpBounds = {
   idleCheckMs: 100,
   /** TLS handshakes of one address at a time; more connections wait. */
   handshakesPerAddress: 4,
+  /** The same for loopback, and the most that `maxConnectionsPerAddress` raises it to. */
+  handshakesPerSharedAddress: 64,
+  /** A handshake that takes longer no longer counts against its address. */
+  handshakeSlotMs: 1_000,
+  /** While connections keep arriving, so many are accepted between 2 handshakes. */
+  acceptsPerHandshake: 64,
+  /** With so many queued handshakes, handshake timeouts are extended. It exceeds the `openConnections` of 1 address. */
+  stormQueueLength: 256,
+  /** Addresses whose handshakes have priority because they requested `/readyz`; the most recent ones are kept. */
+  healthCheckers: 256,
   /** For each connection that is cut no handshake of its address begins for so long; so many such pauses add up. */
   cutPauseMs: 1_000,
   cutPauses: 30,
   /** Time between two handshakes while more wait: a hundred a second at most. */
   handshakeRestMs: 10,
-  /** Connections the kernel may hold ready before the process takes them; a reconnect storm fills it. */
+  /** Connections the kernel may hold ready before the process takes them; `net.core.somaxconn` caps it. */
   backlog: 4096,
   /** How long a stopping server waits for requests and WebSockets to end before it cuts them. */
   shutdownMs: 5_000,
@@ -83,3 +93,12 @@ export const httpBounds = {
   /** Files of the admin UI. */
   uiFiles: 10_000,
 } as const
+
+/** The limits per address are sized for this value of `maxConnectionsPerAddress`. */
+const connectionsPerAddress = 1000
+
+/** The factor by which the setting raises the handshake and request rates of an address; infinite for 0 (no limit). */
+export function addressScale(maxConnectionsPerAddress: number): number {
+  if (maxConnectionsPerAddress === 0) return Number.POSITIVE_INFINITY
+  return Math.max(1, maxConnectionsPerAddress / connectionsPerAddress)
+}

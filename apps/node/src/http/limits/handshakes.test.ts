@@ -5,52 +5,142 @@ import { httpBounds } from './bounds.ts'
 import { Handshakes } from './handshakes.ts'
 import { FakeSocket } from './socket-fixture.ts'
 
-/** A round in which the rest after a handshake passes as well. */
+const iteration = () => new Promise((resolve) => setImmediate(resolve))
+async function iterations(count: number): Promise<void> {
+  for (let i = 0; i < count; i++) await iteration()
+}
+/** An iteration in which the rest after a handshake passes as well. */
 const round = () => {
   vi.advanceTimersByTime(httpBounds.handshakeRestMs)
-  return new Promise((resolve) => setImmediate(resolve))
+  return iteration()
 }
-beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout'] }))
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
 afterEach(() => void vi.useRealTimers())
 
 const atOnce = httpBounds.handshakesPerAddress
+const timeouts = { headersTimeoutMs: 10_000, requestTimeoutMs: 60_000 }
+const asSocket = (socket: FakeSocket | undefined) => socket as unknown as Socket
 
-function start() {
+function start(maxConnectionsPerAddress = 1000) {
   const begun: FakeSocket[] = []
-  const handshakes = new Handshakes((socket) => void begun.push(socket as unknown as FakeSocket))
-  const add = (address: string) => {
+  const handshakes = new Handshakes({ ...timeouts, maxConnectionsPerAddress })
+  const accept = (address: string) => {
     const socket = new FakeSocket(address)
-    handshakes.add(socket as unknown as Socket)
+    handshakes.awaitHello(asSocket(socket))
     return socket
   }
-  const end = (socket: FakeSocket | undefined) => handshakes.end(socket as unknown as Socket)
-  const wasCut = (address: string) => handshakes.wasCut(new FakeSocket(address) as unknown as Socket)
-  return { begun, add, end, wasCut }
+  const add = (address: string) => {
+    const socket = accept(address)
+    handshakes.add(asSocket(socket), () => begun.push(socket))
+    return socket
+  }
+  /** Connections from `count` different addresses. */
+  const storm = (count: number) => Array.from({ length: count }, (_, i) => add(`10.1.${i >> 8}.${i & 255}`))
+  const end = (socket: FakeSocket | undefined) => handshakes.end(asSocket(socket))
+  const wasCut = (address: string) => handshakes.wasCut(asSocket(new FakeSocket(address)))
+  return { handshakes, begun, accept, add, storm, end, wasCut }
 }
 
-test('one handshake begins in a round, and who has one does not wait for who has hundreds', async () => {
-  const { begun, add } = start()
-  for (let i = 0; i < 300; i++) add(`10.0.0.${i % 2}`)
-  const one = add('10.0.0.9')
-  const begunAfter: number[] = []
-  for (let i = 0; i < 3; i++) {
-    await round()
-    begunAfter.push(begun.length)
-  }
-  expect([begunAfter, begun.includes(one)]).toEqual([[1, 2, 3], true])
+test('1 handshake starts per iteration, alternately of the oldest and the newest connection', async () => {
+  const { begun, storm } = start()
+  const all = storm(100)
+  await iterations(1 + 4)
+  expect(begun.map((socket) => all.indexOf(socket))).toEqual([0, 99, 1, 98])
 })
 
-test('a client that never ends its handshake holds up its own address only', async () => {
-  const { begun, add, end } = start()
+test('an address with 1 connection does not wait for addresses with hundreds', async () => {
+  const { begun, add } = start()
+  for (let i = 0; i < 300; i++) add(`127.0.1.${i % 2}`)
+  const one = add('10.0.0.9')
+  for (let i = 0; i < 300; i++) add('127.0.1.2')
+  await iterations(1 + 6)
+  expect(begun).toContain(one)
+})
+
+test('a client that has left gets no handshake and uses no turn', async () => {
+  const { begun, storm } = start()
+  const all = storm(100)
+  await iteration()
+  for (const socket of all) if (socket !== all[50]) socket.destroy()
+  await iteration()
+  expect(begun).toEqual([all[50]])
+})
+
+test('a health checker and this machine overtake a storm that keeps arriving', async () => {
+  const { handshakes, begun, add, storm } = start()
+  handshakes.checkedHealth(asSocket(new FakeSocket('10.0.0.9')))
+  storm(100)
+  const checks = [add('10.0.0.9'), add('127.0.0.1')]
+  storm(200)
+  await iterations(1 + 3)
+  expect([begun[0], begun[2]]).toEqual(checks)
+})
+
+test('handshakes yield to accepts, but do not starve', async () => {
+  const { handshakes, begun, storm } = start()
+  storm(10)
+  for (let i = 0; i < 2 * (httpBounds.acceptsPerHandshake + 1); i++) {
+    handshakes.accepted()
+    await iteration()
+  }
+  expect(begun.length).toBe(2)
+})
+
+test('stalled handshakes delay only their own address, and lose their slots', async () => {
+  const { begun, add } = start()
   for (let i = 0; i < 3 * atOnce; i++) add('10.0.0.1')
   const other = add('10.0.0.2')
   for (let i = 0; i < 5 * atOnce; i++) await round()
   expect([begun.length, begun.includes(other)]).toEqual([atOnce + 1, true])
-  end(begun[0])
-  begun[2]?.destroy()
-  await round()
-  await round()
-  expect(begun.length).toBe(atOnce + 3)
+  vi.advanceTimersByTime(httpBounds.handshakeSlotMs)
+  await iterations(5 * atOnce)
+  expect(begun.length).toBe(2 * atOnce + 1)
+})
+
+test.each([
+  ['10.0.0.1', 1000, 4],
+  ['10.0.0.1', 5000, 20],
+  ['10.0.0.1', 0, 64],
+  ['127.0.0.2', 1000, 64],
+])('%s with maxConnectionsPerAddress %i has %i handshakes at a time', async (address, max, slots) => {
+  const { begun, add } = start(max)
+  for (let i = 0; i < 100; i++) add(address)
+  await iterations(101)
+  expect(begun.length).toBe(slots)
+})
+
+test('a queued connection has no timeout, and a handshake has its full timeout', async () => {
+  const { begun, add, end } = start()
+  const [stalled, complete] = [add('10.0.0.1'), add('10.0.0.2')]
+  vi.advanceTimersByTime(2 * timeouts.requestTimeoutMs)
+  await iterations(3)
+  vi.advanceTimersByTime(timeouts.headersTimeoutMs - 1)
+  expect([begun.length, stalled.destroyed]).toEqual([2, false])
+  end(complete)
+  vi.advanceTimersByTime(1)
+  expect([stalled.destroyed, complete.destroyed]).toEqual([true, false])
+})
+
+test('silent connections use no slot, and their number does not extend their timeout', async () => {
+  const { begun, accept, add } = start()
+  const silent = Array.from({ length: 2 * httpBounds.stormQueueLength }, () => accept('10.0.0.1'))
+  const honest = add('10.0.0.1')
+  await iterations(2)
+  vi.advanceTimersByTime(timeouts.headersTimeoutMs)
+  expect([begun, silent.every(({ destroyed }) => destroyed)]).toEqual([[honest], true])
+})
+
+test('a long queue extends the timeout up to requestTimeoutMs', async () => {
+  const { accept, storm } = start()
+  const silent = accept('10.0.0.1')
+  storm(2 * httpBounds.stormQueueLength)
+  const closed: boolean[] = []
+  for (let i = 0; i < 6; i++) {
+    await iteration()
+    vi.advanceTimersByTime(timeouts.headersTimeoutMs)
+    closed.push(silent.destroyed)
+  }
+  expect(closed).toEqual([false, false, false, false, false, true])
 })
 
 test('whatever ends when, every connection that stays has its turn', async () => {
@@ -71,7 +161,7 @@ test('whatever ends when, every connection that stays has its turn', async () =>
         if (gone) socket?.destroy()
         else if (socket && begun.includes(socket)) end(socket)
       }
-      for (let i = 0; i < 2 * all.length; i++) {
+      for (let i = 0; i < 2 * all.length + 2; i++) {
         await round()
         for (const socket of begun) end(socket)
       }
@@ -85,13 +175,13 @@ test('whatever ends when, every connection that stays has its turn', async () =>
 test('an address with many waiting rests after each handshake, and others do not wait for that', async () => {
   const { begun, add, end } = start()
   for (let i = 0; i < 2 * atOnce; i++) add('10.0.0.1')
-  for (let i = 0; i < atOnce; i++) await round()
+  await iterations(1 + atOnce)
   for (const socket of [...begun]) end(socket)
   const other = add('10.0.0.2')
-  await new Promise((resolve) => setImmediate(resolve))
+  await iterations(2)
   expect([begun.length, begun.includes(other)]).toEqual([atOnce + 1, true])
   vi.advanceTimersByTime(httpBounds.handshakeRestMs)
-  for (let i = 0; i < atOnce; i++) await new Promise((resolve) => setImmediate(resolve))
+  await iterations(atOnce)
   expect(begun.length).toBe(atOnce + 2)
   for (let i = 0; i < atOnce; i++) await round()
   expect(begun.length).toBe(2 * atOnce + 1)
@@ -104,8 +194,8 @@ test('regression: an address pauses for each connection that was cut, and nobody
   const after = async (ms: number) => {
     vi.advanceTimersByTime(ms)
     for (let i = 0; i < 3; i++) await round()
-    return begun
+    return new Set(begun)
   }
-  expect(await after(httpBounds.cutPauseMs)).toEqual(others)
-  expect(await after(httpBounds.cutPauseMs)).toEqual([...others, paused])
+  expect(await after(httpBounds.cutPauseMs)).toEqual(new Set(others))
+  expect(await after(httpBounds.cutPauseMs)).toEqual(new Set([...others, paused]))
 })

@@ -1,141 +1,277 @@
+/**
+ * The queue in front of TLS. A handshake costs the main thread about 1 ms, so thousands at once would delay every message, and
+ * would time out together.
+ *
+ * 1. A connection joins the queue when its ClientHello has arrived, and leaves it when the client closes · 2. one handshake starts
+ * per event loop iteration; its timeout starts then · 3. an address has few handshakes at a time, so a slow client delays only
+ * its own address · 4. turns alternate between the newest and the oldest, among addresses and within one · 5. health checkers get
+ * every second turn · 6. an address pauses for each connection that was cut for abuse.
+ */
 import type { Server } from 'node:https'
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
-import { FairQueue } from '../../platform/fair-queue.ts'
 import { isLoopback } from '../../platform/networks.ts'
 import { addressKey } from '../../trust/rate-limit.ts'
 import { clientAddress } from '../server/client-address.ts'
-import { httpBounds } from './bounds.ts'
+import { helloBytes } from '../server/proxy-header.ts'
+import { readStart } from '../server/read-start.ts'
+import { addressScale, httpBounds } from './bounds.ts'
+import { HandshakeTimeouts, type HandshakeTimeoutsConfig } from './handshake-timeouts.ts'
+import { TwoEndedQueue } from './two-ended-queue.ts'
 
-interface Begun {
-  address: string
-  /** Connections of the address that wait until one of its handshakes is over. */
-  held: Socket[]
-  count: number
-  /** Those of its places that are free, and are given one after the other. */
-  resting: number
-  /** Connections that were cut, for each of which none begins for a while. */
-  cuts: number
+export interface HandshakesConfig extends HandshakeTimeoutsConfig {
+  maxConnectionsPerAddress: number
 }
 
-/**
- * Lets new connections take turns, by address. The answer to a client's first words costs the node a millisecond of computing,
- * so that hundreds which come together would hold up every message.
- *
- * 1. An address has few handshakes at a time, so that a client which is slow on purpose holds up its own address only · 2. one
- * begins in each round of the event loop · 3. while more of an address wait, they begin one by one with a rest between them: a message
- * then meets one handshake at most · 4. a connection that was cut has cost several ms, and its address pauses for it.
- */
-export class Handshakes {
-  readonly #begin: (socket: Socket) => void
-  readonly #byAddress = new Map<string, Begun>()
-  readonly #bySocket = new Map<Socket, Begun>()
-  readonly #turns = new FairQueue<Socket>(() => 1)
-  #next: NodeJS.Immediate | null = null
-  /** One function for all sockets. */
-  readonly #closed: (this: Socket) => void
+interface Waiting {
+  socket: Socket
+  start: () => void
+}
 
-  /** Takes over the connections that `server` begins with; `takes` says when a connection is taken, if at all. */
-  static lead(server: Server, takes: (socket: Socket, goOn: () => void) => void): Handshakes {
+interface Address {
+  key: string
+  waiting: TwoEndedQueue<Waiting>
+  slots: number
+  restMs: number
+  /** Slots in use, including the resting ones. */
+  used: number
+  /** Slots whose handshake is over. They become free one at a time, `restMs` apart. */
+  resting: number
+  cuts: number
+  isLocal: boolean
+  /** Whether it is in one of the queues of addresses. */
+  isQueued: boolean
+}
+
+export class Handshakes {
+  readonly #scale: number
+  readonly #timeouts: HandshakeTimeouts
+  readonly #byKey = new Map<string, Address>()
+  /** Connections whose ClientHello arrived in this iteration. The next one reads a close that follows it. */
+  #arrived: Waiting[] = []
+  readonly #clients = new TwoEndedQueue<Address>()
+  readonly #checkers = new TwoEndedQueue<Address>()
+  /** In the order of their last health check. */
+  readonly #checkerKeys = new Set<string>()
+  readonly #releases = new Map<Socket, () => void>()
+  #queueLength = 0
+  #wasCheckersTurn = false
+  #hasAccepted = false
+  #yieldedTurns = 0
+  #next: NodeJS.Immediate | null = null
+
+  /** Takes over the new connections of `server`; `takes` says when a connection is taken, if at all. */
+  static lead(
+    server: Server,
+    config: HandshakesConfig,
+    takes: (socket: Socket, goOn: () => void) => void,
+  ): Handshakes {
     const listeners = server.listeners('connection')
     server.removeAllListeners('connection')
-    // Nothing is read before a connection's turn. The property is that of net's option of the same name, and TLS reads it too.
+    // Nothing is read before a connection is taken. The property is that of net's option of the same name, and TLS reads it too.
     const pausing = server as Server & { pauseOnConnect: boolean }
     pausing.pauseOnConnect = true
-    const handshakes = new Handshakes((socket) => {
-      pausing.pauseOnConnect = false
-      for (const listener of listeners) listener.call(server, socket)
-      pausing.pauseOnConnect = true
+    const handshakes = new Handshakes(config)
+    const hello = {
+      timeoutMs: config.requestTimeoutMs,
+      isEnough: (bytes: Buffer) => bytes.length >= helloBytes(bytes),
+    }
+    const enqueue = (socket: Socket, bytes: Buffer) =>
+      handshakes.add(socket, () => {
+        socket.off('end', destroy).unshift(bytes)
+        pausing.pauseOnConnect = false
+        for (const listener of listeners) listener.call(server, socket)
+        pausing.pauseOnConnect = true
+      })
+    server.on('connection', (socket: Socket) => {
+      handshakes.accepted()
+      takes(socket, () => {
+        handshakes.awaitHello(socket)
+        readStart(socket.on('end', destroy), hello, (bytes) => enqueue(socket, bytes))
+      })
     })
-    server.on('connection', (socket: Socket) => takes(socket, () => handshakes.add(socket)))
     server.on('secureConnection', (socket: TLSSocket & { _parent?: Socket }) => {
       if (socket._parent) handshakes.end(socket._parent)
     })
     return handshakes
   }
 
-  /** @param begin starts TLS on a connection of which nothing was read */
-  constructor(begin: (socket: Socket) => void) {
-    this.#begin = begin
-    const end = (socket: Socket) => this.end(socket)
-    this.#closed = function (this: Socket) {
-      end(this)
-    }
+  constructor(config: HandshakesConfig) {
+    this.#scale = addressScale(config.maxConnectionsPerAddress)
+    this.#timeouts = new HandshakeTimeouts(config)
   }
 
-  add(socket: Socket): void {
-    const begun = this.#of(socket)
-    const isFull = begun.count >= httpBounds.handshakesPerAddress || begun.cuts > 0
-    // A proxy on this machine speaks for everybody.
-    if (isFull && !isLoopback(clientAddress(socket))) begun.held.push(socket)
-    else this.#admit(begun, socket)
+  /** Starts the timeout for the ClientHello. */
+  awaitHello(socket: Socket): void {
+    this.#timeouts.start(socket)
   }
 
-  /** The handshake is over, or the connection. */
+  /** Queues a connection whose ClientHello has arrived; `start` starts TLS on it. */
+  add(socket: Socket, start: () => void): void {
+    this.#timeouts.cancel(socket)
+    this.#arrived.push({ socket, start })
+    this.#schedule()
+  }
+
+  /**
+   * Node accepts 1 connection per event loop iteration. Handshakes yield to that, or a storm would wait in the kernel's backlog,
+   * which overflows and has no priorities.
+   */
+  accepted(): void {
+    this.#hasAccepted = true
+  }
+
+  /** The handshake is complete. */
   end(socket: Socket): void {
-    const begun = this.#bySocket.get(socket)
-    if (begun === undefined) return
-    this.#bySocket.delete(socket)
-    socket.off('close', this.#closed)
-    if (begun.held.length === 0) this.#goOn(begun)
-    else if (++begun.resting === 1) this.#rest(begun)
+    this.#timeouts.cancel(socket)
+    this.#releases.get(socket)?.()
   }
 
-  /** Step 4. */
+  /** Step 5: the connection's address has made a health check. */
+  checkedHealth(socket: Socket): void {
+    const key = addressKey(clientAddress(socket))
+    this.#checkerKeys.delete(key)
+    const [oldest = key] = this.#checkerKeys.add(key)
+    if (this.#checkerKeys.size > httpBounds.healthCheckers) this.#checkerKeys.delete(oldest)
+  }
+
+  /** Step 6. */
   wasCut(socket: Socket): void {
     if (isLoopback(clientAddress(socket))) return
-    const begun = this.#of(socket)
-    if (begun.cuts < httpBounds.cutPauses && ++begun.cuts === 1) this.#pause(begun)
+    const address = this.#addressOf(socket)
+    if (address.cuts < httpBounds.cutPauses && ++address.cuts === 1) this.#pause(address)
   }
 
-  #of(socket: Socket): Begun {
-    const address = addressKey(clientAddress(socket))
-    const begun = this.#byAddress.get(address) ?? { address, held: [], count: 0, resting: 0, cuts: 0 }
-    this.#byAddress.set(address, begun)
-    return begun
+  #addressOf(socket: Socket): Address {
+    const remote = clientAddress(socket)
+    const key = addressKey(remote)
+    const known = this.#byKey.get(key)
+    if (known) return known
+    // A proxy on this machine speaks for everybody.
+    const scale = isLoopback(remote) ? Number.POSITIVE_INFINITY : this.#scale
+    const address: Address = {
+      key,
+      waiting: new TwoEndedQueue(),
+      slots: Math.min(
+        httpBounds.handshakesPerSharedAddress,
+        Math.floor(httpBounds.handshakesPerAddress * scale),
+      ),
+      restMs: Math.floor(httpBounds.handshakeRestMs / scale),
+      used: 0,
+      resting: 0,
+      cuts: 0,
+      isLocal: remote === '127.0.0.1' || remote === '::1',
+      isQueued: false,
+    }
+    this.#byKey.set(key, address)
+    return address
   }
 
-  #pause(begun: Begun): void {
-    setTimeout(
-      () => (--begun.cuts > 0 ? this.#pause(begun) : this.#fill(begun)),
-      httpBounds.cutPauseMs,
-    ).unref()
-  }
-
-  #rest(begun: Begun): void {
-    setTimeout(() => {
-      begun.resting -= 1
-      if (begun.resting > 0) this.#rest(begun)
-      this.#goOn(begun)
-    }, httpBounds.handshakeRestMs)
-  }
-
-  /** One of the address's places is free. */
-  #goOn(begun: Begun): void {
-    begun.count -= 1
-    this.#fill(begun)
-  }
-
-  #fill(begun: Begun): void {
-    if (begun.cuts > 0) return
-    const free = Math.max(0, httpBounds.handshakesPerAddress - begun.count)
-    for (const next of begun.held.splice(0, free)) this.#admit(begun, next)
-    if (begun.count === 0) this.#byAddress.delete(begun.address)
-  }
-
-  #admit(begun: Begun, socket: Socket): void {
-    begun.count += 1
-    this.#bySocket.set(socket, begun)
-    socket.on('close', this.#closed)
-    this.#turns.push(begun.address, socket)
+  #schedule(): void {
     this.#next ??= setImmediate(() => this.#turn())
   }
 
   #turn(): void {
-    const [socket] = this.#turns.take({ items: 1, size: 1 })
-    this.#next = this.#turns.length > 0 ? setImmediate(() => this.#turn()) : null
-    if (socket === undefined) return
-    if (socket.destroyed) this.end(socket)
-    else this.#begin(socket)
+    this.#next = null
+    const yields = this.#hasAccepted && this.#yieldedTurns < httpBounds.acceptsPerHandshake
+    this.#hasAccepted = false
+    this.#yieldedTurns = yields ? this.#yieldedTurns + 1 : 0
+    if (!yields) this.#startNext()
+    for (const waiting of this.#arrived.splice(0)) this.#enqueue(waiting)
+    this.#timeouts.noteQueueLength(this.#queueLength)
+    if (this.#clients.length + this.#checkers.length > 0) this.#schedule()
   }
+
+  #enqueue(waiting: Waiting): void {
+    const { socket } = waiting
+    if (socket.destroyed) return
+    const address = this.#addressOf(socket)
+    const leave = () => {
+      this.#queueLength -= 1
+      address.waiting.delete(queued)
+    }
+    const queued: Waiting = {
+      socket,
+      start: () => {
+        socket.off('close', leave)
+        this.#queueLength -= 1
+        this.#timeouts.start(socket)
+        waiting.start()
+      },
+    }
+    socket.on('close', leave)
+    this.#queueLength += 1
+    address.waiting.push(queued)
+    this.#update(address)
+  }
+
+  #startNext(): void {
+    for (;;) {
+      const isCheckersTurn =
+        this.#checkers.length > 0 && (!this.#wasCheckersTurn || this.#clients.length === 0)
+      const address = (isCheckersTurn ? this.#checkers : this.#clients).take()
+      if (address === undefined) return
+      address.isQueued = false
+      const next = address.cuts > 0 ? undefined : address.waiting.take()
+      const isOpen = next !== undefined && !next.socket.destroyed
+      if (isOpen) this.#occupy(address, next.socket)
+      this.#update(address)
+      if (!isOpen) continue
+      this.#wasCheckersTurn = isCheckersTurn
+      next.start()
+      return
+    }
+  }
+
+  /** A slow handshake continues without its slot, because other clients may share its address. */
+  #occupy(address: Address, socket: Socket): void {
+    const release = () => {
+      clearTimeout(timer)
+      socket.off('close', release)
+      this.#releases.delete(socket)
+      if (address.waiting.length === 0 || address.restMs === 0) this.#free(address)
+      else if (++address.resting === 1) this.#rest(address)
+    }
+    const timer = setTimeout(release, httpBounds.handshakeSlotMs).unref()
+    socket.on('close', release)
+    this.#releases.set(socket, release)
+    address.used += 1
+  }
+
+  /** The rest limits the share of the main thread that 1 address can take from messages. */
+  #rest(address: Address): void {
+    setTimeout(() => {
+      if (--address.resting > 0) this.#rest(address)
+      this.#free(address)
+    }, address.restMs)
+  }
+
+  #free(address: Address): void {
+    address.used -= 1
+    this.#update(address)
+  }
+
+  #pause(address: Address): void {
+    setTimeout(
+      () => (--address.cuts > 0 ? this.#pause(address) : this.#update(address)),
+      httpBounds.cutPauseMs,
+    ).unref()
+  }
+
+  /** Queues an address that can start a handshake, and forgets an idle one. */
+  #update(address: Address): void {
+    if (address.isQueued || address.cuts > 0) return
+    if (address.waiting.length === 0) {
+      if (address.used === 0) this.#byKey.delete(address.key)
+    } else if (address.used < address.slots) {
+      const queue = address.isLocal || this.#checkerKeys.has(address.key) ? this.#checkers : this.#clients
+      queue.push(address)
+      address.isQueued = true
+      this.#schedule()
+    }
+  }
+}
+
+function destroy(this: Socket): void {
+  this.destroy()
 }

@@ -18,7 +18,7 @@ import type { HttpDependencies, TlsMaterial } from '../dependencies.ts'
 import { CertificateError } from '../errors.ts'
 import { Admission } from '../limits/admission.ts'
 import { JoinedRequest } from '../limits/body-pieces.ts'
-import { httpBounds } from '../limits/bounds.ts'
+import { addressScale, httpBounds } from '../limits/bounds.ts'
 import { Connections } from '../limits/connections.ts'
 import { Handshakes } from '../limits/handshakes.ts'
 import { OpenConnections } from '../limits/open-connections.ts'
@@ -90,7 +90,12 @@ export class HttpServer implements AsyncDisposable {
     const countsAddresses = maxConnectionsPerAddress > 0
     this.#hookRefusals = new HookRefusals(dependencies)
     this.#hookRetries = new HookRetries(dependencies.clock)
-    this.#admission = new Admission({ budgets, clock, countsAddresses })
+    this.#admission = new Admission({
+      budgets,
+      clock,
+      countsAddresses,
+      addressScale: addressScale(maxConnectionsPerAddress),
+    })
     this.#connections = new Connections(
       maxConnections,
       maxConnectionsPerAddress,
@@ -195,7 +200,8 @@ export class HttpServer implements AsyncDisposable {
         ...secureContextOptions(this.#tls),
         SNICallback: (name, answerWith) => answerWith(null, this.#byName(name)),
         ALPNProtocols: ['http/1.1'],
-        handshakeTimeout: config.headersTimeoutMs,
+        // `Handshakes` applies `headersTimeoutMs`, which a storm extends up to this.
+        handshakeTimeout: config.requestTimeoutMs,
         headersTimeout: config.headersTimeoutMs,
         requestTimeout: Math.max(config.requestTimeoutMs, config.headersTimeoutMs),
         keepAliveTimeout: httpBounds.keepAliveMs,
@@ -210,7 +216,7 @@ export class HttpServer implements AsyncDisposable {
     }
     server.maxHeadersCount = httpBounds.headersCount
     server.maxConnections = config.maxConnections
-    const handshakes = Handshakes.lead(server, (socket, goOn) => {
+    const handshakes = Handshakes.lead(server, config, (socket, goOn) => {
       if (this.#connections.take(socket)) this.#open.add(socket, goOn)
     })
     if (config.maxConnectionsPerAddress > 0) server.on('cut', (socket: Socket) => handshakes.wasCut(socket))
@@ -223,6 +229,7 @@ export class HttpServer implements AsyncDisposable {
     const take = (request: IncomingMessage, response: ServerResponse) =>
       inOrder(response, () => {
         this.#open.use(request.socket, response)
+        if (request.url?.startsWith('/readyz')) handshakes.checkedHealth(request.socket)
         this.#proxies.heard(request)
         void this.#handle(request, response)
       })

@@ -20,13 +20,17 @@ export function readStart(
     if (!isEnough(said)) return
     clearTimeout(late)
     socket.removeListener('readable', look)
+    socket.removeListener('close', cancel)
     goOn(said)
   }
   const late = setTimeout(() => socket.destroy(), timeoutMs)
+  const cancel = () => clearTimeout(late)
   // A close follows. This stays: the system goes on reading, also while the socket waits for its next listener.
   socket.on('error', ignore)
   socket.on('readable', look)
-  socket.once('close', () => clearTimeout(late))
+  socket.once('close', cancel)
+  // An earlier reader may have put bytes back.
+  if (socket.readableLength > 0) look()
 }
 
 function ignore(): void {}
