@@ -59,7 +59,8 @@ const socket = createWSClient({
   // A lost socket means a cut line or an ended session; asking who is signed in tells which. Every attempt to connect ends here,
   // and must not begin the question again, or it is never known to have gone unanswered.
   onClose: () => void queryClient.invalidateQueries(trpc.auth.me.pathFilter(), { cancelRefetch: false }),
-  retryDelayMs: (attempt) => Math.min(reconnectMaxMs, reconnectMinMs * 2 ** attempt),
+  retryDelayMs: (attempt) =>
+    Math.min(reconnectMaxMs, reconnectMinMs * 2 ** attempt) * (0.5 + Math.random() / 2),
 })
 
 async function fetchFromNode(input: string, init: RequestInit): Promise<Response> {

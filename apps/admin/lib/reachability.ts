@@ -15,6 +15,9 @@ interface Reachability {
 const probeIntervalMs = 2000
 const probeTimeoutMs = 4000
 
+/** With jitter, so that the browsers of a restarted node do not all return at once. */
+const probeDelayMs = () => probeIntervalMs * (0.5 + Math.random() / 2)
+
 let state: Reachability = { reachable: true, since: null, attempts: 0 }
 const listeners = new Set<() => void>()
 const recoveries = new Set<() => void>()
@@ -39,13 +42,13 @@ async function probe(): Promise<void> {
     // No answer is what the banner says; the next look follows below.
   }
   change({ ...state, attempts: state.attempts + 1 })
-  timer = setTimeout(probe, probeIntervalMs)
+  timer = setTimeout(probe, probeDelayMs())
 }
 
 export function markUnreachable(): void {
   if (!state.reachable) return
   change({ reachable: false, since: Date.now(), attempts: 0 })
-  timer = setTimeout(probe, probeIntervalMs)
+  timer = setTimeout(probe, probeDelayMs())
 }
 
 export function markReachable(): void {

@@ -77,13 +77,15 @@ export class Attempt {
       return
     }
     this.#socket = socket
-    this.#timer = setTimeout(
-      () =>
-        this.#fail(new UnreachableError(`${url} did not respond within ${Math.round(timeoutMs / 1000)} s.`)),
-      timeoutMs,
-    )
+    const expire = () =>
+      this.#fail(new UnreachableError(`${url} did not respond within ${Math.round(timeoutMs / 1000)} s.`))
+    this.#timer = setTimeout(expire, timeoutMs)
     socket.onopen = () => {
-      if (this.#expects === 'open') this.#expects = 'hello'
+      if (this.#expects !== 'open') return
+      this.#expects = 'hello'
+      // The node's handshake queue may have used up the time. Giving up now would waste the handshake.
+      clearTimeout(this.#timer)
+      this.#timer = setTimeout(expire, timeoutMs)
     }
     socket.onmessage = (event) => this.#receive(event.data)
     socket.onerror = (event: unknown) => {

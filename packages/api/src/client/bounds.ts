@@ -41,7 +41,7 @@ export const clientBounds = {
 export interface Timing {
   /** Start of one attempt to the start of the next one, at another node, while the first is not done. */
   staggerMs: number
-  /** Dialling to `ready`, at first; doubled by each failure of the node, up to `connectMaxMs`. */
+  /** Timeout for opening the socket, and again from then to `ready`; doubled by each failure of the node, up to `connectMaxMs`. */
   connectMs: number
   connectMaxMs: number
   /** Silence after which the node is asked whether it is there, while an answer is owed and while none is. */

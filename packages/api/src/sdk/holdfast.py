@@ -10,7 +10,7 @@
 
 Every node has this file at /sdk/holdfast.py. The token is made by `holdfast token create`, and `ca` is the node's /ca.pem.
 """
-import base64, hashlib, json, logging, mimetypes, os, pathlib, re, secrets, socket, ssl, struct, time
+import base64, hashlib, json, logging, mimetypes, os, pathlib, random, re, secrets, socket, ssl, struct, time
 import urllib.error, urllib.parse, urllib.request
 
 __all__ = ["Client", "Message", "Refused"]
@@ -23,7 +23,7 @@ PART_BYTES = 4 * 1024 * 1024  # of a file in one request
 SMALLEST_PART_BYTES = 32 * 1024  # after a proxy has rejected larger ones
 SILENCE_SECONDS = 5  # until a node is asked whether it is there
 DEADLINE_UNITS = {"s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}  # ms
-PAUSES = [0.25, 0.5, 1, 2]  # between rounds in which no node could help
+PAUSES = [0.25, 0.5, 1, 2]  # between rounds in which no node could help; each varies by 50 %
 
 
 class Refused(Exception):
@@ -261,7 +261,7 @@ class Client:
         if str(error) != self._told:
             self._told = str(error)
             log.warning("No node is available: %s", error)
-        time.sleep(PAUSES[min(rounds, len(PAUSES) - 1)])
+        time.sleep(PAUSES[min(rounds, len(PAUSES) - 1)] * random.uniform(0.5, 1.5))
         return rounds + 1
 
     def _call(self, node, procedure, value, method="POST"):
