@@ -2,6 +2,7 @@
 // while messages flow; Holdfast beside a bare TLS WebSocket server (bench/floor) in the same run.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
+import { slowestHealthCheckMs } from './driver/health-checks.ts'
 import { combine, IdleDriver } from './driver/idle-driver.ts'
 import type { IdlePlan, IdleResult } from './driver/idle-plan.ts'
 import type { LoadPlan, LoadResult } from './driver/plan.ts'
@@ -37,17 +38,25 @@ interface IdleRun {
   storm: IdleResult
   calmLoad: LoadResult
   stormLoad: LoadResult
+  stormCpuSeconds: number
+  /** Null: the server has no health check. */
+  healthCheckMs: number | null
 }
 
 const options = parseArgs({
   options: {
     connections: { type: 'string', default: '10000' },
     drivers: { type: 'string', default: '2' },
+    addresses: { type: 'string', default: '2' },
+    retry: { type: 'boolean', default: false },
     systems: { type: 'string', default: 'holdfast,floor' },
   },
 }).values
 const connections = Number(options.connections)
 const drivers = Number(options.drivers)
+/** Source addresses per driver. */
+const addresses = Number(options.addresses)
+const stormRatioGoal = 1.3
 const systems = [holdfast, floor].filter(({ name }) => options.systems.split(',').includes(name))
 
 async function settledRss(server: RunningSystem): Promise<number> {
@@ -63,7 +72,11 @@ function plansFor(server: RunningSystem): IdlePlan[] {
     members: lobby.members.filter((_, index) => index % drivers === driver),
     roomAddress: lobby.address,
     connections: Math.min(each, connections - driver * each),
-    sourceAddresses: [2, 3].map((host) => `127.0.${driver}.${host}`),
+    sourceAddresses: Array.from(
+      { length: addresses },
+      (_, n) => `127.${driver}.${Math.floor(n / 250)}.${2 + (n % 250)}`,
+    ),
+    retries: options.retry,
     concurrency,
   }))
 }
@@ -73,7 +86,7 @@ function loadPlan(server: RunningSystem, measureMs: number): LoadPlan {
 }
 
 /** All connections break and come back at once; the room talks until the last one is back. */
-async function storm(server: RunningSystem, idlers: IdleDriver[]) {
+async function storm(server: RunningSystem, idlers: IdleDriver[], hasHealthCheck: boolean) {
   const isTalking = Promise.withResolvers<void>()
   const results = isTalking.promise.then(() => Promise.all(idlers.map((idler) => idler.storm())))
   const stormLoad = runDriver(loadPlan(server, stormLimitMs), {
@@ -81,7 +94,11 @@ async function storm(server: RunningSystem, idlers: IdleDriver[]) {
     until: results,
   })
   await Promise.race([isTalking.promise, stormLoad])
-  return { storm: combine(await results), stormLoad: await stormLoad }
+  const cpuBefore = readProcessTree(server.pid).cpuSeconds
+  const healthCheckMs = hasHealthCheck ? await slowestHealthCheckMs(server.endpoint.port, results) : null
+  const storm = combine(await results)
+  const stormCpuSeconds = readProcessTree(server.pid).cpuSeconds - cpuBefore
+  return { storm, stormCpuSeconds, healthCheckMs, stormLoad: await stormLoad }
 }
 
 async function measure(workspace: Workspace, system: System): Promise<IdleRun> {
@@ -94,7 +111,7 @@ async function measure(workspace: Workspace, system: System): Promise<IdleRun> {
   const plans = plansFor(server)
   const opened = combine(await Promise.all(idlers.map((idler, index) => idler.open(plans[index]!))))
   const rssIdleBytes = await settledRss(server)
-  const stormy = await storm(server, idlers)
+  const stormy = await storm(server, idlers, system === holdfast)
   const rssAfterStormBytes = await settledRss(server)
   check(system, [opened, stormy.storm], idlers)
   return {
@@ -138,6 +155,9 @@ printTable(`${integer(connections)} idle connections`, runs, [
   { title: 'after storm', value: (run) => megabytes(run.rssAfterStormBytes) },
   { title: 'open s', value: (run) => seconds(run.opened.elapsedMs) },
   { title: 'storm s', value: (run) => seconds(run.storm.elapsedMs) },
+  { title: 'retries', value: (run) => integer(run.storm.retries) },
+  { title: 'CPU ms each', value: (run) => ((run.stormCpuSeconds * 1_000) / connections).toFixed(2) },
+  { title: 'slowest /readyz ms', value: (run) => run.healthCheckMs?.toFixed(0) ?? '' },
   { title: 'ack p50 ms calm', value: (run) => run.calmLoad.p50Ms.toFixed(1) },
   { title: 'p50 storm', value: (run) => run.stormLoad.p50Ms.toFixed(1) },
   { title: 'p99 storm', value: (run) => run.stormLoad.p99Ms.toFixed(1) },
@@ -147,5 +167,22 @@ const isWithinGoal = runs[0]!.bytesPerConnection <= bytesPerConnectionGoal
 console.log(
   `\n${runs[0]!.system}: goal of ${bytesPerConnectionGoal / 1_000} KB ${isWithinGoal ? 'met' : 'missed'}`,
 )
-console.log('No connection was refused, lost or failed, neither at first nor in the storm.')
-writeReport('idle', { machine, connections, drivers, bytesPerConnectionGoal, runs })
+if (runs.length > 1) {
+  const ratio = runs[0]!.storm.elapsedMs / bare.storm.elapsedMs
+  const verdict = ratio <= stormRatioGoal ? 'met' : 'missed'
+  console.log(
+    `storm: ${ratio.toFixed(2)} times the time of ${bare.system}, goal of ${stormRatioGoal} ${verdict}`,
+  )
+}
+console.log(
+  `All clients connected${options.retry ? '' : ' at the first attempt'}, and no connection was lost.`,
+)
+writeReport('idle', {
+  machine,
+  connections,
+  drivers,
+  addresses,
+  retry: options.retry,
+  bytesPerConnectionGoal,
+  runs,
+})

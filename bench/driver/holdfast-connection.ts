@@ -16,6 +16,8 @@ interface Frame {
 export interface HoldfastRequest extends ConnectRequest {
   /** The address of this host to connect from. */
   localAddress?: string
+  /** Abandons an attempt that is not ready in time. As in the SDK, the time starts again when the socket opens. */
+  timeoutMs?: number | undefined
 }
 
 /**
@@ -30,13 +32,17 @@ export function connectHoldfast(request: HoldfastRequest): Promise<Connection> {
     localAddress,
   })
   return new Promise((resolve, reject) => {
+    const timer = request.timeoutMs ? setTimeout(() => socket.terminate(), request.timeoutMs) : undefined
+    socket.once('open', () => timer?.refresh())
     const fail = (reason: string) => {
+      clearTimeout(timer)
       reject(new Error(reason))
       events.failed(reason)
     }
     const handshake = (frame: Frame) => {
       if (frame.t === 'hello') socket.send(JSON.stringify({ t: 'auth', token: member.secret }))
       if (frame.t !== 'ready') return
+      clearTimeout(timer)
       const channel = frame.channels?.find((candidate) => candidate.name === roomAddress)
       if (channel) resolve(asConnection(socket, channel.id))
       else fail(`${member.name} is not a member of ${roomAddress}`)

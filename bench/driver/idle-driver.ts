@@ -58,6 +58,7 @@ export function combine(results: IdleResult[]): IdleResult {
       errors[reason] = (errors[reason] ?? 0) + count
   return {
     opened: results.reduce((sum, result) => sum + result.opened, 0),
+    retries: results.reduce((sum, result) => sum + result.retries, 0),
     errors,
     elapsedMs: Math.max(...results.map((result) => result.elapsedMs)),
     p50Ms: Math.max(...results.map((result) => result.p50Ms)),

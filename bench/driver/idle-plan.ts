@@ -16,10 +16,14 @@ export interface IdlePlan {
   sourceAddresses: string[]
   /** Connections that are being opened at a time on `open`; a storm knows no such limit. */
   concurrency: number
+  /** Whether connections time out and retry with the SDK's defaults. */
+  retries?: boolean
 }
 
 export interface IdleResult {
   opened: number
+  /** Attempts after the first, of all connections. */
+  retries: number
   /** Distinct reasons and how often each came. */
   errors: Record<string, number>
   elapsedMs: number

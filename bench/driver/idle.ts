@@ -1,8 +1,13 @@
 // An idle driver process: it holds many authenticated connections that do nothing, and brings them all back at once.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Backoff } from '@holdfast/api/client/backoff'
+import { defaultTiming } from '@holdfast/api/client/bounds'
 import type { Connection } from './connection.ts'
 import { connectHoldfast } from './holdfast-connection.ts'
 import type { IdleCommand, IdleMessage, IdlePlan, IdleResult } from './idle-plan.ts'
 import { percentile } from './meter.ts'
+
+const maxAttempts = 20
 
 let plan: IdlePlan | undefined
 let connections: Connection[] = []
@@ -13,12 +18,24 @@ async function openAll(current: IdlePlan, concurrency: number): Promise<IdleResu
   const timesMs: number[] = []
   const startedAt = performance.now()
   let next = 0
+  let retries = 0
+  const openRetrying = async (index: number) => {
+    for (const backoff = new Backoff(); ; retries++) {
+      const { connectMs, connectMaxMs } = defaultTiming
+      try {
+        return await openOne(current, index, Math.min(connectMaxMs, connectMs * 2 ** backoff.failures))
+      } catch (error) {
+        if (backoff.failures + 1 >= maxAttempts) throw error
+        await sleep(backoff.next())
+      }
+    }
+  }
   const opener = async () => {
     while (next < current.connections) {
       const index = next++
       const connectingAt = performance.now()
       try {
-        connections.push(await openOne(current, index))
+        connections.push(await (current.retries ? openRetrying(index) : openOne(current, index)))
         timesMs.push(performance.now() - connectingAt)
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error)
@@ -30,6 +47,7 @@ async function openAll(current: IdlePlan, concurrency: number): Promise<IdleResu
   const sorted = Float64Array.from(timesMs).sort()
   return {
     opened: timesMs.length,
+    retries,
     errors,
     elapsedMs: performance.now() - startedAt,
     p50Ms: percentile(sorted, 50),
@@ -37,9 +55,11 @@ async function openAll(current: IdlePlan, concurrency: number): Promise<IdleResu
   }
 }
 
-function openOne(current: IdlePlan, index: number): Promise<Connection> {
+async function openOne(current: IdlePlan, index: number, timeoutMs?: number): Promise<Connection> {
   const { members, sourceAddresses, endpoint, roomAddress } = current
-  return connectHoldfast({
+  let isOpen = false
+  const connection = await connectHoldfast({
+    timeoutMs,
     endpoint,
     member: members[index % members.length]!,
     roomAddress,
@@ -47,9 +67,13 @@ function openOne(current: IdlePlan, index: number): Promise<Connection> {
     events: {
       acknowledged: () => {},
       delivered: () => {},
-      failed: (reason) => tell({ event: 'lost', reason }),
+      failed: (reason) => {
+        if (isOpen) tell({ event: 'lost', reason })
+      },
     },
   })
+  isOpen = true
+  return connection
 }
 
 function tell(message: IdleMessage): void {
