@@ -7,6 +7,10 @@ import type { Pace } from './pace.ts'
 
 /** How long a list of everybody's presence is good for the next who asks, unless it changes. */
 const presenceMs = 1000
+/** Presence data that a node sends to all clients together, with a burst of `burstMs` at that rate. */
+export const presenceBytesPerSecond = 32 * 1024 * 1024
+const burstMs = 500
+const retryMs = 100
 
 type People = Extract<ServerFrame, { t: 'presence' }>['people']
 
@@ -21,30 +25,95 @@ interface Options {
   clock: Clock
 }
 
-/** Sends presence to the clients that watch it. */
+/**
+ * Sends presence to the clients that watch it. After a reconnection storm, each of them needs everybody's presence: gigabytes in
+ * a large facility. Clients over the node's rate therefore wait in order, and then get the changes that they missed in 1 frame.
+ */
 export class PresenceFeed {
   private readonly options: Options
   private everybody: { at: number; frame: Buffer } | null = null
+  /** Counts the calls of `changed`. */
+  private version = 0
+  /** Each person's latest change. */
+  private readonly changes = new Map<string, { version: number; state: People[number] }>()
+  /** The version that a client has. A client without one needs everybody's presence. */
+  private readonly versions = new WeakMap<Connection, number>()
+  /** The most recent frame of changes; neighbours in the queue mostly need the same one. */
+  private delta: { since: number; frame: Buffer } | null = null
+  private readonly waiting = new Set<Connection>()
+  /** The time at which the rate has paid for all bytes sent. */
+  private paidAt = Number.NEGATIVE_INFINITY
+  private timer: NodeJS.Timeout | null = null
 
   constructor(options: Options) {
     this.options = options
   }
 
-  /** Everybody's presence; the same bytes serve all who ask within a second. */
+  /** Sends everybody's presence. */
   send(connection: Connection): void {
     connection.wantsPresence = false
-    const { clock, presence, pace } = this.options
-    const now = clock.monotonic()
-    if (this.everybody === null || now - this.everybody.at > presenceMs)
-      this.everybody = { at: now, frame: presenceFrame(presence.list()) }
-    pace.answered(connection, this.everybody.frame.length)
-    connection.sendFrame(this.everybody.frame)
+    this.versions.delete(connection)
+    this.offer(connection)
   }
 
   changed(people: People, connections: Iterable<Connection>): void {
     this.everybody = null
-    const frame = presenceFrame(people)
+    this.delta = null
+    this.version += 1
+    for (const state of people) this.changes.set(state.person, { version: this.version, state })
     const watching = [...connections].filter(({ watchesPresence }) => watchesPresence)
-    this.options.slices.each('presence', watching, (connection) => connection.sendFrame(frame))
+    this.options.slices.each('presence', watching, (connection) => this.offer(connection))
+  }
+
+  private offer(connection: Connection): void {
+    if (this.waiting.size === 0 && this.isWithinRate()) this.deliver(connection)
+    else {
+      this.waiting.add(connection)
+      this.retryLater()
+    }
+  }
+
+  private retryLater(): void {
+    this.timer ??= setTimeout(() => {
+      const retry = (connection: Connection) => {
+        if (this.isWithinRate() && this.waiting.delete(connection)) this.deliver(connection)
+      }
+      const done = () => {
+        this.timer = null
+        if (this.waiting.size > 0) this.retryLater()
+      }
+      this.options.slices.each('presence', [...this.waiting], retry, { done })
+    }, retryMs).unref()
+  }
+
+  private isWithinRate(): boolean {
+    return this.paidAt - this.options.clock.monotonic() < burstMs
+  }
+
+  private deliver(connection: Connection): void {
+    const since = this.versions.get(connection)
+    if (connection.closed || !connection.watchesPresence || since === this.version) return
+    const frame = since === undefined ? this.everybodyFrame() : this.deltaFrame(since)
+    if (since === undefined) this.options.pace.answered(connection, frame.length)
+    this.versions.set(connection, this.version)
+    const now = this.options.clock.monotonic()
+    this.paidAt = Math.max(this.paidAt, now) + (1000 * frame.length) / presenceBytesPerSecond
+    connection.sendFrame(frame)
+  }
+
+  /** The same bytes serve all who ask within a second. */
+  private everybodyFrame(): Buffer {
+    const now = this.options.clock.monotonic()
+    if (this.everybody === null || now - this.everybody.at > presenceMs)
+      this.everybody = { at: now, frame: presenceFrame(this.options.presence.list()) }
+    return this.everybody.frame
+  }
+
+  private deltaFrame(since: number): Buffer {
+    if (this.delta?.since !== since) {
+      const missed = [...this.changes.values()].filter(({ version }) => version > since)
+      this.delta = { since, frame: presenceFrame(missed.map(({ state }) => state)) }
+    }
+    return this.delta.frame
   }
 }

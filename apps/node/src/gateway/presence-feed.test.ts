@@ -1,0 +1,49 @@
+import type { PresenceState } from '@holdfast/api/contract/frames'
+import { afterEach, expect, test, vi } from 'vitest'
+import { systemClock } from '../platform/clock.ts'
+import { TimeSlices } from '../platform/time-slices.ts'
+import type { Connection } from './connection.ts'
+import { PresenceFeed, presenceBytesPerSecond } from './presence-feed.ts'
+
+afterEach(() => void vi.useRealTimers())
+
+const stateOf = (person: string, state: PresenceState['state']): PresenceState => ({
+  person,
+  state,
+  lastSeenAt: null,
+  devices: [],
+})
+
+function watcher() {
+  const frames: Buffer[] = []
+  const sendFrame = (frame: Buffer) => frames.push(frame)
+  return { frames, connection: { watchesPresence: true, sendFrame } as unknown as Connection }
+}
+
+test('clients over the rate wait in order, and then get the changes that they missed in 1 frame', async () => {
+  vi.useFakeTimers()
+  const clock = { ...systemClock, monotonic: () => Date.now() }
+  // The rate pays for 8 of these lists per second, and the burst for 4.
+  const list = () => [stateOf('x'.repeat(presenceBytesPerSecond / 8), 'offline')]
+  const slices = new TimeSlices(clock)
+  const feed = new PresenceFeed({ presence: { list }, pace: { answered() {} }, slices, clock })
+  const watchers = Array.from({ length: 6 }, watcher)
+  const connections = watchers.map(({ connection }) => connection)
+  const counts = () => watchers.map(({ frames }) => frames.length)
+  for (const connection of connections) feed.send(connection)
+  feed.changed([stateOf('ada', 'online'), stateOf('bo', 'online')], connections)
+  feed.changed([stateOf('ada', 'away')], connections)
+  expect(counts()).toEqual([1, 1, 1, 1, 0, 0])
+
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(counts()).toEqual([2, 2, 2, 2, 1, 1])
+  const delta = String(watchers[0]?.frames[1])
+  expect(JSON.parse(delta.slice(delta.indexOf('{"t"'))).people).toEqual([
+    stateOf('ada', 'away'),
+    stateOf('bo', 'online'),
+  ])
+
+  feed.changed([stateOf('bo', 'offline')], connections)
+  expect(counts()).toEqual([3, 3, 3, 3, 2, 2])
+  expect(String(watchers[5]?.frames[1])).not.toContain('ada')
+})
