@@ -1,5 +1,5 @@
 // An idle driver process: it holds many authenticated connections that do nothing, and brings them all back at once.
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as nextIteration, setTimeout as sleep } from 'node:timers/promises'
 import { Backoff } from '@holdfast/api/client/backoff'
 import { defaultTiming } from '@holdfast/api/client/bounds'
 import type { Connection } from './connection.ts'
@@ -8,9 +8,19 @@ import type { IdleCommand, IdleMessage, IdlePlan, IdleResult } from './idle-plan
 import { percentile } from './meter.ts'
 
 const maxAttempts = 20
+const attemptsPerIteration = 8
 
 let plan: IdlePlan | undefined
 let connections: Connection[] = []
+
+let attempts = 0
+let gate: Promise<void> = Promise.resolve()
+
+/** Thousands of attempts in 1 event loop iteration would block this process for longer than their own timeouts. */
+function nextAttempt(): Promise<void> {
+  if (++attempts % attemptsPerIteration === 0) gate = gate.then(() => nextIteration())
+  return gate
+}
 
 /** Opens all connections, `concurrency` at a time. */
 async function openAll(current: IdlePlan, concurrency: number): Promise<IdleResult> {
@@ -21,6 +31,7 @@ async function openAll(current: IdlePlan, concurrency: number): Promise<IdleResu
   let retries = 0
   const openRetrying = async (index: number) => {
     for (const backoff = new Backoff(); ; retries++) {
+      await nextAttempt()
       const { connectMs, connectMaxMs } = defaultTiming
       try {
         return await openOne(current, index, Math.min(connectMaxMs, connectMs * 2 ** backoff.failures))
