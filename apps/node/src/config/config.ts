@@ -199,7 +199,9 @@ export const configSchema = z
       ),
     headersTimeoutMs: timeoutSchema
       .default(10_000)
-      .describe('Timeout in ms for the TLS handshake, and separately for the headers of a request.'),
+      .describe(
+        'Timeout in ms for the TLS handshake, and separately for the headers of a request. Time in the handshake queue does not count.',
+      ),
     requestTimeoutMs: timeoutSchema
       .default(60_000)
       .describe('Timeout in ms for a complete request, including its body.'),
