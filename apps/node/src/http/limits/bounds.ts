@@ -47,8 +47,8 @@ export const httpBounds = {
   handshakeSlotMs: 1_000,
   /** While connections keep arriving, so many are accepted between 2 handshakes. */
   acceptsPerHandshake: 64,
-  /** With so many queued handshakes, handshake timeouts are extended. It exceeds the `openConnections` of 1 address. */
-  stormQueueLength: 256,
+  /** With so many unfinished handshakes, handshake timeouts are extended. It exceeds the `openConnections` of 1 address. */
+  stormHandshakes: 256,
   /** Addresses whose handshakes have priority because they requested `/readyz`; the most recent ones are kept. */
   healthCheckers: 256,
   /** For each connection that is cut no handshake of its address begins for so long; so many such pauses add up. */

@@ -8,20 +8,20 @@ export interface HandshakeTimeoutsConfig {
 
 /**
  * The timeouts for the ClientHello and for the rest of the handshake. A storm also congests proxies and the network, and a client
- * that is closed for that only adds another handshake. A timeout therefore starts again if the queue was long meanwhile.
+ * that is closed for that only adds another handshake. A timeout therefore starts again if many handshakes were unfinished meanwhile.
  */
 export class HandshakeTimeouts {
   readonly #config: HandshakeTimeoutsConfig
   readonly #cancels = new Map<Socket, () => void>()
-  /** Changes whenever the queue is seen to be long. */
+  /** Changes whenever a storm is seen. */
   #stormCount = 0
 
   constructor(config: HandshakeTimeoutsConfig) {
     this.#config = config
   }
 
-  noteQueueLength(length: number): void {
-    if (length >= httpBounds.stormQueueLength) this.#stormCount += 1
+  noteUnfinished(handshakes: number): void {
+    if (handshakes >= httpBounds.stormHandshakes) this.#stormCount += 1
   }
 
   start(socket: Socket): void {

@@ -123,7 +123,7 @@ test('a queued connection has no timeout, and a handshake has its full timeout',
 
 test('silent connections use no slot, and their number does not extend their timeout', async () => {
   const { begun, accept, add } = start()
-  const silent = Array.from({ length: 2 * httpBounds.stormQueueLength }, () => accept('10.0.0.1'))
+  const silent = Array.from({ length: 2 * httpBounds.stormHandshakes }, () => accept('10.0.0.1'))
   const honest = add('10.0.0.1')
   await iterations(2)
   vi.advanceTimersByTime(timeouts.headersTimeoutMs)
@@ -133,7 +133,7 @@ test('silent connections use no slot, and their number does not extend their tim
 test('a long queue extends the timeout up to requestTimeoutMs', async () => {
   const { accept, storm } = start()
   const silent = accept('10.0.0.1')
-  storm(2 * httpBounds.stormQueueLength)
+  storm(2 * httpBounds.stormHandshakes)
   const closed: boolean[] = []
   for (let i = 0; i < 6; i++) {
     await iteration()
@@ -141,6 +141,21 @@ test('a long queue extends the timeout up to requestTimeoutMs', async () => {
     closed.push(silent.destroyed)
   }
   expect(closed).toEqual([false, false, false, false, false, true])
+})
+
+test.each([
+  ['running', false],
+  ['complete', true],
+])('a timeout during many %s handshakes closes the connection: %s', async (_, isComplete) => {
+  const { accept, add, end, storm } = start()
+  const others = storm(httpBounds.stormHandshakes)
+  await iterations(others.length + 1)
+  if (isComplete) others.forEach(end)
+  const silent = accept('10.0.0.1')
+  add('10.0.0.2')
+  await iteration()
+  vi.advanceTimersByTime(timeouts.headersTimeoutMs)
+  expect(silent.destroyed).toBe(isComplete)
 })
 
 test('whatever ends when, every connection that stays has its turn', async () => {

@@ -54,7 +54,8 @@ export class Handshakes {
   /** In the order of their last health check. */
   readonly #checkerKeys = new Set<string>()
   readonly #releases = new Map<Socket, () => void>()
-  #queueLength = 0
+  /** Queued and running handshakes, each with its listener for `close`. */
+  readonly #unfinished = new Map<Socket, () => void>()
   #wasCheckersTurn = false
   #hasAccepted = false
   #yieldedTurns = 0
@@ -124,6 +125,7 @@ export class Handshakes {
   /** The handshake is complete. */
   end(socket: Socket): void {
     this.#timeouts.cancel(socket)
+    this.#unfinished.get(socket)?.()
     this.#releases.get(socket)?.()
   }
 
@@ -178,29 +180,29 @@ export class Handshakes {
     this.#yieldedTurns = yields ? this.#yieldedTurns + 1 : 0
     if (!yields) this.#startNext()
     for (const waiting of this.#arrived.splice(0)) this.#enqueue(waiting)
-    this.#timeouts.noteQueueLength(this.#queueLength)
+    this.#timeouts.noteUnfinished(this.#unfinished.size)
     if (this.#clients.length + this.#checkers.length > 0) this.#schedule()
   }
 
   #enqueue(waiting: Waiting): void {
     const { socket } = waiting
     if (socket.destroyed) return
-    const address = this.#addressOf(socket)
-    const leave = () => {
-      this.#queueLength -= 1
-      address.waiting.delete(queued)
+    const finish = () => {
+      socket.off('close', finish)
+      this.#unfinished.delete(socket)
     }
+    this.#unfinished.set(socket.on('close', finish), finish)
+    const address = this.#addressOf(socket)
+    const leave = () => address.waiting.delete(queued)
     const queued: Waiting = {
       socket,
       start: () => {
         socket.off('close', leave)
-        this.#queueLength -= 1
         this.#timeouts.start(socket)
         waiting.start()
       },
     }
     socket.on('close', leave)
-    this.#queueLength += 1
     address.waiting.push(queued)
     this.#update(address)
   }
