@@ -80,7 +80,7 @@ const startHaproxy = async () => {
     .replace('bind :443', `bind 127.0.0.1:${port}`)
     .replaceAll('/run/haproxy/admin.sock', join(root, 'haproxy.sock'))
   for (const [name, gateway] of gateways)
-    text = text.replace(new RegExp(`server ${name} \\S+`), `server ${name} 127.0.0.1:${gateway.port}`)
+    text = text.replaceAll(new RegExp(`(server ${name}\\S*) \\S+`, 'g'), `$1 127.0.0.1:${gateway.port}`)
   writeFileSync(join(root, 'haproxy.cfg'), text)
   haproxy = spawn(haproxyProgram, ['-db', '-f', join(root, 'haproxy.cfg')], { stdio: 'ignore' })
   await eventually('HAProxy hands on to a gateway', async () => {

@@ -130,6 +130,8 @@ export interface HttpDependencies {
   /** The other processes of this node, which answer for services that this one lacks. */
   others?: WorkerProxy
   readiness(): Readiness
+  /** Why the disk takes no messages; null: it does. */
+  diskRefusal?(): string | null
   /** Why no client may come in; null: they may. */
   closed(): string | null
   /** Whether this is a removed edge node, which still answers commands on its own machine. */

@@ -9,6 +9,7 @@ import type { Part, Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import type { StateView } from '../data/state-view.ts'
 import type { Log } from '../log/log.ts'
+import type { DiskGuard } from '../platform/disk-guard.ts'
 import type { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
 import type { Processes } from '../services/cluster/processes/processes.ts'
@@ -34,7 +35,7 @@ import { HttpServer } from './server/http-server.ts'
 import { ScrapeAlert } from './server/scrape-alert.ts'
 
 export interface WebOptions {
-  core: StateView & { log: Log }
+  core: StateView & { log: Log; disk: Pick<DiskGuard, 'refusal'> }
   config: Config
   values: Pick<NodeValues, 'read' | 'note'>
   parts: Parts
@@ -187,6 +188,7 @@ export class Web implements Part {
         others: new ServiceRequests({ services: parts.elsewhere, processes }),
       }),
       readiness: () => readiness(parts),
+      diskRefusal: () => core.disk.refusal()?.message ?? null,
       closed,
       isRemoved: () => this.#o.standing.home?.state.refused != null,
       metrics: () =>

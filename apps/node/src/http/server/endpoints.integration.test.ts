@@ -4,6 +4,19 @@ import { expect, test } from 'vitest'
 import { Secret } from '../../config/secrets.ts'
 import { browser, startHttp, testCaller, testConfig, testToken } from '../http-fixture.ts'
 
+test.each([
+  [{ ready: true, reason: null }, null, 200, null],
+  [{ ready: true, reason: null, readOnly: 'No quorum.' }, null, 503, 'No quorum.'],
+  [{ ready: true, reason: null }, 'The disk is full.', 503, 'The disk is full.'],
+  [{ ready: false, reason: 'Starting.' }, null, 503, 'Starting.'],
+])('/readyz/writable with %j and the disk refusal %s answers %i', async (state, disk, status, reason) => {
+  await using server = await startHttp({ readiness: () => state, diskRefusal: () => disk })
+  const answer = await server.call('/readyz/writable')
+  expect(answer.status).toBe(status)
+  expect(JSON.parse(answer.body)).toEqual({ writable: status === 200, ready: state.ready, reason })
+  expect((await server.call('/readyz')).status).toBe(state.ready ? 200 : 503)
+})
+
 test('health, readiness, well-known and the CA certificate', async () => {
   let reason: string | null = 'The log has not caught up.'
   await using server = await startHttp({ readiness: () => ({ ready: reason === null, reason }) })

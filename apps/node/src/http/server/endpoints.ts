@@ -19,6 +19,14 @@ export function ready(dependencies: HttpDependencies, response: ServerResponse):
   answerJson(response, state, state.ready ? 200 : 503)
 }
 
+/** The health check for load balancers: the node is ready and can store a message now. */
+export function writable(dependencies: HttpDependencies, response: ServerResponse): void {
+  const state = dependencies.readiness()
+  const reason = state.reason ?? state.readOnly ?? dependencies.diskRefusal?.() ?? null
+  const isWritable = state.ready && reason === null
+  answerJson(response, { writable: isWritable, ready: state.ready, reason }, isWritable ? 200 : 503)
+}
+
 export function wellKnown(dependencies: HttpDependencies, response: ServerResponse): void {
   answerJson(response, dependencies.wellKnown())
 }

@@ -349,6 +349,8 @@ export class HttpServer implements AsyncDisposable {
         return (_, response) => endpoints.health(response)
       case '/readyz':
         return (_, response) => endpoints.ready(dependencies, response)
+      case '/readyz/writable':
+        return (_, response) => endpoints.writable(dependencies, response)
       case '/metrics':
         return (request, response) => endpoints.metrics(dependencies, request, response, this.#ownMetrics())
       case '/.well-known/holdfast':

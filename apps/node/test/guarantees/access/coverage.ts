@@ -115,7 +115,7 @@ export const serverFrames: Record<ServerFrame['t'], string | null> = {
   pong: null,
 }
 
-export const sweptRoutes = words('/healthz /readyz /metrics /.well-known/holdfast')
+export const sweptRoutes = words('/healthz /readyz /readyz/writable /metrics /.well-known/holdfast')
 
 /** By the first segment of the path. */
 export const routes: Coverage = {
