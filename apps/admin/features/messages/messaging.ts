@@ -143,6 +143,8 @@ export class Messaging {
           error === undefined
             ? null
             : { code: error instanceof HoldfastError ? error.code : '', message: messageOf(error) }
+        // After a reconnection to another node, no notice ends the previous node's outage.
+        if (state === 'live') noteReadOnly(null)
         if (isAuthenticated(state)) {
           const { person, channels } = client
           if (person !== null)

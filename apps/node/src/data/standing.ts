@@ -96,12 +96,24 @@ export const edgeStanding = (home: Home & Pick<EdgeLog, 'peers'>): Standing => (
 /** So long a gateway keeps its clients while it looks for a node. Then it lets them go: the balancer may have another one for them. */
 const gatewayGraceMs = 3000
 
-/** An edge node that keeps nothing. */
-export function gatewayStanding(home: Home & Pick<EdgeLog, 'peers'>, clock: Pick<Clock, 'now'>): Standing {
+/**
+ * An edge node that keeps nothing.
+ * @param coreReadOnly why the core node that it is connected to cannot write
+ */
+export function gatewayStanding(
+  home: Home & Pick<EdgeLog, 'peers'>,
+  clock: Pick<Clock, 'now'>,
+  coreReadOnly: () => string | null,
+): Standing {
   const why = (graceMs: number) => {
     const { isLive, since, refused } = home.state
     if (isLive || Math.abs(clock.now() - (since ?? 0)) < graceMs) return refused
     return refused ?? 'This gateway has no connection to the core; nothing is lost.'
   }
-  return { ...edgeStanding(home), isGateway: true, readOnly: () => why(0), unfit: () => why(gatewayGraceMs) }
+  return {
+    ...edgeStanding(home),
+    isGateway: true,
+    readOnly: () => why(0) ?? coreReadOnly(),
+    unfit: () => why(gatewayGraceMs),
+  }
 }

@@ -343,6 +343,11 @@ export class EdgeLog implements Log {
     void this.replay()
   }
 
+  /** Moves the link to another core node. */
+  failOver(url: string): void {
+    this.#line.failOver(url)
+  }
+
   async replay(): Promise<void> {
     // The job retries, and reports a lasting failure.
     await this.#drain().catch(() => {})

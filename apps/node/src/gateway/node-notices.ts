@@ -36,16 +36,26 @@ export function linePart({
   onRemoved: () => void
   standing: Pick<Standing, 'readOnly' | 'home'>
   gateway: Pick<Gateway, 'broadcast' | 'lineChanged' | 'drain'>
-}): Part & { changed(): void } {
+}): Part & { changed(): void; coreChecked(): void } {
   /** Why nothing can be stored here, as clients were told last; null: it can. */
   let told: string | null | undefined
+  const tell = () => {
+    const reason = standing.readOnly()
+    if (reason !== told) gateway.broadcast(quorumNotice(reason))
+    told = reason
+  }
   return {
     name: 'line',
-    status: () => unreadyFor(standing.readOnly()),
+    status: () => {
+      const { isLive, refused } = standing.home?.state ?? {}
+      // A gateway whose core node is read-only still serves.
+      return isLive && refused === null ? { readOnly: standing.readOnly() } : unreadyFor(standing.readOnly())
+    },
+    coreChecked: () => {
+      if ((standing.readOnly() === null) !== (told == null)) tell()
+    },
     changed: () => {
-      const reason = standing.readOnly()
-      if (reason !== told) gateway.broadcast(quorumNotice(reason))
-      told = reason
+      tell()
       gateway.lineChanged()
       const refused = standing.home?.state.refused
       if (refused == null) return

@@ -105,6 +105,7 @@ export function coreParts(
     messagesPart(shared, lost),
     new AlarmQueries(shared),
     alarmRuntimePart(shared),
+    shared.unstored,
     pagerFeed,
     lost,
     files,

@@ -10,6 +10,7 @@ import { linePart } from '../gateway/node-notices.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
 import { profilesPart } from '../gateway/profiles-part.ts'
 import { CoreRequests } from '../http/proxy/core-requests.ts'
+import { ReadyNodes } from '../http/server/ready-nodes.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
 import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
@@ -60,6 +61,9 @@ export async function edge(
   const isGateway = config.gatewayCodeFile !== null
   const authorities = (): string => trust.authorities()
   const idOf = (personNo: number): string => core.directory.peopleByNo.get(personNo)?.id ?? ''
+  const urls = (): string[] => [
+    ...new Set([...clientAddresses(core.directory).map(({ url }) => url), ...home.urls]),
+  ]
   const log: EdgeLog = new EdgeLog({
     clock,
     logger,
@@ -77,7 +81,7 @@ export async function edge(
     },
     admitLookup: (remote) => quota.admitLookup(remote),
     onFailure: host.batchFailed,
-    urls: () => [...new Set([...clientAddresses(core.directory).map(({ url }) => url), ...home.urls])],
+    urls,
     attachments: () => site?.queue ?? null,
     onLine: () => {
       site?.linkChanged()
@@ -85,7 +89,18 @@ export async function edge(
     },
   })
   const core = makeAuthority(host, log)
-  const standing = isGateway ? gatewayStanding(log, clock) : edgeStanding(log)
+  // Only a gateway polls the core nodes: an edge node's link may be slow or metered.
+  const coreNodes: ReadyNodes = new ReadyNodes({
+    urls,
+    authorities,
+    onAbandoned: (url) => {
+      if (url === log.state.url) log.failOver(coreNodes.orderFor(edgeId)[0] ?? url)
+    },
+    onChecked: () => line.coreChecked(),
+  })
+  const standing = isGateway
+    ? gatewayStanding(log, clock, () => coreNodes.readOnlyReason(log.state.url))
+    : edgeStanding(log)
   const shared = sharedServices(core, { config, flags, standing, httpsPort: () => web.port })
   const { parts, gateway } = shared
   const quota: LinkQuota = new LinkQuota({
@@ -130,6 +145,7 @@ export async function edge(
     messagesPart(shared, null),
     new AlarmQueries(shared),
     alarmRuntimePart(shared),
+    shared.unstored,
     pagerFeed,
     ...(alarms?.parts ?? []),
     fileListPart(core),
@@ -145,6 +161,7 @@ export async function edge(
     new Announced(shared),
     new EdgeWays({ clock, authorities, kind: 'edge', edgeId, line: log, members }),
     line,
+    isGateway && coreNodes,
     edgeAlertsPart(shared, () => log.state.isLive && !log.isTextUsedUp),
     edgeCallsPart(shared, log),
     shared.trial,

@@ -38,8 +38,14 @@ export async function relay(
     // The one that the line leads to has just proved to be there.
     urls: () => [...new Set([...(line.state.isLive ? [line.state.url] : []), ...urls()])],
     authorities,
+    onAbandoned: (url) => pass.abandon(url),
   })
-  const pass = new PassThrough({ config, listeningSockets, nodes: ready, prove: loadProver(folder.path) })
+  const pass: PassThrough = new PassThrough({
+    config,
+    listeningSockets,
+    nodes: ready,
+    prove: loadProver(folder.path),
+  })
   const ways = new EdgeWays({ line, clock, authorities, kind: 'relay', edgeId, members })
   const parts = new Parts(new JobRunner(host))
   parts.use([home, line, ways, ready, pass])

@@ -7,6 +7,7 @@ import { Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import { AlarmFrames } from '../gateway/alarm-frames.ts'
 import { gatewayPart } from '../gateway/gateway-part.ts'
+import { sendUnstoredFrames } from '../gateway/unstored-frames.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { readRelease } from '../machine/release.ts'
 import { JobRunner } from '../platform/jobs/job-runner.ts'
@@ -16,6 +17,7 @@ import { PagerRegistry } from '../services/alarms/pagers/pager-registry.ts'
 import { AlarmAges } from '../services/alarms/runtime/alarm-ages.ts'
 import { AlarmBoard } from '../services/alarms/runtime/alarm-board.ts'
 import { AlarmRinger } from '../services/alarms/runtime/alarm-ringer.ts'
+import { UnstoredAlarms } from '../services/alarms/runtime/unstored-alarms.ts'
 import { EdgeCalls } from '../services/cluster/nodes/edge-calls.ts'
 import { defaultSite, lastSiteReader } from '../services/devices/presence/last-sites.ts'
 import { Presence } from '../services/devices/presence/presence.ts'
@@ -95,6 +97,8 @@ export function sharedServices(
     budgets,
     slices,
   })
+  const unstored = new UnstoredAlarms({ ...core, standing })
+  sendUnstoredFrames(unstored, gateway.fanOut, directory)
   return {
     ...core,
     ...signIn,
@@ -123,6 +127,7 @@ export function sharedServices(
     gateway,
     alarmAges,
     liveAlarms,
+    unstored,
     alarmFrames: new AlarmFrames({ board: liveAlarms, fanOut: gateway.fanOut, directory, clock }),
     /** The `AlarmFeed` of this process. */
     alarmFeed: new AlarmRinger(machineClock),

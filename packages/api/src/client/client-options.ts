@@ -94,6 +94,8 @@ export interface ClientEvents {
   profile: Extract<ServerFrame, { t: 'profile' }>
   /** An alarm changed, or rings again. Frames are not replayed: load `alarms.list` after each connect. */
   alarm: Extract<ServerFrame, { t: 'alarm' }>
+  /** The equipment alarms that wait in a spool. The node sends the list again after each connect, unless it is empty. */
+  unstored: Extract<ServerFrame, { t: 'unstored' }>
   typing: Extract<ServerFrame, { t: 'typing' }>
   notice: Extract<ServerFrame, { t: 'notice' }>
   /** Something went wrong that ends neither the connection nor a call of the application. */

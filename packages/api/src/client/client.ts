@@ -329,6 +329,7 @@ export class Client {
       case 'preferences':
       case 'profile':
       case 'typing':
+      case 'unstored':
         this.#events.publish(frame.t, frame)
         return
       case 'error':

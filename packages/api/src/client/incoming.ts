@@ -22,6 +22,7 @@ const types: Record<ServerFrame['t'], true> = {
   error: true,
   pong: true,
   alarm: true,
+  unstored: true,
 }
 
 /**

@@ -108,3 +108,27 @@ export interface AlarmFrame {
   /** With `ring`: it is a reminder, which also rings on a client that the user has silenced. */
   reminder?: true
 }
+
+/** An equipment alarm that waits in a node's spool because that node cannot write. It cannot be acknowledged. */
+export interface UnstoredAlarm {
+  /** Unrelated to the ID that its message will have. */
+  id: string
+  channel: string
+  /** The ID of the device's program. */
+  from: string
+  /** The program's display name. */
+  sender: string
+  text: string
+  /** The time of receipt, in ms since 1970. */
+  at: number
+  /** It is urgent, and the device has not sent an all-clear since. */
+  rings: boolean
+}
+
+/** Replaces the previous list. A connection starts with an empty one. */
+export interface UnstoredFrame {
+  t: 'unstored'
+  alarms: UnstoredAlarm[]
+  /** The number of further alarms, which exceed the list's limit. */
+  omitted: number
+}

@@ -3,7 +3,7 @@
  * array of frames; every frame has a type `t`.
  */
 import * as z from 'zod'
-import type { AlarmFrame } from './alarm-state.ts'
+import type { AlarmFrame, UnstoredFrame } from './alarm-state.ts'
 import type { ChannelFacts } from './channels.ts'
 import type { ErrorCode } from './errors.ts'
 import type { FileView } from './files.ts'
@@ -273,6 +273,7 @@ export type ServerFrame =
   | { t: 'presence'; people: PresenceState[] }
   | ({ t: 'profile' } & Profile)
   | AlarmFrame
+  | UnstoredFrame
   | { t: 'typing'; channel: string; person: string }
   /** The person has joined or left a group; replaces `person.groups` of `ready`. */
   | { t: 'groups'; groups: string[] }

@@ -11,6 +11,7 @@ import { useDirectory } from '../../people/use-directory.ts'
 import { AlarmBanner, AlarmBar } from '../alarms/banner/alarm-banner.tsx'
 import { AlarmNotices, hasNotices } from '../alarms/banner/alarm-notices.tsx'
 import { UnsentAlarms, useUnsentAlarms } from '../alarms/banner/unsent-alarms.tsx'
+import { UnstoredAlarms } from '../alarms/banner/unstored-alarms.tsx'
 import { useAlarmRings } from '../alarms/banner/use-alarm-rings.ts'
 import { useBannerSize } from '../alarms/banner/use-banner-size.ts'
 import { useAlarms } from '../alarms/use-alarms.ts'
@@ -39,17 +40,23 @@ const recentMs = 12 * 3600_000
 export function UrgentAlert() {
   const newest = useUrgent(({ messages }) => messages.at(-1))
   const isSoundBlocked = useAlarm(useUrgent(({ sounding }) => sounding))
-  const alarmKey = useAlarms(({ waiting, helpNotice }) =>
-    [waiting.reduce((at, { askedAt }) => Math.max(at, askedAt), 0) || '', helpNotice?.key].join(''),
+  const alarmKey = useAlarms(({ waiting, helpNotice, unstored }) =>
+    [
+      waiting.reduce((at, { askedAt }) => Math.max(at, askedAt), 0) || '',
+      helpNotice?.key,
+      unstored.alarms.findLast(({ rings }) => rings)?.id,
+    ].join(''),
   )
   const unsent = useUnsentAlarms()
-  const showsNotices = useAlarms(hasNotices) || unsent.length > 0
+  const hasUnstored = useAlarms(({ unstored }) => unstored.alarms.length + unstored.omitted > 0)
+  const showsNotices = useAlarms(hasNotices) || unsent.length > 0 || hasUnstored
   const isRingBlocked = useAlarmRings()
   const layout = useBannerSize()
   const { size, reveal } = layout
   if (newest === undefined && size === 'none' && !showsNotices) return null
   return (
     <Banners isFullScreen={size === 'full-screen'} alarmKey={alarmKey}>
+      {hasUnstored && <UnstoredAlarms />}
       <UnsentAlarms unsent={unsent} reveal={reveal} />
       <AlarmNotices reveal={reveal} />
       {size === 'bar' && <AlarmBar onExpand={layout.expand} />}

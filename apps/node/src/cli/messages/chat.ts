@@ -29,6 +29,7 @@ import {
   tellOfConnection,
 } from './conversation.ts'
 import { findMessage, messageArgument } from './message-argument.ts'
+import { onUnstoredAlarm } from './unstored-lines.ts'
 import { WaitingEntries } from './waiting-entries.ts'
 
 interface ChatFlags extends RemoteFlags {
@@ -141,6 +142,7 @@ class ChatRoom {
       if (process.stdout.isTTY && process.stderr.isTTY && !this.#json) this.#show(dim(line))
       else note(`holdfast: ${line}`)
     })
+    onUnstoredAlarm(this.#client, (line) => this.#tell(line, red))
     this.#client.on('state', ({ state }) => {
       if (state === 'stopped') this.#lines.close()
     })

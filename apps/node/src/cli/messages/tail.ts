@@ -14,6 +14,7 @@ import {
   type ShownEntry,
   tellOfConnection,
 } from './conversation.ts'
+import { onUnstoredAlarm } from './unstored-lines.ts'
 import { WaitingEntries } from './waiting-entries.ts'
 
 interface TailFlags extends RemoteFlags {
@@ -52,6 +53,11 @@ async function tail(reference: string, flags: TailFlags): Promise<void> {
   const id = await channelId(client, remote.api, reference)
   const names = new Names(remote.api)
   tellOfConnection(client, (line) => note(`holdfast: ${line}`))
+  onUnstoredAlarm(
+    client,
+    (line) => note(`holdfast: ${line}`),
+    (channel) => channel === id,
+  )
   const show = async (entry: ShownEntry) => {
     const fromName = await names.of(entry.from)
     if (flags.json) printJson(entryJson(entry, fromName))

@@ -8,6 +8,7 @@ import type { Clock } from '../../platform/clock.ts'
 import { backoffMs } from '../../platform/jobs/backoff.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { refuseEdge } from '../../trust/edge-mark.ts'
+import { CoreProbe } from './core-probe.ts'
 import { LinkSilence } from './link-silence.ts'
 import type { LinkStream } from './link-stream.ts'
 import { LinkStreams, type Meter, type StreamAbout } from './link-streams.ts'
@@ -22,6 +23,10 @@ export const lineBounds = {
   silenceMs: 20_000,
   pingMs: 5_000,
   connectMs: 10_000,
+  /** After a ping or a connection attempt has had no answer for this long, the core nodes get as long to answer a health check. */
+  probeAfterMs: 2_000,
+  /** The pause after health checks that blamed the link rather than the node. Their handshakes would congest a slow link. */
+  probePauseMs: 60_000,
   /** Between two tries: the first, doubled up to the longest. */
   backoff: { firstMs: 250, maxMs: 10_000 },
   /** An edge that was removed asks again so often: it may have been a mistake at home. */
@@ -66,6 +71,10 @@ export class CoreLink {
   #tries = 0
   /** Place among the addresses from which the tries are counted. */
   #first = 0
+  /** The address for the next attempt; null: the next one in turn. */
+  #preferred: string | null = null
+  /** Monotonic. */
+  #probeFrom = Number.NEGATIVE_INFINITY
   #timer: NodeJS.Timeout | null = null
   #pinger: NodeJS.Timeout | null = null
   #isStopped = false
@@ -106,9 +115,17 @@ export class CoreLink {
     this.#socket?.terminate()
   }
 
+  /** Ends this connection and dials the given node. */
+  failOver(url: string): void {
+    this.#preferred = url
+    this.#tries = 0
+    this.cut()
+  }
+
   #dial(): void {
     const urls = this.#o.urls()
-    const url = urls[(this.#first + this.#tries) % Math.max(1, urls.length)] ?? ''
+    const url = this.#preferred ?? urls[(this.#first + this.#tries) % Math.max(1, urls.length)] ?? ''
+    this.#preferred = null
     this.url = url
     const node = { url, authorities: this.#o.authorities() }
     const socket = new WebSocket(`${url.replace(/^https/, 'wss')}${edgePath}`, {
@@ -126,6 +143,8 @@ export class CoreLink {
     })
     this.#socket = socket
     this.#heardAt = this.#o.clock.monotonic()
+    this.#wire = null
+    this.#expectAnswer(socket)
     let problem = ''
     const streams = new LinkStreams({ wake: () => this.#paced?.wake() })
     socket.once('upgrade', ({ socket: wire }) => {
@@ -202,6 +221,39 @@ export class CoreLink {
     const socket = this.#socket
     if (socket?.readyState !== WebSocket.OPEN) return
     if (this.#o.clock.monotonic() - this.#heardAt > lineBounds.silenceMs) socket.terminate()
-    else socket.ping()
+    else {
+      socket.ping()
+      this.#expectAnswer(socket)
+    }
+  }
+
+  /** A frozen or powerless node closes nothing, and only the other nodes' answers distinguish it from a slow link. */
+  #expectAnswer(socket: WebSocket): void {
+    if (this.#o.urls().length < 2) return
+    const received = this.#wire?.bytesRead
+    const isSilent = () =>
+      socket === this.#socket && socket.readyState !== WebSocket.CLOSED && this.#wire?.bytesRead === received
+    const check = async () => {
+      const other = isSilent() ? await this.#findReplacement() : undefined
+      if (other !== undefined && isSilent()) this.failOver(other)
+    }
+    setTimeout(() => void check(), lineBounds.probeAfterMs).unref()
+  }
+
+  /** @returns a writable node, if the current one does not answer */
+  async #findReplacement(): Promise<string | undefined> {
+    const { clock, urls, authorities } = this.#o
+    if (clock.monotonic() < this.#probeFrom) return undefined
+    this.#probeFrom = clock.monotonic() + lineBounds.probePauseMs
+    const probe = new CoreProbe(authorities, lineBounds.probeAfterMs)
+    const current = this.url
+    const nodes = await Promise.all(
+      urls().map(async (url) => ({ url, state: (await probe.ask(url))?.state })),
+    )
+    probe.close()
+    const answering = nodes.filter(({ state }) => state !== 'down')
+    if (answering.length === 0 || answering.some(({ url }) => url === current)) return undefined
+    this.#probeFrom = Number.NEGATIVE_INFINITY
+    return answering.find(({ state }) => state === 'writable')?.url
   }
 }

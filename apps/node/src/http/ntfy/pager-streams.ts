@@ -19,7 +19,7 @@ const streamLimits = {
 export interface Transport {
   send(events: readonly string[]): void
   bufferedBytes(): number
-  /** Ends it in order, upon which the app reconnects at once. */
+  /** Ends it so that the app reconnects as soon as possible. */
   end(): void
   /** Cuts it, upon which the app waits before it reconnects. */
   destroy(): void
@@ -36,6 +36,8 @@ export interface StreamRequest {
 interface Stream {
   close(how: 'end' | 'destroy'): void
   keepalive(): void
+  /** Monotonic, like `sentAt`. */
+  openedAt: number
   sentAt: number
 }
 
@@ -71,6 +73,7 @@ export class PagerStreams {
     }
     const subscription = this.#feed.subscribe({ pager, origin, send }, since)
     const stream: Stream = {
+      openedAt: this.#o.clock.monotonic(),
       sentAt: this.#o.clock.monotonic(),
       keepalive: subscription.keepalive,
       close: (how) => {
@@ -110,6 +113,10 @@ export class PagerStreams {
     const now = this.#o.clock.monotonic()
     for (const own of this.#byDevice.values())
       for (const stream of own) {
+        if (this.#feed.outage.releases(stream.openedAt)) {
+          stream.close('end')
+          continue
+        }
         if (now - stream.sentAt < streamLimits.keepaliveMs) continue
         stream.sentAt = now
         stream.keepalive()

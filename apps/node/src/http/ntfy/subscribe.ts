@@ -63,6 +63,8 @@ export class NtfySubscribe {
       const stream = this.#streamRequest(request, pager)
       if (!stream.isPoll && request.method === 'GET') return this.#stream(stream, response)
       const events = await this.#poll(stream)
+      // The next poll may then reach another node.
+      if (this.#feed.outage.isIsolated) response.setHeader('Connection', 'close')
       answer(response, { type: streamType, body: events.map((event) => `${event}\n`).join('') })
     } catch (error) {
       if (error instanceof HoldfastError) sayWhen(response, error)
@@ -92,10 +94,8 @@ export class NtfySubscribe {
             for (const event of events) webSocket.send(event)
           },
           bufferedBytes: () => webSocket.bufferedAmount,
-          end: () => {
-            webSocket.close(1001)
-            socket.end()
-          },
+          // After a close frame, the app neither reads nor reconnects until its pings fail, minutes later.
+          end: () => webSocket.terminate(),
           destroy: () => webSocket.terminate(),
           onClose: (listener) => webSocket.once('close', listener),
         })

@@ -36,6 +36,8 @@ export class PassThrough implements Part {
   managedPort: number | null = null
   readonly #o: PassThroughOptions
   readonly #sockets = new Set<Socket>()
+  /** The connections to core nodes, each with the node's URL. */
+  readonly #forwarded = new Map<Socket, string>()
   #server: Server | null = null
   #managed: ManagedListeners | null = null
 
@@ -62,6 +64,11 @@ export class PassThrough implements Part {
     for (const socket of this.#sockets) socket.destroy()
   }
 
+  /** Closes the connections to a core node, so that their clients reconnect to another one. */
+  abandon(url: string): void {
+    for (const [socket, target] of this.#forwarded) if (target === url) socket.destroy()
+  }
+
   /** Who says nothing reaches no node. */
   #take(client: Socket): void {
     this.#keep(client)
@@ -79,7 +86,11 @@ export class PassThrough implements Part {
       this.#deadPeers.watch(client)
       node.write(Buffer.concat([provenHeader(placeOf(client), said, this.#o.prove), said]))
       client.once('close', () => node.destroy())
-      node.once('close', () => client.destroy())
+      this.#forwarded.set(node, url)
+      node.once('close', () => {
+        this.#forwarded.delete(node)
+        client.destroy()
+      })
       client.pipe(node)
       node.pipe(client)
       return

@@ -19,7 +19,9 @@ export interface Situation {
 /** Why a member takes no changes, for everybody who uses it; null: it does. What is technical stands in alerts and logs. */
 export function whyReadOnly(now: Situation): string | null {
   const cause = causeOf(now)
-  return cause === null ? null : `${cause} For now you can read, but not send or change anything.`
+  return cause === null
+    ? null
+    : `${cause} For now you can read, but not send or change anything. New alarms may not reach you, and none can be acknowledged.`
 }
 
 function causeOf({ leader, fails, hasEpoch, hasTakenPart, oldestMs, lost }: Situation): string | null {

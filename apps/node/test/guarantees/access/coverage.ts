@@ -98,6 +98,7 @@ export const serverFrames: Record<ServerFrame['t'], string | null> = {
   entry: 'live',
   pending: 'live',
   alarm: 'live',
+  unstored: 'live',
   channel: 'live',
   hello: null,
   ack: null,

@@ -12,6 +12,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { type Alarm, type AlarmMessage, type Answer, contentKey, isWaiting, strictestFirst } from './alarm.ts'
 import { type AnswerClient, AnswerOutbox, type UnsentAnswer } from './answer-outbox.ts'
 import { Ringer } from './ringer.ts'
+import { followUnstored, noUnstored, type Unstored } from './unstored-alarms.ts'
 
 const retryMs = 5_000
 /** Lets the frame of a new alarm arrive first, which saves the lookup. */
@@ -43,6 +44,10 @@ export interface AlarmsState {
   unsent: readonly Answer[]
   /** The latest answer that the node has refused. */
   refusal: Refusal | null
+  /** Equipment alarms that wait in a node's spool. */
+  unstored: Unstored
+  /** IDs of those that the user has silenced. */
+  silencedUnstored: readonly string[]
   isSilenced: boolean
   isMinimized: boolean
   /** Counts the loads of the open alarms. Frames may have been missed before each. */
@@ -55,6 +60,8 @@ export const noAlarms: AlarmsState = {
   helpNotice: undefined,
   unsent: [],
   refusal: null,
+  unstored: noUnstored,
+  silencedUnstored: [],
   isSilenced: false,
   isMinimized: false,
   connects: 0,
@@ -63,6 +70,7 @@ export const noAlarms: AlarmsState = {
 /** An action of the user that applies to all tabs. */
 export type TabAction =
   | { kind: 'silence' }
+  | { kind: 'silence-unstored'; ids: string[] }
   | { kind: 'dismiss-refusal' }
   | { kind: 'dismiss-help'; key: string }
   | { kind: 'answer'; answer: UnsentAnswer }
@@ -95,6 +103,8 @@ export class AlarmStore {
   #loadedChannels: Set<string> | null = null
   #isRestored = false
   #refusal: Refusal | null = null
+  #unstored = noUnstored
+  #silencedUnstored: readonly string[] = []
   #publishing: ReturnType<typeof setTimeout> | undefined
   #changes = 0
   #connects = 0
@@ -146,6 +156,10 @@ export class AlarmStore {
         this.#changedAt.set(alarmId(alarm), ++this.#changes)
         this.#put(alarm, flags)
         this.#publishSoon()
+      }),
+      followUnstored(client, (list) => {
+        this.#unstored = list
+        this.#publish()
       }),
       // A grouped message causes no frame, but changes its alarm's count.
       client.on('entry', (entry) => {
@@ -215,7 +229,8 @@ export class AlarmStore {
     else if (action.kind === 'answer') this.answers.adopt(action.answer)
     else if (action.kind === 'dismiss-help') this.#update(action.key, { newHelpRequests: 0 })
     else {
-      this.#refusal = null
+      if (action.kind === 'silence-unstored') this.#silencedUnstored = action.ids
+      else this.#refusal = null
       this.#publish()
     }
   }
@@ -377,6 +392,8 @@ export class AlarmStore {
       helpNotice: all.find(({ newHelpRequests }) => newHelpRequests > 0),
       unsent: Array.from(this.answers.unsent.values(), ({ answer }) => answer),
       refusal: this.#refusal,
+      unstored: this.#unstored,
+      silencedUnstored: this.#silencedUnstored,
       isSilenced: this.#ringer.isSilenced,
       isMinimized: this.#ringer.isMinimized,
       connects: this.#connects,

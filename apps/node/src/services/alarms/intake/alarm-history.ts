@@ -212,7 +212,7 @@ export function isOtherDevice(alarm: Received): (entry: Pick<Entry, 'protocol' |
   return (entry) => isNamed && entry.protocol === protocol && entry.device !== device && entry.device !== ''
 }
 
-export const streamOf = ({ address }: Received, channel: string) =>
+export const streamOf = ({ address }: SpooledAlarm, channel: string) =>
   `in.${hashOf([channel, address]).slice(0, 16)}`
 
 export const originOf = ({ protocol, device, fingerprint }: SpooledAlarm) => ({

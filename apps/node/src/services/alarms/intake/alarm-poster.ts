@@ -115,7 +115,7 @@ export class AlarmPoster {
   }
 
   /** The program's assigned channels that the device names, or else all in which it may post. */
-  channelsOf({ program, to }: Received): ChannelRecord[] {
+  channelsOf({ program, to }: Pick<Received, 'program' | 'to'>): ChannelRecord[] {
     const all = assignedChannels(this.#o.directory, program)
     const named = [...new Set(to.flatMap((name) => findByName(all, name) ?? []))]
     return named.length > 0 ? named : all.filter((channel) => may('send', channel, program))
@@ -210,7 +210,10 @@ const callerOf = ({ program, address }: Received): Caller => ({
 })
 
 /** The program's name identifies a device only if no other device uses the program. */
-function senderOf({ program, address, device, text }: Received, isRelayed: boolean): string[] {
+export function senderOf(
+  { program, address, device, text }: Omit<Received, 'receivedAt' | 'isRetry'>,
+  isRelayed: boolean,
+): string[] {
   const isShared = hasSeveralAddresses(program)
   const isNamed = device === address || text.slice(0, 200).split(/[\s:]/).includes(device)
   return [...(isShared ? [address] : []), ...((isShared || isRelayed) && device && !isNamed ? [device] : [])]

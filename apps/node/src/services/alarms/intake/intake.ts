@@ -33,6 +33,7 @@ import type { Protocol, ProtocolIntake } from './protocol.ts'
 import { Runs } from './runs.ts'
 import { Dispatcher } from './spool/dispatcher.ts'
 import { Spool } from './spool/spool.ts'
+import { SpoolAnnouncer, type SpoolAnnouncerOptions } from './spool/spool-announcer.ts'
 import { UdpDrops } from './udp-drops.ts'
 
 /** Time for storing the waiting alarms when the node stops. */
@@ -46,7 +47,10 @@ const protocols = {
   mqttPort: async () => (await import('./mqtt.ts')).takeMqtt,
 } satisfies Record<InputKey, () => Promise<Protocol>>
 
-export interface IntakeOptions extends InputPortsOptions, Pick<AlarmPosterOptions, 'log' | 'liveAlarms'> {
+export interface IntakeOptions
+  extends InputPortsOptions,
+    Pick<AlarmPosterOptions, 'log' | 'liveAlarms'>,
+    Pick<SpoolAnnouncerOptions, 'standing' | 'disk' | 'unstored'> {
   folder: { readonly trust: Trust; readonly path: string }
   directory: Directory
   db: Database.Database
@@ -80,7 +84,7 @@ export class Intake implements Part {
     session: () => this.#forget(),
   }
   readonly hears = { sharedAddressAcquired: () => void this.#sharedAddress?.emit('acquired') }
-  readonly jobs: readonly Job[]
+  readonly jobs: Job[]
   readonly ports: InputPorts
   readonly spool: Spool
   readonly activity: Activity
@@ -128,6 +132,7 @@ export class Intake implements Part {
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
     const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
     this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
+    this.jobs.push(new SpoolAnnouncer({ ...options, spool, poster, hasToken }).job)
   }
 
   async start(): Promise<void> {

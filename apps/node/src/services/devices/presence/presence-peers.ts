@@ -29,6 +29,8 @@ const deviceSchema = z.object({
   away: z.boolean(),
   /** Never sent to edge nodes before 0.3.0, which would show the pager's owner as online. */
   pager: z.literal(true).optional(),
+  /** Its node cannot write, so new alarms do not reach it. */
+  isolated: z.literal(true).optional(),
   /** Milliseconds since 1970. */
   since: z.number(),
   /** IP address of an enrolled device. Never sent to edge nodes. */

@@ -81,6 +81,7 @@ export class Presence {
    * others, and for all others to them.
    */
   private readonly edges = new Map<string, ((payload: PresenceMessage) => void) | null>()
+  private isIsolated = false
   private teller: NodeJS.Timeout | null = null
   readonly jobs = [new Job({ name: 'last-seen', everyMs: storeMs, run: () => this.store() })]
 
@@ -140,6 +141,16 @@ export class Presence {
     this.store()
   }
 
+  /** While this node cannot write, its connections do not make anyone reachable. */
+  setIsolated(isIsolated: boolean): void {
+    if (isIsolated === this.isIsolated) return
+    this.isIsolated = isIsolated
+    for (const personId of this.here.keys()) {
+      this.others?.untold.add(personId)
+      this.due(personId)
+    }
+  }
+
   connected(connection: Attendance): void {
     const { personId } = connection
     const here = this.here.get(personId)
@@ -196,6 +207,7 @@ export class Presence {
   /** How a message in a channel can ring a person now, at any node; null: not at all. */
   reachOf(personId: string, channel?: ChannelRecord): 'pager' | 'chat' | null {
     const connections = this.reportedOf(personId).filter((connection) => {
+      if (connection.isolated) return false
       const edge = this.edgeOf(connection)
       if (edge === undefined || channel === undefined || isServedAt(this.directory, edge, channel))
         return true
@@ -334,6 +346,7 @@ export class Presence {
       client: connection.client.slice(0, clientLength),
       away: connection.away,
       ...(connection.pager && { pager: true }),
+      ...(this.isIsolated && { isolated: true }),
       since: this.sinceOf(connection),
       ...originOf(connection, this.directory),
     }

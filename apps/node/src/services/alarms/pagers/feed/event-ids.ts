@@ -9,7 +9,8 @@ const digits = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 const timeLength = 7
 const positionLength = 12
 
-const suffixes = { group: 'g', unique: 'u' } as const
+/** `outage` replaces `unique` while the phone has the outage notice, so that no node repeats the notice after a reconnection. */
+const suffixes = { group: 'g', unique: 'u', outage: 'o' } as const
 
 function encode(value: number, length: number): string {
   let text = ''
@@ -31,17 +32,21 @@ const run = randomBytes(4).toString('hex')
 let counter = 0
 
 /** An ID that was never used before, because the app drops an ID that it already has. */
-export const uniqueId = (position: string, now: number): string =>
-  `${position}${suffixes.unique}${encode(Math.floor(now), timeLength)}${run}${(counter++).toString(36)}`
+export const uniqueId = (position: string, now: number, hasOutageNotice = false): string =>
+  `${position}${hasOutageNotice ? suffixes.outage : suffixes.unique}${encode(Math.floor(now), timeLength)}${run}${(counter++).toString(36)}`
 
 /** The same group gets the same ID again, so that a poll after a stream does not ring twice. */
 export const groupId = (newest: string, count: number): string => `${newest}${suffixes.group}${count}`
 
 export const isEventId = (text: string): boolean => /^[0-9A-Za-z]{12,40}$/.test(text)
 
+export const followsOutageNotice = (id: string): boolean => id[positionLength] === suffixes.outage
+
 /** The time at which an event was sent, or an earlier one. */
 export const sentAt = (id: string): number =>
-  timeOf(id[positionLength] === suffixes.unique ? id.slice(positionLength + 1) : id)
+  timeOf(
+    id[positionLength] === suffixes.unique || followsOutageNotice(id) ? id.slice(positionLength + 1) : id,
+  )
 
 export const positionOf = (id: string): string => id.slice(0, positionLength)
 

@@ -18,6 +18,7 @@ export class EventWriter {
   position: string
   /** The phone's cursor, if it has received every event. */
   cursor = ''
+  hasOutageNotice = false
   readonly #subscriber: Subscriber
   readonly #clock: Pick<Clock, 'now'>
 
@@ -44,6 +45,6 @@ export class EventWriter {
 
   #head(): EventHead {
     const at = this.#clock.now()
-    return { id: uniqueId(this.position, at), at }
+    return { id: uniqueId(this.position, at, this.hasOutageNotice), at }
   }
 }

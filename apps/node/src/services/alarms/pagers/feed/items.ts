@@ -1,6 +1,6 @@
 /** The texts of messages and alarms. With the facility setting `pagerText` off, they name neither text, person nor channel. */
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
-import type { CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { CloseReason, UnstoredAlarm } from '@holdfast/api/contract/alarm-state'
 import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
@@ -49,6 +49,16 @@ export class Items {
       this.#rendered.set(source, item)
     }
     return item
+  }
+
+  unstored(alarm: UnstoredAlarm): Item {
+    const hasText = this.#hasText()
+    return {
+      title: hasText ? `Alarm from ${this.#source(alarm)}` : 'Alarm',
+      message: hasText ? alarm.text : withoutText,
+      priority: 5,
+      isUncut: true,
+    }
   }
 
   /** For the sender and the managers; the newest request is first. */

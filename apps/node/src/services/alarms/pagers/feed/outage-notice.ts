@@ -1,66 +1,108 @@
 import type { Clock } from '../../../../platform/clock.ts'
-import { infoSlot } from './message-tray.ts'
+import { outageAfterMs } from '../../runtime/unstored-alarms.ts'
+import { followsOutageNotice, sentAt } from './event-ids.ts'
+import type { EventWriter } from './event-writer.ts'
 import type { Notification } from './notifications.ts'
-import type { Subscription } from './subscription.ts'
 
-/** A shorter outage is not reported. */
-const noticeAfterMs = 60_000
+const outageSlot = 'outage'
 
+/** A stream that opens during an outage is kept for as long as the outage has lasted, within these limits. */
+const keepMs = { min: 15_000, max: 120_000 } as const
+
+/** `afterMs`: a shorter outage is not reported. */
 const notices = {
   link: {
+    afterMs: 60_000,
     title: 'This site is disconnected',
     message:
       'Alarms from other sites do not ring, and your answers reach only this site until the link returns.',
     priority: 3,
   },
   quorum: {
-    title: 'This node cannot receive alarms',
+    afterMs: 10_000,
+    title: 'Alarms may not reach this phone',
     message:
-      'It has no quorum or is read-only. New alarms do not ring, and your answers fail until it recovers.',
-    priority: 3,
+      'Its node has no quorum or is read-only. Until it recovers, only equipment alarms that reach this node ring, and no alarm can be acknowledged.',
+    priority: 4,
   },
-} satisfies Record<string, Notification>
+} satisfies Record<string, Notification & { afterMs: number }>
 
-type Stream = Pick<Subscription, 'writer'>
+type Writer = Pick<EventWriter, 'show' | 'clear' | 'hasOutageNotice'>
 
-/** Tells pagers that their edge node's link is down or their cluster node has no quorum, because they still look connected. */
+/**
+ * Tells pagers that their edge node's link is down or their node cannot write, because they still look connected. A node that cannot
+ * write also releases them, since they may find a better one.
+ */
 export class OutageNotice {
   readonly #clock: Pick<Clock, 'now' | 'monotonic'>
-  readonly #notice: Notification
-  /** Monotonic; null: there is no outage. The start counts as one, because the previous process may have left notices. */
-  #downSince: number | null
-  /** The end of the latest outage, in ms since 1970. */
-  #recoveredAt = 0
-  /** The streams whose phones may show the notice. `resumed`: from an earlier connection. */
-  #shown = new WeakMap<Stream, 'sent' | 'resumed'>()
+  readonly #kind: keyof typeof notices
+  /** Monotonic; null: there is no outage. */
+  #downSince: number | null = null
+  /** The phones that resumed during this outage, and may show the notice of an earlier one. */
+  #resumed = new WeakSet<Writer>()
 
   constructor(clock: Pick<Clock, 'now' | 'monotonic'>, kind: keyof typeof notices) {
     this.#clock = clock
-    this.#notice = notices[kind]
-    this.#downSince = clock.monotonic()
+    this.#kind = kind
   }
 
-  /** @param lastEventAt the time of the phone's last event, or an earlier one */
-  resumed(stream: Stream, lastEventAt: number): void {
-    if (this.#downSince !== null) this.#shown.set(stream, 'resumed')
-    else if (lastEventAt < this.#recoveredAt) stream.writer.clear(infoSlot)
+  /** Whether the node has been unable to write for longer than an election. An edge node without its link still delivers. */
+  get isIsolated(): boolean {
+    return this.#kind === 'quorum' && this.#lastedMs >= outageAfterMs
   }
 
-  update(isUp: boolean, streams: () => readonly Stream[]): void {
-    if (isUp) {
-      if (this.#downSince === null) return
-      this.#downSince = null
-      this.#recoveredAt = this.#clock.now()
-      for (const stream of streams()) if (this.#shown.has(stream)) stream.writer.clear(infoSlot)
-      this.#shown = new WeakMap()
+  /** Whether a stream should end now. @param openedAt monotonic */
+  releases(openedAt: number): boolean {
+    if (this.#downSince === null || !this.isIsolated) return false
+    const lastedAtOpenMs = openedAt - this.#downSince
+    if (lastedAtOpenMs < outageAfterMs) return true
+    return this.#clock.monotonic() - openedAt >= Math.min(Math.max(lastedAtOpenMs, keepMs.min), keepMs.max)
+  }
+
+  /** Any node may have left a notice on the phone. */
+  resumed(writer: Writer, cursor: string): void {
+    if (this.#downSince === null) return writer.clear(outageSlot)
+    this.#resumed.add(writer)
+    this.#recognize(writer, cursor)
+  }
+
+  polled(writer: Writer, cursor: string | null): void {
+    if (cursor !== null) this.#recognize(writer, cursor)
+    this.#tell(writer)
+  }
+
+  update(isUp: boolean, writers: () => readonly Writer[]): void {
+    if (!isUp) {
+      this.#downSince ??= this.#clock.monotonic()
+      for (const writer of writers()) this.#tell(writer)
       return
     }
-    this.#downSince ??= this.#clock.monotonic()
-    if (this.#clock.monotonic() - this.#downSince < noticeAfterMs) return
-    for (const stream of streams()) {
-      if (this.#shown.get(stream) === 'sent') continue
-      this.#shown.set(stream, 'sent')
-      stream.writer.show(infoSlot, this.#notice)
+    if (this.#downSince === null) return
+    this.#downSince = null
+    for (const writer of writers()) {
+      if (!writer.hasOutageNotice && !this.#resumed.has(writer)) continue
+      writer.hasOutageNotice = false
+      writer.clear(outageSlot)
     }
+    this.#resumed = new WeakSet()
+  }
+
+  get #lastedMs(): number {
+    return this.#downSince === null ? -1 : this.#clock.monotonic() - this.#downSince
+  }
+
+  /** The notice of an earlier outage does not count, because its owner may have dismissed it. */
+  #recognize(writer: Writer, cursor: string): void {
+    writer.hasOutageNotice =
+      this.#downSince !== null &&
+      followsOutageNotice(cursor) &&
+      sentAt(cursor) >= this.#clock.now() - this.#lastedMs
+  }
+
+  #tell(writer: Writer): void {
+    const notice = notices[this.#kind]
+    if (writer.hasOutageNotice || this.#lastedMs < notice.afterMs) return
+    writer.hasOutageNotice = true
+    writer.show(outageSlot, notice)
   }
 }

@@ -11,7 +11,9 @@ import type { TimeSlices } from '../../../../platform/time-slices.ts'
 import { covers, isReplacedCopy } from '../../../../state/alarms/alarm.ts'
 import type { EntriesEffect, MovedMark, PendingEffect } from '../../../../state/effects.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
+import type { Presence } from '../../../devices/presence/presence.ts'
 import type { ChannelViews } from '../../../messaging/channels/channel-views.ts'
+import type { UnstoredAlarms } from '../../runtime/unstored-alarms.ts'
 import { type CoreAccess, ForwardedPages } from '../forwarding/forwarded-pages.ts'
 import { PageForwarder } from '../forwarding/page-forwarder.ts'
 import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
@@ -29,13 +31,16 @@ import { PagerAlarms, type PagerAlarmsOptions } from './pager-alarms.ts'
 import { type Page, PageRules, queuedPages, storedPages } from './pages.ts'
 import { Subscription, type SubscriptionContext, splitMissed } from './subscription.ts'
 import { Subscriptions } from './subscriptions.ts'
+import { isSilenceRequest, UnstoredTrays } from './unstored-tray.ts'
 
 /** A cursor further ahead of this node's time is not one of this facility. */
 const maxCursorLeadMs = 366 * 86_400_000
 
 export interface PagerFeedOptions extends PagerAlarmsOptions, Pick<StateView, 'reader' | 'clock' | 'values'> {
   home: Pick<Home, 'pending' | 'state'> | null
-  standing: Pick<Standing, 'mode' | 'readOnly'>
+  standing: Pick<Standing, 'isGateway' | 'readOnly'>
+  presence: Pick<Presence, 'setIsolated'>
+  unstored: UnstoredAlarms
   slices: TimeSlices
   pagers: PagerRegistry
   views: Pick<ChannelViews, 'mark'>
@@ -77,7 +82,8 @@ export class PagerFeed implements Part {
   readonly #trays = new Map<string, { cursor: string; cards: MessageCard[] }>()
   /** By `alarmId`, each page that rang while it was queued at this site; the size of the queue limits it. */
   readonly #rung = new Map<string, Entry>()
-  readonly #outage: OutageNotice
+  readonly outage: OutageNotice
+  readonly #unstored: UnstoredTrays
   #stopListening: (() => void)[] = []
 
   /** @param core only at an edge node */
@@ -85,12 +91,13 @@ export class PagerFeed implements Part {
     const { directory, reader, home, clock, values, views } = options
     this.#o = options
     this.registry = options.pagers
-    this.#outage = new OutageNotice(clock, home ? 'link' : 'quorum')
+    this.outage = new OutageNotice(clock, home && !options.standing.isGateway ? 'link' : 'quorum')
     const items = new Items(directory, (alarm) => {
       const remainingMs = options.liveAlarms.remainingMs(alarm)
       // Overdue alarms go by age.
       return remainingMs > 0 ? clock.now() + remainingMs : alarm.at
     })
+    this.#unstored = new UnstoredTrays({ unstored: options.unstored, items, clock })
     const forwardedTo = (personNo: number) => this.#forwarded?.alarmsOf(personNo)?.open
     const alarms = new PagerAlarms({ ...options, forwardedTo }, items)
     const isRead = ({ channel, seq }: Entry, personNo: number) =>
@@ -155,6 +162,10 @@ export class PagerFeed implements Part {
   }
 
   async #answer(pager: Pager, answer: PagerAnswer): Promise<{ duplicate: boolean }> {
+    if (isSilenceRequest(answer)) {
+      this.#unstored.silence(pager, answer.id)
+      return { duplicate: false }
+    }
     const { pagerText, pagerAckWithoutText } = facilitySettings(this.#o.directory)
     // A token does not say whether its notification had the text.
     if (!pagerText && !pagerAckWithoutText && answer.answer !== 'help')
@@ -208,6 +219,9 @@ export class PagerFeed implements Part {
       ),
     }))
     deliver(writer, [...messageDeliveries(messages, this.#context.items), ...alarms], missed)
+    const cursor = cursorOf(since)
+    this.outage.polled(writer, cursor)
+    this.#unstored.polled({ pager, writer }, cursor)
     return events
   }
 
@@ -262,10 +276,12 @@ export class PagerFeed implements Part {
   /** @param lastSent the last ID that this node sent to the pager */
   async #catchUp(subscription: Subscription, since: Since, lastSent: string | undefined): Promise<void> {
     const { pager, writer } = subscription
-    const cursor = typeof since === 'object' && 'after' in since ? since.after : null
+    const cursor = cursorOf(since)
     if (cursor !== null) {
+      // This comes first, because every later event's ID says whether the phone has the notice.
+      this.outage.resumed(writer, cursor)
+      this.#unstored.resumed(writer)
       subscription.clearAlarms()
-      this.#outage.resumed(subscription, sentAt(cursor))
     }
     if (since === 'none') sendWelcome(writer, pager)
     const missed = since === 'none' ? [] : await this.#missed(writer, pager, since, false)
@@ -305,9 +321,11 @@ export class PagerFeed implements Part {
   #sendHeld(): void {
     this.#dispatch.dispatch()
     this.#subscriptions.flushPending()
-    const { home, standing } = this.#o
-    if (standing.mode === 'single') return
-    this.#outage.update(home?.state.isLive ?? standing.readOnly() === null, () => this.#subscriptions.of())
+    const { home, standing, presence } = this.#o
+    const isUp = home?.state.isLive !== false && standing.readOnly() === null
+    this.outage.update(isUp, () => this.#subscriptions.of().map(({ writer }) => writer))
+    presence.setIsolated(this.outage.isIsolated)
+    this.#unstored.update(() => this.#subscriptions.of())
   }
 
   #read(marks: readonly MovedMark[]): void {
@@ -361,6 +379,9 @@ export class PagerFeed implements Part {
     })
   }
 }
+
+const cursorOf = (since: Since): string | null =>
+  typeof since === 'object' && 'after' in since ? since.after : null
 
 const trayOf = ({ writer, messages }: Subscription) => ({
   cursor: writer.cursor,

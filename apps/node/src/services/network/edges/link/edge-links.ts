@@ -15,8 +15,10 @@ import type { Logger } from '../../../../platform/logger.ts'
 import { throughEdge } from '../../../../platform/networks.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
+import { isServedAt } from '../../../../state/edge-scope.ts'
 import { supports } from '../../../../state/feature-gates.ts'
 import type { DpopVerifier } from '../../../../trust/dpop.ts'
+import { type UnstoredAlarms, unstoredKind } from '../../../alarms/runtime/unstored-alarms.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import { presenceKind, typingSchema } from '../../../devices/presence/presence-peers.ts'
@@ -62,6 +64,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   budgets: Pick<Budgets, 'hold' | 'note'>
   presence: Presence
   typing: TypingPeers
+  unstored: Pick<UnstoredAlarms, 'follow' | 'unfollow'>
   loads: Loads
   edgeCalls: EdgeCalls
   edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
@@ -264,6 +267,7 @@ export class EdgeLinks implements Part {
       this.#links.delete(edge.id)
       presence.unfollow(edge.id)
       typing.edges.delete(edge.id)
+      this.#o.unstored.unfollow(edge.id)
       topology.unfollow(edge.id)
       if (directory.edges.has(edge.id)) void met(false)
     })
@@ -275,6 +279,17 @@ export class EdgeLinks implements Part {
       const channel = directory.channels.get(typingSchema.safeParse(payload).data?.channel ?? '')
       if (channel !== undefined && line.follower.has(channel.no)) line.tell(kind, payload)
     })
+    if (edge.isGateway)
+      this.#o.unstored.follow(edge.id, ({ alarms, omitted }) => {
+        const isServed = (id: string) => {
+          const channel = directory.channels.get(id)
+          return channel !== undefined && isServedAt(directory, edge, channel)
+        }
+        line.tell(unstoredKind, {
+          alarms: alarms.filter(({ channel }) => isServed(channel)),
+          omitted: omitted.filter(([channel]) => isServed(channel)),
+        })
+      })
     topology.follow(edge.id, {
       tell: (payload) => line.tell(topologyKind, payload),
       delayMs,

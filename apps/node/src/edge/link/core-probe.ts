@@ -1,0 +1,79 @@
+/** Asks core nodes whether they can write. */
+import { Agent, request } from 'node:https'
+import * as z from 'zod'
+
+/** A health check's answer is one short line. The rest of a longer one is discarded. */
+const answerBytes = 4096
+
+export type CoreHealth = { state: 'writable' | 'down' } | { state: 'read-only'; reason: string }
+
+const answerSchema = z.object({
+  ready: z.boolean(),
+  writable: z.boolean().optional(),
+  reason: z.string().nullish(),
+  readOnly: z.string().optional(),
+})
+
+export class CoreProbe {
+  readonly #agent = new Agent({ keepAlive: true })
+  readonly #authorities: () => string
+  readonly #timeoutMs: number
+  /** Nodes before 0.4.0, which have only `/readyz`. A node is asked anew after a failure, which may be its update. */
+  readonly #older = new Set<string>()
+
+  /** @param authorities PEM of the CAs that have signed the nodes' certificates */
+  constructor(authorities: () => string, timeoutMs: number) {
+    this.#authorities = authorities
+    this.#timeoutMs = timeoutMs
+  }
+
+  close(): void {
+    this.#agent.destroy()
+  }
+
+  /** @returns null if the node has rate-limited the check, which says nothing about its state */
+  async ask(url: string): Promise<CoreHealth | null> {
+    const isOlder = this.#older.has(url)
+    const { status, body } = await this.#get(`${url}/readyz${isOlder ? '' : '/writable'}`)
+    if (status === 429) return null
+    if (status === 404 && !isOlder) {
+      this.#older.add(url)
+      return await this.ask(url)
+    }
+    if (status === 0) this.#older.delete(url)
+    const answer = parseAnswer(body)
+    const reason = answer?.writable === false ? answer.reason : answer?.readOnly
+    if (answer?.ready && reason) return { state: 'read-only', reason }
+    return { state: status === 200 ? 'writable' : 'down' }
+  }
+
+  /** Status 0: there was no complete answer in time. */
+  #get(url: string): Promise<{ status: number; body: string }> {
+    return new Promise((resolve) => {
+      const failed = () => resolve({ status: 0, body: '' })
+      const asked = request(url, {
+        agent: this.#agent,
+        ca: this.#authorities(),
+        // Any address of a node will do.
+        checkServerIdentity: () => undefined,
+        signal: AbortSignal.timeout(this.#timeoutMs),
+      })
+      asked.once('response', (answer) => {
+        let body = ''
+        answer.setEncoding('utf8').on('data', (chunk: string) => {
+          if (body.length < answerBytes) body += chunk
+        })
+        answer.once('end', () => resolve({ status: answer.statusCode ?? 0, body })).on('error', failed)
+      })
+      asked.on('error', failed).end()
+    })
+  }
+}
+
+function parseAnswer(body: string): z.infer<typeof answerSchema> | undefined {
+  try {
+    return answerSchema.safeParse(JSON.parse(body)).data
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,73 @@
+import type { Standing } from '../../../../data/standing.ts'
+import type { Clock } from '../../../../platform/clock.ts'
+import type { DiskGuard } from '../../../../platform/disk-guard.ts'
+import { Job } from '../../../../platform/jobs/job.ts'
+import type { Directory, PersonRecord } from '../../../../state/directory.ts'
+import { emptyList, outageAfterMs, type UnstoredAlarms } from '../../runtime/unstored-alarms.ts'
+import type { SpooledAlarm } from '../alarm.ts'
+import { type AlarmPoster, senderOf } from '../alarm-poster.ts'
+import { asksForAck } from '../alarm-rule.ts'
+import { messageText } from '../alarm-text.ts'
+import type { Spool } from './spool.ts'
+import { unstoredList } from './unstored-list.ts'
+
+export interface SpoolAnnouncerOptions {
+  spool: Pick<Spool, 'alarms'>
+  poster: Pick<AlarmPoster, 'channelsOf'>
+  hasToken: (programId: string) => boolean
+  directory: Pick<Directory, 'people' | 'settings'>
+  standing: Pick<Standing, 'readOnly'>
+  disk: Pick<DiskGuard, 'refusal'>
+  unstored: Pick<UnstoredAlarms, 'setOwn'>
+  clock: Pick<Clock, 'monotonic'>
+}
+
+/** Lists the spooled alarms as unstored while this node cannot write, and until they have left the spool. */
+export class SpoolAnnouncer {
+  readonly job = new Job({ name: 'input-spool-announcements', everyMs: 1000, run: () => this.#update() })
+  readonly #o: SpoolAnnouncerOptions
+  /** Monotonic; null: the node can write. */
+  #blockedSince: number | null = null
+  /** The number of the last alarm that an outage has delayed; 0: none is left. */
+  #lastNo = 0
+
+  constructor(options: SpoolAnnouncerOptions) {
+    this.#o = options
+  }
+
+  #update(): void {
+    const { spool, standing, disk, clock, unstored } = this.#o
+    const now = clock.monotonic()
+    const isBlocked = standing.readOnly() !== null || disk.refusal() !== null
+    this.#blockedSince = isBlocked ? (this.#blockedSince ?? now) : null
+    const isOutage = now - (this.#blockedSince ?? now) >= outageAfterMs
+    if (!isOutage && this.#lastNo === 0) return
+    const alarms = spool.alarms().filter(({ no }) => isOutage || no <= this.#lastNo)
+    this.#lastNo = alarms.at(-1)?.no ?? 0
+    unstored.setOwn(alarms.length === 0 ? emptyList : this.#list(alarms))
+  }
+
+  #list(alarms: readonly SpooledAlarm[]) {
+    const { directory, poster, hasToken } = this.#o
+    const programOf = ({ programId }: SpooledAlarm) => directory.people.get(programId) as PersonRecord
+    const mayPost = ({ programId }: SpooledAlarm) =>
+      directory.people.get(programId)?.status === 'active' && hasToken(programId)
+    const channels = new Map<string, ReturnType<AlarmPoster['channelsOf']>>()
+    return unstoredList(alarms.filter(mayPost), {
+      channelsOf: (alarm) => {
+        const key = JSON.stringify([alarm.programId, alarm.to])
+        const found = channels.get(key) ?? poster.channelsOf({ program: programOf(alarm), to: alarm.to })
+        channels.set(key, found)
+        return found
+      },
+      isUrgent: (alarm) =>
+        alarm.priority === 'urgent' ||
+        asksForAck(directory.settings.get(`alarms.rule.${alarm.programId}`), alarm),
+      textOf: (alarm) => {
+        const sender = senderOf({ ...alarm, program: programOf(alarm) }, false)
+        const notes = alarm.attachmentBytes ? ['The attachments follow when the alarm is stored.'] : []
+        return messageText({ sender, text: alarm.text, notes }).text
+      },
+    })
+  }
+}

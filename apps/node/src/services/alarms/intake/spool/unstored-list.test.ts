@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest'
+import { peerBounds } from '../../../../peer/bounds.ts'
+import { type Alarm, receive, type SpooledAlarm } from '../alarm.ts'
+import { unstoredList } from './unstored-list.ts'
+
+const context = { address: '10.0.1.7', protocol: 'snmp', programId: 'p_1', at: 1 } as const
+
+function listOf(alarms: readonly (Partial<Alarm> & { run?: SpooledAlarm['run'] })[]) {
+  const spooled = alarms.map(({ run = 'begins', ...alarm }, n) => ({
+    ...receive({ text: '', priority: 'urgent', ...alarm }, context, () => run).spooled,
+    ...{ no: n + 1, id: `m${n}` },
+  }))
+  return unstoredList(spooled, {
+    channelsOf: () => [{ id: 'c' }],
+    isUrgent: ({ priority }) => priority === 'urgent',
+    textOf: ({ text }) => text,
+  })
+}
+
+test('a flood hides no other fault, and the rest is counted', () => {
+  const flood = Array.from({ length: 300 }, (_, n) => ({ text: `Reading ${n}` }))
+  const { alarms, omitted } = listOf([{ text: 'Ammonia leak' }, ...flood])
+  expect(alarms.map(({ text }) => text)).toContain('Ammonia leak')
+  expect([alarms.length, omitted]).toEqual([100, [['c', 201]]])
+})
+
+test('long texts are whole, and the list fits a frame of the peer link', () => {
+  const texts = Array.from({ length: 20 }, (_, n) => `${n} ${'"'.repeat(30_000)}`)
+  const list = listOf(texts.map((text) => ({ text })))
+  expect(texts).toEqual(expect.arrayContaining(list.alarms.map(({ text }) => text)))
+  expect(list.omitted).toEqual([['c', 17]])
+  expect(JSON.stringify(list).length).toBeLessThan(peerBounds.frameBytes)
+})
+
+test('an all-clear ends the ringing, and a fault that returns rings as a new alarm', () => {
+  const down = { text: 'Link down', condition: { name: 'link', isCleared: false } }
+  const up = { text: 'Link up', condition: { name: 'link', isCleared: true } }
+  const ringing = (...alarms: Parameters<typeof listOf>[0]) =>
+    listOf(alarms).alarms.flatMap(({ id, rings }) => (rings ? id : []))
+  expect(ringing(down, up)).toEqual([])
+  expect(ringing(down, { ...down, run: 'periodic' })).toEqual(ringing(down))
+  expect(ringing(down, up, down)).toHaveLength(1)
+  expect(ringing(down, up, down)).not.toEqual(ringing(down))
+})

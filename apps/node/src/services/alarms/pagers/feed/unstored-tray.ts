@@ -1,0 +1,163 @@
+/** Rings pagers for the equipment alarms that wait in a spool, and removes these notifications once the alarms are stored. */
+import type { UnstoredAlarm } from '@holdfast/api/contract/alarm-state'
+import type { Clock } from '../../../../platform/clock.ts'
+import type { UnstoredAlarms } from '../../runtime/unstored-alarms.ts'
+import type { Pager, PagerAnswer } from '../pager-registry.ts'
+import { encodeClaim } from './ack-token.ts'
+import { sentAt } from './event-ids.ts'
+import type { EventWriter } from './event-writer.ts'
+import type { Items } from './items.ts'
+import { alarmNotification, groupAlarms, type Notification } from './notifications.ts'
+
+const unstoredTrayLimits = {
+  visible: 3,
+  /** The least time between 2 rings. */
+  ringMs: 5000,
+  reminderMs: 60_000,
+  /** The app handles events concurrently, so a sequence ID is not reused directly after its clear. */
+  clearPauseMs: 250,
+} as const
+
+/** The app is silent when a visible notification is updated, so rings alternate between 2 sets of sequence IDs. */
+const slotOf = (set: number, n: number) => `unstored-${set}-${n}`
+
+type Writer = Pick<EventWriter, 'show' | 'clear'>
+interface Stream {
+  pager: Pick<Pager, 'deviceId' | 'personNo'>
+  writer: Writer
+}
+
+/** Times are monotonic. */
+interface Tray {
+  set: number
+  /** The alarms of each visible notification. */
+  groups: UnstoredAlarm[][]
+  /** By alarm ID. */
+  rungAt: Map<string, number>
+  ringFrom: number
+  remindAt: number
+}
+
+export interface UnstoredTraysOptions {
+  unstored: Pick<UnstoredAlarms, 'isEmpty' | 'readableBy' | 'listedAt'>
+  items: Pick<Items, 'unstored'>
+  clock: Pick<Clock, 'now' | 'monotonic'>
+}
+
+/** The claim of a Silence button has no channel. */
+export const isSilenceRequest = ({ channel }: PagerAnswer): boolean => channel === ''
+
+export class UnstoredTrays {
+  readonly #o: UnstoredTraysOptions
+  #trays = new WeakMap<Writer, Tray>()
+  /** Alarm IDs by device. */
+  readonly #silenced = new Map<string, Set<string>>()
+  #isIdle = true
+
+  constructor(options: UnstoredTraysOptions) {
+    this.#o = options
+  }
+
+  /** Clears the notifications that any node may have left. `update` sends the current ones again. */
+  resumed(writer: Writer): void {
+    for (const set of [0, 1])
+      for (let n = 0; n < unstoredTrayLimits.visible; n++) writer.clear(slotOf(set, n))
+    if (!this.#isIdle)
+      this.#trayOf(writer).ringFrom = this.#o.clock.monotonic() + unstoredTrayLimits.clearPauseMs
+  }
+
+  /** A poll gets the alarms if 1 of them is newer than its cursor, or a reminder is due. */
+  polled(stream: Stream, cursor: string | null): void {
+    const { unstored, clock } = this.#o
+    const alarms = this.#ringing(stream)
+    const lastAt = cursor === null ? 0 : sentAt(cursor)
+    const isDue = clock.now() - lastAt >= unstoredTrayLimits.reminderMs
+    const newestFirst = alarms.toSorted((a, b) => b.at - a.at)
+    if (isDue || alarms.some(({ id }) => (unstored.listedAt(id) ?? 0) > lastAt))
+      this.#show(stream.writer, 0, this.#group(newestFirst), alarms.length)
+  }
+
+  silence({ deviceId }: Stream['pager'], id: string): void {
+    if (this.#o.unstored.listedAt(id) === undefined) return
+    this.#silenced.set(deviceId, (this.#silenced.get(deviceId) ?? new Set<string>()).add(id))
+  }
+
+  update(streams: () => readonly Stream[]): void {
+    const { isEmpty } = this.#o.unstored
+    if (isEmpty && this.#isIdle) return
+    this.#isIdle = isEmpty
+    for (const stream of streams()) this.#updateTray(stream)
+    if (!isEmpty) return
+    this.#silenced.clear()
+    this.#trays = new WeakMap()
+  }
+
+  #updateTray(stream: Stream): void {
+    const { writer } = stream
+    const tray = this.#trayOf(writer)
+    const alarms = this.#ringing(stream)
+    const now = this.#o.clock.monotonic()
+    const isDue = alarms.some(({ id }) => now >= tray.remindAt || !tray.rungAt.has(id))
+    if (isDue && now >= tray.ringFrom) return this.#ring(writer, tray, alarms)
+    const ids = new Set(alarms.map(({ id }) => id))
+    tray.groups = tray.groups.map((group, n) => {
+      const rest = group.filter(({ id }) => ids.has(id))
+      if (rest.length === group.length) return group
+      if (rest.length === 0) writer.clear(slotOf(tray.set, n))
+      else writer.show(slotOf(tray.set, n), { ...this.#notification(rest, 0), priority: 2 })
+      return rest
+    })
+  }
+
+  /** Alarms that do not fit take turns, the unseen ones first. */
+  #ring(writer: Writer, tray: Tray, alarms: readonly UnstoredAlarm[]): void {
+    const now = this.#o.clock.monotonic()
+    const rungAt = ({ id }: UnstoredAlarm) => tray.rungAt.get(id) ?? Number.MIN_SAFE_INTEGER
+    for (const [n, group] of tray.groups.entries()) if (group.length > 0) writer.clear(slotOf(tray.set, n))
+    tray.set = 1 - tray.set
+    tray.groups = this.#group(alarms.toSorted((a, b) => rungAt(a) - rungAt(b)))
+    this.#show(writer, tray.set, tray.groups, alarms.length)
+    for (const id of tray.rungAt.keys())
+      if (this.#o.unstored.listedAt(id) === undefined) tray.rungAt.delete(id)
+    for (const { id } of tray.groups.flat()) tray.rungAt.set(id, now)
+    tray.ringFrom = now + unstoredTrayLimits.ringMs
+    tray.remindAt = now + unstoredTrayLimits.reminderMs
+  }
+
+  #group(alarms: readonly UnstoredAlarm[]): UnstoredAlarm[][] {
+    const withItems = alarms.map((alarm) => ({ alarm, item: this.#o.items.unstored(alarm) }))
+    return groupAlarms(withItems, unstoredTrayLimits.visible).map((group) => group.map(({ alarm }) => alarm))
+  }
+
+  #show(writer: Writer, set: number, groups: readonly UnstoredAlarm[][], total: number): void {
+    const more = total - groups.flat().length
+    for (const [n, group] of groups.entries()) writer.show(slotOf(set, n), this.#notification(group, more))
+  }
+
+  #notification(alarms: readonly UnstoredAlarm[], more: number): Notification {
+    const items = alarms.map((alarm) => this.#o.items.unstored(alarm))
+    const notification = alarmNotification(items, 'Not yet stored: ', more)
+    const claim = encodeClaim(alarms.map(({ id }) => ({ channel: '', from: '', id, shown: '' })))
+    return {
+      ...notification,
+      message: `${notification.message}\n[Cannot be acknowledged until it is stored.]`,
+      buttons: [{ id: 'silence', label: 'Silence on this phone', claim }],
+    }
+  }
+
+  #ringing({ pager }: Stream): UnstoredAlarm[] {
+    const silenced = this.#silenced.get(pager.deviceId)
+    return this.#o.unstored
+      .readableBy(pager.personNo)
+      .alarms.filter(({ id, rings }) => rings && !silenced?.has(id))
+  }
+
+  #trayOf(writer: Writer): Tray {
+    const tray = this.#trays.get(writer) ?? {
+      ...{ set: 0, groups: [], rungAt: new Map() },
+      ...{ ringFrom: Number.NEGATIVE_INFINITY, remindAt: Number.POSITIVE_INFINITY },
+    }
+    this.#trays.set(writer, tray)
+    return tray
+  }
+}
