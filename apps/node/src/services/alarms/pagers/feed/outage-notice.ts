@@ -61,8 +61,8 @@ export class OutageNotice {
 
   /** Any node may have left a notice on the phone. */
   resumed(writer: Writer, cursor: string): void {
-    if (this.#downSince === null) return writer.clear(outageSlot)
-    this.#resumed.add(writer)
+    if (this.#downSince === null) writer.clear(outageSlot)
+    else this.#resumed.add(writer)
     this.#recognize(writer, cursor)
   }
 

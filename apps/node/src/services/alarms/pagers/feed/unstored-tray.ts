@@ -98,7 +98,12 @@ export class UnstoredTrays {
     const alarms = this.#ringing(stream)
     const now = this.#o.clock.monotonic()
     const isDue = alarms.some(({ id }) => now >= tray.remindAt || !tray.rungAt.has(id))
-    if (isDue && now >= tray.ringFrom) return this.#ring(writer, tray, alarms)
+    if (isDue && now >= tray.ringFrom) this.#ring(writer, tray, alarms)
+    else this.#prune(writer, tray, alarms)
+  }
+
+  /** Removes the alarms that were stored, cleared or silenced, without a sound. */
+  #prune(writer: Writer, tray: Tray, alarms: readonly UnstoredAlarm[]): void {
     const ids = new Set(alarms.map(({ id }) => id))
     tray.groups = tray.groups.map((group, n) => {
       const rest = group.filter(({ id }) => ids.has(id))
