@@ -178,17 +178,19 @@ test('a node without Raft releases its pagers, tells those that return once, and
   const [pager, socketPager] = [await addPager('ana'), await addPager('ana')]
   const phone = await follow(phoneAt('hf1', pager))
   const socket = await follow(phoneAt('hf1', socketPager), 'socket')
+  const reachable = async () => {
+    const { recipients } = await apiAt('hf2').alarms.recipients.query({ channel, seq })
+    return recipients[0]?.reachable
+  }
+  const seq = await raise('hf2', 'Smoke')
+  await expect.poll(reachable).toBe('pager')
   await blockRaft(isolated)
-  const seq = await raise('hf2', 'Fire')
+  await raise('hf2', 'Fire')
   for (const each of [phone, socket]) await each.until(({ title }) => title === noticeTitle)
   expect([(await get('hf1', '/readyz')).status, (await get('hf1', '/readyz/writable')).status]).toEqual([
     200, 503,
   ])
-  expect(
-    JSON.parse(
-      await cluster.command('acks', 'ops', String(seq), '--json', '--url', cluster.nodes[1]?.url ?? ''),
-    ),
-  ).toMatchObject({ reachable: null })
+  await expect.poll(reachable).toBeNull()
 
   // The peer link still works, so an alarm that only the isolated node has received rings elsewhere.
   const elsewhere = await chatAt('hf2', 'ana')
@@ -243,11 +245,9 @@ test.each([
   const phone = await follow(phoneAt(door, await addPager('ana')))
   const node = await eventually('its core node is known', () => coreNodeOf(door))
   await faults[fault](node)
-  const t0 = performance.now()
   const text = `Alarm ${door} ${fault}`
   await raise(othersThan(node)[0] ?? '', text)
   await phone.until(({ message }) => message === text)
-  console.log('TIME', door, fault, Math.round(performance.now() - t0))
   await eventually('it is writable', async () => (await get(door, '/readyz/writable')).status === 200)
 })
 
@@ -256,6 +256,8 @@ test('without any quorum, a spooled alarm rings the readers of its channel until
   const phones = [await follow(phoneAt('gateway', await addPager('ana')))]
   const outsiderPhone = await follow(phoneAt('hf1', outsiderPager))
   const [chat, outsider] = [await chatAt('hf1', 'ana'), await chatAt('hf1', 'outsider')]
+  // A gateway needs a quorum to learn of a session.
+  await chatAt('gateway', 'ana')
   const heal = await blockRaft(...cluster.nodes)
   const notice = await chat.next('notice', ({ code, level }) => code === 'quorum' && level === 'alert')
   expect(notice.message).toContain('New alarms may not reach you')

@@ -20,10 +20,10 @@ const message = (seq: number) => ({ channel: 'c', from: 'ana', id: `m${seq}`, se
 function tab() {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const handlers = new Map<string, (value: unknown) => void>()
+  const handlers = new Map<string, ((value: unknown) => void)[]>()
   const channels = new Map([['c', { archived: false }]])
   const on = (name: string, handler: (value: unknown) => void) => {
-    handlers.set(name, handler)
+    handlers.set(name, [...(handlers.get(name) ?? []), handler])
     return () => {}
   }
   type Listed = AlarmView & { forSeq?: number }
@@ -44,7 +44,9 @@ function tab() {
   onTestFinished(store.start())
   const rings: string[] = []
   store.onRing(({ id }) => rings.push(id))
-  const emit = (name: string, value?: unknown) => handlers.get(name)?.(value)
+  const emit = (name: string, value?: unknown) => {
+    for (const handler of handlers.get(name) ?? []) handler(value)
+  }
   const respond = async (alarms: Listed[], total = alarms.length) => {
     requests.at(-1)?.resolve({ alarms, total })
     await vi.advanceTimersByTimeAsync(0)

@@ -1,0 +1,47 @@
+/** The frames are injected here. `isolation.integration.test.ts` shows that a cluster without a quorum sends them. */
+import { addPerson, signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { startNode } from './node.ts'
+import { addChannel, openChannel } from './talk.ts'
+import { countTones, playedTones } from './tones.ts'
+
+test('an unstored alarm rings whole until it is silenced, and disappears when it is stored', async ({
+  page,
+  context,
+}) => {
+  await using node = await startNode()
+  const ana = await addPerson(node, { displayName: 'Ana Keller' })
+  const quay = await addChannel(node, { members: [ana.id] })
+  await signIn(context, node, ana)
+  await page.addInitScript(countTones)
+  let send = (_frame: string) => {}
+  await page.routeWebSocket('**/client/v1', (socket) => {
+    socket.connectToServer()
+    send = (frame) => socket.send(frame)
+  })
+  const spool = (...texts: string[]) => {
+    const fields = { channel: quay.id, from: 'p', sender: 'Boiler', at: Date.now(), rings: true }
+    send(
+      JSON.stringify({
+        t: 'unstored',
+        alarms: texts.map((text) => ({ ...fields, id: text, text })),
+        omitted: 0,
+      }),
+    )
+  }
+  await openChannel(page, node, quay)
+  await page.getByRole('textbox', { name: `Message ${quay.name}` }).click()
+  const text = `${'Burner fault. '.repeat(30)}Do NOT restart.`
+  spool(text)
+  const banner = page.getByRole('alert').filter({ hasText: 'not yet stored' })
+  await expect(banner).toContainText(text)
+  await expect.poll(() => playedTones(page)).toBeGreaterThan(0)
+  await expectAccessible(page)
+  const silence = banner.getByRole('button', { name: 'Silence' })
+  await silence.click()
+  await expect(silence).toBeHidden()
+  spool(text, 'Gas leak')
+  await expect(silence).toBeVisible()
+  spool()
+  await expect(banner).toBeHidden()
+})
