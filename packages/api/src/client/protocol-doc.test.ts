@@ -59,6 +59,7 @@ test('every example of a node is one that the SDK takes, and every server frame 
     'resync',
     'synced',
     'typing',
+    'unstored',
   ]
   expect([...shown].sort()).toEqual(known)
 })
