@@ -82,6 +82,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   scanner: 'operating/malware',
   'set-aside': 'operating/disaster-recovery#undelivered-messages',
   'site-disconnected': 'reference/edge-queue#what-works-during-an-outage',
+  'site-update-failed': 'operating/update#edge-nodes-and-relays',
   'state-went-back': 'operating/disaster-recovery#a-node-was-rolled-back',
   'subscriptions-closed': 'operating/integrations#assigned-channels',
   'token-expiry': 'operating/integrations#tokens',

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket, connect as tcp } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 
 /** A TCP line on loopback that can be cut: at once, or after so many more bytes of either direction. */
 export class CutLine implements AsyncDisposable {
@@ -9,6 +10,8 @@ export class CutLine implements AsyncDisposable {
   #isCut = false
   #bytesLeft = Number.POSITIVE_INFINITY
   bytes = 0
+  /** Bandwidth in each direction, behind an unlimited queue. */
+  bytesPerSecond = Number.POSITIVE_INFINITY
 
   private constructor(target: () => number) {
     this.#target = target
@@ -70,7 +73,15 @@ export class CutLine implements AsyncDisposable {
     ] as const) {
       this.#sockets.add(from)
       from.on('error', ignore)
-      from.on('data', (chunk: Buffer) => this.#pass(to, chunk))
+      let queue: Promise<void> | null = null
+      from.on('data', (chunk: Buffer) => {
+        const ms = (chunk.length / this.bytesPerSecond) * 1000
+        if (ms === 0 && queue === null) return this.#pass(to, chunk)
+        queue = Promise.resolve(queue).then(async () => {
+          if (ms > 0) await sleep(ms)
+          this.#pass(to, chunk)
+        })
+      })
       from.once('close', () => {
         this.#sockets.delete(from)
         to.destroy()

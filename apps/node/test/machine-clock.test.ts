@@ -33,7 +33,7 @@ const readers: Record<string, string> = {
   'services/network/discovery/beacon-receiver.ts': 'durations',
   'services/network/discovery/mdns.ts': 'durations',
   'services/audit/segments.ts': 'dates an alert',
-  'services/operations/updates/rollout-member.ts': 'ages of files',
+  'services/operations/updates/update-run.ts': 'ages of files',
   'services/operations/backup/machine-sticks.ts': 'how long root takes',
   'machine/machine-clock.ts': 'sets it',
   'machine/console/console-screen.ts': 'shows it',

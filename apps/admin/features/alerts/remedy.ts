@@ -50,6 +50,8 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'edge-copy':
     case 'site-disconnected':
       return { label: t`Open topology`, path: paths.topology() }
+    case 'site-update-failed':
+      return { label: t`Open updates`, path: paths.updates() }
     case 'file-key':
     case 'files':
     case 'scanner':

@@ -209,6 +209,42 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Cluster update stopped`,
     meaning: t`Some nodes still run the previous version, which is compatible with the new one. The details show the reason.`,
   },
+  'update.site-bundle': {
+    title: t`Bundle stored for sites`,
+    meaning: t`The core stores an update bundle for edge nodes and relays.`,
+  },
+  'update.site-sending': {
+    title: t`Site transfer started`,
+    meaning: t`The core started sending an update bundle to the site.`,
+  },
+  'update.site-ready': {
+    title: t`Site ready to update`,
+    meaning: t`The site has received and verified the bundle.`,
+  },
+  'update.site-requested': {
+    title: t`Site update requested`,
+    meaning: t`The site was asked to install the new version.`,
+  },
+  'update.site-installing': {
+    title: t`Site update started`,
+    meaning: t`The site is installing the new version.`,
+  },
+  'update.site-updated': {
+    title: t`Site updated`,
+    meaning: t`The site is running the new version.`,
+  },
+  'update.site-rolled-back': {
+    title: t`Site update rolled back`,
+    meaning: t`The site runs its previous version again. The details show the reason.`,
+  },
+  'update.site-failed': {
+    title: t`Site update failed`,
+    meaning: t`The site was not updated. The details show the reason.`,
+  },
+  'update.site-cancelled': {
+    title: t`Site update cancelled`,
+    meaning: t`The site deletes its copy of the bundle.`,
+  },
   'audit.restored': {
     title: t`Audit files restored`,
     meaning: t`Events were missing from the audit files when the node started, and were rewritten from the database.`,

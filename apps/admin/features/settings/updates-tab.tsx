@@ -10,6 +10,7 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { trpc } from '../../lib/api.ts'
 import { useAllowed } from '../session/use-session.ts'
+import { SiteUpdates } from './site-updates.tsx'
 import { UpdateInstaller } from './update-installer.tsx'
 import { UpdateRollout } from './update-rollout.tsx'
 import { UpdateSteps } from './update-steps.tsx'
@@ -108,6 +109,7 @@ export function UpdatesTab() {
           </Card>
         </StackItem>
       )}
+      <SiteUpdates />
       <StackItem>
         <Card>
           <CardTitle component="h2">

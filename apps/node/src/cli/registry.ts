@@ -236,7 +236,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./node/doctor.ts')).doctorCommand(),
   },
   update: {
-    summary: 'check and install updates on this machine or a whole cluster',
+    summary: 'check and install updates on this machine, a cluster, edge nodes and relays',
     load: async () => (await import('./update/update.ts')).updateCommand(),
   },
   appliance: {

@@ -5,10 +5,11 @@ import { isErrorCode } from '@holdfast/api/client/errors'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import { trustPaths } from '../trust/files.ts'
-import { answeringAuthority, askOwnNode } from '../trust/own-node.ts'
+import { answeringAuthority, askOwnNode, isRelayFolder } from '../trust/own-node.ts'
 import type { AppliancePaths } from './paths.ts'
 
 const timeoutMs = 5_000
+const notListening = 'the service is starting or stopped'
 const maxAnswerBytes = 256 * 1024
 /** The appliance serves HTTPS where browsers look for it; set in the unit's drop-in. */
 export const appliancePort = 443
@@ -121,6 +122,15 @@ export class LocalNode {
 
   /** Whether the node serves; else why not. */
   async readiness(): Promise<NodeReadiness> {
+    const answer = await this.#readiness()
+    if (!isRelayFolder(this.#paths.node)) return answer
+    // A core node answers through a relay, whose restart does not affect that node's quorum.
+    if (answer.ready) return { ready: true, readOnly: answer.readOnly ?? null }
+    if (answer.reason === notListening) return answer
+    return { ready: false, reason: `no ready core node answers through this relay (${answer.reason})` }
+  }
+
+  async #readiness(): Promise<NodeReadiness> {
     try {
       const { status, body } = await this.get('/readyz')
       const { reason, onTrial, readOnly, ...about } = readinessIn(body)
@@ -131,7 +141,7 @@ export class LocalNode {
       const { code, message } = error as NodeJS.ErrnoException
       return {
         ready: false,
-        reason: code === 'ECONNREFUSED' ? 'the service is starting or stopped' : message,
+        reason: code === 'ECONNREFUSED' ? notListening : message,
       }
     }
   }

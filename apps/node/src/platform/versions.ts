@@ -29,5 +29,8 @@ export const compareVersions = (a: string, b: string): number => demand(a).compa
 /** @throws TypeError for what is no version */
 export const majorVersion = (text: string): number => demand(text).major
 
+/** @throws TypeError for what is no version */
+export const minorVersion = (text: string): number => demand(text).minor
+
 /** Whether a text is a version as releases have it, without a prefix or build metadata. */
 export const isVersion = (text: string): boolean => read(text)?.version === text

@@ -43,6 +43,9 @@ import { nodeConfigPart } from '../services/operations/node-config/node-config.t
 import { diagnosticsParts } from '../services/operations/node-logs/node-logs.ts'
 import { loadTeller } from '../services/operations/overview/loads.ts'
 import { overviewPart } from '../services/operations/overview/overview.ts'
+import { SiteUpdater } from '../services/operations/updates/sites/site-updater.ts'
+import { syncCall } from '../services/operations/updates/sites/sync-call.ts'
+import { updatePaths } from '../services/operations/updates/update-paths.ts'
 import { offlineLeaseMs } from '../state/facility-settings.ts'
 import { loadEdgeKey } from '../trust/edge-key.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
@@ -112,6 +115,13 @@ export async function edge(
   defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]
   const nodeConfig = nodeConfigPart(shared, alarms?.intake ?? null)
+  const updater = new SiteUpdater({
+    clock,
+    paths: updatePaths(folder),
+    openStream: (about) => log.stream(about),
+    isOpen: () => shared.trial.closed === null,
+  })
+  shared.nodeCalls.handle(syncCall, ({ order }) => updater.sync(order))
   const list = [
     edgeClock(host),
     edgeMachinePart(shared),
@@ -146,6 +156,7 @@ export async function edge(
     new EdgeWays({ clock, authorities, kind: 'edge', edgeId, line: log, members }),
     line,
     edgeAlertsPart(shared, () => log.state.isLive && !log.isTextUsedUp),
+    updater,
     edgeCallsPart(shared, log),
     shared.trial,
     // Home counts the messages itself.

@@ -28,6 +28,7 @@ import { Backups } from '../services/operations/backup/backups.ts'
 import { ClusterRollout } from '../services/operations/updates/cluster-rollout.ts'
 import { MachineUpdates } from '../services/operations/updates/machine-updates.ts'
 import { MemberMachines } from '../services/operations/updates/member-machines.ts'
+import { SiteUpdates } from '../services/operations/updates/sites/site-updates.ts'
 import { coreParts } from './core-parts.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 import { Role } from './role.ts'
@@ -57,13 +58,15 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const fileCopies: MemberFiles = new MemberFiles(core, cluster, files)
   const backups = new Backups({ ...shared, snapshots: cluster.snapshots })
   const machines = new MemberMachines(core, cluster)
-  const updates = new MachineUpdates({ ...shared, others: () => machines.ask() })
+  const sites: SiteUpdates = new SiteUpdates({ ...shared, edges: () => edges.registry.list() })
+  const updates = new MachineUpdates({ ...shared, sites, others: () => machines.ask() })
   const certificates = certificatesPart(shared)
   const renewed = () => certificates.look()
   const { edges, topology } = edgesParts({
     ...shared,
     files: files.forEdges,
     lost: null,
+    bundles: sites.sender,
     renewed,
     cluster: { material: new MemberKeys(folder).forPeers, isThere: (id) => cluster.attendance.isThere(id) },
     serve: (connection, remote) => web.serve(connection, remote),
@@ -91,6 +94,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   parts.use([
     ...coreParts(shared, options, { lost, files, backups, pagerFeed, edges, fileCopies, isReachable }),
     updates,
+    sites,
     new ClusterRollout({ core, cluster, machines, updates }),
     { name: 'members', api: { cluster: service, others } },
     new CoreTransport(shared, cluster),

@@ -5,8 +5,11 @@ import { ReadyNodes } from '../http/server/ready-nodes.ts'
 import { JobRunner } from '../platform/jobs/job-runner.ts'
 import { version } from '../platform/version.ts'
 import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
+import { edgeCallsPart } from '../services/cluster/nodes/edge-calls.ts'
 import { RelayCore, type RelayPlace } from '../services/network/enrolment/relay-core.ts'
 import { EdgeWays } from '../services/network/topology/edge-ways.ts'
+import { SiteUpdater } from '../services/operations/updates/sites/site-updater.ts'
+import { updatePaths } from '../services/operations/updates/update-paths.ts'
 import { fingerprint } from '../trust/certificates.ts'
 import { loadEdgeKey, loadProver } from '../trust/edge-key.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
@@ -41,8 +44,14 @@ export async function relay(
   })
   const pass = new PassThrough({ config, listeningSockets, nodes: ready, prove: loadProver(folder.path) })
   const ways = new EdgeWays({ line, clock, authorities, kind: 'relay', edgeId, members })
+  const updater = new SiteUpdater({
+    paths: updatePaths(folder),
+    openStream: (about) => line.stream(about),
+    isOpen: () => true,
+  })
+  const calls = edgeCallsPart({ nodeCalls: updater, logger }, line)
   const parts = new Parts(new JobRunner(host))
-  parts.use([home, line, ways, ready, pass])
+  parts.use([home, updater, calls, line, ways, ready, pass])
   return {
     role: {
       core: { folder },

@@ -20,6 +20,7 @@ import { edgesParts } from '../services/network/edges/edges-parts.ts'
 import { Backups } from '../services/operations/backup/backups.ts'
 import { SetupRestore } from '../services/operations/backup/setup-restore.ts'
 import { MachineUpdates } from '../services/operations/updates/machine-updates.ts'
+import { SiteUpdates } from '../services/operations/updates/sites/site-updates.ts'
 import { coreParts } from './core-parts.ts'
 import { beginNewIdentity } from './new-identity.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
@@ -52,11 +53,13 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
   const backups = new Backups({ ...shared, snapshots })
   const certificates = certificatesPart(shared)
   const renewed = () => certificates.look()
+  const sites: SiteUpdates = new SiteUpdates({ ...shared, edges: () => edges.registry.list() })
   const { edges, topology } = edgesParts({
     ...shared,
     lost,
     renewed,
     cluster: null,
+    bundles: sites.sender,
     files: config.services.includes('files') ? files.forEdges : null,
     serve: (connection, remote) => web.serve(connection, remote),
     forwardPages: (link) => pagerFeed.forwarder.open(link),
@@ -91,7 +94,8 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
       logger,
     }),
     { name: 'snapshots', stop: () => snapshots[Symbol.asyncDispose]() },
-    new MachineUpdates(shared),
+    new MachineUpdates({ ...shared, sites }),
+    sites,
     {
       name: 'cluster',
       api: { cluster, others: () => clientAddresses(core.directory, folder.identity.nodeId) },

@@ -14,6 +14,7 @@ import { providerPayloads } from './identities/command-fixture.ts'
 import { importPayloads } from './imports/import-fixture.ts'
 import { owner } from './machine-fixture.ts'
 import { profilePayloads } from './profile-command-fixture.ts'
+import { siteUpdatePayloads } from './site-update-fixture.ts'
 import { tokenPayloads } from './token-command-fixture.ts'
 import { authority, byId, channelId, channels, hash, line, pick, retentionMs } from './value-fixture.ts'
 
@@ -289,6 +290,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   ...clusterPayloads,
   ...edgePayloads,
   ...rolloutPayloads,
+  ...siteUpdatePayloads,
   'settings.update': fc.record({
     version: fc.integer({ min: 0, max: 3 }),
     policy: fc.record({

@@ -36,6 +36,7 @@ import { rotationHandlers } from './apply/rotation.ts'
 import { setAsideHandlers } from './apply/set-aside.ts'
 import { settingsHandlers } from './apply/settings.ts'
 import { sharedAddressHandlers } from './apply/shared-address.ts'
+import { siteUpdateHandlers } from './apply/site-updates.ts'
 import { timeHandlers } from './apply/time.ts'
 import { tokenHandlers } from './apply/tokens.ts'
 import { topologyHandlers } from './apply/topology.ts'
@@ -85,6 +86,7 @@ const table = {
   ...backupHandlers,
   ...backupTargetHandlers,
   ...rolloutHandlers,
+  ...siteUpdateHandlers,
   ...timeHandlers,
   ...wentBackHandlers,
 }

@@ -2,7 +2,7 @@
  * A cluster of three real nodes is updated while people write: real bundles, real daemons that stop and start, the program
  * that root's unit runs. Only dpkg and systemd are stood in for.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -10,14 +10,10 @@ import { checkBundle } from '@holdfast/api/client/check-bundle'
 import type { RolloutView } from '@holdfast/api/contract/updates'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { BundleWorkshop } from '../../src/machine/bundle/bundle-fixture.ts'
-import { PackageMachine } from '../../src/machine/debian/package-machine.ts'
-import { LocalNode } from '../../src/machine/local-node.ts'
-import { furnishMachine, setInstalled } from '../../src/machine/machine-fixture.ts'
-import { type AppliancePaths, appliancePaths } from '../../src/machine/paths.ts'
+import { furnishMachine } from '../../src/machine/machine-fixture.ts'
 import { debianArchitecture } from '../../src/machine/release.ts'
-import { hasRequest, serveRequest } from '../../src/machine/update/update-request.ts'
-import { UpdateJournal } from '../../src/machine/update/update-state.ts'
 import { startCluster, type TestNodes } from '../cluster-harness.ts'
+import { DebianMachine } from '../debian-machine.ts'
 import { eventually, type TestNode } from '../harness.ts'
 
 const minutes = (n: number) => n * 60_000
@@ -27,83 +23,7 @@ const chunkBytes = 512 * 1024
 let workshop: BundleWorkshop
 let home: string
 let cluster: TestNodes
-let machines: Machine[]
-
-/** A Debian machine around a node: what dpkg has installed, and the unit that looks for requests. */
-class Machine {
-  readonly node: TestNode
-  readonly paths: AppliancePaths
-  /** A version that this machine cannot run. */
-  cannotRun = ''
-  #stopped = false
-  readonly #unit: Promise<void>
-  failure: unknown = null
-
-  constructor(node: TestNode, name: string) {
-    this.node = node
-    this.paths = {
-      ...appliancePaths(rootOf(name)),
-      node: node.dataDir,
-      uploads: join(node.dataDir, 'updates'),
-    }
-    this.#unit = this.#watch().catch((error: unknown) => {
-      this.failure = error
-    })
-  }
-
-  get version(): string {
-    return JSON.parse(readFileSync(this.paths.release, 'utf8')).version
-  }
-
-  get phases(): string[] {
-    return new UpdateJournal(this.paths.update).history().map(({ phase, to }) => `${phase} ${to}`)
-  }
-
-  async stop(): Promise<void> {
-    this.#stopped = true
-    await this.#unit
-    if (this.failure !== null) throw this.failure
-  }
-
-  async #watch(): Promise<void> {
-    for (; !this.#stopped; await sleep(pollMs))
-      if (hasRequest(this.paths)) await serveRequest(this.paths, this.#machine().updater)
-  }
-
-  #machine(): PackageMachine {
-    const { node, paths } = this
-    let runs = true
-    return new PackageMachine({
-      paths,
-      journal: new UpdateJournal(paths.update),
-      say: () => {},
-      takeSignatures: null,
-      stepMs: pollMs,
-      node: {
-        readiness: async () =>
-          this.version === this.cannotRun
-            ? { ready: false, reason: 'a table is missing', final: true }
-            : await new LocalNode(paths, node.port).readiness(),
-      },
-      service: {
-        stop: async () => {
-          if (runs) await node.stop()
-          runs = false
-        },
-        start: async () => {
-          if (!runs) await node.startAgain()
-          runs = true
-        },
-      },
-      deb: {
-        installed: async () => this.version,
-        install: async (file) => setInstalled(paths, { kind: 'package' }, readFileSync(file, 'utf8')),
-        pack: async (file) => writeFileSync(file, this.version),
-        is: async (file, version) => existsSync(file) && readFileSync(file, 'utf8') === version,
-      },
-    })
-  }
-}
+let machines: DebianMachine[]
 
 const rootOf = (name: string) => join(home, name)
 
@@ -118,7 +38,7 @@ beforeAll(async () => {
   const names = ['node1', 'node2', 'node3']
   for (const name of names) furnishMachine(rootOf(name), { kind: 'package' }, workshop.path('vendor-ca.pem'))
   cluster = await startCluster(3, (name) => ({ env: { HOLDFAST_MACHINE_ROOT: rootOf(name) } }))
-  machines = cluster.nodes.map((node, n) => new Machine(node, names[n] ?? ''))
+  machines = cluster.nodes.map((node, n) => new DebianMachine(node, rootOf(names[n] ?? '')))
 }, minutes(3))
 afterAll(async () => {
   await Promise.all((machines ?? []).map((machine) => machine.stop()))

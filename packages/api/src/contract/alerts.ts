@@ -46,6 +46,7 @@ const facilityCodes: ReadonlySet<string> = new Set([
   'shared-address',
   'shared-address-inputs',
   'shared-address-node',
+  'site-update-failed',
   'token-expiry',
   'undelivered',
   'webhook-backlog-lost',

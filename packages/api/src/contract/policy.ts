@@ -228,6 +228,12 @@ export const policy = {
   'updates.check': { who: ['owner', 'operator', 'installer'], result: 'runs' },
   'updates.install': { who: ['owner', 'operator', 'installer'], result: 'runs' },
   'updates.stopRollout': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'siteUpdates.list': { who: allButMembers, result: 'shows' },
+  'siteUpdates.upload': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'siteUpdates.check': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'siteUpdates.send': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'siteUpdates.install': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'siteUpdates.cancel': { who: ['owner', 'operator', 'installer'], result: 'runs' },
   'time.read': { who: allButMembers, result: 'shows' },
   // By the time that a person confirms, messages are deleted and sessions end.
   'time.confirm': { who: ['owner', 'operator'], result: 'erases' },

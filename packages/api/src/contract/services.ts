@@ -44,6 +44,7 @@ import type { RestoreApi } from './restore.ts'
 import type { SettingsApi } from './settings.ts'
 import type { SetupApi } from './setup.ts'
 import type { SharedAddressApi } from './shared-address.ts'
+import type { SiteUpdatesApi } from './site-updates.ts'
 import type { StoredFilesApi } from './stored-files.ts'
 import type { TerminalsApi } from './terminals.ts'
 import type { TimeApi } from './time.ts'
@@ -114,5 +115,6 @@ export interface Services {
   restore: RestoreApi
   machine: MachineApi
   updates: UpdatesApi
+  siteUpdates: SiteUpdatesApi
   time: TimeApi
 }

@@ -40,6 +40,7 @@ import { restore } from './restore.ts'
 import { settings } from './settings.ts'
 import { setup } from './setup.ts'
 import { sharedAddress } from './shared-address.ts'
+import { siteUpdates } from './site-updates.ts'
 import { storedFiles } from './stored-files.ts'
 import { terminals } from './terminals.ts'
 import { time } from './time.ts'
@@ -97,6 +98,7 @@ export const appRouter = router({
   restore,
   machine,
   updates,
+  siteUpdates,
   time,
 })
 export type AppRouter = typeof appRouter

@@ -7,6 +7,7 @@ import { facts, print, printJson, printRows, say } from '../output.ts'
 import { stopClusterCommand, updateClusterCommand } from './cluster.ts'
 import { showFinding } from './findings.ts'
 import { checkRefusal, mustBeRoot } from './refusals.ts'
+import { updateSitesCommand } from './sites.ts'
 import { unpackCommand } from './unpack.ts'
 
 /** As the journal of updates takes it. */
@@ -43,6 +44,7 @@ export function updateCommand(): Command {
     .action(install)
   command.addCommand(updateClusterCommand())
   command.addCommand(stopClusterCommand())
+  command.addCommand(updateSitesCommand())
   command.addCommand(unpackCommand())
   command
     .command('status')

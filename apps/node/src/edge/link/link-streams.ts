@@ -12,7 +12,9 @@
  */
 
 import { isIP } from 'node:net'
+import type { Duplex } from 'node:stream'
 import type { LineClass } from '@holdfast/api/contract/edges'
+import * as z from 'zod'
 import { LinkStream } from './link-stream.ts'
 import type { LinkUsage } from './link-usage.ts'
 import type { LinkSource } from './paced-link.ts'
@@ -35,6 +37,16 @@ export interface StreamAbout {
   isFile: boolean
   /** A file transfer of the edge node itself (services/files/site/link-calls.ts), not HTTP. */
   isOwn?: boolean
+  /** The stream carries this update bundle to the site. */
+  bundle?: BundleRequest
+}
+
+const bundleRequest = z.object({ id: z.string().max(64), offset: z.int().min(0) })
+export type BundleRequest = z.infer<typeof bundleRequest>
+
+/** Serves the streams that request an update bundle. */
+export interface BundleSource {
+  serve(stream: Duplex, request: BundleRequest, link: Pick<SiteLink, 'edgeId' | 'usage'>): void
 }
 
 /** Counts bytes of a stream, in either direction. False: they are more than its holder may have, and the stream is cut. */
@@ -148,12 +160,13 @@ export class LinkStreams implements LinkSource {
       this.#say('text', frame(types.close, no))
       return
     }
-    const { from, isFile, isOwn } = JSON.parse(payload.toString()) as Partial<StreamAbout>
+    const { from, isFile, isOwn, bundle } = JSON.parse(payload.toString()) as Partial<StreamAbout>
     // It goes into headers, logs and audit events.
     const about = {
       from: isIP(from ?? '') === 0 ? '' : String(from),
-      isFile: isFile === true,
+      isFile: isFile === true || bundle !== undefined,
       ...(isOwn === true && { isOwn }),
+      ...(bundle !== undefined && { bundle: bundleRequest.parse(bundle) }),
     }
     opened(this.#add(no, about), about)
   }

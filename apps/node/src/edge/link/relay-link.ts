@@ -1,6 +1,8 @@
 import * as z from 'zod'
 import { LinkPeers } from '../../log/link-peers.ts'
 import { CoreLink, type CoreLinkOptions } from './core-link.ts'
+import type { LinkStream } from './link-stream.ts'
+import type { StreamAbout } from './link-streams.ts'
 
 /** Home tells a relay under this kind where its nodes are. */
 export const homeKind = 'home'
@@ -35,6 +37,7 @@ export class RelayLink {
   })
   readonly #line: CoreLink
   #isLive = false
+  #outages = 0
   #refused: string | null = null
 
   constructor({ onNodes, ...options }: RelayLinkOptions) {
@@ -55,6 +58,7 @@ export class RelayLink {
       onTold: ({ kind, payload }) => this.peers.heard(kind, payload),
       onCut: () => {
         this.#isLive = false
+        this.#outages += 1
       },
       onRefused: (reason) => {
         if (this.#refused === null) options.logger.error(`the core rejected this relay: ${reason}`)
@@ -65,6 +69,19 @@ export class RelayLink {
 
   get state(): { isLive: boolean; url: string; waiting: number } {
     return { isLive: this.#isLive, url: this.#line.url, waiting: 0 }
+  }
+
+  /** Null while the link is down. */
+  stream(about: StreamAbout): LinkStream | null {
+    return this.#isLive ? this.#line.stream(about) : null
+  }
+
+  /** Returns a function that sends on the current link only: the next one may lead to an older core node. */
+  replier(): (kind: string, payload: unknown) => void {
+    const outages = this.#outages
+    return (kind, payload) => {
+      if (outages === this.#outages) this.peers.send(kind, payload)
+    }
   }
 
   start(): void {

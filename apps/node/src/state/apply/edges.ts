@@ -204,6 +204,7 @@ function forget(applying: Applying, id: string): void {
   applying.run('DELETE FROM edge WHERE id = ?', id)
   applying.changed('edge', id)
   deleteSetting(applying, `offline-users:${id}`)
+  deleteSetting(applying, `site-update:${id}`)
 }
 
 /** @param by name of who made them; absent: all */

@@ -17,6 +17,7 @@ import { alertConfigSchema, notifiedSchema } from '../alert-settings.ts'
 import { ldapSyncSchema, neverSynced } from '../identities/ldap-sync-state.ts'
 import { rolloutSchema } from '../rollout.ts'
 import { rotationSchema } from '../rotation.ts'
+import { siteBundleSchema, siteRecordSchema } from '../site-update.ts'
 
 /**
  * The edge nodes that receive a setting: none, all, or those that serve the channel or program in its key.
@@ -96,6 +97,8 @@ export const settingsByKey = {
   'cluster.shared-address': optional(sharedAddressSchema),
   interconnect: optional(rotationSchema),
   rollout: optional(rolloutSchema),
+  /** The update bundle that the core stores for edge nodes and relays. */
+  'site-bundle': optional(siteBundleSchema),
 
   'factors.key': optional(sealed),
   'ldap.config': optional(z.object({ config: ldapConfig, sealedPassword: sealed })),
@@ -189,6 +192,8 @@ export const settingsByPrefix = {
   'alerts.notified.': map(notifiedSchema),
   /** By edge node: the users who can sign in there during an outage. */
   'offline-users:': optional(offlineReport),
+  /** By edge node or relay: its installation type and its latest update from the core. */
+  'site-update:': setting(siteRecordSchema, { machine: null, update: null }),
 }
 
 type Prefix = keyof typeof settingsByPrefix

@@ -68,6 +68,7 @@ export const actions: Coverage = {
     'returns the state or settings of nodes': words(`
       setup.state setup.checkCode setup.complete overview.status overview.live settings.get settings.update settings.node
       settings.updateNode updates.status updates.upload updates.check updates.install updates.stopRollout time.read time.confirm
+      siteUpdates.list siteUpdates.upload siteUpdates.check siteUpdates.send siteUpdates.install siteUpdates.cancel
       time.set ca.status ca.replace ca.end ca.check ca.confirm discovery.peers discovery.dns cluster.status cluster.live
       cluster.create cluster.invite cluster.revokeInvitation cluster.admit cluster.join cluster.offer cluster.add cluster.remove
       cluster.renewKeys cluster.setAddress cluster.recoveryPlan cluster.recover cluster.recoverAsRoot edges.list edges.former

@@ -49,6 +49,11 @@ export class BundleStore {
     return join(this.#paths.uploads, fetchedFile)
   }
 
+  /** Grows with every change of the file. */
+  get changes(): number {
+    return this.#changes
+  }
+
   /** Bytes that are here. */
   get bytes(): number {
     return bytesOf(this.file)
@@ -122,9 +127,7 @@ export class BundleStore {
   /** @throws HoldfastError `not-found` when this bundle is not here */
   async part(id: string, offset: number): Promise<Buffer> {
     if (this.held?.id !== id) throw new HoldfastError('not-found', 'This node does not have the bundle.')
-    await using file = await open(this.file, 'r')
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(uploadChunkBytes), 0, uploadChunkBytes, offset)
-    return buffer.subarray(0, bytesRead)
+    return await readPart(this.file, offset)
   }
 
   drop(): void {
@@ -132,6 +135,13 @@ export class BundleStore {
     this.#changes += 1
     for (const file of [this.file, this.#mark]) rmSync(file, { force: true })
   }
+}
+
+/** The part of a bundle that fits into 1 call. */
+export async function readPart(path: string, offset: number): Promise<Buffer> {
+  await using file = await open(path, 'r')
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(uploadChunkBytes), 0, uploadChunkBytes, offset)
+  return buffer.subarray(0, bytesRead)
 }
 
 /** Why this machine cannot take a bundle; whether its cluster can spare it is looked at when its turn comes. */

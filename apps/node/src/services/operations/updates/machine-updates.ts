@@ -1,22 +1,22 @@
-import { join } from 'node:path'
-import { readEnvironment } from '../../../config/env.ts'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part, Status } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
-import { type AppliancePaths, appliancePaths } from '../../../machine/paths.ts'
+import type { AppliancePaths } from '../../../machine/paths.ts'
 import { noteVersion } from '../../../machine/update/container.ts'
 import type { Job } from '../../../platform/jobs/job.ts'
 import { BundleStore } from './bundle-store.ts'
 import type { AskedMember } from './rollout-preflight.ts'
 import type { Trial } from './trial.ts'
 import { UpdateAudit } from './update-audit.ts'
-import { Updates } from './updates.ts'
+import { updatePaths } from './update-paths.ts'
+import { Updates, type UpdatesOptions } from './updates.ts'
 
 export interface MachineUpdatesOptions {
   core: Authority
   standing: Standing
   setup: { readonly setUp: boolean }
   trial: Trial
+  sites: UpdatesOptions['sites']
   /** Asks every other member of the cluster how it is; a single node has none. */
   others?: () => Promise<AskedMember[]>
 }
@@ -31,11 +31,10 @@ export class MachineUpdates implements Part {
   readonly jobs: readonly Job[]
   readonly #trial: Trial
 
-  constructor({ core, standing, setup, trial, others = async () => [] }: MachineUpdatesOptions) {
+  constructor({ core, standing, setup, trial, sites, others = async () => [] }: MachineUpdatesOptions) {
     const { folder, proposer, directory } = core
-    const machine = appliancePaths(readEnvironment().machineRoot)
     this.#core = core
-    this.paths = { ...machine, node: folder.path, uploads: join(folder.path, 'updates') }
+    this.paths = updatePaths(folder)
     this.store = new BundleStore(this.paths, standing.voters)
     this.jobs = new UpdateAudit(this.paths, { proposer, isSetUp: () => setup.setUp }).jobs
     this.#trial = trial
@@ -48,6 +47,7 @@ export class MachineUpdates implements Part {
       leader: standing.leader,
       voterCount: standing.voters,
       others,
+      sites,
     })
     this.api = { updates }
   }

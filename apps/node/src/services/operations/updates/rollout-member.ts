@@ -1,6 +1,4 @@
 /** A node's side of an update of the whole cluster: fetches the bundle from another node, has it installed, says how it went. */
-import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { maxBundleBytes } from '@holdfast/api/contract/updates'
@@ -12,18 +10,13 @@ import { BundleError } from '../../../machine/bundle/bundle-errors.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
 import { installs, readRelease } from '../../../machine/release.ts'
 import { ToolError } from '../../../machine/tools.ts'
-import { requestFile, requestUpdate } from '../../../machine/update/update-request.ts'
-import { UpdateJournal } from '../../../machine/update/update-state.ts'
-import { atomicWriteFile } from '../../../platform/files.ts'
 import { type BundleStore, whyNotTaken } from './bundle-store.ts'
+import { UpdateRun } from './update-run.ts'
 
-const runFile = 'rollout.json'
 /** Failures in a row, while a part of the bundle is asked for, and the wait between them. */
 const fetchTries = 30
 const fetchAgainMs = 1_000
-const partMs = 15_000
-/** Root's program removes a request at once; if the request stays, the program does not run. */
-const pickUpMs = 2 * 60_000
+export const partMs = 15_000
 
 const id = z.string().min(1).max(64)
 const bundleId = z.string().regex(/^[0-9a-f]{64}$/)
@@ -38,8 +31,7 @@ const askSchema = z.object({
 })
 const fetchSchema = z.object({ id, bundle: bundleId, bytes, from: id })
 const partSchema = z.object({ bundle: bundleId, offset: z.int().min(0).max(maxBundleBytes) })
-const partAnswer = z.object({ data: z.base64().max(Math.ceil(uploadChunkBytes / 3) * 4) })
-const runSchema = z.object({ id, after: z.number() })
+export const partAnswer = z.object({ data: z.base64().max(Math.ceil(uploadChunkBytes / 3) * 4) })
 
 /** What a node answers to `update.machine`. */
 const machineStateSchema = z.object({
@@ -80,6 +72,7 @@ export interface RolloutMemberOptions {
 
 export class RolloutMember {
   readonly #o: RolloutMemberOptions
+  readonly #updateRun: UpdateRun
   #fetching: string | null = null
   /** Of the fetch for this update of the cluster; the next update may fetch the same bundle. */
   #fetchFailure: { id: string; reason: string } | null = null
@@ -88,6 +81,7 @@ export class RolloutMember {
 
   constructor(options: RolloutMemberOptions) {
     this.#o = options
+    this.#updateRun = new UpdateRun(options.paths, options.isOpen)
     const { nodeCalls } = options
     nodeCalls.handle(machineCall, () => this.#machine())
     nodeCalls.handle(stateCall, (input) => this.state(input))
@@ -129,29 +123,9 @@ export class RolloutMember {
     return { version: readRelease(paths).version, installs: installs(paths) !== null }
   }
 
-  /** Told by root's history, so that it is known after any restart. */
   #run(runId: string): MemberState['run'] {
-    const { paths } = this.#o
-    const file = join(paths.uploads, runFile)
-    if (!existsSync(file)) return { state: 'none', reason: null }
-    const run = runSchema.parse(JSON.parse(readFileSync(file, 'utf8')))
-    if (run.id !== runId) return { state: 'none', reason: null }
-    const last = new UpdateJournal(paths.update).history().findLast(({ at }) => at > run.after)
-    // The next node goes only when this one serves again.
-    if (last?.phase === 'confirmed') return { state: this.#o.isOpen() ? 'updated' : 'waiting', reason: null }
-    if (last !== undefined && last.phase !== 'installed' && last.phase !== 'trial')
-      return { state: 'failed', reason: last.reason ?? `the update was ${last.phase}` }
-    const request = join(paths.uploads, requestFile)
-    // Root takes it away at any moment.
-    const waiting = statSync(request, { throwIfNoEntry: false })
-    const isLeft = waiting !== undefined && Date.now() - waiting.mtimeMs > pickUpMs
-    if (!isLeft) return { state: 'waiting', reason: null }
-    rmSync(request, { force: true })
-    return {
-      state: 'failed',
-      reason:
-        'the program that installs updates does not run on this machine: check its units holdfast-update*',
-    }
+    const { state, reason } = this.#updateRun.state(runId)
+    return { state: state === 'rolled-back' ? 'failed' : state, reason }
   }
 
   /** Begins to fetch, in the background; what is here already is not fetched again. */
@@ -218,21 +192,14 @@ export class RolloutMember {
 
   /** Has root install what is here. Asked twice it is done once. */
   async #ask({ id, bundle, ...request }: z.infer<typeof askSchema>): Promise<null> {
-    const { paths, store } = this.#o
+    const { store } = this.#o
     if (this.#asking || this.#run(id).state !== 'none') return null
     if (store.held?.id !== bundle)
       throw new HoldfastError('conflict', 'This node does not have the bundle yet.')
     this.#asking = true
-    const run = join(paths.uploads, runFile)
     try {
-      const after = new UpdateJournal(paths.update).current()?.at ?? 0
-      await atomicWriteFile(run, JSON.stringify({ id, after }))
-      await requestUpdate(paths, request)
+      await this.#updateRun.request(id, request)
       return null
-    } catch (error) {
-      // Without this, the node would count as asked, and nobody would ask it again.
-      rmSync(run, { force: true })
-      throw error
     } finally {
       this.#asking = false
     }

@@ -59,6 +59,7 @@ beforeEach(async () => {
     leader: () => null,
     voterCount: () => voters,
     others: async () => others,
+    sites: { keep: async () => {} },
   })
   return async () => {
     await log[Symbol.asyncDispose]()

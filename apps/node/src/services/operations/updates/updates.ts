@@ -9,7 +9,7 @@ import type {
   UpdateUpload,
 } from '@holdfast/api/contract/updates'
 import type { Proposer } from '../../../log/proposer.ts'
-import { releaseNotes } from '../../../machine/bundle/bundle.ts'
+import { type Bundle, releaseNotes } from '../../../machine/bundle/bundle.ts'
 import { BundleError } from '../../../machine/bundle/bundle-errors.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
 import { installs, readRelease, runningSlot } from '../../../machine/release.ts'
@@ -40,6 +40,8 @@ export interface UpdatesOptions {
   voterCount: () => VoterCount | null
   /** Asks every other member how it is. */
   others: () => Promise<AskedMember[]>
+  /** Keeps a bundle for the edge nodes and relays. */
+  sites: { keep(bundle: Bundle, caller: Caller): Promise<void> }
 }
 
 /** Updates from a browser or a command: the daemon receives and checks the bundle, root's units install it. */
@@ -47,6 +49,7 @@ export class Updates implements UpdatesApi {
   readonly #o: UpdatesOptions
   readonly #journal: UpdateJournal
   readonly #checks = new LongWork<UpdateCheckView>()
+  #checked: Bundle | null = null
 
   constructor(options: UpdatesOptions) {
     this.#o = options
@@ -90,6 +93,7 @@ export class Updates implements UpdatesApi {
     const others = await this.#o.others()
     try {
       const { bundle, findings } = await store.check(others.flatMap(({ machine }) => machine?.version ?? []))
+      this.#checked = bundle
       const { id, version, contents } = bundle
       const notes = await releaseNotes(bundle)
       return {
@@ -122,6 +126,7 @@ export class Updates implements UpdatesApi {
         'conflict',
         'This is not the bundle that was checked. Upload and check it again.',
       )
+    if (this.#checked?.id === id) await this.#o.sites.keep(this.#checked, caller)
     const by = caller.name
     if (directory.nodes.size < 2) return await requestUpdate(paths, { by, ...options })
     const { bytes, version } = held

@@ -3,7 +3,7 @@ import { type EdgeView, type LineSettings, lineSettings } from '@holdfast/api/co
 import { closeCodes } from '@holdfast/api/contract/frames'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
-import { LinkStreams, type SiteLink } from '../../../../edge/link/link-streams.ts'
+import { type BundleSource, LinkStreams, type SiteLink } from '../../../../edge/link/link-streams.ts'
 import { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import type { PagerLink, PagerLinkOptions } from '../../../../edge/link/pager-requests.ts'
 import type { EdgeFrame, StateFrame } from '../../../../edge/link/protocol.ts'
@@ -78,6 +78,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   forwardPages: (options: PagerLinkOptions) => PagerLink
   /** Null: the files service runs in another process. */
   files: { serve(stream: Duplex, link: SiteLink): unknown } | null
+  bundles: BundleSource
 }
 
 /** This node's links to the edge nodes that follow it. */
@@ -228,13 +229,15 @@ export class EdgeLinks implements Part {
     if (!directory.edges.has(edge.id)) throw notKnown()
     const node = folder.identity.nodeId
     const met = (isOpen: boolean) => this.#met({ id: edge.id, node, isOpen, version, remote })
+    const settings = () => this.#settings(edge.id)
+    const usage = this.#usage.get(edge.id) ?? new LinkUsage(clock, settings)
+    this.#usage.set(edge.id, usage)
     if (edge.isRelay) {
       void met(true)
-      this.#relays.open(edge.id, socket, () => directory.edges.has(edge.id) && void met(false))
+      const link = { edge, socket, wire, version, usage, settings }
+      this.#relays.open(link, () => directory.edges.has(edge.id) && void met(false))
       return
     }
-    const usage = this.#usage.get(edge.id) ?? new LinkUsage(clock, () => this.#settings(edge.id))
-    this.#usage.set(edge.id, usage)
     const hasScope = edge.channels !== null || edge.groups !== null
     const forwardsPages = hasScope && supports(version, 'forwardedPages')
     const { line, streams } = this.#open(socket, edge, { remote, wire, usage, forwardsPages })
@@ -308,7 +311,7 @@ export class EdgeLinks implements Part {
       forwardsPages,
     }: { remote: string; wire: Wire; usage: LinkUsage; forwardsPages?: boolean },
   ): { line: EdgeLink; streams: LinkStreams } {
-    const { log, clock, logger, serve, files } = this.#o
+    const { log, clock, logger, serve, files, bundles } = this.#o
     const isTextUsedUp = () => usage.isUsedUp('text')
     const follower = new Replicator({
       ...this.#o,
@@ -324,10 +327,11 @@ export class EdgeLinks implements Part {
     }
     const streams = new LinkStreams({
       wake: () => line.wake(),
-      opened: (stream, { from, isOwn }) =>
-        isOwn && files && !edge.isGateway
-          ? files.serve(stream, site)
-          : serve(stream, throughEdge(from, { remote, name: edge.name })),
+      opened: (stream, { from, isOwn, bundle }) => {
+        if (bundle) bundles.serve(stream, bundle, site)
+        else if (isOwn && files && !edge.isGateway) files.serve(stream, site)
+        else serve(stream, throughEdge(from, { remote, name: edge.name }))
+      },
     })
     const speakers = forwardedWritesFor(this.#o, edge, {
       remote,
@@ -371,7 +375,10 @@ export class EdgeLinks implements Part {
       edge.node === folder.identity.nodeId
         ? this.#links.has(edge.id) || this.#relays.has(edge.id)
         : edge.node !== null && directory.nodes.has(edge.node)
-    const view = edgeView(edge, directory, { isOpen, usage: this.#usage.get(edge.id) })
+    const view = edgeView(edge, directory, {
+      isOpen,
+      usage: edge.isRelay ? undefined : this.#usage.get(edge.id),
+    })
     const closedAt = edge.node === folder.identity.nodeId ? this.#closedAt.get(edge.id) : undefined
     return { ...view, since: closedAt ?? view.since }
   }

@@ -1,24 +1,42 @@
+import type { LineSettings } from '@holdfast/api/contract/edges'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import type { WebSocket } from 'ws'
 import * as z from 'zod'
+import { type BundleSource, LinkStreams } from '../../../../edge/link/link-streams.ts'
+import type { LinkUsage } from '../../../../edge/link/link-usage.ts'
+import { PacedLink } from '../../../../edge/link/paced-link.ts'
 import type { CoreFrame } from '../../../../edge/link/protocol.ts'
 import { type HomeNodes, homeKind } from '../../../../edge/link/relay-link.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { parseJson } from '../../../../platform/parse-json.ts'
 import type { Directory } from '../../../../state/directory.ts'
+import { callKind } from '../../../cluster/nodes/call-protocol.ts'
+import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import { topologyKind } from '../../topology/reports.ts'
 import type { Topology } from '../../topology/topology.ts'
+import type { AuthenticatedLink } from './link-handshake.ts'
 import { watchLink } from './link-watch.ts'
 
 /** All that a relay says. */
-const toldSchema = z.object({ t: z.literal('tell'), kind: z.literal(topologyKind), payload: z.unknown() })
+const toldSchema = z.object({
+  t: z.literal('tell'),
+  kind: z.enum([topologyKind, callKind]),
+  payload: z.unknown(),
+})
 
 export interface RelayLinksOptions {
   directory: Directory
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
+  edgeCalls: Pick<EdgeCalls, 'attach' | 'heard'>
+  bundles: BundleSource
   clock: Clock
   /** PEM of the authorities that certificates of nodes are of. */
   authorities: () => string
+}
+
+interface RelayConnection extends Pick<AuthenticatedLink, 'edge' | 'socket' | 'wire' | 'version'> {
+  usage: LinkUsage
+  settings: () => LineSettings
 }
 
 /** Home's ends of the lines of relays. They hear where the nodes are, and nothing else of the state. */
@@ -34,14 +52,22 @@ export class RelayLinks {
     return this.#sockets.has(id)
   }
 
-  open(id: string, socket: WebSocket, onCut: () => void): void {
-    const { topology, clock } = this.#o
+  open(link: RelayConnection, onCut: () => void): void {
+    const { topology, edgeCalls, clock } = this.#o
+    const { edge, socket, version } = link
+    const { id } = edge
     this.#sockets.get(id)?.terminate()
     this.#sockets.set(id, socket)
-    socket.on('message', (data) => {
-      const frame = toldSchema.safeParse(parseJson(String(data)))
-      if (frame.success) topology.heard(id, frame.data.payload)
-      else socket.terminate()
+    const streams = this.#bundleStreams(link)
+    socket.on('message', (data, isBinary) => {
+      if (isBinary) {
+        if (!streams.receive(data as Buffer)) socket.terminate()
+        return
+      }
+      const frame = toldSchema.safeParse(parseJson(String(data))).data
+      if (frame === undefined) socket.terminate()
+      else if (frame.kind === callKind) edgeCalls.heard(id, frame.payload)
+      else topology.heard(id, frame.payload)
     })
     socket.once('close', () => {
       if (this.#sockets.get(id) !== socket) return
@@ -56,6 +82,21 @@ export class RelayLinks {
     })
     say(socket, { t: 'state', at: clock.now(), live: true })
     this.#tell(socket)
+    const tell = (kind: string, payload: unknown) => say(socket, { t: 'tell', kind, payload })
+    edgeCalls.attach(id, { version, socket, line: { tell } })
+  }
+
+  /** They are paced as on an edge link, so that a bundle does not fill the network queue in front of the relay's clients. */
+  #bundleStreams({ edge, ...link }: RelayConnection): LinkStreams {
+    const { bundles, clock } = this.#o
+    const streams = new LinkStreams({
+      wake: () => paced.wake(),
+      opened: (stream, { bundle }) =>
+        bundle ? bundles.serve(stream, bundle, { edgeId: edge.id, usage: link.usage }) : stream.destroy(),
+    })
+    const paced: PacedLink = new PacedLink({ ...link, sources: [streams], clock })
+    link.socket.once('close', () => streams.cut())
+    return streams
   }
 
   /** Another address, another node, or another authority. */
