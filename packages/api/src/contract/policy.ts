@@ -7,6 +7,7 @@ import { ldapSyncPolicy } from './ldap-sync-policy.ts'
 import { oidcPolicy } from './oidc-policy.ts'
 import { type Input, type Role, type Rule, roles } from './policy-rule.ts'
 import { systemPolicy } from './system-policy.ts'
+import { updatePolicy } from './update-policy.ts'
 
 export { type GraveResult, type Role, type Rule, roles } from './policy-rule.ts'
 
@@ -222,18 +223,7 @@ export const policy = {
   'settings.update': { who: ['owner', 'security'], result: 'rules' },
   'settings.node': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
   'settings.updateNode': { who: ['owner', 'operator', 'installer'], result: 'runs' },
-  'updates.status': { who: allButMembers, result: 'shows' },
-  // Bundles are signed by those who make the product.
-  'updates.upload': { who: ['owner', 'operator', 'installer'], result: 'runs' },
-  'updates.check': { who: ['owner', 'operator', 'installer'], result: 'runs' },
-  'updates.install': { who: ['owner', 'operator', 'installer'], result: 'runs' },
-  'updates.stopRollout': { who: ['owner', 'operator', 'installer'], result: 'runs' },
-  'siteUpdates.list': { who: allButMembers, result: 'shows' },
-  'siteUpdates.upload': { who: ['owner', 'operator', 'installer'], result: 'runs' },
-  'siteUpdates.check': { who: ['owner', 'operator', 'installer'], result: 'runs' },
-  'siteUpdates.send': { who: ['owner', 'operator', 'installer'], result: 'runs' },
-  'siteUpdates.install': { who: ['owner', 'operator', 'installer'], result: 'runs' },
-  'siteUpdates.cancel': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  ...updatePolicy,
   'time.read': { who: allButMembers, result: 'shows' },
   // By the time that a person confirms, messages are deleted and sessions end.
   'time.confirm': { who: ['owner', 'operator'], result: 'erases' },
