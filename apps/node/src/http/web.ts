@@ -72,7 +72,10 @@ export class Web implements Part {
   port = 0
   /** The port from socket activation; null: none. */
   managedPort: number | null = null
-  readonly hears = { certificates: () => this.#server?.reloadCertificate(this.#tls()) }
+  readonly hears = {
+    certificates: () => this.#server?.reloadCertificate(this.#tls()),
+    sharedAddressLeaving: () => this.#server?.endPagerStreams(),
+  }
   readonly #o: WebOptions
   readonly #routes: WebRoutes
   readonly #scrapes: ScrapeAlert

@@ -146,7 +146,8 @@ test('a handover test and a planned restart move the address and close its conne
   const second = await shared.holder()
   expect(second).not.toBe(first)
   expect(result).toEqual({ from: first.host, to: second.host, pauseMs: expect.any(Number) })
-  await pager.ended
+  // curl reports an orderly end.
+  expect(await pager.ended).toEqual([0, null])
 
   const next = await subscribePager('restart')
   await second.stop()
@@ -154,7 +155,7 @@ test('a handover test and a planned restart move the address and close its conne
   const [third, ...others] = await shared.holders()
   expect([third === second, others]).toEqual([false, []])
   expect(await answeringNode()).toBe(third?.host)
-  await next.ended
+  expect(await next.ended).toEqual([0, null])
   await second.start()
   expect(await healthy()).toBe(third)
 })

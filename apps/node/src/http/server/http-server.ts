@@ -164,6 +164,11 @@ export class HttpServer implements AsyncDisposable {
     else this.#server.emit('secureConnection', connection)
   }
 
+  /** The ntfy app reconnects at once after an orderly end, but waits after a cut. */
+  endPagerStreams(): void {
+    this.#pagers?.closeStreams()
+  }
+
   /** Cuts all subscriptions. */
   closeSockets(): void {
     this.#upgrades.trpc.closeAll()

@@ -1,12 +1,10 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { Socket } from 'node:net'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 
 const acceptedChannel = 'net.server.socket'
 /** Requests in progress usually end within a pause of this length. A busy node never pauses, so the wait is limited. */
 const quiet = { ms: 200, tries: 5 } as const
-/** Time for the kernel to send the FINs, which it cannot do once the address is gone. */
-const closeMs = 30
 
 /**
  * The TCP connections that clients have opened to the shared address, at every port. A client that only reads, such as a
@@ -35,14 +33,20 @@ export class SharedConnections {
     unsubscribe(acceptedChannel, this.#onAccepted)
   }
 
-  /** Closes them at the next quiet moment. */
-  async close(): Promise<void> {
+  /**
+   * Closes them at the next quiet moment. Give up the address at once afterwards, because clients return immediately.
+   * @param endStreams ends responses in order first
+   */
+  async close(endStreams: () => unknown): Promise<void> {
     for (let tries = 0, before = -1; tries < quiet.tries && before !== this.#traffic(); tries++) {
       before = this.#traffic()
       await sleep(quiet.ms)
     }
+    endStreams()
+    await nextTurn()
     for (const socket of this.#sockets) socket.destroy()
-    await sleep(closeMs)
+    // The kernel must send the FINs while it has the address.
+    await nextTurn()
   }
 
   #traffic(): number {

@@ -126,7 +126,7 @@ export class Participant {
       if (address === undefined) return null
       const isHeld = () => heldSharedAddress() === address
       const wasHolder = isHeld()
-      if (wasHolder) await this.#connections.close()
+      if (wasHolder) await this.#closeConnections()
       this.#write(withdrawn)
       if (!wasHolder || isOtherWritable() === null) return null
       const startedAt = clock.monotonic()
@@ -169,9 +169,13 @@ export class Participant {
       (this.#priority >= holderPriority || priority === withdrawn)
     if (!isReleasing || priority >= holderPriority) return void this.#write(priority)
     this.#exclusively(async () => {
-      await this.#connections.close()
+      await this.#closeConnections()
       this.#write(priority)
     }).catch((err) => this.#o.logger.error({ err }, 'the shared address could not be released'))
+  }
+
+  #closeConnections(): Promise<void> {
+    return this.#connections.close(() => this.#o.parts.tell('sharedAddressLeaving'))
   }
 
   #write(priority: number): void {

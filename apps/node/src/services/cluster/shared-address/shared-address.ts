@@ -24,7 +24,6 @@ import { appliancePaths } from '../../../machine/paths.ts'
 import type { PeerLinks } from '../../../peer/peer-links.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import { AlertSet, type Alerts } from '../../../platform/alerts.ts'
-import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
@@ -57,12 +56,11 @@ const testCall = memberCall('shared-address.test', z.object({ id: z.uuid() }), n
 })
 
 interface Options
-  extends Omit<ParticipantOptions, 'nodeId' | 'keepalived' | 'isOtherWritable' | 'isIsolated' | 'clock'> {
+  extends Omit<ParticipantOptions, 'nodeId' | 'keepalived' | 'isOtherWritable' | 'isIsolated'> {
   folder: Pick<DataFolder, 'identity' | 'trust'>
   nodeCalls: NodeCalls
   proposer: Pick<Proposer, 'propose'>
   alerts: Pick<Alerts, 'raise' | 'clear'>
-  machineClock: Pick<Clock, 'monotonic'>
   leads: () => boolean
   peers: Pick<PeerLinks, 'send' | 'on'>
 }
@@ -86,7 +84,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
 
   constructor(options: Options) {
     this.#o = options
-    const { nodeCalls, peers, machineClock: clock } = options
+    const { nodeCalls, peers, clock } = options
     const { nodeId } = options.folder.identity
     const isOtherWritable = () => {
       const heard = this.#members().filter((each) => each.id !== nodeId && each.isCandidate && each.report)
@@ -95,7 +93,6 @@ export class SharedAddressService implements Part, SharedAddressApi {
     this.#participant = new Participant({
       ...options,
       nodeId,
-      clock,
       keepalived: this.#keepalived,
       isOtherWritable,
       isIsolated: () => this.#isIsolated(),
@@ -198,7 +195,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
   }
 
   #tick(): void {
-    const { directory, folder, machineClock, peers, httpsPort, parts } = this.#o
+    const { directory, folder, clock, peers, httpsPort, parts } = this.#o
     const participant = this.#participant
     participant.tick()
     const shared = sharedAddressOf(directory)
@@ -208,7 +205,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
       return
     }
     const { isHolder, isWritable } = participant
-    const at = machineClock.monotonic()
+    const at = clock.monotonic()
     const last = this.#reports.get(folder.identity.nodeId)
     const isSame = last?.report.isHolder === isHolder && last.report.isWritable === isWritable
     if (isSame && last.report.test === this.#test && at - last.at < refreshMs)
@@ -228,7 +225,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
   }
 
   #updateAlerts(shared: SharedAddress | null): void {
-    const now = this.#o.machineClock.monotonic()
+    const now = this.#o.clock.monotonic()
     const findings = shared === null ? [] : findingsOf(shared.address, this.#members())
     this.#foundAt = new Map(findings.map(({ code }) => [code, this.#foundAt.get(code) ?? now]))
     const lasting = findings.filter(({ code }) => now - (this.#foundAt.get(code) ?? now) >= alertAfterMs)
@@ -236,23 +233,23 @@ export class SharedAddressService implements Part, SharedAddressApi {
   }
 
   #isIsolated(): boolean {
-    const { directory, folder, machineClock } = this.#o
+    const { directory, folder, clock } = this.#o
     const silent = [...directory.nodes.keys()].filter(
       (id) =>
         id !== folder.identity.nodeId &&
-        machineClock.monotonic() - (this.#reports.get(id)?.at ?? -Infinity) > isolatedMs,
+        clock.monotonic() - (this.#reports.get(id)?.at ?? -Infinity) > isolatedMs,
     )
     return silent.length >= quorumOf(directory.nodes.size)
   }
 
   #members(): Member[] {
-    const { directory, machineClock } = this.#o
+    const { directory, clock } = this.#o
     const shared = sharedAddressOf(directory)
     const candidates = shared === null ? [] : candidatesFor(directory, shared)
     return [...directory.nodes.values()]
       .map(({ id, name }) => {
         const last = this.#reports.get(id)
-        const report = last && machineClock.monotonic() - last.at < silentMs ? last.report : null
+        const report = last && clock.monotonic() - last.at < silentMs ? last.report : null
         return { id, name, isCandidate: candidates.some((each) => each.id === id), report }
       })
       .sort((a, b) => a.name.localeCompare(b.name))
