@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { type BrowserContext, test as base, expect, type Page } from '@playwright/test'
 import type * as Axe from 'axe-core'
-import { startNode, type TestNode } from './node.ts'
+import { clusterAddress, startNode, type TestNode } from './node.ts'
 import { forgetEnded, nodeLogs } from './node-logs.ts'
 
 export { expect }
@@ -64,7 +64,7 @@ export async function watch(context: BrowserContext): Promise<string[]> {
   context.on('request', (request) => {
     const url = new URL(request.url())
     if (url.protocol === 'data:' || url.protocol === 'blob:') return
-    if (url.hostname !== 'localhost') faults.push(`request to ${url.href}`)
+    if (!['localhost', clusterAddress].includes(url.hostname)) faults.push(`request to ${url.href}`)
   })
   context.on('console', (message) => {
     if (message.text().includes('Content Security Policy')) faults.push(message.text())

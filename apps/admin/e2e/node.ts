@@ -35,6 +35,8 @@ export interface TestNode extends AsyncDisposable {
   readonly recoveryCodes: string[]
   /** Stops the daemon and keeps its data. */
   stop(): Promise<void>
+  /** Signals the node and its etcd. SIGSTOP leaves connections open and silent, as a power loss does. */
+  signal(signal: 'SIGSTOP' | 'SIGCONT' | 'SIGKILL'): void
   /** Starts it again, on the same port. */
   start(): Promise<void>
 }
@@ -161,6 +163,9 @@ export async function startNode({
     dataDir,
     recoveryCodes: first?.recoveryCodes ?? [],
     stop,
+    signal: (signal) => {
+      if (child?.pid !== undefined) process.kill(-child.pid, signal)
+    },
     start: async () => {
       await start()
     },

@@ -6,6 +6,7 @@ import { createTRPCClient, createWSClient, httpLink, splitLink, TRPCClientError,
 import { createTRPCOptionsProxy } from '@trpc/tanstack-react-query'
 import { learnNodeTime } from './clock.ts'
 import { failureOf, signedOutCodes } from './errors.ts'
+import { fetchAtNode, loadFailover } from './failover/current-node.ts'
 import { proofLink } from './proof-link.ts'
 import { markReachable, markUnreachable, onRecovery } from './reachability.ts'
 import { noteReadOnly } from './read-only.ts'
@@ -30,9 +31,10 @@ const reconnectMaxMs = 5_000
 export function noteFailure(error: unknown): void {
   const failure = failureOf(error)
   if (failure.code === 'unreachable') markUnreachable()
-  else if (signedOutCodes.has(failure.code))
+  else if (signedOutCodes.has(failure.code)) {
+    void loadFailover().then((failover) => failover?.forget())
     reportSessionEnd(failure.code, error instanceof TRPCClientError ? error.data?.cutoffs : undefined)
-  else if (failure.code === 'no-quorum') noteReadOnly(failure.text)
+  } else if (failure.code === 'no-quorum') noteReadOnly(failure.text)
 }
 
 export const queryClient = new QueryClient({
@@ -66,14 +68,11 @@ const socket = createWSClient({
 async function fetchFromNode(input: string, init: RequestInit): Promise<Response> {
   const url = new URL(input, window.location.href)
   const answer = await withinBudget(async () => {
-    const headers = new Headers(init.headers)
-    if (provenPrefixes.some((prefix) => url.pathname.startsWith(prefix))) {
-      // Loaded only here, so that other pages do not carry the code of the keys.
-      const { proveCall } = await import('./call-proof.ts')
-      const proof = await proveCall({ queryClient, trpc }, init.method ?? 'GET', url)
-      if (proof !== null) headers.set('dpop', proof)
-    }
-    return fetch(url, { ...init, headers, credentials: 'same-origin' })
+    // Loaded only here, so that other pages do not carry the code of the keys.
+    const key = provenPrefixes.some((prefix) => url.pathname.startsWith(prefix))
+      ? await (await import('./call-proof.ts')).signingKey({ queryClient, trpc })
+      : null
+    return fetchAtNode(url.pathname + url.search, init, key)
   }, init.signal)
   learnNodeTime(answer.headers.get('date'))
   markReachable()

@@ -1,6 +1,7 @@
 import { queryClient, trpc } from './api.ts'
-import { browserKeyOptions, proveCall, signingKey } from './call-proof.ts'
+import { browserKeyOptions, signingKey } from './call-proof.ts'
 import { nodeNow } from './clock.ts'
+import { fetchAtNode } from './failover/current-node.ts'
 
 export const provingKey = () => signingKey({ queryClient, trpc })
 
@@ -21,8 +22,6 @@ export async function proveLogin(procedure: string): Promise<string | undefined>
 
 /** Shows the node once that this session is on an approved device. */
 export async function showBrowser(): Promise<void> {
-  const url = new URL('/trpc/auth.me', window.location.origin)
-  const proof = await proveCall({ queryClient, trpc }, 'GET', url)
-  if (proof !== null)
-    await fetch(url, { headers: { dpop: proof }, credentials: 'same-origin' }).catch(() => {})
+  const key = await provingKey()
+  if (key !== null) await fetchAtNode('/trpc/auth.me', {}, key).catch(() => {})
 }

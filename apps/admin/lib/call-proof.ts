@@ -22,16 +22,7 @@ export const browserKeyOptions = queryOptions({
   retry: false,
 })
 
-/**
- * A proof for a call to this page's node, or null when this browser is no approved device of the person: the node refuses
- * a call with the proof of any other key. It has no `ath`, because no script can read the token in the cookie.
- */
-export async function proveCall(queries: Queries, method: string, url: URL): Promise<string | null> {
-  const key = await signingKey(queries)
-  return key === null ? null : key.proof({ htm: method, htu: `${url.origin}${url.pathname}` })
-}
-
-/** This browser's key, if it is an approved device of the person; its proofs are as old as the node's clock says. */
+/** This browser's key, if it is an approved device of the person, because the node refuses any other. Its proofs use the node's clock. */
 export async function signingKey(queries: Queries): Promise<DeviceKey | null> {
   const key = await approvedKey(queries)
   return key === null ? null : { ...key, proof: (claims) => key.proof({ atMs: nodeNow(), ...claims }) }

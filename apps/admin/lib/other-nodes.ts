@@ -1,6 +1,6 @@
 /**
  * Addresses of the cluster's other nodes. They are kept in this browser, because they are wanted when the node of this
- * page does not answer any more. Each node is an origin of its own, with a session of its own: people go there by a link.
+ * page does not answer any more. A page that cannot fail over offers them as links, where the user signs in again.
  */
 interface OtherNode {
   name: string

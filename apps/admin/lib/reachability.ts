@@ -2,6 +2,7 @@
  * Whether the node answers. A call that got no answer marks the node unreachable; from then on its health address is
  * asked until it answers, and everything on the page is loaded again.
  */
+import { fetchAtNode } from './failover/current-node.ts'
 import { paths } from './paths.ts'
 
 interface Reachability {
@@ -30,7 +31,7 @@ function change(next: Reachability): void {
 
 async function probe(): Promise<void> {
   try {
-    const answer = await fetch(paths.health(), {
+    const answer = await fetchAtNode(paths.health(), {
       cache: 'no-store',
       signal: AbortSignal.timeout(probeTimeoutMs),
     })

@@ -81,7 +81,12 @@ async function networkFirst(
 function fetchPage(event: FetchEvent): Promise<Response> {
   const network = fetch(event.request)
   const checkBuild = async (response: Response) => {
-    if (response.ok && !(await isOfThisBuild(response.clone()))) await caches.delete(cacheName)
+    if (!response.ok) return
+    const copy = response.clone()
+    const key = pageKey(new URL(event.request.url).pathname)
+    if (!(await isOfThisBuild(response.clone()))) await caches.delete(cacheName)
+    // The page's content security policy names the cluster's members, which change within a build.
+    else if (await cached(key)) await (await caches.open(cacheName)).put(key, copy)
   }
   event.waitUntil(network.then(checkBuild).catch(() => {}))
   return network

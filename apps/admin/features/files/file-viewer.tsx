@@ -12,6 +12,8 @@ import { SearchPlusIcon } from '@patternfly/react-icons/dist/esm/icons/search-pl
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useEffect, useRef, useState } from 'react'
 import { Dialog } from '../../components/dialog.tsx'
+import { fetchAtNode } from '../../lib/failover/current-node.ts'
+import { useNodeUrl } from '../../lib/failover/use-node-url.ts'
 import { formatBytes } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import css from './files.module.css'
@@ -115,8 +117,7 @@ function useViewerKey(take: (key: string) => boolean): void {
 function NotShown({ src }: { src: string }) {
   const file = useQuery({
     queryKey: ['file-is-there', src],
-    queryFn: async ({ signal }) =>
-      (await fetch(src, { method: 'HEAD', signal, credentials: 'same-origin' })).status !== 404,
+    queryFn: async ({ signal }) => (await fetchAtNode(src, { method: 'HEAD', signal })).status !== 404,
   })
   if (file.isPending) return null
   return (
@@ -128,6 +129,10 @@ function NotShown({ src }: { src: string }) {
   )
 }
 
+function Player({ as: Media, path, onError }: { as: 'video' | 'audio'; path: string; onError: () => void }) {
+  return <Media src={useNodeUrl(path)} controls preload="metadata" onError={onError} />
+}
+
 function Shown({ file, scale, onZoom }: { file: FileView; scale: number; onZoom: () => void }) {
   const [isRefused, setIsRefused] = useState(false)
   const refuse = () => setIsRefused(true)
@@ -137,10 +142,8 @@ function Shown({ file, scale, onZoom }: { file: FileView; scale: number; onZoom:
     picture: () => (
       <ZoomedPicture src={src} alt={file.name} scale={scale} onZoom={onZoom} onRefused={refuse} />
     ),
-    // biome-ignore lint/a11y/useMediaCaption: what people record on site has no captions
-    video: () => <video src={src} controls preload="metadata" onError={refuse} />,
-    // biome-ignore lint/a11y/useMediaCaption: what people record on site has no captions
-    audio: () => <audio src={src} controls preload="metadata" onError={refuse} />,
+    video: () => <Player as="video" path={src} onError={refuse} />,
+    audio: () => <Player as="audio" path={src} onError={refuse} />,
     text: () => <TextContent file={file} />,
     pdf: () => null,
     other: () => null,

@@ -8,6 +8,7 @@ import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useState } from 'react'
 import { OnDemand } from '../../components/on-demand.tsx'
 import { api } from '../../lib/api.ts'
+import { useFailoverNode } from '../../lib/failover/use-node-url.ts'
 import { formatBytes } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { Confirm } from '../messages/ui/confirm.tsx'
@@ -79,7 +80,10 @@ export function MessageFiles({ files, mayRemove, ...props }: MessageFilesProps) 
 
 function CarriedFile(props: FileProps) {
   const { file, tabIndex, onOpen } = props
-  const [isRefused, setIsRefused] = useState(false)
+  const node = useFailoverNode()
+  // An image that failed at one node is tried again at the next.
+  const [refusedAt, setRefusedAt] = useState<string | null>()
+  const isRefused = refusedAt === node
   if (file.expired || file.held) return <FileCard {...props} />
   const seconds = voiceNoteSeconds(file)
   if (seconds !== null) return <VoicePlayer src={paths.file(file.id)} seconds={seconds} tabIndex={tabIndex} />
@@ -97,7 +101,7 @@ function CarriedFile(props: FileProps) {
         src={paths.file(file.preview ?? file.id)}
         alt={file.name}
         isLazy
-        onRefused={() => setIsRefused(true)}
+        onRefused={() => setRefusedAt(node)}
       />
     </button>
   )

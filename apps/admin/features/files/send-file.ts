@@ -4,13 +4,14 @@ import { kindOfFile } from '@holdfast/api/contract/file-types'
 import { t } from '@lingui/core/macro'
 import { api, noteFailure } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
+import { nodeAccess } from '../../lib/failover/current-node.ts'
 import type { SendFile } from './file-upload.ts'
 
 /** Larger photos than any camera makes are not looked into. */
 const photoBytesMax = 256 * 1024 ** 2
 
 /**
- * Uploads a file to the node that served this page: 1 a photo goes without the place where it was taken, unless that is kept ·
+ * Uploads a file to the current node: 1 a photo goes without the place where it was taken, unless that is kept ·
  * 2 a large picture gets a small one, which is uploaded first · 3 then the file.
  */
 export const sendFile: SendFile = async (original, { name, type, signal, ...options }) => {
@@ -25,8 +26,8 @@ export const sendFile: SendFile = async (original, { name, type, signal, ...opti
   const small = await previewOf(content, type)
   const isPicture = kindOfFile(type) === 'picture'
   options.onFound({ hasPlace: placeless !== null, picture: small ?? (isPicture ? content : null) })
-  const deviceKey = await provingKey()
-  const access = { urls: [window.location.origin], signal, ...(deviceKey !== null && { deviceKey }) }
+  const { url, ...credentials } = await nodeAccess(await provingKey())
+  const access = { urls: [url], signal, ...credentials }
   try {
     const { begun } = options
     const preview =

@@ -1,5 +1,6 @@
 'use client'
 import { type CSSProperties, type ReactNode, useState } from 'react'
+import { useNodeUrl } from '../../lib/failover/use-node-url.ts'
 import css from './files.module.css'
 import { picturePixelsMax } from './pictures.ts'
 
@@ -18,11 +19,12 @@ interface SentPictureProps {
 /** A picture that somebody sent. It is drawn only when its size is one that a browser can hold. */
 export function SentPicture({ src, alt, isLazy = false, style, placeholder, onRefused }: SentPictureProps) {
   const [isChecked, setIsChecked] = useState(false)
+  const url = useNodeUrl(src, isChecked)
   return (
     <>
       {!isChecked && placeholder}
       <img
-        src={src}
+        src={url}
         alt={alt}
         style={style}
         className={isChecked ? undefined : css.unchecked}

@@ -6,6 +6,7 @@ import { Trans } from '@lingui/react/macro'
 import { Content, Spinner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../components/failure-alert.tsx'
+import { fetchAtNode } from '../../lib/failover/current-node.ts'
 import { formatBytes } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import css from './files.module.css'
@@ -20,7 +21,7 @@ export function TextContent({ file: { id, size } }: { file: FileView }) {
     queryKey: ['file-text', id],
     queryFn: async ({ signal }) => {
       const headers: HeadersInit = isCut ? { range: `bytes=0-${shownBytes - 1}` } : {}
-      const answer = await fetch(paths.file(id), { headers, signal, credentials: 'same-origin' })
+      const answer = await fetchAtNode(paths.file(id), { headers, signal })
       if (!answer.ok) throw new Error((await answer.text()).trim())
       return decodeText(new Uint8Array(await answer.arrayBuffer()), { isBeginning: isCut }).text
     },

@@ -116,6 +116,16 @@ export class Uploads {
     this.retry()
   }
 
+  /** After a failover: uploads again what was sent to the lost node, which may have the only copy. */
+  restartFrom(node: string): void {
+    for (const { key, begun, id } of [...this.#places.values()].flat()) {
+      if (begun === null ? id !== null : !begun.address.startsWith(`${node}/`)) continue
+      this.#halt(key, 'paused')
+      this.#change(key, { id: null, begun: null, sent: 0, rate: null, failure: null })
+    }
+    this.#pump()
+  }
+
   /** Uploads the files of a place before all others. */
   prioritize(place: string): void {
     this.#priorityPlaces.add(place)

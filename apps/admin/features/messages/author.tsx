@@ -1,5 +1,6 @@
 'use client'
 import { useState } from 'react'
+import { useNodeUrl } from '../../lib/failover/use-node-url.ts'
 import css from './author.module.css'
 import { pictureUrl, useProfile } from './profile/profiles.ts'
 
@@ -37,13 +38,14 @@ interface DiscProps {
 /** An image, or initials in a colour that stays the same for the same person. Decoration: the name stands beside it. */
 export function Disc({ author, url, small = false, large = false }: DiscProps & { url: string | null }) {
   const [failedUrl, setFailedUrl] = useState<string | null>(null)
+  const src = useNodeUrl(url ?? '')
   const size = small ? css.discSmall : large ? css.discLarge : ''
   return (
     <span aria-hidden="true" className={`${css.disc} ${css[`hue${hue(author.id)}`]} ${size}`}>
-      {url === null || url === failedUrl ? (
+      {!src || src === failedUrl ? (
         initials(author.displayName)
       ) : (
-        <img src={url} alt="" loading="lazy" onError={() => setFailedUrl(url)} />
+        <img src={src} alt="" loading="lazy" onError={() => setFailedUrl(src)} />
       )}
     </span>
   )

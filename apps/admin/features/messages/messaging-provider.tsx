@@ -1,10 +1,16 @@
 'use client'
 import { Client } from '@holdfast/api/client'
-import { type ReactNode, useContext, useEffect, useState } from 'react'
+import { NodeList } from '@holdfast/api/client/node-list'
+import { type ReactNode, useContext, useEffect, useEffectEvent, useRef, useState } from 'react'
+import { useToasts } from '../../components/toasts.tsx'
 import { useUnloadWarning } from '../../components/unsaved-changes.ts'
 import { useIsAway } from '../../components/use-is-away.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { failureOf } from '../../lib/errors.ts'
+import { loadFailover } from '../../lib/failover/current-node.ts'
+import type { Failover } from '../../lib/failover/failover.ts'
 import { onRecovery } from '../../lib/reachability.ts'
+import { setUnthrottledTimer } from '../../lib/unthrottled-timer.ts'
 import packageJson from '../../package.json' with { type: 'json' }
 import { removeFile, sendFile } from '../files/send-file.ts'
 import { UploadShelf } from '../files/upload-shelf.ts'
@@ -30,6 +36,9 @@ import { MessagingContext, useLiveOr } from './use-messaging.tsx'
 /** Somebody looks at the page and waits: a browser tries more often than a machine does. */
 const backoffBaseMs = 250
 const backoffMaxMs = 5_000
+
+/** With the 1.5 s for the reply, another node is dialled at most 3.5 s after a node has gone silent. */
+const clusterIdleMs = 2_000
 
 const isCluster = () => queryClient.getQueryData(trpc.auth.me.queryKey())?.others.length !== 0
 
@@ -58,7 +67,11 @@ export function MessagingProvider({ children }: { children: ReactNode }) {
 
 /** Made again when this browser becomes an approved device or ceases to be one. */
 function Connection({ onChange }: { onChange: (stores: Stores | null) => void }) {
-  const { personId } = useSession()
+  const { personId, others } = useSession()
+  const toasts = useToasts()
+  const onDownloadFailure = useEffectEvent((error: unknown) => toasts.failure(failureOf(error)))
+  const [dialled, setDialled] = useState<{ client: Client; nodes: NodeList } | null>(null)
+  const failover = useRef<Failover | null>(null)
   const key = useApprovedKey()
   const isAway = useIsAway()
   const messaging = useContext(MessagingContext)
@@ -77,12 +90,20 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
   const outbox = useStoredOutbox(personId, key)
   useEffect(() => {
     if (key === undefined || outbox === null) return
+    const nodes = new NodeList([window.location.origin], {
+      backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
+    })
     const client = new Client({
-      urls: [window.location.origin],
+      urls: nodes,
+      credentialsAt: (url) => {
+        const { token, deviceKey } = failover.current?.access(key, url) ?? {}
+        return token && deviceKey ? { token, deviceKey } : null
+      },
+      timing: { clusterIdleMs },
+      setTimer: setUnthrottledTimer,
       begin: 'now',
       previews: true,
       program: `holdfast-browser/${packageJson.version}`,
-      backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
       ...(key === null ? {} : { deviceKey: key }),
     })
     const made = new Messaging(client, {
@@ -137,6 +158,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       onRecovery(() => made.retryNow()),
     ]
     made.start()
+    setDialled({ client, nodes })
     onChange({ messaging: made, urgent, alarms })
     return () => {
       for (const end of endings) end()
@@ -144,6 +166,20 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       onChange(null)
     }
   }, [key, personId, outbox, uploads, onChange])
+  const hasOthers = others.length > 0
+  useEffect(() => {
+    if (dialled === null || !hasOthers) return
+    // The shell has noted the other nodes by the time the import resolves.
+    const following = import('./follow-failover.ts')
+      .then(async ({ followFailover }) => {
+        failover.current = await loadFailover()
+        return (
+          failover.current && followFailover(failover.current, { ...dialled, uploads, onDownloadFailure })
+        )
+      })
+      .catch(() => null)
+    return () => void following.then((end) => end?.())
+  }, [dialled, hasOthers, uploads])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
   useServiceWorker(useLiveOr(false, (state) => state.link.state === 'live'))
   const isStored = useStoreStatus() === 'on'

@@ -17,6 +17,7 @@ import { usePathname, useRouter } from 'next/navigation'
 import { lazy, type ReactNode, Suspense, useEffect } from 'react'
 import { AppShell } from '../../components/app-shell.tsx'
 import { MemberShell } from '../../components/member-shell.tsx'
+import { UnreachableBanner } from '../../components/unreachable-banner.tsx'
 import { confirmLeave } from '../../components/unsaved-changes.ts'
 import { UserMenu } from '../../components/user-menu.tsx'
 import { paths } from '../../lib/paths.ts'
@@ -25,6 +26,7 @@ import { UnreadBadge, UnreadButton } from '../messages/unread-signs.tsx'
 import { InboxDrawer } from '../notices/inbox-drawer.tsx'
 import { useInbox } from '../notices/use-inbox.ts'
 import { Banners } from './banners.tsx'
+import { FailoverBanner } from './failover-banner.tsx'
 import { actionOfPage, homeOf, navigationFor } from './navigation.ts'
 import { useFacilityName } from './use-facility-name.ts'
 import { useNodeName } from './use-node-name.ts'
@@ -46,7 +48,16 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
   const page = pathname === '/' ? '/' : pathname.replace(/\/$/, '')
   const parts = {
     place: <Place />,
-    banner: <Banners />,
+    banner: (
+      <Banners
+        unreachable={
+          <>
+            <UnreachableBanner />
+            <FailoverBanner />
+          </>
+        }
+      />
+    ),
     notices: {
       badge: (
         <NotificationBadge

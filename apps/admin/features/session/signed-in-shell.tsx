@@ -19,6 +19,7 @@ import { NewsSignal } from '../messages/unread-signs.tsx'
 import { UrgentAlert } from '../messages/urgent/urgent-alert.tsx'
 import { ProofDialog } from './proof-dialog.tsx'
 import { useAttendance } from './use-attendance.ts'
+import { openLogin, useFailoverCredential } from './use-failover.ts'
 import { SessionContext } from './use-session.ts'
 
 /** An idle page finds out within this time that its session was ended elsewhere. */
@@ -45,12 +46,15 @@ export function SignedInShell({ children }: { children: ReactNode }) {
     hadSession.current = true
     rememberNodes(me.data.others)
   }, [me.data])
+  const others = me.data?.others.map(({ url }) => url) ?? []
+  useFailoverCredential(leaving || others.length === 0 ? null : [me.data?.sessionId, ...others].join())
 
   useEffect(
     () =>
       onSessionEnd((reason) => {
         setLeaving(true)
-        router.replace(
+        openLogin(
+          router,
           paths.login({
             next: here(),
             ...(reason === 'session-ended' || hadSession.current ? { reason: 'session-ended' } : {}),

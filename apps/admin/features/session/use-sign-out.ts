@@ -12,6 +12,7 @@ import { signOut } from '../messages/offline/offline-session.ts'
 import { confirmSignOut } from '../messages/offline/sign-out-question.tsx'
 import { countUnsent } from '../messages/sends.ts'
 import { MessagingContext } from '../messages/use-messaging.tsx'
+import { openLogin } from './use-failover.ts'
 import { useSession } from './use-session.ts'
 
 /** Signs out, after a confirmation if that discards input or unsent messages. */
@@ -27,7 +28,7 @@ export function useSignOut(): () => void {
       messaging?.stop()
       await signOut(sessionId)
       queryClient.clear()
-      router.replace(paths.login())
+      openLogin(router, paths.login())
     } catch (error) {
       toasts.failure(failureOf(error))
     }

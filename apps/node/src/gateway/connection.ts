@@ -11,6 +11,8 @@ export interface SocketMeta {
   userAgent: string
   /** Session token of the browser's cookie, when the page came from this node. */
   cookieToken: string | null
+  /** The Origin header of the upgrade. */
+  pageOrigin?: string | undefined
   /** Is told who has signed in. */
   signedIn: (personId: string) => void
 }

@@ -52,6 +52,7 @@ export class SessionFrames {
         proof: frame.proof ?? null,
         nonce,
         remote: connection.meta.remote,
+        pageOrigin: connection.meta.pageOrigin,
       })
       if (connection.closed) return
       if (frame.branch !== undefined) this.o.standing.shown(frame.branch)

@@ -55,6 +55,8 @@ export interface Credentials {
   method: string
   /** Path of the request without its query; with the method it is what a proof is made for. */
   path: string
+  /** The Origin header, to which a failover token is bound. */
+  pageOrigin?: string | undefined
 }
 
 export interface Readiness {
@@ -77,6 +79,8 @@ export interface ClientMeta {
   userAgent: string
   /** The session token of a browser's cookie; null elsewhere and for a foreign origin. */
   cookieToken: string | null
+  /** The Origin header of the upgrade. */
+  pageOrigin?: string | undefined
   /** To be called when somebody has signed in: the connection then counts for them, and not for its address. */
   signedIn: (personId: string) => void
 }
@@ -105,6 +109,13 @@ export interface HttpDependencies {
   lapseOf(caller: Caller): HoldfastError | null
   /** Origins of other servers' pages that may come in with a token, separated by spaces. */
   allowedOrigins(): string
+  /** Only on a cluster member. */
+  failover?: {
+    /** The origins of the members' pages, which may come in with a failover token. */
+    origins: { has(origin: string): boolean }
+    /** The origins that this node's pages may connect to. */
+    targetUrls(): string[]
+  } | null
   budgets: Budgets
   slices: TimeSlices
   /** Absent, as `files` is, in a process that is never asked for them. */

@@ -40,6 +40,7 @@ export interface WebOptions {
   values: Pick<NodeValues, 'read' | 'note'>
   parts: Parts
   sessions: SessionGuard
+  failover: NonNullable<HttpDependencies['failover']> | null
   setup: SetupService
   presence: Presence
   overview: Overview
@@ -178,6 +179,7 @@ export class Web implements Part {
       },
       lapseOf: (caller) => sessions.judge(caller)?.error ?? null,
       allowedOrigins: () => facilitySettings(directory).allowedOrigins,
+      failover: this.#o.failover,
       budgets,
       slices,
       acceptClient: (socket, meta) => gateway.accept(socket, meta),

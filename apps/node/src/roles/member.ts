@@ -50,6 +50,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     flags,
     standing: standingOf(cluster),
     httpsPort: () => web.port,
+    isAlive: (id) => cluster.log.reports.alive(id),
     spread: (ids) => fileCopies.spread(ids),
   })
   const { parts, gateway, httpsPort } = shared
@@ -96,7 +97,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     updates,
     sites,
     new ClusterRollout({ core, cluster, machines, updates }),
-    { name: 'members', api: { cluster: service, others } },
+    { name: 'members', api: { cluster: service, others, failover: shared.failover } },
     new CoreTransport(shared, cluster),
     web,
     gateway,

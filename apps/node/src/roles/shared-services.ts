@@ -36,6 +36,8 @@ import { Trial } from '../services/operations/updates/trial.ts'
 const siteName = defaultSite
 
 interface SharedOptions {
+  /** Only on a cluster member: whether it receives another member's heartbeats. */
+  isAlive?: (nodeId: string) => boolean
   config: Config
   flags?: ConfigInput | undefined
   standing: Standing
@@ -51,7 +53,7 @@ interface SharedOptions {
  */
 export function sharedServices(
   core: Authority,
-  { config, flags = {}, standing, httpsPort, spread = async () => {} }: SharedOptions,
+  { config, flags = {}, standing, httpsPort, isAlive, spread = async () => {} }: SharedOptions,
 ) {
   const { folder, log, directory, clock, machineClock, logger, metrics, disk } = core
   const { home, leads, peers } = standing
@@ -59,7 +61,7 @@ export function sharedServices(
   const jobRunner = new JobRunner({ ...core, leads, isReadOnly: () => standing.readOnly() !== null })
   const parts = new Parts(jobRunner)
   const budgets = new Budgets({ clock: machineClock, logger, factorOf: budgetFactors(directory) })
-  const signIn = signInServices(core, { home, openSessions: () => parts.openSessions() })
+  const signIn = signInServices(core, { home, isAlive, openSessions: () => parts.openSessions() })
   const slices = new TimeSlices(machineClock)
   const presence = new Presence({ directory, log, clock, site: siteName, lastSite: lastSiteReader(core.db) })
   if (peers !== null) presence.join(peers, { nodeName: folder.identity.nodeName })

@@ -8,7 +8,7 @@
  * 4. The proof is fresh by the node's clock, and carries the nonce that the node gave, if it gave one (points 11, 12).
  * 5. The proof is bound to the token that it comes with (`ath`, point 12a).
  * 6. The proof was not seen before (section 11.1). One with a nonce needs no memory, because the node takes each nonce once;
- *    neither does one of a key that belongs to no device, because it is good for nothing.
+ *    neither does one of a key that belongs to no device or failover token, because it is good for nothing.
  */
 import { shares } from '@holdfast/api/contract/budgets'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -49,6 +49,8 @@ export interface DpopExpectation {
   tokenHash?: string
   /** How old it may be, ms, when it was given to another node; else no more than clocks differ. Infinite: its time does not count, as that node's clock may be ahead. */
   maxAgeMs?: number
+  /** A key that belongs to no device and is accepted nevertheless. Its proofs are remembered under `owner`. */
+  boundKey?: { thumbprint: string; owner: string }
 }
 
 export interface DpopProof {
@@ -110,8 +112,10 @@ export class DpopVerifier {
     this.#checkFreshness(claims, expected)
     checkToken(claims, expected)
     const thumbprint = await calculateJwkThumbprint({ ...publicJwk }, 'sha256')
-    const device = expected.nonce === undefined ? this.#deviceOf(thumbprint) : null
-    if (device !== null && !this.#replays.admit(device, claims.jti)) throw invalid('it has already been used')
+    const { boundKey, nonce } = expected
+    const owner = boundKey?.thumbprint === thumbprint ? boundKey.owner : this.#deviceOf(thumbprint)
+    if (nonce === undefined && owner !== null && !this.#replays.admit(owner, claims.jti))
+      throw invalid('it has already been used')
     return { thumbprint, publicJwk, at: claims.iat * 1000 }
   }
 

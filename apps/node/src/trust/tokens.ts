@@ -6,6 +6,11 @@ const tokenPattern = /^(?:hf_)?[A-Za-z0-9_-]{43}$/
 /** Begins the token of a program: who finds one in a file knows what it is. */
 const programPrefix = 'hf_'
 
+/** Begins a browser's failover token. No other token contains a dot. */
+export const failoverPrefix = 'failover.'
+
+export const isFailoverToken = (text: string): boolean => text.startsWith(failoverPrefix)
+
 export interface NewToken {
   /** 43 characters of base64url, behind a program's prefix; shown to its owner once and never stored. */
   token: string

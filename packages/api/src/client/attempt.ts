@@ -26,6 +26,8 @@ export interface Credentials {
   renew?: (refusal: ConnectionStoppedError) => boolean
   /** Key of this device; demanded when the session is bound to it. */
   deviceKey?: DeviceKey
+  /** Replaces `token` and `deviceKey` at one node, as for a page at another origin than its own; null: they apply. */
+  credentialsAt?: (url: string) => { token: string; deviceKey: DeviceKey } | null
   /** Name and version of the program, for the node's log. */
   program?: string
   /** Asks for each channel's last message (`ChannelState.last`). */
@@ -60,6 +62,8 @@ export class Attempt {
   #timer: ReturnType<typeof setTimeout> | undefined
   #hello: HelloFrame | null = null
   #said: string | undefined
+  /** Whether `credentialsAt` supplied the credentials. */
+  #isReplaced = false
 
   constructor(options: AttemptOptions) {
     this.#o = options
@@ -138,7 +142,9 @@ export class Attempt {
 
   #refused(frame: Extract<ServerFrame, { t: 'error' }>): void {
     this.#said = frame.message
-    this.#fail(refusalOf(frame.code, frame.message))
+    // The rejection of a replacement says nothing about the session at other nodes.
+    const isLocal = this.#isReplaced && frame.code === 'proof-invalid'
+    this.#fail(isLocal ? new UnreachableError(frame.message) : refusalOf(frame.code, frame.message))
   }
 
   #greeted(hello: HelloFrame): void {
@@ -161,7 +167,10 @@ export class Attempt {
   }
 
   async #authFrame(hello: HelloFrame): Promise<ClientFrame> {
-    const { token: source, deviceKey, program } = this.#o.credentials
+    const { credentials, url } = this.#o
+    const replaced = credentials.credentialsAt?.(url) ?? null
+    this.#isReplaced = replaced !== null
+    const { token: source, deviceKey, program } = { ...credentials, ...replaced }
     const frame: Extract<ClientFrame, { t: 'auth' }> = {
       t: 'auth',
       ordered: true,

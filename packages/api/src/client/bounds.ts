@@ -47,9 +47,12 @@ export interface Timing {
   /** Silence after which the node is asked whether it is there, while an answer is owed and while none is. */
   askMs: number
   idleMs: number
+  /** Replaces `idleMs` while other nodes are known. */
+  clusterIdleMs?: number
   /** Silence after the question that ends the connection. */
   answerMs: number
-  /** The same for a socket that tells of whole messages only: a large one on a narrow line is no silence. */
+  /** The same for a socket that tells of whole messages only: a large one on a narrow line is no silence. Other
+   * nodes are dialled after `answerMs` all the same. */
   blindAnswerMs: number
   /** Messages without any acknowledgement, at a node that is there, until another node is tried. */
   stallMs: number

@@ -128,6 +128,16 @@ export class Client {
     this.#connection.start()
   }
 
+  /** Moves a live connection to one of `nodes`. It stays where it is if that node does not accept it. */
+  moveTo(url: string): void {
+    this.#connection.moveTo(url)
+  }
+
+  /** Time since the last message from any node. */
+  get silentMs(): number {
+    return this.#connection.silentMs
+  }
+
   /** Calls `handler` at every event; returns the function that ends this. */
   on<Name extends keyof ClientEvents>(name: Name, handler: Handler<ClientEvents[Name]>): () => void {
     const off = this.#events.on(name, handler)

@@ -14,7 +14,7 @@ import { type ConnectionEvent, type ConnectionState, transitions } from './conne
 import { Dialler } from './dialler.ts'
 import { ConnectionStoppedError, UnreachableError } from './errors.ts'
 import { FrameWriter } from './frame-writer.ts'
-import { Heartbeat } from './heartbeat.ts'
+import { Heartbeat, type SetTimer } from './heartbeat.ts'
 import { parseMessage } from './incoming.ts'
 import { NodeList } from './node-list.ts'
 
@@ -31,6 +31,8 @@ export interface ConnectionOptions extends Credentials {
   /** Failures of every known node after which a connection that was never live stops; without it, it never gives up. */
   firstAttempts?: number
   timing?: Partial<Timing>
+  /** The heartbeat's timer. A hidden browser tab needs one that is not throttled. */
+  setTimer?: SetTimer
 }
 
 export interface StateChange {
@@ -82,6 +84,9 @@ export class Connection {
   #discoverTimer: ReturnType<typeof setTimeout> | undefined
   #moveTimer: ReturnType<typeof setTimeout> | undefined
   #wasLive = false
+  #heardAt = performance.now()
+  /** Whether other nodes are being dialled because this one's reply is overdue. */
+  #isOverdue = false
   /** Whether the nodes were looked for since the last connection. */
   #looked = false
   /** Why nothing can be stored; null while it can, as far as is known. */
@@ -104,7 +109,7 @@ export class Connection {
       credentials: options,
       timing: this.#timing,
       branch: () => owner.branch(),
-      onReady: (link) => this.#adopt(link),
+      onReady: (link) => (this.#isNoBetter(link) ? this.#decline(link) : this.#adopt(link)),
       onIdle: (waitMs, error) => {
         if (this.#link) this.#stayReadOnly()
         else this.#exhausted(waitMs, error)
@@ -124,6 +129,18 @@ export class Connection {
   /** What the node said about itself on this or the last connection. */
   get hello(): HelloFrame | null {
     return this.#hello
+  }
+
+  /** Time since the last message from any node. */
+  get silentMs(): number {
+    return performance.now() - this.#heardAt
+  }
+
+  /** Moves a live connection to a known node. The current socket serves until that node has authenticated the client. */
+  moveTo(url: string): void {
+    if (this.#state !== 'live' || url === this.#url || this.#dialler.dialling) return
+    this.nodes.hurry()
+    this.#dialler.start(this.#url, url)
   }
 
   /** Whether the socket takes more now. */
@@ -226,6 +243,18 @@ export class Connection {
       )
   }
 
+  /** A move interrupts a page's requests and uploads, so a page leaves a node that responds only for one with a quorum. */
+  #isNoBetter({ ready }: Link): boolean {
+    const isPage = this.#options.credentialsAt !== undefined
+    return isPage && this.#link !== null && !this.#isOverdue && ready.quorum === false
+  }
+
+  #decline({ url, socket }: Link): void {
+    hangUp(socket)
+    this.nodes.refused(url)
+    this.#stayReadOnly()
+  }
+
   /** Takes an authenticated socket into use, in the place of the one there may be. */
   #adopt(link: Link): void {
     this.#isDoubted = this.#state === 'read-only'
@@ -237,6 +266,8 @@ export class Connection {
     this.#discoverTimer = undefined
     this.#looked = false
     this.#isMute = false
+    this.#isOverdue = false
+    this.#heardAt = performance.now()
     this.#said = undefined
     this.#link = link
     this.#hello = link.hello
@@ -251,6 +282,12 @@ export class Connection {
       this.#ended(closeReason(link.url, { code: event.code, reason: event.reason || reason }, this.#said))
     this.#heartbeat = new Heartbeat({
       timing: this.#timing,
+      setTimer: this.#options.setTimer,
+      hasOthers: () => this.nodes.urls.length > 1,
+      onOverdue: () => {
+        this.#isOverdue = true
+        this.#move()
+      },
       isOwed: () => this.#state === 'syncing' || this.#owner.isOwed(),
       bytes: () => socket.bytesReceived?.(),
       ask: () => this.#writer.push({ t: 'ping' }),
@@ -261,7 +298,7 @@ export class Connection {
       onSilent: (ms) =>
         this.#ended(new UnreachableError(`${link.url} has not responded for ${(ms / 1000).toFixed(1)} s.`)),
     })
-    // A browser's session is a cookie of one node, and its page may talk to no other.
+    // A page may connect only to the nodes that its failover credential names.
     if (link.ready.nodes && this.#options.token !== undefined) this.nodes.learn(link.ready.nodes)
     this.#step('ready')
     if (this.#link !== link) return
@@ -271,6 +308,9 @@ export class Connection {
 
   #receive(data: unknown): void {
     this.#heartbeat?.heard()
+    this.#heardAt = performance.now()
+    if (this.#isOverdue && this.#noQuorum === null) this.#dialler.stop()
+    this.#isOverdue = false
     let frames: ServerFrame[]
     try {
       frames = parseMessage(data)

@@ -32,6 +32,8 @@ export class Dialler {
   #dialling = false
   /** The node that the client has and wants to leave for one with a quorum; null: it has none. */
   #leaving: string | null = null
+  /** The only node to dial; null: any. */
+  #only: string | null = null
 
   constructor(options: DiallerOptions) {
     this.#o = options
@@ -42,7 +44,8 @@ export class Dialler {
   }
 
   /** Begins, or goes on at once. `leaving`: only nodes other than this one, and only those that may have a quorum. */
-  start(leaving: string | null = null): void {
+  start(leaving: string | null = null, only: string | null = null): void {
+    this.#only = only
     this.#leaving = leaving
     if (!this.#dialling) this.#lastStartAt = Number.NEGATIVE_INFINITY
     this.#dialling = true
@@ -62,6 +65,7 @@ export class Dialler {
     const barred = (url: string): boolean =>
       this.#running.has(url) ||
       this.#refusals.has(url) ||
+      (this.#only !== null && url !== this.#only) ||
       (this.#leaving !== null && (url === this.#leaving || nodes.isReadOnly(url)))
     for (;;) {
       // An attempt that failed at once has called this function already.

@@ -5,8 +5,21 @@ const heldUpMs = 250
 /** So long later it is read. */
 const readMs = 50
 
+/** Calls `run` after `ms`. @returns the function that cancels it */
+export type SetTimer = (run: () => void, ms: number) => () => void
+
+const platformTimer: SetTimer = (run, ms) => {
+  const timer = setTimeout(run, ms)
+  return () => clearTimeout(timer)
+}
+
 export interface HeartbeatOptions {
   timing: Timing
+  setTimer?: SetTimer | undefined
+  /** Whether other nodes are known. */
+  hasOthers?(): boolean
+  /** No reply came within `answerMs` on a socket that may be receiving a large message. Called once per ping. */
+  onOverdue?(): void
   /** Whether the node owes an answer. */
   isOwed(): boolean
   /** Bytes received so far; undefined when the socket tells of whole messages only. */
@@ -24,7 +37,8 @@ export interface HeartbeatOptions {
  */
 export class Heartbeat {
   readonly #o: HeartbeatOptions
-  #timer: ReturnType<typeof setTimeout> | undefined
+  #cancelTimer = () => {}
+  #isOverdue = false
   #dueAt = 0
   #heardAt = performance.now()
   #askedAt: number | null = null
@@ -36,7 +50,7 @@ export class Heartbeat {
   constructor(options: HeartbeatOptions) {
     this.#o = options
     this.#bytes = options.bytes()
-    this.#lookIn(options.timing.idleMs)
+    this.#lookIn(this.#idleMs)
   }
 
   heard(): void {
@@ -60,7 +74,12 @@ export class Heartbeat {
 
   stop(): void {
     this.#isStopped = true
-    clearTimeout(this.#timer)
+    this.#cancelTimer()
+  }
+
+  get #idleMs(): number {
+    const { idleMs, clusterIdleMs = idleMs } = this.#o.timing
+    return this.#o.hasOthers?.() ? clusterIdleMs : idleMs
   }
 
   #look(): void {
@@ -80,27 +99,35 @@ export class Heartbeat {
     const answerMs = bytes === undefined ? timing.blindAnswerMs : timing.answerMs
     if (this.#askedAt !== null) {
       const leftMs = this.#askedAt + answerMs - now
+      const overdueInMs = this.#askedAt + timing.answerMs - now
       if (leftMs <= 0) this.#o.onSilent(now - this.#heardAt)
-      else this.#lookIn(leftMs)
+      else if (overdueInMs > 0) this.#lookIn(Math.min(leftMs, overdueInMs))
+      else {
+        // The reply may still come, and the next ping is then due before the timeout.
+        this.#lookIn(Math.min(leftMs, timing.askMs))
+        if (!this.#isOverdue) this.#o.onOverdue?.()
+        this.#isOverdue = true
+      }
       return
     }
     const isOwed = this.#o.isOwed()
     if (isOwed) this.#o.onOwed()
     if (this.#isStopped) return
-    const leftMs = this.#heardAt + (isOwed ? timing.askMs : timing.idleMs) - now
+    const leftMs = this.#heardAt + (isOwed ? timing.askMs : this.#idleMs) - now
     if (leftMs > 0) {
       this.#lookIn(leftMs)
       return
     }
     this.#askedAt = now
+    this.#isOverdue = false
     this.#o.ask()
-    this.#lookIn(answerMs)
+    this.#lookIn(Math.min(answerMs, timing.answerMs))
   }
 
   #lookIn(ms: number): void {
-    clearTimeout(this.#timer)
+    this.#cancelTimer()
     // Timers of Node may fire a millisecond early.
     this.#dueAt = performance.now() + ms
-    this.#timer = setTimeout(() => this.#look(), Math.ceil(ms))
+    this.#cancelTimer = (this.#o.setTimer ?? platformTimer)(() => this.#look(), Math.ceil(ms))
   }
 }

@@ -74,6 +74,8 @@ export const features = {
   /** A node hashes the backup copy that it has received. */
   backupReadBack: '0.4.0',
   backupSshKeyRotation: '0.4.0',
+  /** A member accepts the failover tokens and the origins of the other members' pages. */
+  browserFailover: '0.4.0',
   /** The programs that post alerts and escalations cannot be disabled. */
   builtInPrograms: '0.4.0',
   /** A cached directory password is stored with the user's names that include a domain. */

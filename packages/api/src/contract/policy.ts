@@ -53,6 +53,7 @@ export const policy = {
   'auth.prove': { who: 'session', result: 'enters' },
   'auth.logout': { who: 'session', result: 'own' },
   'auth.me': { who: 'session', result: 'own' },
+  'auth.failover': { who: 'session', result: 'own' },
   'auth.changePassword': { who: 'session', result: 'enters' },
   'auth.renewRecoveryCodes': { who: 'session', result: 'enters' },
   'auth.sessions': { who: 'session', result: 'own' },

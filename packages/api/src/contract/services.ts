@@ -17,6 +17,7 @@ import type { DevicesApi } from './devices.ts'
 import type { DiscoveryApi } from './discovery.ts'
 import type { EdgesApi } from './edges.ts'
 import type { FactorsApi } from './factors.ts'
+import type { FailoverApi } from './failover.ts'
 import type { FilesApi } from './files.ts'
 import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
@@ -62,6 +63,8 @@ export interface OtherNode {
 export interface Services {
   /** The other members of the cluster, for clients to use when this node is away. Absent on a single node. */
   others?: () => OtherNode[]
+  /** Only on a cluster member. */
+  failover?: FailoverApi | null
   security: {
     /** Records that the caller tried something that their role may not do. */
     refused(caller: Caller, action: string): void

@@ -7,6 +7,7 @@ import {
 } from '../contract/auth.ts'
 import { idInput } from '../contract/calls.ts'
 import { passkeyLoginInput } from '../contract/factors.ts'
+import { failoverInput } from '../contract/failover.ts'
 import { handOver } from './session-cookie.ts'
 import { open, procedure, router } from './trpc.ts'
 
@@ -42,6 +43,12 @@ export const auth = router({
     signedInAt: ctx.services.auth.signedInAt(ctx.caller),
     providers: ctx.services.auth.providers(ctx.caller),
   })),
+  /** A credential with which this page continues its session at another member. Null without the session cookie or a cluster. */
+  failover: procedure
+    .input(failoverInput)
+    .mutation(({ ctx: { services, cookieOrigin: origin, caller }, input }) =>
+      origin === undefined ? null : (services.failover?.issue({ ...input, origin }, caller) ?? null),
+    ),
   changePassword: procedure
     .input(changePasswordInput)
     .mutation(({ ctx, input }) => ctx.services.auth.changePassword(input, ctx.caller)),

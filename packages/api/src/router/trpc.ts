@@ -19,6 +19,8 @@ export interface Context {
   /** Why the caller is not what they were when the request began; null: they are. */
   lapse(): HoldfastError | null
   origin: Origin
+  /** The origin of the page, if its session cookie authenticated this request. */
+  cookieOrigin?: string | undefined
   /** Resolves when it is this caller's turn to have a call carried out. */
   turn(): Promise<void>
   /** Adds defaults that depend on the connection to a raw input. */

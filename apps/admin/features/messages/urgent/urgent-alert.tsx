@@ -10,6 +10,7 @@ import { paths } from '../../../lib/paths.ts'
 import { useDirectory } from '../../people/use-directory.ts'
 import { AlarmBanner, AlarmBar } from '../alarms/banner/alarm-banner.tsx'
 import { AlarmNotices, hasNotices } from '../alarms/banner/alarm-notices.tsx'
+import { NoConnectionNotice, useIsCutOff } from '../alarms/banner/no-connection.tsx'
 import { UnsentAlarms, useUnsentAlarms } from '../alarms/banner/unsent-alarms.tsx'
 import { UnstoredAlarms } from '../alarms/banner/unstored-alarms.tsx'
 import { useAlarmRings } from '../alarms/banner/use-alarm-rings.ts'
@@ -49,7 +50,8 @@ export function UrgentAlert() {
   )
   const unsent = useUnsentAlarms()
   const hasUnstored = useAlarms(({ unstored }) => unstored.alarms.length + unstored.omitted > 0)
-  const showsNotices = useAlarms(hasNotices) || unsent.length > 0 || hasUnstored
+  const isCutOff = useIsCutOff()
+  const showsNotices = useAlarms(hasNotices) || unsent.length > 0 || hasUnstored || isCutOff
   const isRingBlocked = useAlarmRings()
   const layout = useBannerSize()
   const { size, reveal } = layout
@@ -57,6 +59,7 @@ export function UrgentAlert() {
   return (
     <Banners isFullScreen={size === 'full-screen'} alarmKey={alarmKey}>
       {hasUnstored && <UnstoredAlarms />}
+      {isCutOff && <NoConnectionNotice />}
       <UnsentAlarms unsent={unsent} reveal={reveal} />
       <AlarmNotices reveal={reveal} />
       {size === 'bar' && <AlarmBar onExpand={layout.expand} />}

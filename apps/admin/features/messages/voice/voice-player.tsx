@@ -3,6 +3,7 @@ import { t } from '@lingui/core/macro'
 import { PauseIcon } from '@patternfly/react-icons/dist/esm/icons/pause-icon'
 import { PlayIcon } from '@patternfly/react-icons/dist/esm/icons/play-icon'
 import { useRef, useState } from 'react'
+import { useNodeUrl } from '../../../lib/failover/use-node-url.ts'
 import { IconButton } from '../ui/icon-button.tsx'
 import css from './voice.module.css'
 import { minutesAndSeconds } from './voice-note.ts'
@@ -13,8 +14,9 @@ interface VoicePlayerProps {
   tabIndex: number
 }
 
-/** Downloads nothing until it is played, and pauses any other note. */
+/** Downloads nothing until it is played, except after a failover, and pauses any other note. */
 export function VoicePlayer({ src, seconds, tabIndex }: VoicePlayerProps) {
+  const url = useNodeUrl(src)
   const audio = useRef<HTMLAudioElement>(null)
   const [isPlaying, setIsPlaying] = useState(false)
   const [hasFailed, setHasFailed] = useState(false)
@@ -38,7 +40,7 @@ export function VoicePlayer({ src, seconds, tabIndex }: VoicePlayerProps) {
         {/* biome-ignore lint/a11y/useMediaCaption: a user's recording has no transcript */}
         <audio
           ref={audio}
-          src={src}
+          src={url}
           preload="none"
           onPlay={() => setIsPlaying(true)}
           onPause={() => setIsPlaying(false)}

@@ -32,7 +32,8 @@ export function credentialsOf(request: IncomingMessage): Credentials | null {
     path: pathOf(request),
   }
   const bearer = headerToken(request)
-  if (bearer !== null) return { token: bearer, viaCookie: false, ...shared }
+  if (bearer !== null)
+    return { token: bearer, viaCookie: false, pageOrigin: request.headers.origin, ...shared }
   const cookie = cookieToken(request)
   if (cookie === null) return null
   const from = provenance(request)
@@ -93,6 +94,7 @@ export function requestContext(
     ...called,
     lapse: () => called.caller && dependencies.lapseOf(called.caller),
     origin: { ...originOf(request), host: request.headers.host ?? '', ...(browser !== null && { browser }) },
+    cookieOrigin: credentialsOf(request)?.viaCookie ? request.headers.origin : undefined,
     turn: () => turnOf(dependencies, called.caller, request),
     completeInput: (path, input) =>
       withDefaultNode(path, input, () =>
@@ -101,7 +103,7 @@ export function requestContext(
     callAs: (caller, { action, input }) =>
       callTRPCProcedure({
         router: appRouter,
-        ctx: { ...context, caller, refusal: null, lapse: () => null },
+        ctx: { ...context, caller, refusal: null, lapse: () => null, cookieOrigin: undefined },
         path: action,
         type: 'mutation',
         getRawInput: () => Promise.resolve(input),

@@ -41,7 +41,7 @@ import * as endpoints from './endpoints.ts'
 import { hstsSecondsFor, setSecurityHeaders } from './headers.ts'
 import { listen } from './listen.ts'
 import { ManagedListeners } from './managed-listeners.ts'
-import { answerPage } from './other-pages.ts'
+import { answerPage, isMemberPage } from './other-pages.ts'
 import { inOrder } from './pipelining.ts'
 import { type ContextsByName, contextsByName, secureContextOptions } from './tls.ts'
 import { clientPath, trpcSocketPath, Upgrades } from './upgrades.ts'
@@ -310,7 +310,8 @@ export class HttpServer implements AsyncDisposable {
         this.#hookRefusals,
       )
     if (!isCall(request, path)) this.#admission.takeOpen(request, response)
-    if (isApi && answerPage(this.#dependencies, request, response)) return
+    const isCors = isApi || (isFailoverPath(path) && isMemberPage(this.#dependencies, request))
+    if (isCors && answerPage(this.#dependencies, request, response)) return
     const { home, others } = this.#dependencies
     const found = onwardOf(this.#dependencies, path)
     const [refusal, onward] = found instanceof HoldfastError ? [found, null] : [null, found]
@@ -340,7 +341,8 @@ export class HttpServer implements AsyncDisposable {
     const endpoint = this.#endpoint(path)
     const pages = endpoint === null && this.#ui === null ? (others?.pages ?? home) : undefined
     if (pages && (!methodAllowed(request, response, ['GET']) || (await handOn(pages, call, null)))) return
-    if (endpoint === null) return serveUi(this.#ui, request, response, path)
+    if (endpoint === null)
+      return serveUi(this.#ui, request, response, path, () => this.#dependencies.failover?.targetUrls() ?? [])
     if (methodAllowed(request, response, ['GET'])) await endpoint(request, response)
   }
 
@@ -380,6 +382,10 @@ export class HttpServer implements AsyncDisposable {
     })
   }
 }
+
+/** The paths outside the API that a page reads after a failover. */
+const isFailoverPath = (path: string): boolean =>
+  ['/healthz', '/readyz', '/.well-known/holdfast'].includes(path) || path.startsWith(endpoints.picturesPrefix)
 
 /** Whether it is a call, whose session says whose budget it uses. Every other request uses that of its address. */
 function isCall({ method }: IncomingMessage, path: string): boolean {

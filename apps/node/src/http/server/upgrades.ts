@@ -15,7 +15,7 @@ import { httpBounds } from '../limits/bounds.ts'
 import { countForPerson } from '../limits/open-connections.ts'
 import { cookieToken, originOf, pathOf, provenance } from '../request.ts'
 import { answerRaw } from './answers.ts'
-import { isForeign } from './other-pages.ts'
+import { isForeign, isMemberPage } from './other-pages.ts'
 
 export const clientPath = '/client/v1'
 export const trpcSocketPath = '/trpc'
@@ -99,7 +99,9 @@ export class Upgrades {
     } else if (path !== clientPath && path !== trpcSocketPath) {
       answerRaw(socket, 404, 'No WebSocket endpoint at this path.')
     } else if (
-      path === clientPath ? isForeign(this.#dependencies, request) : provenance(request) === 'foreign'
+      path === clientPath
+        ? isForeign(this.#dependencies, request) && !isMemberPage(this.#dependencies, request)
+        : provenance(request) === 'foreign'
     ) {
       answerRaw(socket, 403, 'Connections from this origin are not allowed.')
     } else if (path === clientPath && others?.hasMessages) {
@@ -133,6 +135,7 @@ export class Upgrades {
         remote,
         userAgent,
         cookieToken: fromOwnPage ? cookieToken(request) : null,
+        pageOrigin: request.headers.origin,
         signedIn: countForPerson.bind(null, request.socket),
       })
     } catch (error) {

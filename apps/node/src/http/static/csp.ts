@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 
+const ownConnections = "connect-src 'self'"
 const attributes = `(?:[^>"']|"[^"]*"|'[^']*')*`
 const scriptElement = new RegExp(`<script\\b(${attributes})>([\\s\\S]*?)</script`, 'gi')
 const styleElement = new RegExp(`<style\\b(${attributes})>([\\s\\S]*?)</style`, 'gi')
@@ -23,13 +24,19 @@ export function pagePolicy(html: string): string {
     "img-src 'self' data: blob:",
     "media-src 'self' blob:",
     "font-src 'self'",
-    "connect-src 'self'",
+    ownConnections,
     "manifest-src 'self'",
     "worker-src 'self'",
     "frame-ancestors 'none'",
     "base-uri 'none'",
     "form-action 'self'",
   ].join('; ')
+}
+
+/** Extends a page's policy, so that the page can fail over to these origins. */
+export function withFailoverTargets(policy: string, origins: readonly string[]): string {
+  const sources = origins.flatMap((origin) => [origin, origin.replace(/^https/, 'wss')])
+  return policy.replace(ownConnections, [ownConnections, ...sources].join(' '))
 }
 
 /** A service worker runs under the policy of its own script. It fetches the UI's files and the icons of notifications. */

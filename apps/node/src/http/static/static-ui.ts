@@ -4,6 +4,7 @@ import { pipeline } from 'node:stream/promises'
 import { decodePath } from '../request.ts'
 import { answer, methodAllowed } from '../server/answers.ts'
 import { setSubresourceHeaders } from '../server/headers.ts'
+import { withFailoverTargets } from './csp.ts'
 import { type Encoding, encodings, type UiFile, type UiFiles } from './ui-files.ts'
 
 const notBuilt = `<!doctype html>
@@ -21,6 +22,7 @@ export async function serveUi(
   request: IncomingMessage,
   response: ServerResponse,
   path: string,
+  failoverTargets: () => string[],
 ): Promise<void> {
   if (!methodAllowed(request, response, ['GET'])) return
   if (files === null) {
@@ -30,11 +32,16 @@ export async function serveUi(
     return
   }
   const file = files.get(decodePath(path))
-  if (file) return sendFile(file, request, response, 200)
+  if (file) return sendFile(forCluster(file, failoverTargets), request, response, 200)
   const page = (request.headers.accept ?? '').includes('text/html') ? files.get('/404.html') : undefined
   if (page) return sendFile(page, request, response, 404)
   answer(response, { status: 404, body: 'Not found.\n' })
 }
+
+const forCluster = (file: UiFile, targets: () => string[]): UiFile =>
+  file.policy !== null && file.contentType.startsWith('text/html')
+    ? { ...file, policy: withFailoverTargets(file.policy, targets()) }
+    : file
 
 async function sendFile(
   file: UiFile,

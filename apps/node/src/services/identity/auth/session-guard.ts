@@ -12,9 +12,16 @@ import { factorDue } from '../../../state/factor-demand.ts'
 import { newestToken } from '../../../state/newest-token.ts'
 import { sessionCutoffs, sessionLife } from '../../../state/session-life.ts'
 import type { DpopExpectation, DpopVerifier } from '../../../trust/dpop.ts'
-import { hashToken, isSessionToken, looksLikeProgramToken, verifierOf } from '../../../trust/tokens.ts'
+import {
+  hashToken,
+  isFailoverToken,
+  isSessionToken,
+  looksLikeProgramToken,
+  verifierOf,
+} from '../../../trust/tokens.ts'
 import type { SecurityEvents } from '../../audit/security-events.ts'
 import { demandDevice, lacksDevice, lacksProof } from './device-policy.ts'
+import { type BrowserFailover, invalidFailover } from './failover/browser-failover.ts'
 import type { ProofsHere } from './proofs-here.ts'
 import type { SessionUse } from './session-use.ts'
 import type { UntrackedSessions } from './untracked-sessions.ts'
@@ -26,6 +33,8 @@ export interface HttpCredentials {
   proof: string | null
   method: string
   path: string
+  /** The Origin header. */
+  pageOrigin?: string | undefined
 }
 
 export interface SocketCredentials {
@@ -34,6 +43,8 @@ export interface SocketCredentials {
   /** The nonce of the hello frame. */
   nonce: string
   remote: string
+  /** The Origin header of the upgrade. */
+  pageOrigin?: string | undefined
 }
 
 /** What an edge node shows of a client that has connected there. */
@@ -86,6 +97,7 @@ export class SessionGuard {
   private readonly untracked: Pick<UntrackedSessions, 'lifeOf'> | null
   private readonly proofs: Pick<ProofsHere, 'has'> | undefined
   private readonly home: Pick<Home, 'find' | 'offline' | 'proven'> | null
+  private readonly failover: Pick<BrowserFailover, 'open'> | null
   private catchingUp: Promise<boolean> | null = null
 
   constructor(options: {
@@ -104,7 +116,10 @@ export class SessionGuard {
     proofs?: Pick<ProofsHere, 'has'>
     /** Of an edge node: home, which has the sessions. */
     home?: Pick<Home, 'find' | 'offline' | 'proven'> | null
+    /** Of a cluster member. */
+    failover?: Pick<BrowserFailover, 'open'> | null
   }) {
+    this.failover = options.failover ?? null
     this.home = options.home ?? null
     this.use = options.use
     this.untracked = options.untracked ?? null
@@ -119,8 +134,12 @@ export class SessionGuard {
 
   /** @throws HoldfastError `session-ended`, `proof-invalid`, `device-revoked` */
   async authenticate(credentials: HttpCredentials, origin: Pick<Origin, 'remote'>): Promise<Caller> {
-    const session = await this.sessionOf(credentials.token, origin.remote)
     const { token, method, path, proof } = credentials
+    if (isFailoverToken(token)) {
+      const { session, deviceId } = await this.failoverSession(credentials, origin.remote, { method, path })
+      return this.caller(session, origin.remote, deviceId)
+    }
+    const session = await this.sessionOf(token, origin.remote)
     let { deviceId } = session
     if (deviceId !== null)
       await this.demandProof(session, origin.remote, proof, { tokenHash: hashToken(token), method, path })
@@ -146,7 +165,13 @@ export class SessionGuard {
    * For the client protocol. A session without a device, such as a browser's, may add a proof to show the device the browser is.
    * @throws HoldfastError as `authenticate`, and `device-required` when policy demands an approved device
    */
-  async authenticateSocket({ token, proof, nonce, remote }: SocketCredentials): Promise<Caller> {
+  async authenticateSocket(credentials: SocketCredentials): Promise<Caller> {
+    const { token, proof, nonce, remote } = credentials
+    if (isFailoverToken(token)) {
+      const expected = { nonce, method: 'GET', path: clientPath }
+      const { session, deviceId } = await this.failoverSession(credentials, remote, expected)
+      return this.socketCaller(session, remote, deviceId)
+    }
     const session = await this.sessionOf(token, remote)
     const caller = await this.admit(session, { proof, remote, nonce })
     const personNo = this.directory.people.get(caller.personId)?.no ?? 0
@@ -201,6 +226,38 @@ export class SessionGuard {
     if (deviceId !== null)
       await this.demandProof(session, remote, proof, { ...expected, tokenHash: session.tokenHash })
     else if (proof !== null) deviceId = await this.shownDevice(session, proof, expected)
+    return this.socketCaller(session, remote, deviceId)
+  }
+
+  /** The session of a failover token. The proof is by the token's key, or by an approved device of the same user. */
+  private async failoverSession(
+    { token, proof, pageOrigin }: Pick<HttpCredentials, 'token' | 'proof' | 'pageOrigin'>,
+    remote: string,
+    expected: Omit<ExpectedProof, 'tokenHash'>,
+  ): Promise<{ session: SessionRecord; deviceId: string | null }> {
+    if (this.failover === null) throw invalidFailover('this node is not a cluster member')
+    const { sessionId, thumbprint } = this.failover.open(token, pageOrigin)
+    const session = await this.lookUp(
+      () => this.directory.sessions.get(sessionId),
+      () => this.newest(),
+    )
+    try {
+      if (proof === null) throw invalidFailover('it needs a DPoP proof')
+      const boundKey = { thumbprint, owner: sessionId }
+      const signer = await this.dpop.verify(proof, { ...expected, boundKey, tokenHash: hashToken(token) })
+      const deviceId = signer.thumbprint === thumbprint ? null : this.deviceOf(session, signer.thumbprint)
+      if (signer.thumbprint !== thumbprint && deviceId === null)
+        throw invalidFailover('the device is not approved')
+      if (session.deviceId !== null && session.deviceId !== deviceId)
+        throw invalidFailover('the session is bound to another key')
+      return { session, deviceId }
+    } catch (error) {
+      this.auditRefusedProof(session, remote, error)
+      throw error
+    }
+  }
+
+  private socketCaller(session: SessionRecord, remote: string, deviceId: string | null): Caller {
     demandDevice(this.directory, { personId: session.personId, deviceId })
     const caller = this.caller(session, remote, deviceId)
     if (caller.mustChange) throw mustChangePassword()
@@ -268,17 +325,22 @@ export class SessionGuard {
    * @param remote whose budget it uses at an edge node when home has to be asked
    * @throws HoldfastError
    */
-  async find(
-    tokenHash: string,
-    unknown = () => unknownSession(this.restoredAt(), this.cutoffs()),
-    remote = '',
-  ): Promise<SessionRecord> {
+  async find(tokenHash: string, unknown?: () => HoldfastError, remote = ''): Promise<SessionRecord> {
     const { sessionsByHash } = this.directory
     const find = () =>
       sessionsByHash.get(tokenHash) ?? (this.home ? sessionsByHash.get(verifierOf(tokenHash)) : undefined)
+    return await this.lookUp(find, () => this.home?.find(tokenHash, remote) ?? this.newest(), unknown)
+  }
+
+  /** @param refresh updates this node's sessions; false if it could not */
+  private async lookUp(
+    find: () => SessionRecord | undefined,
+    refresh: () => Promise<boolean>,
+    unknown = () => unknownSession(this.restoredAt(), this.cutoffs()),
+  ): Promise<SessionRecord> {
     let session = find()
     if (session === undefined) {
-      const certain = await (this.home?.find(tokenHash, remote) ?? this.newest())
+      const certain = await refresh()
       session = find()
       if (session === undefined && !certain)
         throw new HoldfastError(
@@ -315,7 +377,10 @@ export class SessionGuard {
     proof: string,
     expected: Omit<ExpectedProof, 'tokenHash'>,
   ): Promise<string | null> {
-    const { thumbprint } = await this.dpop.verify(proof, expected)
+    return this.deviceOf(session, (await this.dpop.verify(proof, expected)).thumbprint)
+  }
+
+  private deviceOf(session: SessionRecord, thumbprint: string): string | null {
     const device = this.directory.devicesByThumbprint.get(thumbprint)
     if (device === undefined || device.personId !== session.personId)
       throw new HoldfastError(
@@ -338,11 +403,15 @@ export class SessionGuard {
     try {
       await this.checkProof(session.deviceId ?? '', proof, expected)
     } catch (error) {
-      const name = this.directory.people.get(session.personId)?.name ?? ''
-      const why = error instanceof Error ? error.message : String(error)
-      this.security.refused({ id: session.personId, name, remote }, 'proof', why)
+      this.auditRefusedProof(session, remote, error)
       throw error
     }
+  }
+
+  private auditRefusedProof(session: SessionRecord, remote: string, error: unknown): void {
+    const name = this.directory.people.get(session.personId)?.name ?? ''
+    const why = error instanceof Error ? error.message : String(error)
+    this.security.refused({ id: session.personId, name, remote }, 'proof', why)
   }
 
   private async checkProof(deviceId: string, proof: string | null, expected: ExpectedProof): Promise<void> {

@@ -14,6 +14,7 @@ import { Terminals } from '../factors/terminals.ts'
 import { ldapSource } from '../ldap/ldap-source.ts'
 import { Attempts } from './attempts.ts'
 import { AuthService } from './auth.ts'
+import { BrowserFailover } from './failover/browser-failover.ts'
 import { ProofsHere } from './proofs-here.ts'
 import { SessionGuard } from './session-guard.ts'
 import { SessionUse } from './session-use.ts'
@@ -23,10 +24,12 @@ interface SignInOptions {
   home: Home | null
   /** Ids of the sessions that have connections now. */
   openSessions: () => Iterable<string>
+  /** Only on a cluster member: whether it receives another member's heartbeats. */
+  isAlive?: ((nodeId: string) => boolean) | undefined
 }
 
 /** Builds what finds out who somebody is: passwords, second factors, sessions and the proofs of devices. */
-export function signInServices(core: Authority, { home, openSessions }: SignInOptions) {
+export function signInServices(core: Authority, { home, openSessions, isAlive }: SignInOptions) {
   const { folder, log, directory, clock, machineClock, logger, proposer, db, passwords } = core
   const dpop = new DpopVerifier(
     machineClock,
@@ -43,7 +46,20 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     untracked,
   })
   const proofs = new ProofsHere(clock)
+  const failover =
+    isAlive === undefined
+      ? null
+      : new BrowserFailover({
+          directory,
+          clock,
+          isAlive,
+          nodeId: folder.identity.nodeId,
+          caKey: () => folder.trust.authority.key,
+          certificateOf: (id) =>
+            String(db.prepare('SELECT certificate FROM node WHERE id = ?').pluck().get(id)),
+        })
   const sessions = new SessionGuard({
+    failover,
     use,
     untracked,
     proofs,
@@ -91,7 +107,7 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     home,
   })
   const terminals = new Terminals({ clock, factors, host: (remote) => passkeys.host(remote) })
-  return { dpop, security, use, sessions, newest, factors, attempts, auth, terminals }
+  return { dpop, security, use, sessions, newest, factors, attempts, auth, terminals, failover }
 }
 
 export const signInPart = ({

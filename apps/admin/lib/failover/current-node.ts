@@ -1,0 +1,46 @@
+/** The node that this page uses. Only a page of a cluster loads the failover code. */
+import type { DeviceKey } from '@holdfast/api/client/device-key'
+import { otherNodes } from '../other-nodes.ts'
+import type { Failover } from './failover.ts'
+import { type NodeAccess, signedFetch } from './signed-fetch.ts'
+
+let loading: Promise<Failover | null> | null = null
+let substitute: string | null = null
+const listeners = new Set<() => void>()
+
+/** The origin of the node that the page has failed over to; null while it uses its own. */
+export const failoverNode = (): string | null => substitute
+
+export function subscribeNode(listener: () => void): () => void {
+  listeners.add(listener)
+  return () => listeners.delete(listener)
+}
+
+function onMove(url: string): void {
+  substitute = url === window.location.origin ? null : url
+  for (const listener of listeners) listener()
+}
+
+/** Null on a single node, and if the code cannot be loaded. */
+export function loadFailover(): Promise<Failover | null> {
+  if (loading === null && otherNodes().length > 0)
+    loading = import('./start.ts').then(({ startFailover }) => startFailover(onMove)).catch(() => null)
+  return loading ?? Promise.resolve(null)
+}
+
+/** @param deviceKey this browser's key, if it is an approved device */
+export async function nodeAccess(deviceKey: DeviceKey | null): Promise<NodeAccess> {
+  const failover = await loadFailover()
+  return failover?.access(deviceKey) ?? { url: window.location.origin, ...(deviceKey && { deviceKey }) }
+}
+
+/** `fetch` for a path at the current node. */
+export async function fetchAtNode(
+  path: string,
+  init: RequestInit = {},
+  deviceKey: DeviceKey | null = null,
+): Promise<Response> {
+  const failover = await loadFailover()
+  if (failover !== null) return failover.fetch(path, init, deviceKey)
+  return signedFetch(await nodeAccess(deviceKey), path, init)
+}

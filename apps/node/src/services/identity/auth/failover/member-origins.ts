@@ -1,0 +1,73 @@
+import { X509Certificate } from 'node:crypto'
+import { isIPv6 } from 'node:net'
+import { hostOf } from '@holdfast/api/contract/domain'
+import type { FailoverNode } from '@holdfast/api/contract/failover'
+import { httpsUrl } from '../../../../platform/addresses.ts'
+import type { Directory, NodeRecord } from '../../../../state/directory.ts'
+import { supports } from '../../../../state/feature-gates.ts'
+
+/** A node may also listen here, through socket activation or a load balancer. */
+const defaultHttpsPort = 443
+
+export interface MemberOriginsOptions {
+  directory: Pick<Directory, 'nodes' | 'settings'>
+  /** A member's replicated certificate, PEM. It lists the member's host names, addresses and public names. */
+  certificateOf: (nodeId: string) => string
+}
+
+/** The origins at which the members of this cluster serve the UI. */
+export class MemberOrigins {
+  readonly #o: MemberOriginsOptions
+  /** The directory replaces a record when its row changes. */
+  readonly #certified = new WeakMap<NodeRecord, string[]>()
+
+  constructor(options: MemberOriginsOptions) {
+    this.#o = options
+  }
+
+  has(origin: string): boolean {
+    const url = URL.parse(origin)
+    if (url?.protocol !== 'https:' || url.origin !== origin) return false
+    const port = url.port === '' ? defaultHttpsPort : Number(url.port)
+    return [...this.#o.directory.nodes.values()].some(
+      (node) =>
+        (port === node.httpsPort || port === defaultHttpsPort) &&
+        this.#hostsOf(node).some((host) => originOf(host, port) === origin),
+    )
+  }
+
+  /** The members to which a page of `nodeId` can fail over. */
+  targets(nodeId: string): FailoverNode[] {
+    const { nodes, settings } = this.#o.directory
+    const domain = settings.get('domain')
+    return [...nodes.values()].flatMap(({ id, name, address, httpsPort, version, addedAt }) => {
+      if (id === nodeId || address === null || httpsPort === null) return []
+      // A content security policy cannot name an IPv6 address (CSP 3, section 2.3.1).
+      const host = isIPv6(address) ? domain && hostOf(name, domain) : address
+      const url = host && originOf(host, httpsPort)
+      const isValid = url && /^https:\/\/[a-z\d.-]+(:\d+)?$/.test(url)
+      return isValid && supports(version, 'browserFailover') ? [{ name, url, addedAt }] : []
+    })
+  }
+
+  #hostsOf(node: NodeRecord): string[] {
+    const { settings } = this.#o.directory
+    const domain = settings.get('domain')
+    const certified = this.#certified.get(node) ?? certifiedHosts(this.#o.certificateOf(node.id))
+    this.#certified.set(node, certified)
+    return [
+      ...certified,
+      ...(node.address === null ? [] : [node.address]),
+      ...(domain === null ? [] : [domain, hostOf(node.name, domain)]),
+    ]
+  }
+}
+
+const originOf = (host: string, port: number): string | undefined => URL.parse(httpsUrl(host, port))?.origin
+
+function certifiedHosts(pem: string): string[] {
+  // A member that is still joining has none.
+  if (!pem.includes('BEGIN CERTIFICATE')) return []
+  const { subjectAltName = '' } = new X509Certificate(pem)
+  return subjectAltName.split(', ').flatMap((name) => /^(?:DNS|IP Address):(.+)$/.exec(name)?.[1] ?? [])
+}
