@@ -75,6 +75,22 @@ test('the file of an alarm does not wait for earlier uploads', async () => {
   expect(tried.map(({ name }) => name)).toEqual(['a', 'b', 'c', 'note'])
 })
 
+test('a failover uploads the running and the finished files of the lost node again', async () => {
+  const { uploads, tried, attach, finish } = await page()
+  await attach('channel', 'a', 'b', 'c')
+  for (const [i, node] of ['https://lost', 'https://lost', 'https://other'].entries())
+    tried[i]?.onBegun({ address: `${node}/files/uploads/${i}` })
+  await finish('a')
+  await finish('c')
+  uploads.restartFrom('https://lost')
+  await setTimeout()
+  expect(tried.slice(3)).toMatchObject([
+    { name: 'a', begun: null },
+    { name: 'b', begun: null },
+  ])
+  expect(uploads.at('channel').map(({ id }) => id)).toEqual([null, null, 'f_c'])
+})
+
 test('a reconnect resumes stalled and failed uploads', async () => {
   const { uploads, tried, attach, refuse } = await page()
   await attach('channel', 'a', 'b')

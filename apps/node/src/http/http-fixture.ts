@@ -68,6 +68,7 @@ function fakeServices(seen: Seen): Services {
     deviceStatus: null,
   }
   const some = {
+    failover: { issue: ({ origin }: { origin: string }) => ({ token: `failover.${origin}`, nodes: [] }) },
     setup: {
       state: () => ({ setUp: true, nodeName: 'node1', facility: 'Test', caFingerprint: '', version: '0' }),
     },

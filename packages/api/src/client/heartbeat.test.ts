@@ -85,3 +85,23 @@ test('a program that stands still again and again gives a dead node up all the s
   }
   expect(seen).toEqual({ asked: 1, silent: 1 })
 })
+
+test('a browser hears of an overdue reply once, long before its connection is given up', () => {
+  const seen = { overdue: 0, silent: 0 }
+  const timing = { ...defaultTiming, clusterIdleMs: 2_000 }
+  const heartbeat = new Heartbeat({
+    timing,
+    hasOthers: () => true,
+    isOwed: () => false,
+    bytes: () => undefined,
+    ask: () => {},
+    onOwed: () => {},
+    onOverdue: () => seen.overdue++,
+    onSilent: () => seen.silent++,
+  })
+  vi.advanceTimersByTime(timing.clusterIdleMs + answerMs)
+  expect(seen).toEqual({ overdue: 1, silent: 0 })
+  vi.advanceTimersByTime(timing.blindAnswerMs - answerMs)
+  expect(seen).toEqual({ overdue: 1, silent: 1 })
+  heartbeat.stop()
+})

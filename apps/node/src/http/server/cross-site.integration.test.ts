@@ -196,3 +196,40 @@ test('a page of another server that the facility lets in brings a token; its coo
   const refused = await server.mutate('auth.logout', {}, { ...token, origin: other })
   expect([refused.status, refused.headers['access-control-allow-origin']]).toEqual([403, undefined])
 })
+
+test("another member's page comes in with a failover token, and never with the cookie", async () => {
+  const member = 'https://node2.test:7443'
+  const failover = { origins: new Set([member]), targetUrls: () => [member] }
+  await using server = await startHttp({ failover })
+  server.sessions.set('failover.token', server.sessions.get(testToken)!)
+  const withToken = (origin: string) =>
+    server.mutate('auth.logout', {}, { origin, authorization: 'DPoP failover.token' })
+
+  const accepted = await withToken(member)
+  expect(accepted.status).toBe(200)
+  expect(accepted.headers['access-control-allow-origin']).toBe(member)
+  expect(accepted.headers['access-control-allow-credentials']).toBeUndefined()
+  expect(server.seen.credentials).toMatchObject([{ pageOrigin: member, viaCookie: false }])
+
+  const foreign = await withToken('https://evil.test')
+  expect(foreign.status).toBe(403)
+  expect(foreign.headers['access-control-allow-origin']).toBeUndefined()
+  expect((await server.mutate('auth.logout', {}, { ...browser(server), origin: member })).status).toBe(403)
+  expect((await server.call('/files/f_1', { headers: { ...browser(server), origin: member } })).status).toBe(
+    401,
+  )
+
+  const socket = server.webSocket('/client/v1', { ...browser(server), origin: member })
+  await new Promise((resolve) => socket.once('message', resolve))
+  expect(server.seen.clients[0]?.meta).toMatchObject({ cookieToken: null, pageOrigin: member })
+  socket.close()
+})
+
+test('only the cookie obtains a failover token', async () => {
+  await using server = await startHttp()
+  const input = { thumbprint: 'a'.repeat(43) }
+  const issued = async (headers: Record<string, string>) =>
+    JSON.parse((await server.mutate('auth.failover', input, headers)).body).result.data
+  expect(await issued(browser(server))).toEqual({ token: `failover.${server.origin}`, nodes: [] })
+  expect(await issued({ origin: server.origin, authorization: `Bearer ${testToken}` })).toBeNull()
+})

@@ -32,8 +32,8 @@ export interface BrowserFailoverOptions extends MemberOriginsOptions {
   directory: Pick<Directory, 'nodes' | 'settings' | 'edgeOf'>
   nodeId: string
   clock: { now(): number }
-  /** The private key of the facility's CA, PEM. */
-  caKey: () => string
+  /** The private key of the facility's CA, PEM; null if this node lacks it. */
+  caKey: () => string | null
   /** Whether this node receives a member's heartbeats. */
   isAlive: (nodeId: string) => boolean
 }
@@ -85,6 +85,7 @@ export class BrowserFailover implements FailoverApi {
 
   #key(): Buffer {
     const from = this.#o.caKey()
+    if (from === null) throw new HoldfastError('busy', 'This node does not have the CA key.')
     if (this.#derived?.from !== from) this.#derived = { from, key: sealingKeyOf(from, 'browser failover') }
     return this.#derived.key
   }

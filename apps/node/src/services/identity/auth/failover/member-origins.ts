@@ -53,11 +53,13 @@ export class MemberOrigins {
   #hostsOf(node: NodeRecord): string[] {
     const { settings } = this.#o.directory
     const domain = settings.get('domain')
+    const shared = settings.get('cluster.shared-address')
     const certified = this.#certified.get(node) ?? certifiedHosts(this.#o.certificateOf(node.id))
     this.#certified.set(node, certified)
     return [
       ...certified,
       ...(node.address === null ? [] : [node.address]),
+      ...(shared == null ? [] : [shared.address]),
       ...(domain === null ? [] : [domain, hostOf(node.name, domain)]),
     ]
   }

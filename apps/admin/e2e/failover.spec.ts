@@ -1,0 +1,164 @@
+/** An open chat on a cluster of 3, whose nodes freeze and die. */
+import { readFile } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import { chromium, type Page, request } from '@playwright/test'
+import { addPerson, asOwner, signIn } from './calls.ts'
+import { expect, expectAccessible, test, watch } from './fixtures.ts'
+import { clusterAddress, startNode, type TestNode } from './node.ts'
+import { addChannel, chooseAccountItem, message, openChannel, write } from './talk.ts'
+import { countTones, playedTones } from './tones.ts'
+
+/** Hang guards. */
+const testTimeoutMs = 900_000
+const slow = { timeout: 120_000 }
+
+const picture = resolve(import.meta.dirname, '../../../docs/images/presence.png')
+const log = {
+  name: 'pump 3 – Ölstand.dat',
+  mimeType: 'application/octet-stream',
+  buffer: Buffer.from('14:02 low\n'),
+}
+
+async function expectVoters(node: TestNode, voters: number): Promise<void> {
+  await using calls = await request.newContext({ ignoreHTTPSErrors: true })
+  await expect(async () => {
+    const state = await (await calls.get(`${node.url}/readyz`)).json()
+    expect(state).toMatchObject({ ready: true, cluster: { voters, healthy: voters } })
+    expect(state.readOnly).toBeUndefined()
+  }).toPass(slow)
+}
+
+async function formCluster(first: TestNode, others: TestNode[]): Promise<void> {
+  await asOwner(first, (call) => call('cluster.create', { address: clusterAddress }))
+  await expectVoters(first, 1)
+  for (const [i, { port, setupCode }] of others.entries()) {
+    const added = { address: clusterAddress, port, setupCode, nodeName: `server-room-${i + 2}` }
+    await asOwner(first, (call) => call('cluster.add', added))
+    await expectVoters(first, i + 2)
+  }
+}
+
+/** The port of the page's newest authenticated messaging connection. */
+function followPort(page: Page): () => number {
+  let port = 0
+  page.on('websocket', (socket) =>
+    socket.on('framereceived', ({ payload }) => {
+      if (payload.includes('"t":"ready"')) port = Number(new URL(socket.url()).port)
+    }),
+  )
+  return () => port
+}
+
+test('a chat continues at another node, returns, and warns when no node is left', async ({
+  launchOptions,
+}) => {
+  test.setTimeout(testTimeoutMs)
+  await using first = await startNode({ inCluster: true })
+  await using second = await startNode({ inCluster: true, isSetUp: false })
+  await using third = await startNode({ inCluster: true, isSetUp: false })
+  await formCluster(first, [second, third])
+  const ana = await addPerson(first, { displayName: 'Ana Keller' })
+  const quay = await addChannel(first, { members: [ana.id] })
+  const post = (node: TestNode, body: string, more = {}) =>
+    expect(() =>
+      asOwner(node, (call) =>
+        call('messages.post', { channel: quay.id, id: body.replaceAll(' ', '-'), body, ...more }),
+      ),
+    ).toPass(slow)
+
+  await using browser = await chromium.launch({
+    ...launchOptions,
+    // Stands for an installed CA: `ignoreHTTPSErrors` does not cover service workers.
+    args: [...(launchOptions.args ?? []), '--ignore-certificate-errors'],
+  })
+  const context = await browser.newContext({ ignoreHTTPSErrors: true, serviceWorkers: 'allow' })
+  const faults = await watch(context)
+  await signIn(context, first, ana)
+  const page = await context.newPage()
+  await page.addInitScript(countTones)
+  const port = followPort(page)
+  const issued = page.waitForResponse('**/trpc/auth.failover')
+  await openChannel(page, first, quay)
+  await issued
+  const isCached = async () =>
+    (await caches.match('/messages', { ignoreVary: true })) !== undefined &&
+    navigator.serviceWorker.controller !== null
+  await expect.poll(() => page.evaluate(isCached), slow).toBe(true)
+  const box = page.getByRole('textbox', { name: `Message ${quay.name}` })
+  const warning = page.getByRole('alert').filter({ hasText: 'Alarms cannot reach you' })
+
+  await test.step('a frozen node: the unsent message, its files and an alarm', async () => {
+    let uploads = 0
+    page.on('response', (answer) => {
+      if (answer.url().endsWith('/files/uploads') && answer.status() === 201) uploads++
+    })
+    // Only the node that is about to freeze has this file.
+    await page.locator('input[type=file][multiple]').setInputFiles(log)
+    await expect.poll(() => uploads).toBe(1)
+    first.signal('SIGSTOP')
+    await page.locator('input[type=file][multiple]').setInputFiles(picture)
+    await box.fill('Pump 3 is leaking')
+    await box.press('Enter')
+    await post(second, 'Evacuate berth 4', { ack: { withinMs: 600_000, from: 'any' } })
+
+    const alarm = page.getByRole('alert').filter({ hasText: 'to acknowledge' })
+    await expect(alarm).toContainText('Evacuate berth 4', slow)
+    await alarm.getByRole('button', { name: 'Acknowledge', exact: true }).press('Enter')
+    await expect(alarm).toHaveCount(0)
+    await expect(message(page, 'Pump 3 is leaking')).toHaveCount(1, slow)
+    const image = page.locator('article').getByRole('img', { name: 'presence.png' })
+    await expect
+      .poll(() => image.evaluate((each: HTMLImageElement) => each.naturalWidth), slow)
+      .toBeGreaterThan(0)
+    const saving = page.waitForEvent('download')
+    await page.locator('article').getByRole('link', { name: log.name }).click()
+    const download = await saving
+    expect(download.suggestedFilename()).toBe(log.name)
+    expect(await readFile(await download.path())).toEqual(log.buffer)
+    expect(page.url()).toContain(first.url)
+  })
+
+  await test.step('the page returns to its own node', async () => {
+    first.signal('SIGCONT')
+    await expect.poll(port, slow).toBe(first.port)
+    await write(page, quay.name, 'Back again')
+    await expect(message(page, 'Pump 3 is leaking')).toHaveCount(1)
+  })
+
+  await test.step('a killed node, and a reload while it is down', async () => {
+    first.signal('SIGKILL')
+    await post(second, 'Berth 4 is clear')
+    await expect(message(page, 'Berth 4 is clear')).toBeVisible(slow)
+    await page.reload()
+    await post(third, 'Work resumes at noon')
+    await expect(message(page, 'Work resumes at noon')).toBeVisible(slow)
+    await write(page, quay.name, 'Understood')
+  })
+
+  await test.step('a second failure, and a warning once no node is left', async () => {
+    const [used, last] = port() === second.port ? [second, third] : [third, second]
+    used.signal('SIGKILL')
+    await expect.poll(port, slow).toBe(last.port)
+    await expect(page.getByText(/^Read-only:/)).toBeVisible(slow)
+    const tones = await playedTones(page)
+    last.signal('SIGKILL')
+    await expect(warning).toBeVisible(slow)
+    await expect.poll(() => playedTones(page)).toBeGreaterThan(tones)
+    await expect(page.getByText('To continue, sign in at another node')).toBeVisible()
+    await expectAccessible(page)
+    /*SHOT*/
+    await Promise.all([second.start(), third.start()])
+    await expect(warning).toHaveCount(0, slow)
+    await post(second, 'Power is back')
+    await expect(message(page, 'Power is back')).toBeVisible(slow)
+  })
+
+  await test.step('a sign-out at another node ends the session', async () => {
+    await chooseAccountItem(page, 'Sign out')
+    await expect(page).toHaveURL(new RegExp(`^https://${clusterAddress}:\\d+/login`), slow)
+    // The cookie is for all ports of localhost.
+    const me = await context.request.get(`${second.url}/trpc/auth.me`)
+    expect(await me.text()).toContain('session-ended')
+  })
+  expect(faults).toEqual([])
+})
