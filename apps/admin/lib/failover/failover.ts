@@ -10,7 +10,7 @@ import type { Client } from '@holdfast/api/client'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { createFailover } from '@holdfast/api/client/failover'
 import { NodeList } from '@holdfast/api/client/node-list'
-import { nodeNow } from '../clock.ts'
+import { learnNodeTime, nodeNow } from '../clock.ts'
 import type { Credential, credentialStore, Issue } from './credential-store.ts'
 import { isHealthy } from './health.ts'
 import { type NodeAccess, signedFetch } from './signed-fetch.ts'
@@ -77,7 +77,13 @@ export class Failover {
   }
 
   async renew(issue: Issue): Promise<void> {
-    this.#credential = await this.#o.store.renew(issue)
+    const renewed = await this.#o.store.renew(issue)
+    // Nodes that joined after the page was loaded are not in its content security policy.
+    const loadedAt = nodeNow() - performance.now()
+    this.#credential = renewed && {
+      ...renewed,
+      nodes: renewed.nodes.filter(({ addedAt }) => addedAt < loadedAt),
+    }
     this.#followed?.nodes.learn(this.#others())
   }
 
@@ -168,10 +174,8 @@ export class Failover {
     }
   }
 
-  /** Nodes that joined after the page was loaded are not in its content security policy. */
   #others(): string[] {
-    const loadedAt = nodeNow() - performance.now()
-    return (this.#credential?.nodes ?? []).flatMap(({ url, addedAt }) => (addedAt < loadedAt ? [url] : []))
+    return this.#credential?.nodes.map(({ url }) => url) ?? []
   }
 
   #lostSignal(url: string): AbortSignal {
@@ -189,6 +193,8 @@ export class Failover {
       if (url !== from && this.#followed?.client.state === 'live' && !(await isHealthy(url)))
         throw new Error(`${url} cannot write.`)
       const answer = await signedFetch(this.access(null, url), pathname, init)
+      // After a reload, a browser with a wrong clock needs this for its next proof.
+      learnNodeTime(answer.headers.get('date'))
       const text = await answer.text()
       if (!answer.ok && !text.includes('"holdfast":"session-ended"')) throw new Error(text)
       return answer
@@ -233,7 +239,10 @@ export class Failover {
     const { origin } = this.#o
     const isAway = () => {
       const client = this.#followed?.client
-      return this.#current !== origin || (client?.state === 'live' && client.node.url !== origin)
+      return (
+        this.#current !== origin ||
+        (client !== undefined && client.state !== 'stopped' && client.node.url !== origin)
+      )
     }
     for (let passed = 0; isAway(); ) {
       await sleep(returnCheckMs * (1 + Math.random()))

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { FacilityTime } from '../../../../log/facility-time.ts'
 import { createLogger } from '../../../../platform/logger.ts'
 import { commandTypes } from '../../../../state/commands.ts'
+import { facilitySettings } from '../../../../state/facility-settings.ts'
 import { idOf, owner, TestMachine } from '../../../../state/machine-fixture.ts'
 import { TestClock } from '../../../../trust/clock-fixture.ts'
 import { DpopVerifier } from '../../../../trust/dpop.ts'
@@ -169,7 +170,7 @@ test('where policy demands an approved device, its key signs the proof', async (
     certificate: { pem: 'pem', serial: '02', expiresAt: 1e15 },
   })
   machine.control('settings.update', {
-    version: machine.machine.directory.settings.get('policy.version'),
+    version: facilitySettings(machine.machine.directory).version,
     policy: { deviceRequired: true },
     facility: null,
   })

@@ -59,9 +59,9 @@ export class BrowserFailover implements FailoverApi {
     return { token, nodes: this.origins.targets(nodeId) }
   }
 
-  /** The origins that the pages of this node may connect to. */
+  /** The origins that pages may connect to. This node is among them, because a page at the shared address may later be issued a token by another. */
   targetUrls(): string[] {
-    return this.origins.targets(this.#o.nodeId).map(({ url }) => url)
+    return this.origins.targets().map(({ url }) => url)
   }
 
   /** @throws HoldfastError `proof-invalid`, which does not sign a browser out */

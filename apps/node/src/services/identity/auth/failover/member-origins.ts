@@ -36,12 +36,12 @@ export class MemberOrigins {
     )
   }
 
-  /** The members to which a page of `nodeId` can fail over. */
-  targets(nodeId: string): FailoverNode[] {
+  /** The members to which a page can fail over. */
+  targets(exceptId?: string): FailoverNode[] {
     const { nodes, settings } = this.#o.directory
     const domain = settings.get('domain')
     return [...nodes.values()].flatMap(({ id, name, address, httpsPort, version, addedAt }) => {
-      if (id === nodeId || address === null || httpsPort === null) return []
+      if (id === exceptId || address === null || httpsPort === null) return []
       // A content security policy cannot name an IPv6 address (CSP 3, section 2.3.1).
       const host = isIPv6(address) ? domain && hostOf(name, domain) : address
       const url = host && originOf(host, httpsPort)
