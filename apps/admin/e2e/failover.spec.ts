@@ -146,7 +146,6 @@ test('a chat continues at another node, returns, and warns when no node is left'
     await expect.poll(() => playedTones(page)).toBeGreaterThan(tones)
     await expect(page.getByText('To continue, sign in at another node')).toBeVisible()
     await expectAccessible(page)
-    /*SHOT*/
     await Promise.all([second.start(), third.start()])
     await expect(warning).toHaveCount(0, slow)
     await post(second, 'Power is back')
