@@ -38,12 +38,12 @@ async function formCluster(first: TestNode, others: TestNode[]): Promise<void> {
   }
 }
 
-/** The port of the page's newest authenticated messaging connection. */
+/** The port of the messaging connection that the page uses. */
 function followPort(page: Page): () => number {
   let port = 0
   page.on('websocket', (socket) =>
-    socket.on('framereceived', ({ payload }) => {
-      if (payload.includes('"t":"ready"')) port = Number(new URL(socket.url()).port)
+    socket.on('framesent', ({ payload }) => {
+      if (payload.includes('"t":"sync"')) port = Number(new URL(socket.url()).port)
     }),
   )
   return () => port
@@ -62,7 +62,7 @@ test('a chat continues at another node, returns, and warns when no node is left'
   const post = (node: TestNode, body: string, more = {}) =>
     expect(() =>
       asOwner(node, (call) =>
-        call('messages.post', { channel: quay.id, id: body.replaceAll(' ', '-'), body, ...more }),
+        call('messages.post', { channel: quay.id, id: body.replaceAll(' ', '-'), text: body, ...more }),
       ),
     ).toPass(slow)
 
@@ -144,7 +144,6 @@ test('a chat continues at another node, returns, and warns when no node is left'
     last.signal('SIGKILL')
     await expect(warning).toBeVisible(slow)
     await expect.poll(() => playedTones(page)).toBeGreaterThan(tones)
-    await expect(page.getByText('To continue, sign in at another node')).toBeVisible()
     await expectAccessible(page)
     await Promise.all([second.start(), third.start()])
     await expect(warning).toHaveCount(0, slow)

@@ -125,6 +125,8 @@ async function end(child: ChildProcess): Promise<void> {
       done()
     })
     child.kill('SIGTERM')
+    // A frozen node and its etcd must run to end.
+    if (child.pid !== undefined) process.kill(-child.pid, 'SIGCONT')
   })
 }
 

@@ -37,7 +37,7 @@ export function useIsCutOff(): boolean {
 export function NoConnectionNotice() {
   const [isBlocked, setIsBlocked] = useState(false)
   const title = t`Alarms cannot reach you`
-  const text = t`This device has had no connection to Holdfast for more than 1 minute. Check the network, or arrange another way to be reached.`
+  const text = t`Check the network, or arrange another way to be reached.`
   useEffect(() => {
     void playAlarm(tag, claimMs).then((hasPlayed) => setIsBlocked(!hasPlayed))
     void announceUrgent({ title, text, tag, url: paths.messages(), onOpen: () => {} })
