@@ -1,14 +1,10 @@
 'use client'
 import { Client } from '@holdfast/api/client'
 import { NodeList } from '@holdfast/api/client/node-list'
-import { type ReactNode, useContext, useEffect, useEffectEvent, useRef, useState } from 'react'
-import { useToasts } from '../../components/toasts.tsx'
+import { type ReactNode, useContext, useEffect, useState } from 'react'
 import { useUnloadWarning } from '../../components/unsaved-changes.ts'
 import { useIsAway } from '../../components/use-is-away.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
-import { failureOf } from '../../lib/errors.ts'
-import { loadFailover } from '../../lib/failover/current-node.ts'
-import type { Failover } from '../../lib/failover/failover.ts'
 import { onRecovery } from '../../lib/reachability.ts'
 import { setUnthrottledTimer } from '../../lib/unthrottled-timer.ts'
 import packageJson from '../../package.json' with { type: 'json' }
@@ -31,6 +27,7 @@ import { Unsent } from './unsent.ts'
 import { UrgentInbox } from './urgent/urgent-inbox.ts'
 import { UrgentContext } from './urgent/use-urgent.ts'
 import { useApprovedKey } from './use-browser-device.ts'
+import { type Dialled, useChatFailover } from './use-chat-failover.ts'
 import { MessagingContext, useLiveOr } from './use-messaging.tsx'
 
 /** Somebody looks at the page and waits: a browser tries more often than a machine does. */
@@ -67,11 +64,7 @@ export function MessagingProvider({ children }: { children: ReactNode }) {
 
 /** Made again when this browser becomes an approved device or ceases to be one. */
 function Connection({ onChange }: { onChange: (stores: Stores | null) => void }) {
-  const { personId, others } = useSession()
-  const toasts = useToasts()
-  const onDownloadFailure = useEffectEvent((error: unknown) => toasts.failure(failureOf(error)))
-  const [dialled, setDialled] = useState<{ client: Client; nodes: NodeList } | null>(null)
-  const failover = useRef<Failover | null>(null)
+  const { personId } = useSession()
   const key = useApprovedKey()
   const isAway = useIsAway()
   const messaging = useContext(MessagingContext)
@@ -87,6 +80,8 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       uploads.stop()
     }
   }, [uploads])
+  const [dialled, setDialled] = useState<Dialled | null>(null)
+  const failover = useChatFailover(dialled, uploads)
   const outbox = useStoredOutbox(personId, key)
   useEffect(() => {
     if (key === undefined || outbox === null) return
@@ -165,21 +160,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       made.stop()
       onChange(null)
     }
-  }, [key, personId, outbox, uploads, onChange])
-  const hasOthers = others.length > 0
-  useEffect(() => {
-    if (dialled === null || !hasOthers) return
-    // The shell has noted the other nodes by the time the import resolves.
-    const following = import('./follow-failover.ts')
-      .then(async ({ followFailover }) => {
-        failover.current = await loadFailover()
-        return (
-          failover.current && followFailover(failover.current, { ...dialled, uploads, onDownloadFailure })
-        )
-      })
-      .catch(() => null)
-    return () => void following.then((end) => end?.())
-  }, [dialled, hasOthers, uploads])
+  }, [key, personId, outbox, uploads, failover, onChange])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
   useServiceWorker(useLiveOr(false, (state) => state.link.state === 'live'))
   const isStored = useStoreStatus() === 'on'
