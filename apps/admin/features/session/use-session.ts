@@ -3,11 +3,14 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { Role } from '@holdfast/api/contract/policy'
 import { allowed } from '@holdfast/api/contract/policy'
+import type { OtherNode } from '@holdfast/api/contract/services'
 import { createContext, useContext } from 'react'
 
 /** The signed-in person, as the node sees them. */
 export interface Session extends Caller {
   role: Role
+  /** The cluster's other members. */
+  others: readonly OtherNode[]
 }
 
 export const SessionContext = createContext<Session | null>(null)
