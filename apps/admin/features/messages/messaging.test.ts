@@ -58,6 +58,7 @@ test('regression: a message whose files are being copied says what hinders it, a
     at: () => [{ id: 'f_1' }],
     move: () => true,
     arrived: async () => [{ id: 'f_1' }],
+    subscribe: () => () => {},
     withdraw: (place: string) => withdrawn.push(place),
     drop: () => {},
   }

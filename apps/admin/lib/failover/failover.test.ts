@@ -86,8 +86,7 @@ test('the page returns to its own node, and a sign-out deletes the credential', 
   expect(await call('/trpc/auth.logout', 'POST')).toBe(second)
   expect(store.remove).toHaveBeenCalledOnce()
   modes[own] = 'up'
-  await vi.waitUntil(async () => (await vi.runOnlyPendingTimersAsync()) && moves.length === 2, {
-    timeout: 60_000,
-  })
+  const hasReturned = async () => (await vi.runOnlyPendingTimersAsync()) && moves.length === 2
+  await vi.waitUntil(hasReturned, { timeout: 60_000 })
   expect(moves).toEqual([second, own])
 })
