@@ -1,10 +1,12 @@
 'use client'
 import { Client } from '@holdfast/api/client'
+import { NodeList } from '@holdfast/api/client/node-list'
 import { type ReactNode, useContext, useEffect, useState } from 'react'
 import { useUnloadWarning } from '../../components/unsaved-changes.ts'
 import { useIsAway } from '../../components/use-is-away.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { onRecovery } from '../../lib/reachability.ts'
+import { setUnthrottledTimer } from '../../lib/unthrottled-timer.ts'
 import packageJson from '../../package.json' with { type: 'json' }
 import { removeFile, sendFile } from '../files/send-file.ts'
 import { UploadShelf } from '../files/upload-shelf.ts'
@@ -25,11 +27,15 @@ import { Unsent } from './unsent.ts'
 import { UrgentInbox } from './urgent/urgent-inbox.ts'
 import { UrgentContext } from './urgent/use-urgent.ts'
 import { useApprovedKey } from './use-browser-device.ts'
+import { type Dialled, useChatFailover } from './use-chat-failover.ts'
 import { MessagingContext, useLiveOr } from './use-messaging.tsx'
 
 /** Somebody looks at the page and waits: a browser tries more often than a machine does. */
 const backoffBaseMs = 250
 const backoffMaxMs = 5_000
+
+/** With the 1.5 s for the reply, another node is dialled at most 3.5 s after a node has gone silent. */
+const clusterIdleMs = 2_000
 
 const isCluster = () => queryClient.getQueryData(trpc.auth.me.queryKey())?.others.length !== 0
 
@@ -74,15 +80,25 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       uploads.stop()
     }
   }, [uploads])
+  const [dialled, setDialled] = useState<Dialled | null>(null)
+  const failover = useChatFailover(dialled, uploads)
   const outbox = useStoredOutbox(personId, key)
   useEffect(() => {
     if (key === undefined || outbox === null) return
+    const nodes = new NodeList([window.location.origin], {
+      backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
+    })
     const client = new Client({
-      urls: [window.location.origin],
+      urls: nodes,
+      credentialsAt: (url) => {
+        const { token, deviceKey } = failover.current?.access(key, url) ?? {}
+        return token && deviceKey ? { token, deviceKey } : null
+      },
+      timing: { clusterIdleMs },
+      setTimer: setUnthrottledTimer,
       begin: 'now',
       previews: true,
       program: `holdfast-browser/${packageJson.version}`,
-      backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
       ...(key === null ? {} : { deviceKey: key }),
     })
     const made = new Messaging(client, {
@@ -137,13 +153,14 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       onRecovery(() => made.retryNow()),
     ]
     made.start()
+    setDialled({ client, nodes })
     onChange({ messaging: made, urgent, alarms })
     return () => {
       for (const end of endings) end()
       made.stop()
       onChange(null)
     }
-  }, [key, personId, outbox, uploads, onChange])
+  }, [key, personId, outbox, uploads, failover, onChange])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
   useServiceWorker(useLiveOr(false, (state) => state.link.state === 'live'))
   const isStored = useStoreStatus() === 'on'
