@@ -13,6 +13,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { messageOf } from '../../lib/error-text.ts'
 import { noteReadOnly } from '../../lib/read-only.ts'
+import { ReuploadWatch } from '../files/reupload-watch.ts'
 import type { Uploads } from '../files/uploads.ts'
 import {
   type Conversation,
@@ -406,20 +407,14 @@ export class Messaging {
     const { id, body, priority, reply, format, ack, alarmKey, withFiles, fileIds = [] } = send
     this.#update((state) => ({ ...state, sends: begin(state.sends, channel, send) }))
     if (withFiles && priority !== 'normal') this.uploads.prioritize(id)
-    let isReuploading = false
-    let stopWatching = () => {}
+    const reupload = new ReuploadWatch()
     try {
       const files = withFiles === true ? (await this.uploads.arrived(id)).map((file) => file.id) : fileIds
       // Another connection has taken over what waits.
       if (this.#endings.length === 0) return
       const cancel = new AbortController()
       this.#cancels.set(id, cancel)
-      // After a failover the files are uploaded again, and the message must carry their new ids.
-      if (withFiles)
-        stopWatching = this.uploads.subscribe(() => {
-          isReuploading ||= this.uploads.at(id).some((file) => file.id === null)
-          if (isReuploading) cancel.abort()
-        })
+      if (withFiles) reupload.start(this.uploads, id, () => cancel.abort())
       const onDelayed = ({ message: reason }: { message: string }) =>
         this.#update((state) => ({ ...state, sends: delay(state.sends, channel, { id, reason }) }))
       const { duplicate } = await this.#client.send(channel, body, {
@@ -436,13 +431,13 @@ export class Messaging {
       if (duplicate || !this.#state.conversations.has(channel)) this.#discard(channel, id)
     } catch (error) {
       // The session ended, not the message: it stays queued for the next sign-in.
-      if (error instanceof ConnectionStoppedError || isReuploading) return
+      if (error instanceof ConnectionStoppedError || reupload.hasBegun) return
       const failure = messageOf(error)
       this.#update((state) => ({ ...state, sends: fail(state.sends, channel, { id, failure }) }))
     } finally {
-      stopWatching()
+      reupload.stop()
       this.#cancels.delete(id)
-      if (isReuploading && this.uploads.at(id).length > 0) void this.#submit(channel, send)
+      if (reupload.hasBegun && this.uploads.at(id).length > 0) void this.#submit(channel, send)
     }
   }
 

@@ -1,6 +1,6 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { Socket } from 'node:net'
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 
 const acceptedChannel = 'net.server.socket'
 /** Requests in progress usually end within a pause of this length. A busy node never pauses, so the wait is limited. */
@@ -33,20 +33,16 @@ export class SharedConnections {
     unsubscribe(acceptedChannel, this.#onAccepted)
   }
 
-  /**
-   * Closes them at the next quiet moment. Give up the address at once afterwards, because clients return immediately.
-   * @param endStreams ends responses in order first
-   */
-  async close(endStreams: () => unknown): Promise<void> {
+  /** Resolves at the next quiet moment. */
+  async untilQuiet(): Promise<void> {
     for (let tries = 0, before = -1; tries < quiet.tries && before !== this.#traffic(); tries++) {
       before = this.#traffic()
       await sleep(quiet.ms)
     }
-    endStreams()
-    await nextTurn()
+  }
+
+  close(): void {
     for (const socket of this.#sockets) socket.destroy()
-    // The kernel must send the FINs while it has the address.
-    await nextTurn()
   }
 
   #traffic(): number {

@@ -71,8 +71,8 @@ export class Keepalived {
 
   setPriority(priority: number): void {
     if (priority === this.#priority) return
-    this.#write(this.#files.priority, `${priority}\n`)
     this.#write(this.#files.withdrawn, `${Number(priority === withdrawn)}\n`)
+    this.#write(this.#files.priority, `${priority}\n`)
     this.#priority = priority
   }
 

@@ -126,8 +126,8 @@ export class Participant {
       if (address === undefined) return null
       const isHeld = () => heldSharedAddress() === address
       const wasHolder = isHeld()
-      if (wasHolder) await this.#closeConnections()
-      this.#write(withdrawn)
+      if (wasHolder) await this.#release(withdrawn)
+      else this.#write(withdrawn)
       if (!wasHolder || isOtherWritable() === null) return null
       const startedAt = clock.monotonic()
       while (clock.monotonic() - startedAt < takeoverMs) {
@@ -168,14 +168,17 @@ export class Participant {
       priority < this.#priority &&
       (this.#priority >= holderPriority || priority === withdrawn)
     if (!isReleasing || priority >= holderPriority) return void this.#write(priority)
-    this.#exclusively(async () => {
-      await this.#closeConnections()
-      this.#write(priority)
-    }).catch((err) => this.#o.logger.error({ err }, 'the shared address could not be released'))
+    this.#exclusively(() => this.#release(priority)).catch((err) =>
+      this.#o.logger.error({ err }, 'the shared address could not be released'),
+    )
   }
 
-  #closeConnections(): Promise<void> {
-    return this.#connections.close(() => this.#o.parts.tell('sharedAddressLeaving'))
+  /** The steps after the wait must not yield: clients return at once, and would connect to this node again. */
+  async #release(priority: number): Promise<void> {
+    await this.#connections.untilQuiet()
+    void this.#o.parts.tell('sharedAddressLeaving')
+    this.#connections.close()
+    this.#write(priority)
   }
 
   #write(priority: number): void {
