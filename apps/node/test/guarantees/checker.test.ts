@@ -67,6 +67,11 @@ class Shift {
     this.add('alert', { code, channel: 'ops', isActive: true }, at)
     return this
   }
+  /** Ada's node fails before the leak is sent. */
+  pause(seconds: number) {
+    this.add('pause', { name: 'power loss', device: 'ada', lengthMs: seconds * 1000 }, 0.5)
+    return this.disconnect()
+  }
   reachable(at: number) {
     this.add('reachable', { person: 'ada' }, at)
     return this
@@ -112,6 +117,7 @@ const breaching: Record<Rule, Shift[]> = {
   'acknowledgement-lost': [rung().press(5).end('open')],
   'silent-outage': [rung().outage(300)],
   'falsely-reachable': [rung().disconnect().reachable(130)],
+  'no-failover': [new Shift().pause(5).show(20, { text: 'An older alarm' }).show(40)],
 }
 
 test.each(Object.entries(breaching))('reports %s', (rule, shifts) => {
@@ -139,6 +145,7 @@ test.each([
   ['an alert instead of a ring', new Shift().disconnect().alert(70, 'alarm-unanswered:ops'), { missed: 1 }],
   ['a second first ring', rung().show(3), { doubled: 1 }],
   ['a reminder after the answer', rung().press(5).show(60, { kind: 'reminder' }), { doubled: 1 }],
+  ['a ring at the end of a stated pause', new Shift().pause(90).show(115), { rung: 1 }],
   ['a reported outage', rung().outage(200).reachable(300), { rung: 1 }],
 ])('counts %s without a breach', (_, { ledger }, tally) => {
   expect(check(ledger)).toMatchObject({ breaches: [], tally })
@@ -152,6 +159,12 @@ test('a site must ring a member who joined during an outage once its link is up'
   expect(check(ledger).breaches).toEqual([])
   add('outage', { name: 'link', place: 'ship', isDown: false }, 200)
   expect(check(ledger).breaches).toMatchObject([{ rule: 'recipient-not-rung' }])
+})
+
+test('a device that must fail over is excused for its pause, not until it reconnects', () => {
+  const rules = ({ ledger }: Shift) => check(ledger).breaches.map(({ rule }) => rule)
+  expect(rules(new Shift().disconnect().show(125))).toEqual([])
+  expect(rules(new Shift().pause(90).show(125))).toEqual(['recipient-not-rung', 'no-failover'])
 })
 
 test('the checker imports nothing from the product', () => {

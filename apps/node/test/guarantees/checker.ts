@@ -1,6 +1,6 @@
-/** Checks a ledger against guarantees 1 to 5. It imports nothing from the product, so it cannot share a mistake with the rules. */
+/** Checks a ledger against guarantees 1 to 6. It imports nothing from the product, so it cannot share a mistake with the rules. */
 import { contains, type Fault, History, rank, showsWhole } from './history.ts'
-import type { Ledger } from './ledger.ts'
+import type { Entry, Ledger } from './ledger.ts'
 import { lastedAt, overlaps, type Period, subtract } from './periods.ts'
 import { isEscalated, outcomeOf, type Tally, tallyOf } from './tally.ts'
 
@@ -34,6 +34,7 @@ const guarantees = {
   'acknowledgement-lost': 5,
   'silent-outage': 5,
   'falsely-reachable': 5,
+  'no-failover': 6,
 } as const
 export type Rule = keyof typeof guarantees
 
@@ -80,7 +81,34 @@ export function check(
       )
     )
       report('falsely-reachable', person, `no device was connected in the 2 minutes before ${at}`)
+  for (const pause of ledger.all('pause'))
+    if (!hasFailedOver(pause, history, graceMs))
+      report(
+        'no-failover',
+        pause.device,
+        `showed no new alarm in time after the ${pause.name} at ${pause.at}`,
+      )
   return { tally: tallyOf(history, graceMs), breaches }
+}
+
+/**
+ * A device that owes an answer to an alarm sent during its pause must show a new alarm in time. A ring alone proves nothing,
+ * because a disconnected screen still sounds its old alarms.
+ */
+function hasFailedOver({ device, at, lengthMs }: Entry<'pause'>, history: History, graceMs: number): boolean {
+  const due = at + lengthMs + graceMs
+  const newer = history.faults.filter(({ sent }) => sent.at >= at)
+  const isOwed = newer.some(
+    (fault) =>
+      fault.sent.at <= at + lengthMs &&
+      (fault.sent.from === 'all' || !fault.presses.some((press) => press.at <= due)) &&
+      history
+        .opportunities(fault, endOf(fault, history))
+        .some((each) => each.device === device && overlaps(each.periods, due, due)),
+  )
+  return (
+    !isOwed || newer.some(({ displays }) => displays.some((each) => each.device === device && each.at <= due))
+  )
 }
 
 const endOf = ({ withdrawn }: Fault, history: History): number => withdrawn?.at ?? history.end

@@ -60,7 +60,7 @@ export class History {
       ledger.all('device'),
       (each) => [each.device, each.place],
       (each) => each.isConnected,
-    )
+    ).map((each) => ({ ...each, expected: expectedPeriods(each, ledger.all('pause')) }))
     this.outages = timelines(
       ledger.all('outage'),
       (each) => [each.name],
@@ -129,11 +129,11 @@ export class History {
     return this.recipients(fault).flatMap((recipient) =>
       this.devices
         .filter(({ person }) => person === recipient.person)
-        .map(({ device, person, place, periods }) => ({
+        .map(({ device, person, place, expected }) => ({
           device,
           person,
           periods: subtract(
-            intersect(intersect(periods, this.#knownAt(place, recipient.periods)), [{ start, end }]),
+            intersect(intersect(expected, this.#knownAt(place, recipient.periods)), [{ start, end }]),
             this.separated(origin, place),
           ),
         })),
@@ -179,6 +179,19 @@ export class History {
       this.faults.push(fault)
     }
   }
+}
+
+/** The periods in which a device has to ring: while it is connected, or always but in its pauses if it must fail over. */
+function expectedPeriods(
+  { device, periods }: { device: string; periods: Period[] },
+  pauses: Entry<'pause'>[],
+): Period[] {
+  const own = pauses.filter((each) => each.device === device)
+  if (own.length === 0) return periods
+  return subtract(
+    periods.slice(0, 1).map(({ start }) => ({ start, end: Infinity })),
+    own.map(({ at, lengthMs }) => ({ start: at, end: at + lengthMs })),
+  )
 }
 
 function isRepeat(next: Entry<'sent'>, { sent, withdrawn, presses }: Fault): boolean {

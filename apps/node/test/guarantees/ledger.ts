@@ -73,6 +73,11 @@ interface Observations {
    * must raise.
    */
   outage: { name: string; isDown: boolean; place?: string | undefined; alert?: string | undefined }
+  /**
+   * The node of a device that must fail over has failed. The device is excused for `lengthMs`, its stated pause. Its own
+   * disconnections then excuse nothing.
+   */
+  pause: { name: string; device: string; lengthMs: number }
   /** An escalation was posted. Not needed for one that is recorded as `shown`. */
   escalated: { text: string }
   /** `channel`: the alert says that this channel's alarms reach nobody. */
@@ -103,7 +108,7 @@ export class Ledger {
   /** In order of time. */
   all<K extends Kind>(kind: K): Entry<K>[] {
     return this.entries
-      .flatMap((each) => (each.kind === kind ? [each.entry as Entry<K>] : []))
+      .flatMap((each) => (each.kind === kind ? [each.entry as unknown as Entry<K>] : []))
       .sort((a, b) => a.at - b.at)
   }
 }
