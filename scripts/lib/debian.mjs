@@ -14,7 +14,7 @@ const programs = [
   { program: 'openssl', package: 'openssl', runners: ['quick', 'unit', 'integration', 'e2e'] },
   // One-time codes as an app makes them.
   { program: 'oathtool', package: 'oathtool', runners: ['quick', 'unit', 'e2e'] },
-  { program: 'ip', package: 'iproute2', runners: ['quick', 'unit', 'integration'] },
+  { program: 'ip', package: 'iproute2', runners: ['quick', 'unit', 'integration', 'drill'] },
   { program: 'curl', package: 'curl', runners: ['quick', 'integration', 'e2e', 'packages'] },
   { program: 'jq', package: 'jq', runners: ['integration'] },
   { program: 'dbus-daemon', package: 'dbus', runners: ['integration'] },
@@ -22,7 +22,7 @@ const programs = [
   { program: 'avahi-browse', package: 'avahi-utils', runners: ['integration'] },
   // Links that drop and narrow what they carry, and clocks that jump; `tc` comes with iproute2.
   { program: 'keepalived', package: 'keepalived', runners: ['integration', 'drill'] },
-  { program: 'nft', package: 'nftables', runners: ['integration', 'packages'] },
+  { program: 'nft', package: 'nftables', runners: ['integration', 'drill', 'packages'] },
   {
     program: `${libraries}/faketime/libfaketime.so.1`,
     package: 'libfaketime',

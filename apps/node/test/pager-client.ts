@@ -62,7 +62,7 @@ export class EventLog {
 
   until(wanted: string | ((event: NtfyEvent) => boolean)): Promise<NtfyEvent> {
     const matches = typeof wanted === 'string' ? ({ message }: NtfyEvent) => message === wanted : wanted
-    return eventually(`the event ${wanted}`, () => this.events.find(matches))
+    return eventually(`the event ${wanted}`, async () => this.events.find(matches))
   }
 }
 

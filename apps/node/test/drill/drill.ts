@@ -4,31 +4,40 @@ import { join } from 'node:path'
 import type { Browser } from '@playwright/test'
 import { check } from '../guarantees/checker.ts'
 import type { Tally } from '../guarantees/tally.ts'
+import type { FailoverEvent } from '../lab/failover-cluster.ts'
+import { Failovers } from './failovers.ts'
 import { injectFaults } from './faults.ts'
 import { recordFinalStates, unansweredAlarms, watchAlerts } from './node-reports.ts'
 import { Random } from './random.ts'
-import { RunContext } from './run-context.ts'
+import { graceMs, RunContext } from './run-context.ts'
 import { playScenarios } from './scenarios.ts'
 import { defaultTerms, startSenders } from './senders.ts'
 import { type SetupName, setups } from './setups.ts'
 import { Staff } from './staff.ts'
 
 const msPerAlarm = 900
-const graceMs = 30_000
 /** A hang guard for the answers to the last alarms. */
 const settleMs = 120_000
 
 export interface DrillOptions {
   seed: number
   count: number
-  browser: Browser
   logFolder: string
+  /** Those of the set-up `failover`. */
+  events: FailoverEvent[]
+}
+
+export interface DrillResult {
+  name: string
+  tally: Tally
+  failures: string[]
 }
 
 export async function drill(
   name: SetupName,
-  { seed, count, browser, logFolder }: DrillOptions,
-): Promise<{ name: string; tally: Tally; failures: string[] }> {
+  browser: Browser,
+  { seed, count, logFolder, events }: DrillOptions,
+): Promise<DrillResult> {
   await using run = new RunContext(name)
   const random = new Random(seed * 10 + Object.keys(setups).indexOf(name))
   mkdirSync(logFolder, { recursive: true })
@@ -37,7 +46,11 @@ export async function drill(
 
   await run.task('drill', async () => {
     const setup = await setups[name](run)
-    for (const { name, node } of setup.endpoints) run.cleanup.defer(() => save(`${name}.log`, [node.log]))
+    run.cleanup.defer(() => {
+      const logs =
+        setup.failover?.logs ?? Object.fromEntries(setup.endpoints.map(({ name, node }) => [name, node.log]))
+      for (const [name, log = ''] of Object.entries(logs)) save(`${name}.log`, [log])
+    })
     const senders = await startSenders(run, setup)
     const staff = new Staff(run, setup)
     await staff.start(browser, random.fork())
@@ -46,10 +59,13 @@ export async function drill(
 
     run.announce(`sending ${count} alarms`)
     const facility = { run, setup, senders, staff }
-    const durationMs = count * msPerAlarm
+    const failovers = name === 'failover' ? new Failovers(facility, events) : undefined
+    const durationMs = Math.max(count * msPerAlarm, failovers?.durationMs ?? 0)
     await Promise.all([
       playScenarios(facility, random.fork(), { count, durationMs }),
-      injectFaults(facility, name, random.fork(), durationMs),
+      name === 'failover'
+        ? failovers?.inject(random.fork())
+        : injectFaults(facility, name, random.fork(), durationMs),
     ])
 
     run.announce('waiting for the last deadlines and answers')
@@ -58,6 +74,7 @@ export async function drill(
     await run.waitFor(async () => (await unansweredAlarms(run, setup)).length === 0, settleMs)
     for (const { channelName, text } of await unansweredAlarms(run, setup))
       run.errors.push(`still open in ${channelName}: ${text}`)
+    await failovers?.recordLinesInFlight()
     await recordFinalStates(run, setup)
   })
 

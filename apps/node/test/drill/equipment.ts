@@ -5,14 +5,14 @@ import { freePort } from '../free-ports.ts'
 import type { RunContext } from './run-context.ts'
 import type { Endpoint } from './setups.ts'
 
-const inFlightMs = 3000
+export const inFlightMs = 3000
 
 export class Rsyslog {
   readonly #run: RunContext
   readonly #input: string
   #pause: Promise<unknown> = Promise.resolve()
 
-  constructor(run: RunContext, { name, syslogPort }: Endpoint) {
+  constructor(run: RunContext, { name, node, syslogPort }: Endpoint) {
     this.#run = run
     this.#input = run.file(`${name}-panel.log`, '')
     const config = `
@@ -20,7 +20,7 @@ export class Rsyslog {
       module(load="imfile")
       input(type="imfile" file="${this.#input}" tag="plc" needParse="on" ruleset="forward")
       ruleset(name="forward") {
-        action(type="omfwd" target="127.0.0.1" port="${syslogPort}" protocol="tcp" TCP_Framing="octet-counted"
+        action(type="omfwd" target="${new URL(node.url).hostname}" port="${syslogPort}" protocol="tcp" TCP_Framing="octet-counted"
           template="RSYSLOG_SyslogProtocol23Format" queue.type="LinkedList"
           action.resumeRetryCount="-1" action.resumeInterval="1" action.resumeIntervalMax="2")
       }
@@ -33,6 +33,11 @@ export class Rsyslog {
   /** @param severity of RFC 5424: 0 is an emergency, and 5 a notice */
   async log(host: string, severity: number, text: string): Promise<void> {
     await this.#pause
+    this.logNow(host, severity, text)
+  }
+
+  /** Also during a pause. */
+  logNow(host: string, severity: number, text: string): void {
     appendFileSync(this.#input, `<${8 + severity}>1 ${new Date().toISOString()} ${host} plc - - - ${text}\n`)
   }
 

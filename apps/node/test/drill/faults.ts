@@ -1,5 +1,6 @@
 /** The faults. Those of the facility follow each other, and those of devices run beside them. */
 import type { Entry } from '../guarantees/ledger.ts'
+import type { TestNode } from '../harness.ts'
 import type { Random } from './random.ts'
 import type { RunContext } from './run-context.ts'
 import type { Senders } from './senders.ts'
@@ -12,6 +13,9 @@ export interface Facility {
   senders: Senders[]
   staff: Staff
 }
+
+/** Outside the lab, every endpoint is a single node. */
+const nodeOf = ({ endpoint }: Senders) => endpoint.node as TestNode
 
 type Fault = (facility: Facility, random: Random, durationMs: number) => Promise<unknown>
 
@@ -29,10 +33,11 @@ const untilLinked = ({ run, setup }: Facility) =>
   run.retry(async () => setup.endpoints.at(-1)?.owner.api.edges.list.query())
 
 /** @returns a function that restarts the node */
-async function kill(facility: Facility, { endpoint, rsyslog }: Senders) {
+async function kill(facility: Facility, victim: Senders) {
   const { run, setup } = facility
-  const { name, node, place } = endpoint
-  await rsyslog.pauseFor(() => node.kill('SIGKILL'))
+  const { name, place } = victim.endpoint
+  const node = nodeOf(victim)
+  await victim.rsyslog.pauseFor(() => node.kill('SIGKILL'))
   const end = recordOutage(run, { name, place })
   return async () => {
     await node.startAgain()
@@ -60,7 +65,7 @@ const killMember =
     const restart = await kill(facility, victim)
     if (role === 'leader') {
       const end = recordOutage(run, { name: 'election' })
-      await setup.cluster?.writesWithout(victim.endpoint.node)
+      await setup.cluster?.writesWithout(nodeOf(victim))
       end()
     }
     await run.sleep(durationMs)
@@ -101,7 +106,7 @@ const faults = {
 } satisfies Record<string, Fault>
 type FaultName = keyof typeof faults
 
-const nodeFaults: Record<SetupName, FaultName[]> = {
+const nodeFaults: Record<Exclude<SetupName, 'failover'>, FaultName[]> = {
   single: ['node kill'],
   cluster: ['leader kill', 'follower kill', 'loss of quorum'],
   edge: ['node kill', 'edge node kill', 'link outage'],
@@ -110,7 +115,7 @@ const nodeFaults: Record<SetupName, FaultName[]> = {
 /** Applies every fault of the set-up at least once, and continues until `durationMs` has passed. */
 export async function injectFaults(
   facility: Facility,
-  setup: SetupName,
+  setup: keyof typeof nodeFaults,
   seeds: Random,
   durationMs: number,
 ): Promise<void> {

@@ -30,7 +30,7 @@ export async function unansweredAlarms(run: RunContext, { endpoints }: Setup): P
   return lists.flatMap(({ alarms }) => alarms).filter(({ ack }) => ack.from === 'any')
 }
 
-async function alarmMessages(run: RunContext, api: Api, channel: string) {
+export async function alarmMessages(run: RunContext, api: Api, channel: string) {
   const messages = []
   for (let after = 0; ; ) {
     const { entries } = await run.retry(() => api.messages.page.query({ channel, after, limit: 100 }))

@@ -1,6 +1,7 @@
 /**
  * A person with the ntfy client. The client has no notification tray and does not resume a stream, so this class adds both as the
  * Android app has them. It reads the client's trace log, because the standard output omits `open` and `message_clear`.
+ * At a shared address, `AndroidSubscription` replaces the client, because the app's timeouts decide the length of the pause.
  */
 import type { ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
@@ -10,6 +11,7 @@ import type { Entry } from '../guarantees/ledger.ts'
 import type { HttpsCaller } from '../https-caller.ts'
 import type { Credential, NtfyEvent } from '../pager-client.ts'
 import { repoRoot } from '../source-files.ts'
+import { AndroidSubscription } from './android-subscription.ts'
 import type { Random } from './random.ts'
 import type { RunContext } from './run-context.ts'
 import { acknowledgeInBrowser } from './screen.ts'
@@ -43,13 +45,14 @@ interface PagerOptions {
   script: Script
   random: Random
   browser: Browser
+  isAtSharedAddress: boolean
 }
 
 export class Pager {
   readonly name: string
   isConnected = false
   readonly #o: PagerOptions
-  readonly #http: HttpsCaller
+  readonly #http: Pick<HttpsCaller, 'call'>
   /** By sequence ID. */
   readonly #tray = new Map<string, Notification>()
   readonly #received = new Set<string>()
@@ -62,7 +65,8 @@ export class Pager {
     this.#o = options
     this.name = `pager of ${options.person}`
     this.#http = options.endpoint.node.http()
-    options.run.repeat(this.name, reconnectMs, () => this.#subscribe())
+    if (options.isAtSharedAddress) this.#subscribeAsApp()
+    else options.run.repeat(this.name, reconnectMs, () => this.#subscribe())
     options.run.repeat(options.person, 200, () => this.#readTray())
   }
 
@@ -71,6 +75,25 @@ export class Pager {
     this.#client?.kill('SIGKILL')
     await this.#o.run.sleep(durationMs)
     this.#isOffline = false
+  }
+
+  #subscribeAsApp(): void {
+    const { run, endpoint, credential } = this.#o
+    run.cleanup.use(
+      new AndroidSubscription(endpoint.node, credential, {
+        onEvent: (event) => {
+          run.note(`${this.name}: ${JSON.stringify(event).replace(/Bearer [^"]+/g, '')}`)
+          for (const { url } of event.actions ?? [])
+            if (!url.startsWith(`${endpoint.node.url}/`))
+              run.errors.push(`A pager's button calls ${new URL(url).origin} instead of the shared address.`)
+          this.#receive(event)
+        },
+        onEnd: (reason) => {
+          run.note(`${this.name}: ${reason}`)
+          this.#setConnected(false)
+        },
+      }),
+    )
   }
 
   async #subscribe(): Promise<void> {

@@ -7,6 +7,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Ledger } from '../guarantees/ledger.ts'
 
+/** The checker's allowance for a ring or an escalation. */
+export const graceMs = 30_000
 /** A hang guard, above the longest outage. */
 export const retryForMs = 240_000
 

@@ -1,21 +1,28 @@
 /** `npm run test:drill`: runs the set-ups at the same time, and prints their tallies. See docs/internals/testing.md. */
+import { spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { sumTallies } from '../guarantees/tally.ts'
+import { type FailoverEvent, failoverEvents } from '../lab/failover-cluster.ts'
+import { inOwnNetwork } from '../lab/lab.ts'
 import { repoRoot } from '../source-files.ts'
-import { drill } from './drill.ts'
+import { type DrillOptions, type DrillResult, drill } from './drill.ts'
 import { launchBrowser } from './screen.ts'
 import { type SetupName, setups } from './setups.ts'
 
 const requiredCount = 1000
+/** Enough for a pass without the set-up that needs root, and for the long outages. */
+const defaultCount = Math.ceil(requiredCount / 3)
 const maxCount = 10_000
 const maxSeed = 99_999_999
 const printedFailures = 20
-const usage = `npm run test:drill -- [--seed N] [--setup NAME]… [--count N] [--logs FOLDER]
+const usage = `npm run test:drill -- [--seed N] [--setup NAME]… [--count N] [--event NAME]… [--logs FOLDER]
 --seed   1 to ${maxSeed}; default: random
---setup  ${Object.keys(setups).join(', ')}; default: all
---count  alarms per set-up, 1 to ${maxCount}; default: a third of ${requiredCount}
+--setup  ${Object.keys(setups).join(', ')}; default: all. failover needs root.
+--count  alarms per set-up, 1 to ${maxCount}; default: ${defaultCount}
+--event  in the set-up failover: ${failoverEvents.join(', ')}; default: all
 --logs   default: test-results/drill`
 
 function integer(text: string, max: number): number {
@@ -31,12 +38,20 @@ function readOptions() {
       options: {
         seed: { type: 'string', default: String(randomInt(1, maxSeed)) },
         setup: { type: 'string', multiple: true, default: all },
-        count: { type: 'string', default: String(Math.ceil(requiredCount / all.length)) },
+        count: { type: 'string', default: String(defaultCount) },
+        event: { type: 'string', multiple: true, default: [...failoverEvents] },
         logs: { type: 'string', default: join(repoRoot, 'test-results/drill') },
       },
     })
     for (const name of values.setup) if (!all.includes(name)) throw new Error(`There is no set-up ${name}.`)
+    for (const name of values.event)
+      if (!failoverEvents.includes(name as FailoverEvent)) throw new Error(`There is no event ${name}.`)
+    if (values.setup.includes('failover') && process.getuid?.() !== 0)
+      throw new Error(
+        'The set-up failover needs root, for network namespaces and keepalived. Run the drill as root, or select the others with --setup single --setup cluster --setup edge.',
+      )
     return {
+      events: [...new Set(values.event)] as FailoverEvent[],
       names: [...new Set(values.setup)] as SetupName[],
       seed: integer(values.seed, maxSeed),
       count: integer(values.count, maxCount),
@@ -48,6 +63,25 @@ function readOptions() {
   }
 }
 
+/** The lab's clients need a network namespace of their own, and thus a process. */
+async function drillInLab(options: DrillOptions): Promise<DrillResult> {
+  const [program = '', ...words] = [...inOwnNetwork, process.execPath, ...process.execArgv]
+  const child = spawn(
+    program,
+    [...words, join(import.meta.dirname, 'run-in-lab.ts'), JSON.stringify(options)],
+    {
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    },
+  )
+  let result: DrillResult | undefined
+  child.once('message', (message: DrillResult) => {
+    result = message
+  })
+  const [code, signal] = await once(child, 'close')
+  const failures = [`its process ended with ${code ?? signal} and no result`]
+  return result ?? { name: 'failover', tally: sumTallies([]), failures }
+}
+
 // Gives each node its own session (node-process.ts), so that the browser cannot starve its low-priority threads.
 process.env.TEST_DRILL = '1'
 // Exit handlers end the child processes.
@@ -56,7 +90,9 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 const { names, ...options } = readOptions()
 console.log(`Seed ${options.seed}`)
 const browser = await launchBrowser()
-const results = await Promise.all(names.map((name) => drill(name, { ...options, browser })))
+const results = await Promise.all(
+  names.map((name) => (name === 'failover' ? drillInLab(options) : drill(name, browser, options))),
+)
 await browser.close()
 
 for (const { name, failures } of results)

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/performance/useDomNodeTextContent: only rendered text counts as shown.
 /** A person at the alarm list in Chromium. */
-import { type Browser, type BrowserContext, chromium, type Page } from '@playwright/test'
+import { type Browser, type BrowserContext, chromium, type Page, type WebSocket } from '@playwright/test'
 import { CutLine } from '../cut-line.ts'
 import type { Shown } from '../guarantees/ledger.ts'
 import { testPassword } from '../harness.ts'
@@ -14,8 +14,8 @@ const banner = '[role=alert], [role=alertdialog]'
 const container = `li, ${banner}`
 /** The banner's answer buttons do not cover its previews of other alarms. */
 const previews = /(Also waiting|Newest):.*/s
-const listPath = '/messages?view=alarms'
-const contextOptions = { locale: 'en-GB', ignoreHTTPSErrors: true, reducedMotion: 'reduce' } as const
+export const listPath = '/messages?view=alarms'
+export const contextOptions = { locale: 'en-GB', ignoreHTTPSErrors: true, reducedMotion: 'reduce' } as const
 const pressesPerLook = 5
 
 interface ScreenOptions {
@@ -48,7 +48,7 @@ function reportSounds(selector: string): void {
   }
 }
 
-const signIn = (context: BrowserContext, origin: string, name: string) =>
+export const signIn = (context: BrowserContext, origin: string, name: string) =>
   context.request.post(`${origin}/trpc/auth.login`, {
     headers: { origin },
     data: { name, password: testPassword, cookie: true },
@@ -107,23 +107,27 @@ export class Screen {
   isConnected = false
   readonly #o: ScreenOptions
   readonly #page: Page
-  readonly #wifi: CutLine
+  readonly #wifi: CutLine | undefined
   /** The person answers each text only once, so an answer that the browser loses leaves its alarm open. */
   readonly #answered = new Set<string>()
   readonly #listed = new Set<string>()
+  /** The WebSocket that signed in last. A page that fails over may close older ones afterwards. */
+  #socket: WebSocket | undefined
   #isAway = false
   #looking: Promise<void> = Promise.resolve()
 
-  private constructor(options: ScreenOptions, page: Page, wifi: CutLine) {
+  private constructor(options: ScreenOptions, page: Page, wifi: CutLine | undefined) {
     this.#o = options
     this.#page = page
     this.#wifi = wifi
   }
 
-  static async open(browser: Browser, options: ScreenOptions): Promise<Screen> {
+  /** @param nodeUrl a node to open directly. Without it, the page reaches its endpoint through a proxy that `goOffline` cuts. */
+  static async open(browser: Browser, options: ScreenOptions, nodeUrl?: string): Promise<Screen> {
     const { run, endpoint, person } = options
-    const wifi = run.cleanup.use(await CutLine.open(() => endpoint.node.port))
-    const origin = `https://127.0.0.1:${wifi.port}`
+    const port = () => Number(new URL(endpoint.node.url).port)
+    const wifi = nodeUrl === undefined ? run.cleanup.use(await CutLine.open(port)) : undefined
+    const origin = nodeUrl ?? `https://127.0.0.1:${wifi?.port}`
     const context = run.cleanup.use(await browser.newContext(contextOptions))
     context.setDefaultTimeout(120_000)
     await signIn(context, origin, person)
@@ -138,13 +142,37 @@ export class Screen {
     this.#isAway = true
     await this.#looking
     await run.sleep(5000)
-    this.#wifi.cut()
+    this.#wifi?.cut()
     await this.#look()
     await run.sleep(durationMs / 2)
     await this.#page.reload()
     this.#isAway = false
     await run.sleep(durationMs / 2)
-    this.#wifi.repair()
+    this.#wifi?.repair()
+  }
+
+  /** Opens the page at this node's own address, unless it is connected to that address already. */
+  async moveTo(nodeUrl: string): Promise<void> {
+    const { run, person } = this.#o
+    if (this.isConnected && new URL(this.#socket?.url() ?? '').host === new URL(nodeUrl).host) return
+    this.#isAway = true
+    await this.#looking
+    await signIn(this.#page.context(), nodeUrl, person)
+    // Unsent answers would stay behind at the previous origin.
+    await run.sleep(2000)
+    this.#socket = undefined
+    this.#setConnected(false)
+    await this.#load(nodeUrl)
+    this.#isAway = false
+    if (!(await run.waitFor(() => this.isConnected, 60_000)))
+      throw new Error(`The screen did not connect to ${nodeUrl}.`)
+  }
+
+  async #load(origin: string): Promise<void> {
+    const page = this.#page
+    await page.goto(origin + listPath)
+    await page.getByRole('heading', { name: 'Alarms', exact: true }).click()
+    await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, { polling: 500 })
   }
 
   async #start(origin: string): Promise<void> {
@@ -153,22 +181,24 @@ export class Screen {
     page.on('pageerror', (error) => run.errors.push(`Uncaught error on the screen: ${error.message}`))
     page.on('websocket', (socket) => {
       socket.on('framereceived', ({ payload }) => {
-        if (payload.includes('"t":"ready"')) this.#setConnected(true)
+        if (payload.includes('"t":"ready"')) {
+          run.note(`screen connected to ${socket.url()}`)
+          this.#socket = socket
+          this.#setConnected(true)
+        }
         if (payload.includes('"t":"error"')) run.note(`screen received ${payload}`)
       })
       socket.on(
         'framesent',
         ({ payload }) => payload.includes('"acknowledge"') && run.note(`screen sent ${payload}`),
       )
-      socket.on('close', () => this.#setConnected(false))
+      socket.on('close', () => socket === this.#socket && this.#setConnected(false))
     })
     await page.exposeFunction('onSound', (text: string) =>
       this.#record(text.replace(previews, ''), 'reminder'),
     )
     await page.addInitScript(reportSounds, banner)
-    await page.goto(origin + listPath)
-    await page.getByRole('heading', { name: 'Alarms', exact: true }).click()
-    await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, { polling: 500 })
+    await this.#load(origin)
     run.repeat(person, 1000, () => {
       if (!this.#isAway) this.#looking = this.#look()
       return this.#looking

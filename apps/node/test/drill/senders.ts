@@ -19,7 +19,7 @@ export async function startSenders(run: RunContext, setup: Setup): Promise<Sende
     name: 'syslog',
     channels: ['plant'],
     can: ['post', 'device'],
-    networks: ['127.0.0.1'],
+    networks: [setup.failover?.clientAddress ?? '127.0.0.1'],
     alarmRule: { ack: { withinMs, from } },
   })
   return Promise.all(setup.endpoints.map((endpoint) => startSendersAt(run, setup, endpoint)))

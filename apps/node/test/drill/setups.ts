@@ -4,6 +4,8 @@ import type { CutLine } from '../cut-line.ts'
 import { startEdge } from '../edge-harness.ts'
 import { freePort, freePorts } from '../free-ports.ts'
 import { ownerName, type Person, startNode, type TestNode } from '../harness.ts'
+import type { HttpsCaller } from '../https-caller.ts'
+import { FailoverCluster, labSyslogPort } from '../lab/failover-cluster.ts'
 import type { RunContext } from './run-context.ts'
 
 /**
@@ -13,11 +15,17 @@ import type { RunContext } from './run-context.ts'
 export const channelNames = ['plant', 'muster', 'field', 'control', 'supervisors'] as const
 export type ChannelName = (typeof channelNames)[number]
 
-/** A node as its clients use it. Clients do not fail over: they wait for their own node. */
+/** A node, or the shared address of a cluster. */
+export interface Server extends Pick<TestNode, 'url' | 'ca' | 'sdk' | 'signIn'> {
+  http(): Pick<HttpsCaller, 'call'>
+  log?: string
+}
+
+/** An address as its clients use it. */
 export interface Endpoint {
   name: string
-  node: TestNode
-  /** The ledger's place. A cluster member is one, because its clients are cut off while it is down. */
+  node: Server
+  /** The ledger's place. A cluster member is one, because clients at its own address wait while it is down. */
   place: string | undefined
   syslogPort: number
   owner: Person
@@ -27,6 +35,7 @@ export interface Setup {
   /** The first is a core node. */
   endpoints: [Endpoint, ...Endpoint[]]
   channels: Record<ChannelName, string>
+  failover?: FailoverCluster
   cluster?: TestNodes
   link?: CutLine
 }
@@ -34,7 +43,7 @@ export interface Setup {
 export const site = 'pier'
 const syslogEnv = (port: number | undefined) => ({ env: { HOLDFAST_SYSLOG_PORT: String(port) } })
 
-async function createChannels({ owner }: TestNode): Promise<Setup['channels']> {
+async function createChannels({ owner }: { owner: Person }): Promise<Setup['channels']> {
   const channels = {} as Setup['channels']
   for (const name of channelNames)
     channels[name] = (await owner.api.channels.create.mutate({ name, kind: 'group', members: [] })).id
@@ -56,13 +65,15 @@ async function cluster({ cleanup }: RunContext): Promise<Setup> {
   const cluster = cleanup.use(
     await startCluster(names.length, (name) => syslogEnv(ports[names.indexOf(name)])),
   )
-  const endpoints = cluster.nodes.map((node, index) => ({
-    name: names[index],
-    node,
-    place: names[index],
-    syslogPort: ports[index],
-    owner: { ...cluster.first.owner, api: cluster.api(node) },
-  })) as Setup['endpoints']
+  const endpoints = cluster.nodes.map(
+    (node, index): Endpoint => ({
+      name: names[index] as string,
+      node,
+      place: names[index],
+      syslogPort: ports[index] as number,
+      owner: { ...cluster.first.owner, api: cluster.api(node) },
+    }),
+  ) as Setup['endpoints']
   return { endpoints, channels: await createChannels(cluster.first), cluster }
 }
 
@@ -71,7 +82,7 @@ async function edge(run: RunContext): Promise<Setup> {
   const { field: _, ...replicated } = channels
   const syslogPort = await freePort()
   const options = { name: site, channels: Object.values(replicated), ...syslogEnv(syslogPort) }
-  const { node, line } = run.cleanup.use(await startEdge(endpoints[0].node, options))
+  const { node, line } = run.cleanup.use(await startEdge(endpoints[0].node as TestNode, options))
   const owner = await run.retry(() => node.signIn(ownerName))
   return {
     endpoints: [...endpoints, { name: site, node, place: site, syslogPort, owner }],
@@ -80,5 +91,16 @@ async function edge(run: RunContext): Promise<Setup> {
   }
 }
 
-export const setups = { single, cluster, edge }
+/** Needs root, and a process with an empty network namespace. */
+async function failover({ cleanup }: RunContext): Promise<Setup> {
+  const cluster = cleanup.use(await FailoverCluster.create())
+  const { server: node, owner } = cluster
+  return {
+    endpoints: [{ name: 'shared', node, place: undefined, syslogPort: labSyslogPort, owner }],
+    channels: await createChannels(cluster),
+    failover: cluster,
+  }
+}
+
+export const setups = { single, cluster, edge, failover }
 export type SetupName = keyof typeof setups

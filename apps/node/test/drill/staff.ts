@@ -33,8 +33,8 @@ export class Staff {
   }
 
   async start(browser: Browser, random: Random): Promise<void> {
-    const { endpoints, channels } = this.#setup
-    const common = { run: this.#run, script: this.script, browser }
+    const { endpoints, channels, failover } = this.#setup
+    const common = { run: this.#run, script: this.script, browser, isAtSharedAddress: failover !== undefined }
     const supervisors = ['supervisor1', 'supervisor2']
     for (const name of [...this.recipients, ...supervisors])
       this.#ids.set(
@@ -56,11 +56,11 @@ export class Staff {
       await this.#run.retry(() => this.#api.devices.approve.mutate({ id: credential.id }))
       this.pagers.push(new Pager({ ...common, endpoint, person, credential, random: random.fork() }))
     }
-    this.screen = await Screen.open(browser, {
-      ...common,
-      endpoint: endpoints.at(-1) as Endpoint,
-      person: dispatcher,
-    })
+    this.screen = await Screen.open(
+      browser,
+      { ...common, endpoint: endpoints.at(-1) as Endpoint, person: dispatcher },
+      (await failover?.holder())?.url,
+    )
   }
 
   /** The checker excuses a disconnected device, so the drill has to notice one that never returns. */

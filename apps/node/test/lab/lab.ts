@@ -26,6 +26,7 @@ export type Host = string
 
 export const hub: Host = 'hub'
 const hubNumber = 254
+const clientsNumber = 253
 const maxNodes = 16
 /** Ports between nodes: the peer link, and Raft's own. */
 export const clusterPorts = [7444, 7446]
@@ -34,6 +35,9 @@ const relayGroup = 64_246
 /** A bucket of tbf holds at least one segment of the largest size. */
 const bucket = ['burst', '64kb', 'latency', '2s']
 const relayProgram = join(import.meta.dirname, 'relay.ts')
+
+/** The words before a command that give it an empty network namespace, and end it with its parent. */
+export const inOwnNetwork = ['setpriv', '--pdeathsig', 'TERM', 'unshare', '--net']
 
 let labs = 0
 
@@ -77,6 +81,25 @@ export class Lab implements AsyncDisposable {
 
   address(host: Host): string {
     return `${this.#subnet}.${host === hub ? hubNumber : this.#numberOf(host)}`
+  }
+
+  /**
+   * Connects this process and its children to the switch, so that they can be clients.
+   * @returns their address
+   * @throws Error unless the process has an empty network namespace of its own (`inOwnNetwork`)
+   */
+  async plugInThisProcess(): Promise<string> {
+    const links = JSON.parse(await execute(['ip', '-json', 'link'])) as { ifname: string; flags: string[] }[]
+    if (links.some(({ ifname, flags }) => ifname !== 'lo' && flags.includes('UP')))
+      throw new Error('Only a process in an empty network namespace can be connected to the lab.')
+    const address = `${this.#subnet}.${clientsNumber}`
+    await this.#ip(hub, `link add clients type veth peer name eth0 netns ${process.pid}`)
+    await this.#ip(hub, 'link set clients master br0 up')
+    await execute(
+      ['ip', '-batch', '-'],
+      `link set lo up\naddr add ${address}/24 dev eth0\nlink set eth0 up\n`,
+    )
+    return address
   }
 
   /** The words before a command that make it run in the host; the process id stays that of the command. */
