@@ -1,5 +1,5 @@
 /** The measured clients. Each is new for its round, and passes on every text that it receives or renders. */
-import type { Browser } from '@playwright/test'
+import type { Browser, WebSocket } from '@playwright/test'
 import { AndroidSubscription } from '../../apps/node/test/drill/android-subscription.ts'
 import { contextOptions, listPath, signIn } from '../../apps/node/test/drill/screen.ts'
 import type { Person } from '../../apps/node/test/harness.ts'
@@ -16,7 +16,8 @@ export interface ClientOptions {
   person: Person
   credential: Credential
   onText(text: string): void
-  /** A connection has opened or ended. */
+  onDisconnect(): void
+  /** For the report's trace. */
   note(text: string): void
 }
 
@@ -33,21 +34,27 @@ function reportText(): void {
 }
 
 async function openPage(
-  { cleanup, browser, person, onText, note }: ClientOptions,
+  { cleanup, browser, person, onText, onDisconnect, note }: ClientOptions,
   origin: string,
 ): Promise<void> {
   const context = cleanup.use(await browser.newContext(contextOptions))
   context.setDefaultTimeout(120_000)
   await signIn(context, origin, person.name)
   const page = await context.newPage()
+  let current: WebSocket | undefined
   page.on('websocket', (socket) => {
     note(`connecting to ${socket.url()}`)
-    socket.on(
-      'framereceived',
-      ({ payload }) => payload.includes('"t":"ready"') && note(`ready at ${socket.url()}`),
-    )
-    socket.on('close', () => note(`closed ${socket.url()}`))
+    socket.on('framereceived', ({ payload }) => {
+      if (!payload.includes('"t":"ready"')) return
+      note(`ready at ${socket.url()}`)
+      current = socket
+    })
+    socket.on('close', () => {
+      note(`closed ${socket.url()}`)
+      if (socket === current) onDisconnect()
+    })
   })
+  page.on('request', (request) => note(`requesting ${request.url().split('?')[0]}`))
   await page.exposeFunction('onText', onText)
   await page.goto(origin + listPath)
   await page.getByRole('heading', { name: 'Alarms', exact: true }).click()
@@ -57,14 +64,15 @@ async function openPage(
 
 /** Each resolves when its client can receive an alarm. */
 export const openClient: Record<ClientName, (options: ClientOptions) => Promise<void>> = {
-  async sdk({ cleanup, shared, nodeUrl, person, onText }) {
+  async sdk({ cleanup, shared, nodeUrl, person, onText, onDisconnect }) {
     const client = cleanup.use(new LabServer(nodeUrl, shared.ca)).sdk(person)
     client.on('entry', ({ body }) => onText(body))
     await client.live()
+    client.on('state', onDisconnect)
   },
   'browser-own': (options) => openPage(options, options.nodeUrl),
   'browser-shared': (options) => openPage(options, options.shared.url),
-  async pager({ cleanup, shared, credential, onText, note }) {
+  async pager({ cleanup, shared, credential, onText, onDisconnect, note }) {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     cleanup.use(
       new AndroidSubscription(shared, credential, {
@@ -72,6 +80,7 @@ export const openClient: Record<ClientName, (options: ClientOptions) => Promise<
           event === 'open' ? resolve() : onText(`${title} ${message}`),
         onEnd: (reason, delayMs) => {
           note(`${reason}; next attempt in ${delayMs} ms`)
+          onDisconnect()
           reject(new Error(`The pager could not connect: ${reason}`))
         },
       }),

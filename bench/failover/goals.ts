@@ -4,7 +4,7 @@ import type { Goal } from '../lib/goals.ts'
 export const clientNames = ['sdk', 'browser-own', 'browser-shared', 'pager'] as const
 export type ClientName = (typeof clientNames)[number]
 
-/** Times count from the event. Null: not within the timeout. */
+/** Times count from the event; after `restart`, a client's time counts from its disconnection. Null: not within the timeout. */
 export interface Round {
   event: FailoverEvent
   wasLeader: boolean
@@ -13,7 +13,7 @@ export interface Round {
   storedMs: number | null
   /** `firstMs` is the arrival of the first alarm. `missed` counts the alarms that never arrived. */
   clients: Partial<Record<ClientName, { firstMs: number | null; missed: number }>>
-  /** The connections of the browsers and the pager, for diagnosis. */
+  /** The connections and requests of the browsers and the pager, for diagnosis. */
   trace?: string[]
 }
 

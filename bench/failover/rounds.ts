@@ -1,6 +1,5 @@
 /** The cluster and its people, and the measurement of 1 event. See "Failover" in bench/README.md. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Client } from '@holdfast/api/client/client'
 import type { Browser } from '@playwright/test'
 import { launchBrowser } from '../../apps/node/test/drill/screen.ts'
 import { markersIn } from '../../apps/node/test/drill/script.ts'
@@ -13,7 +12,7 @@ import { untilMoved } from './address-probe.ts'
 import { openClient } from './clients.ts'
 import type { ClientName, Round } from './goals.ts'
 
-/** After the event. The first is timed, and all are counted. */
+/** After the event. The first is timed, and all are counted. A pager would group more than 5. */
 const alarmsAtMs = [0, 1000, 2000, 4000, 8000]
 /** Long enough that no escalation falls into a round. */
 const ack = { withinMs: 3_600_000, from: 'any' } as const
@@ -30,6 +29,14 @@ interface Recipient {
   name: ClientName
   person: Person
   credential: Credential
+  channel: string
+}
+
+interface OpenClient extends Recipient {
+  /** The time at which the client first had each marker. */
+  arrivals: Map<string, number>
+  /** Since the event began. */
+  isDisconnected: boolean
 }
 
 export class Rounds implements AsyncDisposable {
@@ -38,7 +45,6 @@ export class Rounds implements AsyncDisposable {
   readonly #timeoutMs: number
   #cluster!: FailoverCluster
   #browser!: Browser
-  #channel!: string
   #probeToken!: string
   #markers = 0
 
@@ -65,49 +71,72 @@ export class Rounds implements AsyncDisposable {
     const survivor = cluster.nodes.find((each) => each !== node) as LabNode
     const sender = cleanup.use(new LabServer(survivor.url, cluster.server.ca)).sdk(cluster.owner)
     const notes: Note[] = []
-    const arrivals = await this.#openClients(cleanup, node, notes)
-    const haveAll = (markers: string[]) =>
-      [...arrivals.values()].every((times) => markers.every((marker) => times.has(marker)))
+    const clients = await this.#openClients(cleanup, node, notes)
     await sleep(calmMs)
     const wasLeader = (await cluster.leader()) === node
+    const sent: { channel: string; seq: number }[] = []
+    const send = async ({ channel }: Recipient, marker: string, signal?: AbortSignal) => {
+      const { seq } = await sender.send(channel, `${marker} Ammonia leak`, { ack, ...(signal && { signal }) })
+      sent.push({ channel, seq })
+    }
 
-    // This proves that every client receives, and restarts the pager's read timeout, which is the worst case.
+    // This proves that every client receives, and restarts its idle timer, which is the worst case.
     const before = this.#newMarker()
-    const seqs = [await this.#send(sender, before)]
-    await eventually('the alarm before the event at every client', async () => haveAll([before]))
+    await Promise.all(clients.map((client) => send(client, before)))
+    await eventually('the alarm before the event', async () =>
+      clients.every(({ arrivals }) => arrivals.has(before)),
+    )
 
+    for (const client of clients) client.isDisconnected = false
     const fault = cleanup.use(await cluster.apply(event, node))
     const startedAt = performance.now()
     const signal = AbortSignal.timeout(this.#timeoutMs)
-    const timed = (work: Promise<unknown>) =>
+    const timed = (work: Promise<unknown>, since = startedAt) =>
       work.then(
-        () => performance.now() - startedAt,
+        () => performance.now() - since,
         (error) => (signal.aborted ? null : Promise.reject(error)),
       )
-    const markers = alarmsAtMs.map(() => this.#newMarker())
+    const measureClient = async (client: OpenClient) => {
+      // A stopping node delivers for a moment longer, and an alarm sent then would conceal the pause.
+      while (event === 'restart' && node.isRunning && !client.isDisconnected && !signal.aborted)
+        await sleep(10)
+      const since = event === 'restart' ? performance.now() : startedAt
+      const markers = alarmsAtMs.map(() => this.#newMarker())
+      const [storedMs = null] = await Promise.all(
+        markers.map((marker, index) =>
+          timed(
+            sleep(alarmsAtMs[index]).then(() => send(client, marker, signal)),
+            since,
+          ),
+        ),
+      )
+      const missing = () => markers.filter((marker) => !client.arrivals.has(marker)).length
+      while (!signal.aborted && missing() > 0) await sleep(100)
+      const at = client.arrivals.get(markers[0] ?? '')
+      return { name: client.name, storedMs, firstMs: at === undefined ? null : at - since, missed: missing() }
+    }
     const moved = untilMoved(cluster.server, node.lab.address(node.host), signal)
-    const [movedMs = null, writableMs = null, storedMs = null] = await Promise.all([
+    const [movedMs, writableMs, results] = await Promise.all([
       timed(moved),
       timed(moved.then(() => this.#untilWritable(signal))),
-      ...markers.map((marker, index) =>
-        timed(sleep(alarmsAtMs[index]).then(async () => seqs.push(await this.#send(sender, marker, signal)))),
-      ),
+      Promise.all(clients.map(measureClient)),
     ])
-    while (!signal.aborted && !haveAll(markers)) await sleep(100)
-    const clients: Round['clients'] = {}
-    for (const [name, times] of arrivals) {
-      const at = times.get(markers[0] ?? '')
-      clients[name] = {
-        firstMs: at === undefined ? null : at - startedAt,
-        missed: markers.filter((marker) => !times.has(marker)).length,
-      }
-    }
-    const trace = notes.map(({ at, text }) => `${Math.round(at - startedAt)} ms ${text}`)
+    const trace = notes
+      .filter(({ at }) => at > startedAt - calmMs)
+      .map(({ at, text }) => `${Math.round(at - startedAt)} ms ${text}`)
 
     await fault.heal()
     await cluster.recovered()
-    for (const seq of seqs) await sender.perform({ t: 'cancelAlarm', channel: this.#channel, seq })
-    return { event, wasLeader, movedMs, writableMs, storedMs, clients, trace }
+    for (const message of sent) await sender.perform({ t: 'cancelAlarm', ...message })
+    return {
+      event,
+      wasLeader,
+      movedMs,
+      writableMs,
+      storedMs: results[0]?.storedMs ?? null,
+      clients: Object.fromEntries(results.map(({ name, firstMs, missed }) => [name, { firstMs, missed }])),
+      trace,
+    }
   }
 
   get logs(): Record<string, string> {
@@ -128,40 +157,42 @@ export class Rounds implements AsyncDisposable {
       const person = await server.signIn(name)
       const credential = await person.api.pagers.add.mutate({ name: 'Phone' })
       await api.devices.approve.mutate({ id: credential.id })
-      this.#recipients.push({ name, person, credential })
+      const channel = await api.channels.create.mutate({
+        name: `for-${name}`,
+        kind: 'group',
+        members: [name],
+      })
+      this.#recipients.push({ name, person, credential, channel: channel.id })
     }
-    this.#channel = (
-      await api.channels.create.mutate({ name: 'plant', kind: 'group', members: [...clients] })
-    ).id
     await api.channels.create.mutate({ name: 'probe', kind: 'group', members: [] })
     this.#probeToken = (
       await api.tokens.create.mutate({ name: 'probe', channels: ['probe'], can: ['post'] })
     ).token
   }
 
-  /** @returns for each client, the time at which it first had each marker */
-  async #openClients(cleanup: AsyncDisposableStack, node: LabNode, notes: Note[]) {
-    const arrivals = new Map<ClientName, Map<string, number>>()
+  async #openClients(cleanup: AsyncDisposableStack, node: LabNode, notes: Note[]): Promise<OpenClient[]> {
     const common = { cleanup, browser: this.#browser, shared: this.#cluster.server, nodeUrl: node.url }
-    for (const recipient of this.#recipients) {
-      const times = new Map<string, number>()
-      arrivals.set(recipient.name, times)
-      const onText = (text: string) => {
-        for (const marker of markersIn(text)) if (!times.has(marker)) times.set(marker, performance.now())
-      }
-      const note = (text: string) => notes.push({ at: performance.now(), text: `${recipient.name}: ${text}` })
-      await openClient[recipient.name]({ ...common, ...recipient, onText, note })
-    }
-    return arrivals
+    const clients = this.#recipients.map(
+      (each): OpenClient => ({ ...each, arrivals: new Map(), isDisconnected: false }),
+    )
+    for (const client of clients)
+      await openClient[client.name]({
+        ...common,
+        ...client,
+        onText(text) {
+          for (const marker of markersIn(text))
+            if (!client.arrivals.has(marker)) client.arrivals.set(marker, performance.now())
+        },
+        onDisconnect() {
+          client.isDisconnected = true
+        },
+        note: (text) => notes.push({ at: performance.now(), text: `${client.name}: ${text}` }),
+      })
+    return clients
   }
 
   #newMarker(): string {
     return `F${String(++this.#markers).padStart(6, '0')}`
-  }
-
-  async #send(sender: Client, marker: string, signal?: AbortSignal): Promise<number> {
-    return (await sender.send(this.#channel, `${marker} Ammonia leak`, { ack, ...(signal && { signal }) }))
-      .seq
   }
 
   /** Posts a message, because a node may still report itself ready after its leader has failed. */

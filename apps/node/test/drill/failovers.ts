@@ -47,8 +47,9 @@ export class Failovers {
 
   /** Applies each event once, in random order. */
   async inject(seeds: Random): Promise<void> {
-    for (const event of seeds.deal(this.#events).take(this.#events.length)) {
-      await this.#apply(event, seeds.fork())
+    const deck = seeds.deal(this.#events)
+    for (const _ of this.#events) {
+      await this.#apply(deck.next().value, seeds.fork())
       await this.#cluster.recovered()
     }
   }

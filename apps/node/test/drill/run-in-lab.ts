@@ -8,4 +8,4 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 const browser = await launchBrowser()
 const result = await drill('failover', browser, JSON.parse(process.argv[2] ?? ''))
 await browser.close()
-process.send?.(result, () => process.exit(0))
+process.send?.(result, undefined, {}, () => process.exit(0))
