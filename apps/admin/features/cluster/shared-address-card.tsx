@@ -28,7 +28,10 @@ const refreshMs = 2000
 /** A test without a result by then has failed, for example because its node restarted. */
 const testMs = 30_000
 
-const refresh = () => queryClient.invalidateQueries(trpc.sharedAddress.pathFilter())
+const refresh = () =>
+  Promise.all(
+    [trpc.sharedAddress, trpc.setup.state].map((each) => queryClient.invalidateQueries(each.pathFilter())),
+  )
 
 export function SharedAddressCard() {
   const may = useAllowed()

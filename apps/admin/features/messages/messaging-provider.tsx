@@ -108,7 +108,11 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     })
     releaseEvicted()
     const urgent = new UrgentInbox({ client, live: made, personId, storage: localStorage })
-    const alarms = new AlarmStore({ client, list: (query) => api.alarms.list.query(query) })
+    const alarms = new AlarmStore({
+      client,
+      list: (query) => api.alarms.list.query(query),
+      hearsAll: async () => (await api.auth.me.query()).others.every(({ isHeard }) => isHeard),
+    })
     const onStorage = () => urgent.onStorageChange()
     window.addEventListener('storage', onStorage)
     const onLinkUp = () => {

@@ -4,8 +4,10 @@ import { hookAddress, type NewToken } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Content, StackItem } from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { SecretDialog } from '../../components/secret-dialog.tsx'
+import { trpc } from '../../lib/api.ts'
 import { InputSummary } from '../nodes/inputs/input-summary.tsx'
 import { PreviousTokens } from './previous-tokens.tsx'
 
@@ -17,6 +19,8 @@ interface NewTokenDialogProps {
 /** The token, and the addresses by which a plain request posts with it. */
 export function NewTokenDialog({ made: { token, program }, onClose }: NewTokenDialogProps) {
   const channels = program.can.includes('post') ? program.channels : []
+  const origin = new URL(location.origin)
+  origin.hostname = useQuery(trpc.setup.state.queryOptions()).data?.sharedAddress ?? origin.hostname
   return (
     <SecretDialog
       title={t`Token for ${{ name: program.name }}`}
@@ -41,7 +45,7 @@ export function NewTokenDialog({ made: { token, program }, onClose }: NewTokenDi
             <Trans>A request to this URL posts its body to {name}:</Trans>
           </Content>
           <CopyableText
-            text={`curl --cacert ca.pem -d 'Pump 3 is hot' ${hookAddress(location.origin, id, token)}`}
+            text={`curl --cacert ca.pem -d 'Pump 3 is hot' ${hookAddress(origin.origin, id, token)}`}
             label={t`command for ${name}`}
             isWrapped
           />

@@ -47,6 +47,8 @@ export interface News {
   addresses(): unknown
   /** This node has become the holder of the cluster's shared address. */
   sharedAddressAcquired(): void
+  /** This node cannot write, and its clients are about to leave with the shared address. */
+  sharedAddressStranding(): void
   /** This node is about to cut the connections to the shared address, and give it up. */
   sharedAddressLeaving(): void
   /** The node's own settings have changed. */

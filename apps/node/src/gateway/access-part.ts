@@ -36,7 +36,7 @@ export const accessPart = (o: AccessOptions): Part => ({
   frames: new SessionFrames({ ...o, channelViews: o.views, clock: o.machineClock }).frames,
   api: {
     setup: {
-      state: () => o.setup.state(),
+      state: (origin) => o.setup.state(origin),
       checkCode: (value, origin) => o.setup.checkCode(value, origin),
       complete: (value, origin) => o.setup.complete(value, origin, o.auth),
     },

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import type { SharedAddressView } from '@holdfast/api/contract/shared-address'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { pauseProcesses } from './fault.ts'
@@ -61,8 +62,8 @@ async function subscribePager(name: string) {
   child.stdin?.end(`user = "${pager.user}:${pager.password}"\n`)
   const ended = once(child, 'exit')
   expect(String(await once(child.stdout!, 'data'))).toContain('"open"')
-  child.stdout?.resume()
-  return { ended }
+  const events = text(child.stdout!)
+  return { ended, events }
 }
 
 test('refuses an address that the nodes cannot hold', async () => {
@@ -89,6 +90,10 @@ test('1 node holds the address with a valid certificate, and DNS names it', asyn
   expect(records.filter((line) => /=testbed\.internal,/.test(line))).toEqual([
     `host-record=testbed.internal,${shared.address}`,
   ])
+  expect(
+    JSON.parse(await lab.run(hub, [...curl, join(lab.folder, 'ca.pem'), `${holder.url}/trpc/setup.state`]))
+      .result.data.sharedAddress,
+  ).toBe(shared.address)
   await expect(cluster.command('cluster', 'address', shared.address, '--url', holder.url)).rejects.toThrow(
     'is the shared address',
   )
@@ -108,6 +113,8 @@ test('every input works on the address, and different ports raise an alert', asy
     ...['token', 'create', 'ups', '--channels', 'alarms', '--can', 'post,device'],
     ...['--from', lab.address(hub), '--password-file', join(lab.folder, 'password')],
   )
+  const hook = await json('webhook', 'create', 'alarms', '--password-file', join(lab.folder, 'password'))
+  expect(new URL(hook.url).origin).toBe(shared.url)
   await json('cluster', 'shared-address', 'test')
   const at = shared.address
   // Like a stateful firewall, this drops a reply from any other address.
@@ -184,6 +191,29 @@ test.for(['killed', 'frozen', 'unplugged', 'cut off from the other nodes', 'cut 
     await healthy()
   },
 )
+
+test('a holder that loses the quorum rings its pagers for its spooled alarms before it releases them', async () => {
+  const holder = await healthy()
+  const pager = await subscribePager('stranded')
+  const nft = (rules: string) => lab.run(holder.host, ['nft', '-f', '-'], rules)
+  await nft(
+    'table inet raft { chain in { type filter hook input priority 0; tcp dport 7446 drop; tcp sport 7446 drop; }; }',
+  )
+  await lab.run(hub, [
+    'logger',
+    '-n',
+    lab.address(holder.host),
+    '-P',
+    '5514',
+    '-T',
+    '-p',
+    'user.emerg',
+    'Chlorine leak',
+  ])
+  const events = await pager.events
+  await nft('delete table inet raft')
+  expect(events).toMatch(/Not yet stored.*Chlorine leak/)
+})
 
 test('an isolated standby leaves the address to the holder', async () => {
   const holder = await healthy()

@@ -61,6 +61,7 @@ async function create(
   await using remote = await openRemote(flags)
   const channel = reference.replace(/^#/, '')
   const { name = await freeName(remote, `${channel}-webhook`), displayName } = flags
+  const { sharedAddress } = await remote.api.setup.state.query()
   const { token, program } = await remote.api.tokens.create.mutate({
     name,
     channels: [channel],
@@ -69,7 +70,9 @@ async function create(
     ...(displayName !== undefined && { displayName }),
   })
   const { id = channel } = program.channels[0] ?? {}
-  const urls = remote.access.urls.urls.map((node) => hookAddress(node, id, token))
+  const nodes = remote.access.urls
+  const shared = sharedAddress ? [Object.assign(new URL(nodes.best), { hostname: sharedAddress }).origin] : []
+  const urls = [...new Set([...shared, ...nodes.urls])].map((node) => hookAddress(node, id, token))
   const [url = ''] = urls
   if (flags.json) return printJson({ url, urls, program })
   printSecret(url, {

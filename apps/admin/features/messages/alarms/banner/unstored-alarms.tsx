@@ -1,6 +1,6 @@
 'use client'
 import { plural, t } from '@lingui/core/macro'
-import { useContext, useEffect, useEffectEvent } from 'react'
+import { useContext, useEffect, useEffectEvent, useRef, useState } from 'react'
 import { formatTime } from '../../../../lib/format.ts'
 import { paths } from '../../../../lib/paths.ts'
 import { channelTitle } from '../../channel-looks.tsx'
@@ -34,6 +34,13 @@ export function UnstoredAlarms() {
   })
   // biome-ignore lint/correctness/useExhaustiveDependencies: once for each alarm
   useEffect(() => notify(), [ringKey])
+  const list = useRef<HTMLUListElement>(null)
+  const [hasMore, setHasMore] = useState(false)
+  const measure = () => {
+    const { scrollHeight = 0, scrollTop = 0, clientHeight = 0 } = list.current ?? {}
+    setHasMore(scrollHeight - scrollTop - clientHeight > 2)
+  }
+  useEffect(measure)
   const silence = () => store?.perform({ kind: 'silence-unstored', ids: alarms.map(({ id }) => id) })
   return (
     <Notice
@@ -42,7 +49,7 @@ export function UnstoredAlarms() {
       actions={ringing && <GuardedButton key={ringKey} onClick={silence}>{t`Silence`}</GuardedButton>}
     >
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a long list */}
-      <ul className={css.list} tabIndex={0}>
+      <ul className={css.list} tabIndex={0} ref={list} onScroll={measure}>
         {sorted.map(({ id, channel, sender, text, at }) => {
           const known = channels?.get(channel)
           return (
@@ -53,6 +60,15 @@ export function UnstoredAlarms() {
           )
         })}
       </ul>
+      {hasMore && (
+        <button
+          type="button"
+          className={css.more}
+          onClick={() => list.current?.scrollBy(0, 0.8 * list.current.clientHeight)}
+        >
+          {t`Show more`} ↓
+        </button>
+      )}
       {omitted > 0 && <p>{t`Not shown: ${omitted}`}</p>}
       <p>{t`Nobody can acknowledge until the node can write again, and others may not have been alerted. Tell them in another way.`}</p>
       {isSoundBlocked && <SoundBlocked />}

@@ -78,6 +78,8 @@ export type TabAction =
 interface AlarmStoreOptions {
   client: AnswerClient & Pick<Client, 'channels'>
   list: (query: Partial<AlarmsQuery>) => ReturnType<AlarmsApi['list']>
+  /** Whether the node reaches every cluster member. */
+  hearsAll?: () => Promise<boolean>
 }
 
 export class AlarmStore {
@@ -157,10 +159,14 @@ export class AlarmStore {
         this.#put(alarm, flags)
         this.#publishSoon()
       }),
-      followUnstored(client, (list) => {
-        this.#unstored = list
-        this.#publish()
-      }),
+      followUnstored(
+        client,
+        (list) => {
+          this.#unstored = list
+          this.#publish()
+        },
+        this.#o.hearsAll,
+      ),
       // A grouped message causes no frame, but changes its alarm's count.
       client.on('entry', (entry) => {
         if (entry.kind === 'text' && entry.data?.ack) this.lookUp(entry)

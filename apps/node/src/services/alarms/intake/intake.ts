@@ -83,7 +83,10 @@ export class Intake implements Part {
     person: () => this.#forget(),
     session: () => this.#forget(),
   }
-  readonly hears = { sharedAddressAcquired: () => void this.#sharedAddress?.emit('acquired') }
+  readonly hears = {
+    sharedAddressAcquired: () => void this.#sharedAddress?.emit('acquired'),
+    sharedAddressStranding: () => this.#announcer.announceNow(),
+  }
   readonly jobs: Job[]
   readonly ports: InputPorts
   readonly spool: Spool
@@ -95,6 +98,7 @@ export class Intake implements Part {
   readonly #alerts: InputAlerts
   readonly #runs: Runs
   readonly #dispatcher: Dispatcher
+  readonly #announcer: SpoolAnnouncer
   readonly #udpDrops = new UdpDrops()
   readonly #sharedAddress = existsSync(appliancePaths(readEnvironment().machineRoot).sharedAddress)
     ? new EventEmitter<{ acquired: [] }>()
@@ -132,7 +136,8 @@ export class Intake implements Part {
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
     const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
     this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
-    this.jobs.push(new SpoolAnnouncer({ ...options, spool, poster, hasToken }).job)
+    this.#announcer = new SpoolAnnouncer({ ...options, spool, poster, hasToken })
+    this.jobs.push(this.#announcer.job)
   }
 
   async start(): Promise<void> {

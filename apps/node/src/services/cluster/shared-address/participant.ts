@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { formatSharedAddress, type SharedAddress } from '@holdfast/api/contract/shared-address'
 import type { Config } from '../../../config/config.ts'
 import type { Parts } from '../../../data/part.ts'
@@ -10,7 +10,7 @@ import { candidatesFor, sharedAddressOf } from '../../../state/shared-address.ts
 import { SharedConnections } from './connections.ts'
 import type { Keepalived } from './keepalived.ts'
 import { holderPriority, priorityOf, withdrawn } from './priority.ts'
-import { isInUse, tryConnection } from './probe.ts'
+import { probe, tryConnection } from './probe.ts'
 import { Vacancy } from './vacancy.ts'
 
 /** In election timeouts, which a site with slow machines raises. */
@@ -38,10 +38,10 @@ export interface ParticipantOptions {
 
 /** This member's part in the election of the holder. keepalived runs the election; this class sets the priority. */
 export class Participant {
-  isHolder = false
+  #isHolder = false
   readonly #o: ParticipantOptions
   readonly #connections = new SharedConnections(() => this.#active?.address ?? null)
-  readonly #vacancy = new Vacancy((address) => isInUse(address, vacancyProbeMs))
+  readonly #vacancy = new Vacancy((address) => probe(address, this.#o.httpsPort(), vacancyProbeMs))
   /** The address for which keepalived is configured. */
   #active: SharedAddress | null = null
   #priority = withdrawn
@@ -52,6 +52,10 @@ export class Participant {
 
   constructor(options: ParticipantOptions) {
     this.#o = options
+  }
+
+  get held(): string | undefined {
+    return this.#isHolder ? this.#active?.address : undefined
   }
 
   get isWritable(): boolean {
@@ -96,7 +100,8 @@ export class Participant {
       return void this.#setPriority(withdrawn)
     this.#active = wanted
     if (wanted === null || own === undefined) return void keepalived.request(null)
-    const { isWritable, isHolder } = this
+    const { isWritable } = this
+    const isHolder = this.#isHolder
     if (isWritable) this.#writableAt = clock.monotonic()
     const isLastingReadOnly = clock.monotonic() - this.#writableAt > patience.readOnly * config.raftElectionMs
     const isIsolated = this.#o.isIsolated()
@@ -155,8 +160,8 @@ export class Participant {
     const { parts, logger } = this.#o
     const address = this.#active?.address
     const isHolder = address !== undefined && heldSharedAddress() === address
-    if (isHolder === this.isHolder) return
-    this.isHolder = isHolder
+    if (isHolder === this.#isHolder) return
+    this.#isHolder = isHolder
     logger.info({ address }, `this node ${isHolder ? 'holds' : 'no longer holds'} the shared address`)
     if (isHolder) void parts.tell('sharedAddressAcquired')
   }
@@ -164,7 +169,7 @@ export class Participant {
   /** A holder closes its connections before it lets another member take the address. */
   #setPriority(priority: number): void {
     const isReleasing =
-      this.isHolder &&
+      this.#isHolder &&
       priority < this.#priority &&
       (this.#priority >= holderPriority || priority === withdrawn)
     if (!isReleasing || priority >= holderPriority) return void this.#write(priority)
@@ -173,9 +178,13 @@ export class Participant {
     )
   }
 
-  /** The steps after the wait must not yield: clients return at once, and would connect to this node again. */
+  /** The last 3 steps must not yield: clients return at once, and would connect to this node again. */
   async #release(priority: number): Promise<void> {
     await this.#connections.untilQuiet()
+    if (!this.isWritable) {
+      void this.#o.parts.tell('sharedAddressStranding')
+      await nextTurn()
+    }
     void this.#o.parts.tell('sharedAddressLeaving')
     this.#connections.close()
     this.#write(priority)

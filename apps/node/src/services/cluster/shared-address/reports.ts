@@ -7,6 +7,8 @@ import type { Finding } from '../../../platform/alerts.ts'
 const port = z.int().min(0).max(65_535)
 
 export const reportSchema = z.object({
+  /** The address that the member has acted on. It lags after a change. */
+  address: z.string().max(64),
   isHolder: z.boolean(),
   isWritable: z.boolean(),
   /** The reason why it cannot take the address. */

@@ -31,7 +31,7 @@ import { candidatesFor, sharedAddressOf } from '../../../state/shared-address.ts
 import { permits, permittedNames } from '../../../trust/name-constraints.ts'
 import { Keepalived } from './keepalived.ts'
 import { Participant, type ParticipantOptions } from './participant.ts'
-import { isInUse } from './probe.ts'
+import { probe } from './probe.ts'
 import { findingsOf, holdersOf, type Member, nodeView, type Report, reportSchema } from './reports.ts'
 
 const reportKind = 'shared-address'
@@ -104,7 +104,10 @@ export class SharedAddressService implements Part, SharedAddressApi {
     })
     nodeCalls.handle(checkCall, async ({ shared, shouldProbe }) => {
       const obstacle = this.#participant.obstacle(shared)
-      return { obstacle, isInUse: obstacle === null && shouldProbe && (await isInUse(shared.address)) }
+      return {
+        obstacle,
+        isInUse: obstacle === null && shouldProbe && (await probe(shared.address)) !== 'none',
+      }
     })
     nodeCalls.handle(testCall, ({ id }) => void this.#runTest(id))
   }
@@ -204,14 +207,21 @@ export class SharedAddressService implements Part, SharedAddressApi {
       this.#updateAlerts(null)
       return
     }
-    const { isHolder, isWritable } = participant
+    const { isWritable } = participant
+    const isHolder = participant.held === shared.address
     const at = clock.monotonic()
     const last = this.#reports.get(folder.identity.nodeId)
     const isSame = last?.report.isHolder === isHolder && last.report.isWritable === isWritable
-    if (isSame && last.report.test === this.#test && at - last.at < refreshMs)
+    if (
+      isSame &&
+      last.report.address === shared.address &&
+      last.report.test === this.#test &&
+      at - last.at < refreshMs
+    )
       return void peers.send(reportKind, last.report)
     const problem = participant.obstacle(shared) ?? this.#keepalived.problem
     const report = {
+      address: shared.address,
       isHolder,
       isWritable,
       problem,
@@ -249,7 +259,9 @@ export class SharedAddressService implements Part, SharedAddressApi {
     return [...directory.nodes.values()]
       .map(({ id, name }) => {
         const last = this.#reports.get(id)
-        const report = last && clock.monotonic() - last.at < silentMs ? last.report : null
+        const isCurrent =
+          last?.report.address === shared?.address && clock.monotonic() - (last?.at ?? 0) < silentMs
+        const report = (isCurrent && last?.report) || null
         return { id, name, isCandidate: candidates.some((each) => each.id === id), report }
       })
       .sort((a, b) => a.name.localeCompare(b.name))

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { ProbeResult } from './probe.ts'
 
 const probeEveryMs = 500
 
@@ -9,18 +10,18 @@ const probeEveryMs = 500
 export class Vacancy {
   /** No device has answered for the address during this isolation. */
   isFound = false
-  readonly #isInUse: (address: string) => Promise<boolean>
+  readonly #probe: (address: string) => Promise<ProbeResult>
   #search: AbortController | null = null
 
-  constructor(isInUse: (address: string) => Promise<boolean>) {
-    this.#isInUse = isInUse
+  constructor(probe: (address: string) => Promise<ProbeResult>) {
+    this.#probe = probe
   }
 
   /** Probes until the address is vacant. This node must not hold it meanwhile. */
   search(address: string): void {
     if (this.#search !== null) return
     this.#search = new AbortController()
-    void this.#probe(address, this.#search.signal)
+    void this.#run(address, this.#search.signal)
   }
 
   reset(): void {
@@ -29,10 +30,14 @@ export class Vacancy {
     this.isFound = false
   }
 
-  async #probe(address: string, signal: AbortSignal): Promise<void> {
-    // A failed probe counts as vacant, because 2 holders are better than none.
-    while (!signal.aborted && (await this.#isInUse(address).catch(() => false)))
-      await sleep(probeEveryMs, null, { ref: false })
+  async #run(address: string, signal: AbortSignal): Promise<void> {
+    for (let answersTcp = false; !signal.aborted; await sleep(probeEveryMs, null, { ref: false })) {
+      // A failed probe counts as vacant, because 2 holders are better than none.
+      const result = await this.#probe(address).catch(() => 'none')
+      answersTcp ||= result === 'tcp'
+      // No firewall hides a holder that has answered before, so its ARP entry is outdated.
+      if (result === 'none' || (result === 'arp' && answersTcp)) break
+    }
     if (!signal.aborted) this.isFound = true
   }
 }

@@ -157,7 +157,7 @@ export class AlertCollector {
         alerts.push({ ...alert, level: 'alert', since: node.since ?? absence.since, node: node.name })
     }
     for (const member of this.#o.members()) {
-      const message = `The cluster node ${member.name} is unreachable. Check its power and network.`
+      const message = `The cluster node ${member.name} is unreachable. Check its power and network. Equipment alarms that it received last may be waiting on its disk.`
       if (!member.isReachable) note(member, { code: 'node-unreachable', message })
     }
     for (const edge of this.#o.edges()) {

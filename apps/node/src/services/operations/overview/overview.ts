@@ -20,6 +20,7 @@ import type { Metrics } from '../../../platform/metrics.ts'
 import { version } from '../../../platform/version.ts'
 import type { Reader } from '../../../reader/reader.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { sharedAddressOf } from '../../../state/shared-address.ts'
 import { validity } from '../../../trust/certificates.ts'
 import { notRoot, takeProof } from '../../../trust/local-proof.ts'
 import { auditHead } from '../../audit/audit-head.ts'
@@ -95,7 +96,12 @@ export class Overview {
     const port = config.publicPort || this.o.httpsPort()
     const domain = directory.settings.get('domain')
     const named = domain === null ? [] : [httpsUrl(hostOf(folder.identity.nodeName, domain), port)]
-    return [...named, ...ownUrls(config.publicNames, port)]
+    const shared = sharedAddressOf(directory)
+    return [
+      ...named,
+      ...(shared ? [httpsUrl(shared.address, port)] : []),
+      ...ownUrls(config.publicNames, port),
+    ]
   }
 
   async status(): Promise<StatusView> {

@@ -18,7 +18,7 @@ export interface SpoolAnnouncerOptions {
   directory: Pick<Directory, 'people' | 'settings'>
   standing: Pick<Standing, 'readOnly'>
   disk: Pick<DiskGuard, 'refusal'>
-  unstored: Pick<UnstoredAlarms, 'setOwn'>
+  unstored: Pick<UnstoredAlarms, 'setOwn' | 'update'>
   clock: Pick<Clock, 'monotonic'>
 }
 
@@ -33,6 +33,13 @@ export class SpoolAnnouncer {
 
   constructor(options: SpoolAnnouncerOptions) {
     this.#o = options
+  }
+
+  /** Shows the waiting alarms without waiting for the end of an election, because the clients are about to leave. */
+  announceNow(): void {
+    this.#blockedSince = Number.NEGATIVE_INFINITY
+    this.#update()
+    this.#o.unstored.update()
   }
 
   #update(): void {

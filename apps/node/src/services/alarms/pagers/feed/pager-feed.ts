@@ -38,7 +38,7 @@ const maxCursorLeadMs = 366 * 86_400_000
 
 export interface PagerFeedOptions extends PagerAlarmsOptions, Pick<StateView, 'reader' | 'clock' | 'values'> {
   home: Pick<Home, 'pending' | 'state'> | null
-  standing: Pick<Standing, 'isGateway' | 'readOnly'>
+  standing: Pick<Standing, 'isGateway' | 'readOnly' | 'voters'>
   presence: Pick<Presence, 'setIsolated'>
   unstored: UnstoredAlarms
   slices: TimeSlices
@@ -97,7 +97,9 @@ export class PagerFeed implements Part {
       // Overdue alarms go by age.
       return remainingMs > 0 ? clock.now() + remainingMs : alarm.at
     })
-    this.#unstored = new UnstoredTrays({ unstored: options.unstored, items, clock })
+    const hearsAll = () => options.standing.voters()?.healthy === options.standing.voters()?.voters
+    this.#unstored = new UnstoredTrays({ unstored: options.unstored, items, clock, hearsAll })
+    options.unstored.onUpdate(() => this.#unstored.update(() => this.#subscriptions.of()))
     const forwardedTo = (personNo: number) => this.#forwarded?.alarmsOf(personNo)?.open
     const alarms = new PagerAlarms({ ...options, forwardedTo }, items)
     const isRead = ({ channel, seq }: Entry, personNo: number) =>

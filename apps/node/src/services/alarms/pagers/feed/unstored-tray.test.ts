@@ -17,7 +17,9 @@ function setUp() {
     clear: (slot: string) => void visible.delete(slot),
   }
   const stream = { pager: { deviceId: 'd', personNo: 1 }, writer }
+  const cluster = { isComplete: true }
   const trays = new UnstoredTrays({
+    hearsAll: () => cluster.isComplete,
     clock: { now: () => now, monotonic: () => now },
     items: { unstored: ({ text }) => ({ title: 'Alarm', message: text, priority: 5, isUncut: true }) },
     unstored: {
@@ -29,7 +31,7 @@ function setUp() {
     },
   })
   return {
-    ...{ trays, stream, visible, rung },
+    ...{ trays, stream, visible, rung, cluster },
     cursor: () => uniqueId(eventId(0, ''), now),
     spool(...texts: string[]) {
       alarms = texts.map((text) => ({
@@ -98,4 +100,16 @@ test('a poll gets an alarm once, and again as a reminder', () => {
   expect([poll(before), poll(after)]).toEqual([1, 0])
   pass(60_000)
   expect(poll(after)).toBe(1)
+})
+
+test("another node's notification stays on a resumed phone until every member is reachable", () => {
+  const { trays, stream, visible, cluster, pass } = setUp()
+  stream.writer.show('unstored-1-0', { title: 'Not yet stored', message: 'Fire', priority: 5 })
+  cluster.isComplete = false
+  trays.resumed(stream.writer)
+  pass(60_000)
+  expect(visible.size).toBe(1)
+  cluster.isComplete = true
+  pass(250)
+  expect(visible.size).toBe(0)
 })

@@ -42,6 +42,8 @@ export interface UnstoredTraysOptions {
   unstored: Pick<UnstoredAlarms, 'isEmpty' | 'readableBy' | 'listedAt'>
   items: Pick<Items, 'unstored'>
   clock: Pick<Clock, 'now' | 'monotonic'>
+  /** No cluster member is unreachable. */
+  hearsAll: () => boolean
 }
 
 /** The claim of a Silence button has no channel. */
@@ -53,13 +55,23 @@ export class UnstoredTrays {
   /** Alarm IDs by device. */
   readonly #silenced = new Map<string, Set<string>>()
   #isIdle = true
+  /** Phones that may show the alarms of an unreachable member; null: there are none. */
+  #uncleared: WeakSet<Writer> | null = null
 
   constructor(options: UnstoredTraysOptions) {
     this.#o = options
   }
 
-  /** Clears the notifications that any node may have left. `update` sends the current ones again. */
+  /**
+   * Clears the notifications that any node may have left. `update` sends the current ones again. While a member is unreachable,
+   * they stay, because they may be the only trace of the alarms in its spool.
+   */
   resumed(writer: Writer): void {
+    if (this.#isIdle && !this.#o.hearsAll()) this.#uncleared = (this.#uncleared ?? new WeakSet()).add(writer)
+    else this.#clear(writer)
+  }
+
+  #clear(writer: Writer): void {
     for (const set of [0, 1])
       for (let n = 0; n < unstoredTrayLimits.visible; n++) writer.clear(slotOf(set, n))
     if (!this.#isIdle)
@@ -84,8 +96,13 @@ export class UnstoredTrays {
 
   update(streams: () => readonly Stream[]): void {
     const { isEmpty } = this.#o.unstored
-    if (isEmpty && this.#isIdle) return
+    const wasIdle = this.#isIdle
     this.#isIdle = isEmpty
+    if (this.#uncleared !== null && (!isEmpty || this.#o.hearsAll())) {
+      for (const { writer } of streams()) if (this.#uncleared.has(writer)) this.#clear(writer)
+      this.#uncleared = null
+    }
+    if (isEmpty && wasIdle) return
     for (const stream of streams()) this.#updateTray(stream)
     if (!isEmpty) return
     this.#silenced.clear()
