@@ -155,6 +155,9 @@ test('where only approved devices may talk, an enrolled browser proves its key t
   await approveDevice(page, name)
   await expect(ana.page.getByRole('dialog')).toContainText('Approved')
   await ana.page.getByRole('dialog').getByRole('button', { name: 'Close' }).last().click()
+  const { token } = await asOwner(node, (call) =>
+    call<{ token: string }>('tokens.create', { name: 'panel', channels: [channel.id], can: ['post'] }),
+  )
   await asOwner(node, (call) => call('settings.update', { version: 1, deviceRequired: true }))
 
   const input = encodeURIComponent(JSON.stringify({ text: 'quicksilver' }))
@@ -162,6 +165,14 @@ test('where only approved devices may talk, an enrolled browser proves its key t
   expect(await unproven.json()).toMatchObject({ error: { data: { holdfast: 'device-required' } } })
   expect(await search('quicksilver')).toEqual(expect.stringMatching(/^ey/))
   await expect(ana.page.locator('mark', { hasText: 'quicksilver' })).toBeVisible()
+
+  // Only the list of open alarms tells a page of an alarm that began before it was loaded.
+  const alarm = ana.page.getByRole('alert').filter({ hasText: 'to acknowledge' })
+  const hook = `${node.url}/hooks/${channel.id}/${token}?ack=10m`
+  expect((await page.request.post(hook, { data: 'Fire in hall 2' })).ok()).toBe(true)
+  await expect(alarm).toContainText('Fire in hall 2')
+  await ana.page.reload()
+  await expect(alarm).toContainText('Fire in hall 2')
   expect(ana.faults).toEqual([])
 })
 

@@ -133,6 +133,13 @@ test('a chat continues at another node, returns, and warns when no node is left'
     await post(third, 'Work resumes at noon')
     await expect(message(page, 'Work resumes at noon')).toBeVisible(slow)
     await write(page, quay.name, 'Understood')
+
+    const opening = context.waitForEvent('page')
+    await chooseAccountItem(page, 'My account')
+    const tab = await opening
+    await tab.waitForURL((url) => url.port === String(port()))
+    await tab.close()
+    await expect(box).toBeVisible()
   })
 
   await test.step('a second failure, and a warning once no node is left', async () => {

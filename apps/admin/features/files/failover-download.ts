@@ -1,5 +1,6 @@
 import { downloadFrom } from '../../lib/download.ts'
 import { failoverNode, fetchAtNode } from '../../lib/failover/current-node.ts'
+import { divertNavigation } from '../../lib/failover/use-router.ts'
 import { paths } from '../../lib/paths.ts'
 
 /** The browser has read the blob by then. */
@@ -16,14 +17,15 @@ async function download(path: string): Promise<void> {
   setTimeout(() => URL.revokeObjectURL(url), revokeAfterMs)
 }
 
-/** A link cannot send the failover token, so after a failover a click on a file's link downloads it by `fetch`. */
+/** A link cannot send the failover token, so after a failover a click on a file's link downloads it by `fetch`. Links to pages are diverted. */
 export function interceptFileLinks(onFailure: (error: unknown) => void): () => void {
   const onClick = (event: MouseEvent) => {
     const link = event.target instanceof Element ? event.target.closest('a') : null
     const path = link?.getAttribute('href')
-    if (failoverNode() === null || !path?.startsWith(paths.file(''))) return
+    if (failoverNode() === null || !path || !/^\/(?!\/)/.test(path)) return
+    if (path.startsWith(paths.file(''))) download(path).catch(onFailure)
+    else if (!divertNavigation(path)) return
     event.preventDefault()
-    download(path).catch(onFailure)
   }
   document.addEventListener('click', onClick, true)
   return () => document.removeEventListener('click', onClick, true)

@@ -2,7 +2,8 @@
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import { plural, t } from '@lingui/core/macro'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
-import { lazy, Suspense } from 'react'
+import { lazy } from 'react'
+import { OnDemand } from '../../components/on-demand.tsx'
 import { formatNumber } from '../../lib/format.ts'
 import { IconButton } from './ui/icon-button.tsx'
 import { Popup } from './ui/popup.tsx'
@@ -21,9 +22,9 @@ export function MembersButton({ detail: { members } }: { detail: ChannelDetail }
       )}
     >
       {() => (
-        <Suspense>
+        <OnDemand>
           <MemberList members={members} />
-        </Suspense>
+        </OnDemand>
       )}
     </Popup>
   )

@@ -3,7 +3,8 @@ import { actsOn, refOf, targetFields } from '@holdfast/api/client/queued'
 import { type Reaction, withReaction } from '@holdfast/api/contract/reactions'
 import { plural, t } from '@lingui/core/macro'
 import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
-import { type ComponentProps, lazy, Suspense, useRef } from 'react'
+import { type ComponentProps, lazy, useRef } from 'react'
+import { OnDemand } from '../../components/on-demand.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
 import { formatList } from '../../lib/format.ts'
@@ -109,9 +110,9 @@ function ReactionButton({ reaction, ...rest }: { reaction: Reaction } & Componen
       <button ref={button} type="button" {...rest}>
         <span className={css.emoji}>{reaction.emoji}</span> {reaction.people.length}
       </button>
-      <Suspense>
+      <OnDemand>
         <Tooltip triggerRef={button} content={<People {...reaction} />} />
-      </Suspense>
+      </OnDemand>
     </>
   )
 }

@@ -1,7 +1,6 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { Banner } from '@patternfly/react-core'
-import { OtherNodesLinks } from '../../components/other-nodes-links.tsx'
 import { useFailoverNode } from '../../lib/failover/use-node-url.ts'
 
 /** The console's subscriptions and its other pages come only from the page's own node. */
@@ -10,8 +9,7 @@ export function FailoverBanner() {
   return (
     <Banner status="warning" role="status">
       <span className="hf-banner">
-        <span>{t`This page has failed over to another node. Alarms still arrive, but live charts are paused and other console pages may not open.`}</span>
-        <OtherNodesLinks reason="away" />
+        <span>{t`This page has failed over to another node. Live charts are paused, and other pages open there in a new tab.`}</span>
       </span>
     </Banner>
   )

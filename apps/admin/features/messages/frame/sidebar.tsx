@@ -2,7 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
-import { useRouter } from 'next/navigation'
+import { useRouter } from '../../../lib/failover/use-router.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useFacilityName } from '../../session/use-facility-name.ts'
 import { useAllowed } from '../../session/use-session.ts'

@@ -1,6 +1,7 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { lazy, type ReactNode, Suspense } from 'react'
+import { lazy, type ReactNode } from 'react'
+import { OnDemand } from '../../../components/on-demand.tsx'
 import { type Author, AuthorDisc } from '../author.tsx'
 import { Popup } from '../ui/popup.tsx'
 import css from './profile.module.css'
@@ -28,9 +29,9 @@ function CardButton({ author, tabIndex, label, children }: CardButtonProps) {
     >
       {(close) => (
         <div className={css.card}>
-          <Suspense>
+          <OnDemand>
             <ProfileCard author={author} onClose={close} />
-          </Suspense>
+          </OnDemand>
         </div>
       )}
     </Popup>

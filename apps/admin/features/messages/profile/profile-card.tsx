@@ -1,7 +1,7 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
-import { useRouter } from 'next/navigation'
+import { useRouter } from '../../../lib/failover/use-router.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useDirectory } from '../../people/use-directory.ts'

@@ -1,7 +1,7 @@
 'use client'
-import { useRouter } from 'next/navigation'
 import { closeOverlays } from '../../../components/overlays.ts'
 import { confirmLeave } from '../../../components/unsaved-changes.ts'
+import { useRouter } from '../../../lib/failover/use-router.ts'
 import { changeQuery } from '../../../lib/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 

@@ -147,7 +147,10 @@ export class SiteUpdates implements Part, SiteUpdatesApi {
     const { proposer } = this.#o
     const upload = this.#upload
     if (upload.bytes === 0)
-      throw new HoldfastError('conflict', 'No bundle was uploaded to this node. Upload it again.')
+      throw new HoldfastError(
+        'conflict',
+        'The bundle is empty, or was not uploaded to this node. Upload it again.',
+      )
     const { changes } = upload
     try {
       const bundle = await readBundle(upload.file, this.#paths.releaseRoot, 'file')

@@ -96,7 +96,7 @@ function whyNotInstall(
   isConnected: boolean,
   coreVersion: string,
 ): string | null {
-  if (update?.state !== 'ready') return 'It has no bundle that is ready to install.'
+  if (update?.state !== 'ready') return 'It has no bundle that is ready to install. Send one first.'
   const { version } = update
   const majorGap = majorVersion(version) - majorVersion(coreVersion)
   if (majorGap > 0 || (majorGap === 0 && minorVersion(version) - minorVersion(coreVersion) > maxMinorGap))
