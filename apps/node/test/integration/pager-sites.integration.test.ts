@@ -99,6 +99,6 @@ test('during an outage the site escalates to it, and afterwards it gets the miss
   edge.line.repair()
   for (const text of ['Gate closed', 'Stay out', 'Boiler fault', 'Pump stopped'])
     await resumed.until(titled('', text))
-  await resumed.until(({ event, sequence_id }) => event === 'message_clear' && sequence_id === 'info')
+  await resumed.until(({ event, sequence_id }) => event === 'message_clear' && sequence_id === 'outage')
   expect((await phone.press(pump)).status).toBe(200)
 })
