@@ -40,8 +40,8 @@ const tickMs = 200
 const refreshMs = 1000
 /** Short enough for an isolated standby to withdraw before keepalived misses the holder. */
 const isolatedMs = 500
-/** A member whose last report is older counts as unreachable. */
-const silentMs = 4000
+/** A member without a report for this many election timeouts counts as unreachable. */
+const silentElections = 4
 /** A handover or the start of keepalived is over sooner, and raises no alert. */
 const alertAfterMs = 15_000
 
@@ -253,7 +253,8 @@ export class SharedAddressService implements Part, SharedAddressApi {
   }
 
   #members(): Member[] {
-    const { directory, clock } = this.#o
+    const { directory, clock, config } = this.#o
+    const silentMs = silentElections * config.raftElectionMs
     const shared = sharedAddressOf(directory)
     const candidates = shared === null ? [] : candidatesFor(directory, shared)
     return [...directory.nodes.values()]
