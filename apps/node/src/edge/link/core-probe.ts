@@ -18,7 +18,7 @@ export class CoreProbe {
   readonly #agent = new Agent({ keepAlive: true })
   readonly #authorities: () => string
   readonly #timeoutMs: number
-  /** Nodes before 0.4.0, which have only `/readyz`. A node is asked anew after a failure, which may be its update. */
+  /** Nodes before 0.4.0, which have only `/readyz`. A failed check removes a node, because it may be restarting after an update. */
   readonly #older = new Set<string>()
 
   /** @param authorities PEM of the CAs that have signed the nodes' certificates */
