@@ -5,7 +5,7 @@ import { makeVendor } from './vendor.ts'
 
 const slow = { timeout: 60_000 }
 
-test('an owner sends a bundle to the sites, cancels it at one and installs it at the other @full', async ({
+test('an owner sends a bundle to the sites, cancels it at one and installs it at the other', async ({
   page,
   context,
 }) => {
