@@ -19,17 +19,17 @@ const guardMs = 120_000
 const hosts = '127.0.0.1 localhost\n::1 localhost\n'
 
 /** A tar archive of the suite's smallest installation with systemd. */
-async function rootArchive(suite: Suite): Promise<string> {
+async function rootArchive(suite: Suite, extraPackages: readonly string[]): Promise<string> {
   needs('mmdebstrap', 'mmdebstrap')
   mkdirSync(cacheFolder, { recursive: true })
-  const archive = join(cacheFolder, `${suite}-root.tar`)
+  const archive = join(cacheFolder, `${[suite, ...extraPackages].join('-')}-root.tar`)
   const made = `${archive}.made`
   if (existsSync(archive) && Date.now() - Number(readFileSync(made, 'utf8')) < rootMaxAgeMs) return archive
   // mmdebstrap knows by the name that it is an archive.
   const next = join(cacheFolder, `${suite}-root.${process.pid}.tar`)
   const mirror = await debianMirror()
   const source = `deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror} ${suite} main`
-  const packages = '--include=systemd,systemd-sysv'
+  const packages = `--include=${['systemd', 'systemd-sysv', ...extraPackages].join()}`
   const sources = `${next}.list`
   writeFileSync(sources, `${source}\n`)
   await must(['nice', 'mmdebstrap', '--quiet', '--variant=apt', packages, suite, next, sources])
@@ -66,10 +66,10 @@ export class DebianMachine implements AsyncDisposable {
   }
 
   /** Installs the suite into a new folder; nothing runs yet. */
-  static async install(suite: Suite): Promise<DebianMachine> {
+  static async install(suite: Suite, extraPackages: readonly string[] = []): Promise<DebianMachine> {
     needsRoot()
     needs('systemd-nspawn', 'systemd-container')
-    const archive = await rootArchive(suite)
+    const archive = await rootArchive(suite, extraPackages)
     const machine = new DebianMachine(mkdtempSync(join(cacheFolder, 'machine-')))
     mkdirSync(machine.root)
     await must(['tar', '-xf', archive, '-C', machine.root])
@@ -89,6 +89,8 @@ export class DebianMachine implements AsyncDisposable {
       'systemd-nspawn',
       ['--quiet', '--register=no', '--keep-unit', where, '--console=pipe', '--boot'].concat([
         `--directory=${this.root}`,
+        // keepalived changes addresses. By default, only --private-network grants that.
+        '--capability=CAP_NET_ADMIN',
       ]),
       // The container's systemd wants the unified hierarchy, which newer ones know alone.
       { stdio: 'ignore', env: { ...process.env, SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: '1' } },

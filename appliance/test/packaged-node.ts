@@ -25,9 +25,9 @@ export class PackagedNode implements AsyncDisposable {
   static async boot(
     suite: Suite,
     file: string,
-    options: { network?: string; settings?: string } = {},
+    options: { network?: string; settings?: string; extraPackages?: readonly string[] } = {},
   ): Promise<PackagedNode> {
-    const node = new PackagedNode(await DebianMachine.install(suite))
+    const node = new PackagedNode(await DebianMachine.install(suite, options.extraPackages))
     node.put(file, packageFile)
     if (options.settings !== undefined) node.write('/etc/default/holdfast', options.settings, 0o644)
     await node.machine.boot(options.network)
@@ -101,10 +101,15 @@ export class PackagedNode implements AsyncDisposable {
     return await this.machine.must(['journalctl', '-u', 'holdfast', '-o', 'cat', '--no-pager'])
   }
 
-  /** @returns what the expression's group finds last in the journal: the set-up makes another CA */
+  /** @returns the expression's group in the output of the latest start, because the set-up creates another CA */
   async journalLine(expression: RegExp): Promise<string> {
-    const found = [...(await this.journal()).matchAll(new RegExp(expression, 'g'))].at(-1)?.[1]
-    if (found === undefined) throw new Error(`the journal of the service has nothing like ${expression}`)
+    let found = ''
+    // The service prints its banner after it has notified systemd.
+    await until(`the journal has a line like ${expression}`, async () => {
+      const latestStart = (await this.journal()).split(/^Starting holdfast\.service/m).at(-1) ?? ''
+      found = expression.exec(latestStart)?.[1] ?? ''
+      return found !== ''
+    })
     return found
   }
 
