@@ -8,8 +8,8 @@ import type { Field } from './field.ts'
 import { hub, type Lab } from './lab.ts'
 import { LabNode, type LabNodeOptions } from './lab-node.ts'
 
-/** Hang guards: on an idle machine each takes seconds. */
-const stateGuardMs = 120_000
+/** A hang guard. Late in a chaos run, a joining node copies a database of over 250 MB under load. */
+const stateGuardMs = 300_000
 const againMs = 200
 
 /** A cluster in a lab, grown from one node by the command as an operator grows it. */
