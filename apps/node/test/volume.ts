@@ -43,11 +43,13 @@ export class Volume implements Disposable {
       const overBytes = bavail * bsize - leftBytes
       if (overBytes <= 0) return
       const offset = String(this.#fillerBytes)
+      // Half at a time: if a node writes meanwhile, a request for all free space fails and is undone.
+      const length = Math.ceil(overBytes / 2 / bsize) * bsize
       // Allocates without writing: a test would wait for the zeros of a large volume.
-      const words = ['--offset', offset, '--length', String(overBytes), this.#filler]
+      const words = ['--offset', offset, '--length', String(length), this.#filler]
       try {
         execFileSync('fallocate', words, { stdio: 'pipe' })
-        this.#fillerBytes += overBytes
+        this.#fillerBytes += length
       } catch (error) {
         // Somebody else took some of it in the meantime: less is tried.
         if (!String(error).includes('No space left')) throw error
