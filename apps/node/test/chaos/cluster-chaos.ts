@@ -18,6 +18,8 @@ import { pinnedNode } from '../node-process.ts'
 export interface ChaosOptions {
   seed: number
   durationMs: number
+  /** Skips the faults that slow recoveries have delayed beyond `durationMs`. */
+  endsOnTime?: boolean
   faults: readonly FaultName[]
   nodes?: number
   calmMs?: readonly [least: number, most: number]
@@ -88,6 +90,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
       field: cluster,
       load,
       schedule: timed,
+      ...(options.endsOnTime && { limitMs: durationMs }),
       onOutcome: (outcome) => {
         onLine(describeOutcome(outcome))
         keepLogs(cluster, logs)

@@ -57,6 +57,7 @@ try {
   const result = await runChaos({
     seed,
     durationMs: minutes * 60_000,
+    endsOnTime: true,
     faults,
     onLine: say,
     ...(logs && { logs }),

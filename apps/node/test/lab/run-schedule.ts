@@ -31,13 +31,16 @@ export async function runSchedule(options: {
   schedule: readonly TimedFault[]
   /** Phases of the load that are over. */
   phasesBefore?: number
+  /** No fault begins after this time, even if slow recoveries have delayed the schedule. */
+  limitMs?: number
   onOutcome?(outcome: FaultOutcome): void
 }): Promise<FaultOutcome[]> {
-  const { field, load, schedule, phasesBefore = 0, onOutcome } = options
+  const { field, load, schedule, phasesBefore = 0, limitMs = Number.POSITIVE_INFINITY, onOutcome } = options
   const startedAt = performance.now()
   const outcomes: FaultOutcome[] = []
   let phase = phasesBefore
   for (const fault of schedule) {
+    if (performance.now() - startedAt > limitMs) break
     await later(Math.max(0, startedAt + fault.atMs - performance.now()))
     // What was before a fault is not counted for it.
     const calm = await load.phase()
