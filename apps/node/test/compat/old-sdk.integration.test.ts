@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import semver from 'semver'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { eventually, type Person, sharedNode, testPassword } from '../harness.ts'
+import { eventually, ownerName, type Person, sharedNode, testPassword } from '../harness.ts'
 import { useRelease } from './built-releases.ts'
 import { releases } from './release-build.ts'
 
@@ -41,6 +41,8 @@ describe.each(releases)('the SDK of $version', (release) => {
   }
   const apiOf = ({ token }: Person) =>
     load('@holdfast/api/client/api').createApi({ urls: [shared.node.url], token, fetch: fetchOf() })
+  /** Signs in again: building the releases can outlast the 5 minutes in which a sign-in authorises sensitive actions. */
+  const ownerApi = async () => apiOf(await shared.node.signIn(ownerName))
 
   test('enrols a device, sends, edits, deletes, receives and resumes from stored positions', async () => {
     const { node } = shared
@@ -92,7 +94,7 @@ describe.each(releases)('the SDK of $version', (release) => {
   })
 
   test('administers people, groups and channels, and gets typed errors', async () => {
-    const api = apiOf(shared.node.owner)
+    const api = await ownerApi()
     const person = await api.people.add.mutate({ name: unique('sigrid'), password: testPassword })
     const group = await api.groups.create.mutate({ name: unique('crew'), members: [person.name] })
     const { id } = await api.channels.create.mutate({
@@ -112,7 +114,7 @@ describe.each(releases)('the SDK of $version', (release) => {
   test('people.importCsv adds people and returns the generated passwords', async () => {
     const [generated, given] = [unique('generated'), unique('given')]
     const csv = `name,password,role\n${generated},,\n${given},${testPassword},\nrefused,,captain\n`
-    const { added, refused } = await apiOf(shared.node.owner).people.importCsv.mutate({ csv })
+    const { added, refused } = await (await ownerApi()).people.importCsv.mutate({ csv })
     expect(added).toEqual([
       { name: generated, password: expect.any(String) },
       { name: given, password: null },
@@ -123,7 +125,7 @@ describe.each(releases)('the SDK of $version', (release) => {
 
   test('people.setPassword with mustChange: false works for a service and is refused for a person', async () => {
     const { node } = shared
-    const { people } = apiOf(node.owner)
+    const { people } = await ownerApi()
     const change = { password: 'another-long-password', mustChange: false }
     const service = await node.newPerson({ kind: 'service' })
     await people.setPassword.mutate({ id: service.id, ...change })
