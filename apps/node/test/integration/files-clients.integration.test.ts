@@ -80,4 +80,22 @@ test('regression: the command copes with unusual names, a GPS location and a fil
     { body: 'Leak\n\n1 file follows: pump.log', priority: 'urgent' },
     { target: 2, files: [{ name: 'pump.log' }] },
   ])
+
+  for (const seconds of ['0', '90'])
+    await holdfast(
+      'send',
+      channel,
+      'Fire',
+      '--priority',
+      'urgent',
+      '--files-wait',
+      seconds,
+      '--file',
+      paths[1],
+    )
+  expect((await node.owner.api.messages.page.query({ channel, after: 3 })).entries).toMatchObject([
+    { body: 'Fire\n\n1 file follows: .env' },
+    { target: 4, files: [{ name: '.env' }] },
+    { body: 'Fire', files: [{ name: '.env' }] },
+  ])
 })

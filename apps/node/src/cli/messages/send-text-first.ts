@@ -9,15 +9,14 @@ import { filesClientId } from '../../edge/outbox/split-files.ts'
 import { CommandError, InterruptedError } from '../errors.ts'
 import { note } from '../output.ts'
 
-/** Scripts expect the files in the message whose sequence is printed, so upload and replication get this long. */
-const filesGraceMs = 2000
-
 type Sent = Acknowledgement | Waiting
 
 export interface UrgentMessage {
   /** Undefined: the message consists of its files. */
   text: string | undefined
   files: readonly { name: string }[]
+  /** Scripts expect the files in the message whose sequence is printed, so upload and replication get this long. */
+  filesWaitMs: number
   options: SendOptions & { id: string }
   /** Resolves when the node has stored or queued the message. */
   submit: (body: string, options: UrgentMessage['options']) => Promise<Sent>
@@ -42,7 +41,7 @@ export async function sendTextFirst(client: Client, message: UrgentMessage): Pro
     )
     // After a failure, the text or the reply reports the error.
     const settled = whole.catch((error) => (error instanceof InterruptedError ? Promise.reject(error) : null))
-    const sent = await Promise.race([settled, setTimeout(filesGraceMs, null, { ref: false })])
+    const sent = await Promise.race([settled, setTimeout(message.filesWaitMs, null, { ref: false })])
     late.abort()
     return sent
   }

@@ -33,12 +33,14 @@ interface SendFlags extends RemoteFlags, AckFlags {
   priority?: Priority
   reply?: TypedMessage
   file?: string[]
+  filesWait?: number
   markdown?: boolean
   timeout?: number
 }
 
 /** Files are copied to other nodes before the message counts. */
 const timeoutSeconds = { text: 30, files: 300 }
+const filesWaitSeconds = 2
 
 export function sendCommand(): Command {
   return withAckFlags(remoteCommand('send'), 'all')
@@ -53,6 +55,14 @@ export function sendCommand(): Command {
       new Option('--all-clear', 'close your open alarm with this --alarm-key').conflicts('requireAck'),
     )
     .option('--file <path...>', 'files to attach')
+    .addOption(
+      new Option(
+        '--files-wait <seconds>',
+        `time that an alarm or urgent message waits for its files; default: ${filesWaitSeconds} s`,
+      )
+        .env('HOLDFAST_FILES_WAIT')
+        .argParser(integer(0, timeoutSeconds.files)),
+    )
     .option('--id <client-id>', 'idempotency key: a message sent twice with the same id is stored once')
     .option('--markdown', 'format the text as Markdown; default: plain text')
     .option(
@@ -72,7 +82,7 @@ export function sendCommand(): Command {
     )
     .addHelpText(
       'after',
-      '\nPrints the sequence number once the node has durably stored the message. If the command fails and the message may\nhave been sent, repeat it with the same --id: the message will not be stored twice.\nAn interrupted upload resumes when you send the file again.\nAn alarm or urgent message waits at most 2 s for its files, and not at all on an edge node; they then follow as a reply.\nOn an edge node whose link is down, the message is queued and the command prints a notice instead of a number.',
+      '\nPrints the sequence number once the node has durably stored the message. If the command fails and the message may\nhave been sent, repeat it with the same --id: the message will not be stored twice.\nAn interrupted upload resumes when you send the file again.\nAn alarm or urgent message is sent without its files after --files-wait (or HOLDFAST_FILES_WAIT), and at once on an\nedge node; they then follow as a reply.\nOn an edge node whose link is down, the message is queued and the command prints a notice instead of a number.',
     )
     .action(send)
 }
@@ -163,7 +173,8 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   try {
     if (paths.length > 0 && isTimeCritical(options)) {
       const message = { text: text === undefined ? undefined : body, files, options: { ...options, id } }
-      await sendTextFirst(client, { ...message, submit, upload, find, onSent })
+      const filesWaitMs = (flags.filesWait ?? filesWaitSeconds) * 1000
+      await sendTextFirst(client, { ...message, filesWaitMs, submit, upload, find, onSent })
     } else {
       const stored = await findStored(id)
       if (stored !== null) return onSent(stored)

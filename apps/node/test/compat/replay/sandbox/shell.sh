@@ -24,6 +24,8 @@ set +e -o pipefail
 
 export HOME=$PWD TMPDIR=/run/tmp TZ=UTC LANG=C.UTF-8 NODE_ENV=production HOLDFAST_PUBLIC_NAMES=node1,node2
 export LD_PRELOAD=$FAKETIME_LIBRARY DONT_FAKE_MONOTONIC=1 FAKETIME_DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1
+# On a busy machine, an alarm's files would otherwise follow in a second message.
+export HOLDFAST_FILES_WAIT=90
 export npm_config_audit=false npm_config_update_notifier=false
 NODE=localhost
 guard_seconds=90
