@@ -32,6 +32,8 @@ type Variables = Readonly<Record<string, string | undefined>>
 
 const debugVariable = 'HOLDFAST_DEBUG'
 const machineVariable = 'HOLDFAST_MACHINE_ROOT'
+export const filesWaitVariable = 'HOLDFAST_FILES_WAIT'
+const notSettings = [debugVariable, machineVariable, filesWaitVariable]
 
 /** Kubernetes gives every pod such variables for a Service that is called `holdfast`. */
 const kubernetesServiceLink = /^HOLDFAST_(SERVICE_|PORT_\d)/
@@ -73,7 +75,7 @@ function ours(variables: Variables): Record<string, string> {
 
 /** An empty variable counts as not set; so does Kubernetes' HOLDFAST_PORT, which is an address and not a port. */
 function isOurs(name: string, value: string | undefined): boolean {
-  if (value === undefined || value === '' || name === debugVariable || name === machineVariable) return false
+  if (value === undefined || value === '' || notSettings.includes(name)) return false
   if (name === 'HOLDFAST_PORT' && value.startsWith('tcp://')) return false
   return !kubernetesServiceLink.test(name)
 }

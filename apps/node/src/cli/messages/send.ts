@@ -11,6 +11,7 @@ import { fileNames } from '@holdfast/api/contract/file-name'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { type Command, Option } from 'commander'
+import { filesWaitVariable } from '../../config/env.ts'
 import { characters, integer, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note } from '../output.ts'
@@ -60,8 +61,8 @@ export function sendCommand(): Command {
         '--files-wait <seconds>',
         `time that an alarm or urgent message waits for its files; default: ${filesWaitSeconds} s`,
       )
-        .env('HOLDFAST_FILES_WAIT')
-        .argParser(integer(0, timeoutSeconds.files)),
+        .env(filesWaitVariable)
+        .argParser((text) => (text === '' ? filesWaitSeconds : integer(0, timeoutSeconds.files)(text))),
     )
     .option('--id <client-id>', 'idempotency key: a message sent twice with the same id is stored once')
     .option('--markdown', 'format the text as Markdown; default: plain text')
