@@ -96,6 +96,8 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
         keepLogs(cluster, logs)
       },
     })
+    // The last fault can leave a node behind, which would not know the new accounts yet.
+    await cluster.agreed()
     const revocations = await revoked(cluster, `r${seed}`)
     const record = await load.stop()
     if (logs) writeFileSync(join(logs, 'writers.log'), record.states.map((line) => `${line}\n`).join(''))
