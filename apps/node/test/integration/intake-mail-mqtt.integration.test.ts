@@ -174,6 +174,8 @@ test('alarms that arrive without a quorum survive a kill, and are posted in orde
   await Promise.all([node, other].map((each) => each.startAgain()))
   await eventually('the attachment', async () => (await entries()).some(({ files }) => files?.length === 1))
   await publish(0, '-i', 'plc', '-t', 'gate', '-m', 'END')
-  const texts = (await entries()).flatMap(({ body }) => /^gate: (\w+)/.exec(body)?.[1] ?? [])
-  expect(texts).toEqual([...states, 'END'])
+  // The spool retries each device separately, so the mail can be stored while END is still queued behind the states.
+  const posted = async () => (await entries()).flatMap(({ body }) => /^gate: (\w+)/.exec(body)?.[1] ?? [])
+  await eventually('the last state', async () => (await posted()).includes('END'))
+  expect(await posted()).toEqual([...states, 'END'])
 })
