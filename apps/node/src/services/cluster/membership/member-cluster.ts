@@ -36,6 +36,7 @@ import { type PendingRecovery, writePendingRecovery } from '../../../cluster/rec
 import { recoveryPlan } from '../../../cluster/recovery/recovery.ts'
 import { actorSchema, leaderCall, noResult } from '../../../data/calls/definition.ts'
 import { nextGeneration } from '../../../data/membership.ts'
+import { ReadBarrier } from '../../../log/read-barrier.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
 import { sharedAddressOf } from '../../../state/shared-address.ts'
@@ -72,6 +73,8 @@ export interface MemberClusterOptions extends NewcomerOptions {
 
 /** What the API, the command line and the Cluster page do with the cluster of this node. */
 export class MemberCluster extends Newcomer<MemberClusterOptions> implements ClusterApi {
+  readonly #barrier = new ReadBarrier(() => this.o.core.log.readIndex())
+
   constructor(options: MemberClusterOptions) {
     super(options)
     const { core, cluster } = options
@@ -112,6 +115,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
 
   async admit(value: ClusterAdmit, origin: Origin): Promise<Admission> {
     // A wrong code is refused from memory: guessing writes nothing into the log.
+    if (whyNotInvited(this.o.core, value) !== null) await this.#barrier.require()
     const whyNot = whyNotInvited(this.o.core, value)
     if (whyNot !== null) throw new HoldfastError('wrong-code', whyNot)
     return (await this.o.core.nodeCalls.callLeader(admitCall, { value, remote: origin.remote })).result

@@ -3,6 +3,7 @@ import { hash as argon2 } from '@node-rs/argon2'
 import { expect, test } from 'vitest'
 import type { Log } from '../../../log/log.ts'
 import { Proposer } from '../../../log/proposer.ts'
+import { nodeBehind as stillBehind } from '../../../log/read-barrier.ts'
 import { settleOne } from '../../../log/settle.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
@@ -88,7 +89,7 @@ async function nodeBehind(
     clock,
     logger,
     proofs,
-    newest: async () => behind(machine, passwordHash),
+    requireNewest: async () => behind(machine, passwordHash),
     home: offline ? { offline: { ...offline, has: () => true } } : null,
   })
   const login = (name: string, secret = password) =>
@@ -121,6 +122,23 @@ test('regression: a person whom another node has just added signs in at a node t
   using node = await nodeBehind(add)
   expect(await node.login('nora')).toMatchObject({ person: { name: 'nora' } })
   expect(node.failed()).toBe(0)
+})
+
+test('a node that cannot catch up neither calls a credential wrong nor locks its user out', async () => {
+  let isBehind = true
+  using node = await nodeBehind((machine, hash) => {
+    if (isBehind) throw stillBehind()
+    add(machine, hash)
+  })
+  const retry = { code: 'no-quorum' }
+  for (let n = 0; n < 7; n++) await expect(node.login('nora')).rejects.toMatchObject(retry)
+  const recovery = { name: 'nora', code: newRecoveryCodes()[0]!.code, newPassword: password, cookie: false }
+  await expect(node.auth.recover(recovery, origin)).rejects.toMatchObject(retry)
+  const passkey = { factor: { kind: 'ticket', ticket: 'unknown' }, cookie: false } as const
+  await expect(node.auth.loginWithPasskey(passkey, origin)).rejects.toMatchObject(retry)
+  expect(node.failed()).toBe(0)
+  isBehind = false
+  expect(await node.login('nora')).toMatchObject({ person: { name: 'nora' } })
 })
 
 test('a wrong password, and a name that nobody has, are refused and counted', async () => {

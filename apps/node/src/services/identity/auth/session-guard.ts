@@ -5,6 +5,7 @@ import { factorRequired } from '@holdfast/api/contract/factors'
 import { type SessionCutoffs, SessionEndedError } from '@holdfast/api/contract/session-expiry'
 import type { Home } from '../../../data/standing.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
+import { ReadBarrier } from '../../../log/read-barrier.ts'
 import { addressesOf, Networks } from '../../../platform/networks.ts'
 import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
 import { offlineLeaseMs } from '../../../state/facility-settings.ts'
@@ -78,8 +79,6 @@ export interface Verdict {
 }
 
 const clientPath = '/client/v1'
-/** A node that is not up to date by then decides with what it has. */
-const catchUpMs = 1500
 
 /**
  * Decides whether credentials are good, from memory, on every request. A session that is bound to a device is good only
@@ -91,14 +90,13 @@ export class SessionGuard {
   private readonly dpop: DpopVerifier
   private readonly security: Pick<SecurityEvents, 'refused'>
   private readonly clock: Pick<FacilityTime, 'isOver' | 'now'>
-  private readonly catchUp: () => Promise<void>
+  private readonly barrier: ReadBarrier
   private readonly restoredAt: () => number | null
   private readonly use: Pick<SessionUse, 'used' | 'shown'> | undefined
   private readonly untracked: Pick<UntrackedSessions, 'lifeOf'> | null
   private readonly proofs: Pick<ProofsHere, 'has'> | undefined
   private readonly home: Pick<Home, 'find' | 'offline' | 'proven'> | null
   private readonly failover: Pick<BrowserFailover, 'open'> | null
-  private catchingUp: Promise<boolean> | null = null
 
   constructor(options: {
     directory: Directory
@@ -124,7 +122,7 @@ export class SessionGuard {
     this.use = options.use
     this.untracked = options.untracked ?? null
     this.proofs = options.proofs
-    this.catchUp = options.catchUp ?? (() => Promise.resolve())
+    this.barrier = new ReadBarrier(options.catchUp ?? (() => Promise.resolve()))
     this.restoredAt = options.restoredAt ?? (() => null)
     this.directory = options.directory
     this.dpop = options.dpop
@@ -359,16 +357,15 @@ export class SessionGuard {
 
   /** Whether this node is up to date now. Callers share one request to the log, and wait for its answer within bounds. */
   newest(): Promise<boolean> {
-    this.catchingUp ??= Promise.race([
-      this.catchUp().then(
-        () => true,
-        () => false,
-      ),
-      new Promise<boolean>((resolve) => setTimeout(resolve, catchUpMs, false).unref()),
-    ]).finally(() => {
-      this.catchingUp = null
-    })
-    return this.catchingUp
+    return this.barrier.attempt()
+  }
+
+  /**
+   * Precedes the rejection of an unknown password, passkey or code. An edge node decides by its replica, because it must work during an outage.
+   * @throws HoldfastError `no-quorum`
+   */
+  async requireNewest(): Promise<void> {
+    await (this.home ? this.barrier.attempt() : this.barrier.require())
   }
 
   /** The approved device whose key a session without one shows; null while the device waits for its approval. */

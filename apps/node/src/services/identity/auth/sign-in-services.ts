@@ -72,6 +72,7 @@ export function signInServices(core: Authority, { home, openSessions, isAlive }:
     restoredAt: () => Math.max(0, ...[...directory.nodes.keys()].map((id) => beganAt(db, id) ?? 0)) || null,
   })
   const newest = () => sessions.newest()
+  const requireNewest = () => sessions.requireNewest()
   const passkeys = new Passkeys({
     clock,
     names: (remote) => passkeyNames(core, remote),
@@ -103,11 +104,23 @@ export function signInServices(core: Authority, { home, openSessions, isAlive }:
     logger,
     factors,
     proofs,
-    newest,
+    requireNewest,
     home,
   })
   const terminals = new Terminals({ clock, factors, host: (remote) => passkeys.host(remote) })
-  return { dpop, security, use, sessions, newest, factors, attempts, auth, terminals, failover }
+  return {
+    dpop,
+    security,
+    use,
+    sessions,
+    newest,
+    requireNewest,
+    factors,
+    attempts,
+    auth,
+    terminals,
+    failover,
+  }
 }
 
 export const signInPart = ({

@@ -29,7 +29,7 @@ export interface GrantsOptions {
   proposer: Proposer
   clock: Pick<Clock, 'now'>
   /** Resolves when this node knows what every node had acknowledged before the call. */
-  newest: () => Promise<boolean>
+  requireNewest: () => Promise<void>
   /** Where scripts reach the facility, and by what they know it. */
   facility: () => Omit<FacilityCode, 'secret'>
 }
@@ -121,7 +121,7 @@ export class GrantsService implements Part, GrantsApi {
   private async find(hash: string): Promise<GrantRow | undefined> {
     const known = this.byHash.get(hash) as GrantRow | undefined
     if (known !== undefined) return known
-    await this.o.newest()
+    await this.o.requireNewest()
     return this.byHash.get(hash) as GrantRow | undefined
   }
 

@@ -32,7 +32,7 @@ export type TicketOptions = SecondFactorOptions &
     dpop: DpopVerifier
     auth: Pick<AuthService, 'openSession'>
     /** Waits until this node has applied all committed changes. */
-    newest: () => Promise<unknown>
+    requireNewest: () => Promise<void>
   }
 
 const subjectHashOf = (person: PersonRecord | undefined): string =>
@@ -97,9 +97,9 @@ export class OidcTickets {
   }
 
   async #open(sealed: string) {
-    const { directory, newest } = this.#o
+    const { directory, requireNewest } = this.#o
     // Another node may have just created the account.
-    await newest()
+    await requireNewest()
     if (oidcSettingOf(directory).config === null) throw notSetUp()
     const ticket = this.#tickets.open(sealed)
     const person = directory.people.get(ticket.personId)

@@ -7,6 +7,8 @@ import { wrongCredentials } from './wrong-credentials.ts'
 
 export interface PasskeyOptions {
   factors: Pick<FactorsService, 'prove' | 'ownerOf'>
+  /** Resolves when this node has caught up with the log. @throws HoldfastError `no-quorum` */
+  requireNewest: () => Promise<void>
 }
 
 /** Checks a passkey that is used without a name or password. */
@@ -18,8 +20,12 @@ export class PasskeyMethod {
   }
 
   /** The passkey's unverified owner, whom the audit event names if verification fails. */
-  claimedOwner(proof: PasskeyProof): Promise<PersonRecord | undefined> {
-    return this.#o.factors.ownerOf(proof)
+  async claimedOwner(proof: PasskeyProof): Promise<PersonRecord | undefined> {
+    const { factors, requireNewest } = this.#o
+    const owner = await factors.ownerOf(proof)
+    if (owner?.status === 'active') return owner
+    await requireNewest()
+    return await factors.ownerOf(proof)
   }
 
   /** @throws HoldfastError `wrong-credentials` */

@@ -16,8 +16,8 @@ export interface PasswordOptions {
   proposer: Proposer
   passwords: Pick<Passwords, 'hash' | 'verify' | 'needsRehash'>
   logger: Logger
-  /** Resolves when this node has caught up with the log, or cannot. */
-  newest: () => Promise<unknown>
+  /** Resolves when this node has caught up with the log. @throws HoldfastError `no-quorum` */
+  requireNewest: () => Promise<void>
 }
 
 interface PasswordMatch {
@@ -44,7 +44,7 @@ export class PasswordMethod {
     { name, password }: Pick<LoginInput, 'name' | 'password'>,
     queue: { rank: Rank; who: string },
   ): Promise<PasswordMatch> {
-    const { directory, passwords, newest } = this.#o
+    const { directory, passwords, requireNewest } = this.#o
     const find = () => {
       const person = activePerson(directory, name)
       return { person, hash: person ? this.#hashOf(person.id) : null }
@@ -53,7 +53,7 @@ export class PasswordMethod {
     if ((await passwords.verify(first.hash, password, queue)) && first.person && first.hash !== null)
       return { person: first.person, hash: first.hash }
     // The password may just have been set through another node, so catch up before rejecting it.
-    await newest()
+    await requireNewest()
     const { person, hash } = find()
     if (
       person === undefined ||

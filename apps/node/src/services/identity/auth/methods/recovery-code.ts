@@ -8,8 +8,8 @@ import { wrongCredentials } from './wrong-credentials.ts'
 export interface RecoveryCodeOptions {
   directory: Directory
   db: Database.Database
-  /** Resolves when this node has caught up with the log, or cannot. */
-  newest: () => Promise<unknown>
+  /** Resolves when this node has caught up with the log. @throws HoldfastError `no-quorum` */
+  requireNewest: () => Promise<void>
 }
 
 /** Checks a recovery code. The `auth.recover` command consumes it. */
@@ -33,7 +33,7 @@ export class RecoveryCodeMethod {
     let person = this.#find(name, codeHash)
     if (person === undefined && codeHash !== null) {
       // The code may just have been created through another node, so catch up before rejecting it.
-      await this.#o.newest()
+      await this.#o.requireNewest()
       person = this.#find(name, codeHash)
     }
     if (person === undefined || codeHash === null)

@@ -5,6 +5,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { WebSocket } from 'ws'
 import * as z from 'zod'
 import { type CoreFrame, edgePath, mostStale, type Place } from '../../../../edge/link/protocol.ts'
+import { nodeBehind } from '../../../../log/read-barrier.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { Logger } from '../../../../platform/logger.ts'
 import { randomToken } from '../../../../platform/random.ts'
@@ -132,7 +133,7 @@ export class LinkHandshake {
     const expected = { method: 'GET', path: edgePath, nonce, maxAgeMs: Number.POSITIVE_INFINITY }
     const { thumbprint } = await dpop.verify(first.proof, expected)
     // It may have joined at another node a moment ago.
-    if (!directory.edges.has(first.edge)) await sessions.newest()
+    if (directory.edges.get(first.edge)?.key !== thumbprint && !(await sessions.newest())) throw nodeBehind()
     const edge = directory.edges.get(first.edge)
     if (edge === undefined || edge.key !== thumbprint) throw notKnown()
     known()

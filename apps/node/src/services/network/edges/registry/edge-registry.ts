@@ -150,7 +150,7 @@ export class EdgeRegistry implements EdgesApi {
     let edge = find()
     // Another node may have invited it a moment ago.
     if (edge === undefined) {
-      await sessions.newest()
+      await sessions.requireNewest()
       edge = find()
     }
     if (edge === undefined)
