@@ -12,7 +12,7 @@ import { assignedChannels } from '../../../state/program-channels.ts'
 import type { FileUploads } from '../../files/upload/file-uploads.ts'
 import type { Enclosure, Received, SpooledAlarm } from './alarm.ts'
 import { type StoredAttachments, storeAttachments } from './alarm-files.ts'
-import { AlarmHistory, type History, isLate } from './alarm-history.ts'
+import { AlarmHistory, type History } from './alarm-history.ts'
 import { type RuleContext, ruleFields } from './alarm-rule.ts'
 import { messageText, utcTime } from './alarm-text.ts'
 import type { Drops } from './drops.ts'
@@ -30,7 +30,7 @@ const postLimits = {
 
 export interface AlarmPosterOptions extends RuleContext {
   db: Database.Database
-  log: Pick<Log, 'readIndex'>
+  log: Pick<Log, 'admit' | 'readIndex'>
   journal: Journal
   messages: Pick<MessagesApi, 'post'>
   uploads: Pick<FileUploads, 'begin'> | null
@@ -77,7 +77,7 @@ export class AlarmPoster {
     const { drops, clock } = this.#o
     const isCurrent =
       this.#currentAt > Math.max(alarm.receivedAt, clock.monotonic() - postLimits.verifyEveryMs)
-    if (this.#isCluster && !isCurrent && isLate(alarm, clock)) await this.#catchUp()
+    if (this.#isCluster && !isCurrent) await this.#catchUp()
     let uploading: Promise<StoredAttachments> | undefined
     const attachments = () => (uploading ??= this.#upload(delivery))
     const errors: unknown[] = []
@@ -96,8 +96,12 @@ export class AlarmPoster {
     return { hasPosted, hasDeferredFiles: uploaded === deferred }
   }
 
-  /** A node that was isolated must first apply the alarms that the other nodes have stored. */
+  /**
+   * A node that was isolated must first apply the alarms that the other nodes have stored. A node that has just become isolated
+   * must not propose the alarm: the log would store that text on the node's return, without a delay note.
+   */
   async #catchUp(): Promise<void> {
+    this.#o.log.admit()
     await this.#o.log.readIndex().catch((cause) => {
       throw new HoldfastError('no-quorum', 'This node cannot reach a quorum.', { cause })
     })

@@ -29,6 +29,8 @@ export class TestFacility {
   check: (message: MessagePost) => void = () => {}
   /** Numbers of the nodes that have no quorum. */
   readonly isolated = new Set<number>()
+  /** Until it resolves, requests to the log get no answer. */
+  stall: Promise<void> | null = null
   /** The number of joined messages of each open alarm, by key. */
   readonly ringing = new Map<string | undefined, number>()
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-intake-'))
@@ -73,7 +75,7 @@ export class TestFacility {
     }
     catchUp()
     const reachQuorum = async () => {
-      await nextTurn()
+      await (this.stall ?? nextTurn())
       if (this.isolated.has(no)) throw new HoldfastError('no-quorum', 'There is no quorum.')
     }
     const post = async (message: MessagePost) => {
@@ -96,7 +98,12 @@ export class TestFacility {
     const alerts = new Alerts(clock)
     const path = join(this.folder, String(no))
     const intake = new Intake({
-      ...{ alerts, isEdge, folder: { path }, log: { readIndex: () => reachQuorum().then(catchUp) } },
+      ...{
+        alerts,
+        isEdge,
+        folder: { path },
+        log: { admit() {}, readIndex: () => reachQuorum().then(catchUp) },
+      },
       config: { syslogPort: 0, snmpPort: 0, smtpPort: 0, mqttPort: 0 },
       liveAlarms: {
         overlay: {

@@ -55,6 +55,19 @@ test.each([[[2]], [[1, 2]]])(
   },
 )
 
+test('an alarm that arrives before its node notices an isolation gets a delay note', async () => {
+  const facility = new TestFacility()
+  const [{ send, intake }] = [facility.start({ no: 1 }), facility.start({ no: 2 })]
+  const repair = Promise.withResolvers<void>()
+  facility.stall = repair.promise
+  const stored = send('Leak')
+  await expect.poll(() => intake.spool.lanes()[0]?.posting).toBeTruthy()
+  facility.clock.advance(90_000)
+  repair.resolve()
+  await stored
+  expect(facility.texts()).toEqual([expect.stringMatching(/^Leak\n\[Received .*, delayed by 90 s\.\]$/)])
+})
+
 test.each(['expired', 'revoked'])('alarms and attachments wait for a new token (%s)', async (cause) => {
   const facility = new TestFacility()
   const begin: NonNullable<IntakeOptions['uploads']>['begin'] = async ({ size }, _, content) => {
