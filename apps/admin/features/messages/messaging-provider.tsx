@@ -14,6 +14,7 @@ import { Uploads } from '../files/uploads.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
 import { AlarmStore } from './alarms/store/alarm-store.ts'
 import { storeAnswers, storeOpenAlarms } from './alarms/store/stored-alarms.ts'
+import { unstoredSources } from './alarms/store/unstored-sources.ts'
 import { AlarmsContext } from './alarms/use-alarms.ts'
 import type { LiveState } from './live-state.ts'
 import { Messaging } from './messaging.ts'
@@ -111,7 +112,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     const alarms = new AlarmStore({
       client,
       list: (query) => api.alarms.list.query(query),
-      hearsAll: async () => (await api.auth.me.query()).others.every(({ isHeard }) => isHeard),
+      unstoredSources: unstoredSources(key, setUnthrottledTimer),
     })
     const onStorage = () => urgent.onStorageChange()
     window.addEventListener('storage', onStorage)

@@ -21,7 +21,10 @@ async function page(modes: Record<string, Mode>) {
     if (modes[origin] === 'silent')
       return new Promise((_, reject) => signal?.addEventListener('abort', () => reject(signal.reason)))
     return Promise.resolve(
-      Response.json({ ready: true, origin }, { status: modes[origin] === 'up' ? 200 : 401 }),
+      Response.json(
+        { ready: true, origin, result: { data: href } },
+        { status: modes[origin] === 'up' ? 200 : 401 },
+      ),
     )
   })
   const key = {
@@ -50,7 +53,7 @@ async function page(modes: Record<string, Mode>) {
     await vi.waitUntil(() => outcome, { timeout: 60_000 })
     return outcome
   }
-  return { call, sent, moves, store }
+  return { call, sent, moves, store, failover }
 }
 
 test.each(['dead', 'silent'] as const)(
@@ -68,6 +71,15 @@ test('a mutation with an unknown outcome is not repeated, and the next one goes 
   expect(await call('/trpc/channels.create', 'POST')).toBe('failed')
   expect(sent.filter(({ url }) => url.endsWith('channels.create'))).toHaveLength(1)
   expect(await call('/trpc/channels.create', 'POST')).toBe(second)
+})
+
+test('a query at other members includes the node that the page has left, and skips those that fail', async () => {
+  const modes: Record<string, Mode> = { [own]: 'dead', [second]: 'up', [third]: 'up' }
+  const { call, failover } = await page(modes)
+  await call('/trpc/auth.me')
+  expect(await failover.queryAt([third, 'unknown'], 'q', null)).toEqual([[third, `${third}/trpc/q`]])
+  modes[own] = 'up'
+  expect(await failover.queryAt([], 'q', null)).toEqual([[own, `${own}/trpc/q`]])
 })
 
 test('a page that cannot reach the other nodes stays with its own', async () => {

@@ -126,6 +126,22 @@ export class Failover {
     return answer
   }
 
+  /**
+   * Sends a query without input to the named members, and to the page's own node if the page has left it.
+   * @returns the results by URL, without those of nodes that fail
+   */
+  async queryAt<T>(names: string[], procedure: string, deviceKey: DeviceKey | null): Promise<[string, T][]> {
+    const named = this.#credential?.nodes.filter(({ name }) => names.includes(name)) ?? []
+    const urls = [this.#o.origin, ...named.map(({ url }) => url)].filter((url) => url !== this.#current)
+    const ask = async (url: string): Promise<[string, T]> => {
+      const signal = AbortSignal.timeout(searchTimeoutMs)
+      const answer = await signedFetch(this.access(deviceKey, url), `/trpc/${procedure}`, { signal })
+      return [url, (await answer.json()).result.data]
+    }
+    const results = await Promise.allSettled(urls.map(ask))
+    return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
+  }
+
   async #route(path: string, init: RequestInit, deviceKey: DeviceKey | null): Promise<Response> {
     const isQuery = ['GET', 'HEAD'].includes(init.method ?? 'GET')
     if (!isQuery && this.#searching !== null) await Promise.race([this.#searching, sleep(searchWaitMs)])

@@ -272,6 +272,8 @@ test('without any quorum, a spooled alarm rings the readers of its channel until
   expect(alarms).toMatchObject([
     { channel, sender: 'ups', text: expect.stringContaining('Ammonia >5 mg'), rings: true },
   ])
+  expect(await apiAt('hf1', users.ana.token).alarms.unstored.query()).toEqual({ alarms, omitted: 0 })
+  expect(await apiAt('hf1', users.outsider.token).alarms.unstored.query()).toEqual({ alarms: [], omitted: 0 })
 
   for (const door of ['hf2', 'hf3', 'relay', 'gateway'])
     expect((await (await chatAt(door, 'ana')).next('unstored')).alarms).toEqual(alarms)

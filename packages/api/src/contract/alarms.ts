@@ -1,6 +1,6 @@
 /** Alarms: inputs, and the service behind the procedures. */
 import * as z from 'zod'
-import type { AlarmRecipient, AlarmView } from './alarm-state.ts'
+import type { AlarmRecipient, AlarmView, UnstoredFrame } from './alarm-state.ts'
 import { type Caller, reference } from './calls.ts'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, priorities, seqSchema } from './names.ts'
@@ -41,6 +41,8 @@ export interface AlarmsApi {
     query: AlarmsQuery,
     caller: Caller,
   ): Promise<{ alarms: (AlarmView & { forSeq?: number })[]; total?: number }>
+  /** The list of the `unstored` frame, for a client whose own node cannot reach this one. */
+  unstored(caller: Caller): Promise<Omit<UnstoredFrame, 't'>>
   /** For the sender and the channel's managers. */
   recipients(target: AlarmTarget, caller: Caller): Promise<{ alarm: AlarmView; recipients: AlarmRecipient[] }>
   /** Members of a channel, other than the caller, whom an alarm would not ring now. */

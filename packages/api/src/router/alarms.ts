@@ -3,6 +3,7 @@ import { procedure, router } from './trpc.ts'
 
 export const alarms = router({
   list: procedure.input(alarmsQuery).query(({ ctx, input }) => ctx.services.alarms.list(input, ctx.caller)),
+  unstored: procedure.query(({ ctx }) => ctx.services.alarms.unstored(ctx.caller)),
   recipients: procedure
     .input(alarmTarget)
     .query(({ ctx, input }) => ctx.services.alarms.recipients(input, ctx.caller)),

@@ -40,6 +40,7 @@ export const actions: Coverage = {
       messages.post messages.pin messages.sent messages.settle messages.settleForProgram messages.setQuietHours files.upload
       files.remove storedFiles.decide frame.send frame.edit frame.delete frame.pin frame.react frame.acknowledge frame.remind
       frame.cancelAlarm frame.prefer frame.sign frame.mark`),
+    'is empty while the node can write; the isolation test checks its readers': words('alarms.unstored'),
     'returns receipts, presence or reachability': words(`
       messages.marks alarms.unreachable presence.list presence.live presence.here frame.presence frame.watch frame.typing frame.ping`),
     'returns the settings and members of channels and groups': words(`

@@ -12,7 +12,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { type Alarm, type AlarmMessage, type Answer, contentKey, isWaiting, strictestFirst } from './alarm.ts'
 import { type AnswerClient, AnswerOutbox, type UnsentAnswer } from './answer-outbox.ts'
 import { Ringer } from './ringer.ts'
-import { followUnstored, noUnstored, type Unstored } from './unstored-alarms.ts'
+import { noUnstored, type Unstored, UnstoredLists, type UnstoredSources } from './unstored-alarms.ts'
 
 const retryMs = 5_000
 /** Lets the frame of a new alarm arrive first, which saves the lookup. */
@@ -78,12 +78,15 @@ export type TabAction =
 interface AlarmStoreOptions {
   client: AnswerClient & Pick<Client, 'channels'>
   list: (query: Partial<AlarmsQuery>) => ReturnType<AlarmsApi['list']>
-  /** Whether the node reaches every cluster member. */
-  hearsAll?: () => Promise<boolean>
+  unstoredSources?: UnstoredSources
 }
 
 export class AlarmStore {
   readonly answers: AnswerOutbox
+  readonly unstored = new UnstoredLists((list) => {
+    this.#unstored = list
+    this.#publish()
+  })
   tellOtherTabs: ((action: TabAction) => void) | undefined
   readonly #o: AlarmStoreOptions
   readonly #listeners = new Set<() => void>()
@@ -159,14 +162,7 @@ export class AlarmStore {
         this.#put(alarm, flags)
         this.#publishSoon()
       }),
-      followUnstored(
-        client,
-        (list) => {
-          this.#unstored = list
-          this.#publish()
-        },
-        this.#o.hearsAll,
-      ),
+      this.unstored.follow(client, this.#o.unstoredSources),
       // A grouped message causes no frame, but changes its alarm's count.
       client.on('entry', (entry) => {
         if (entry.kind === 'text' && entry.data?.ack) this.lookUp(entry)

@@ -6,6 +6,7 @@ import { mayStore } from '../../offline/stored-session.ts'
 import { tabAnswersKey } from '../../unsent.ts'
 import type { AlarmStore, AlarmsState, TabAction } from './alarm-store.ts'
 import type { UnsentAnswer } from './answer-outbox.ts'
+import type { Unstored } from './unstored-alarms.ts'
 
 const storedAlarmsMax = 500
 const storedCharactersMax = 1_000_000
@@ -13,11 +14,14 @@ const storedCharactersMax = 1_000_000
 const writeDelayMs = 250
 /** A connection that neither opens nor fails within this time counts as down. */
 const showAfterMs = 2_000
+/** Older unstored alarms are not shown again, because they have probably been stored. */
+const unstoredLifeMs = 3600_000
 
 interface Snapshot {
   /** By this computer's clock. */
   at: number
   alarms: AlarmView[]
+  unstored?: Unstored
 }
 
 interface Parts {
@@ -26,7 +30,7 @@ interface Parts {
   alarms: AlarmStore
 }
 
-function snapshotOf({ all, waiting }: AlarmsState): Snapshot {
+function snapshotOf({ all, waiting, unstored }: AlarmsState): Snapshot {
   const alarms: AlarmView[] = []
   let characters = 0
   for (const alarm of new Set([...waiting, ...all.filter(({ closed }) => closed === null)])) {
@@ -34,7 +38,7 @@ function snapshotOf({ all, waiting }: AlarmsState): Snapshot {
     if (alarms.length === storedAlarmsMax || characters > storedCharactersMax) break
     alarms.push({ ...alarm, remainingMs: alarm.dueAt - performance.now() })
   }
-  return { at: Date.now(), alarms }
+  return { at: Date.now(), alarms, unstored }
 }
 
 /** Returns the function that ends this. */
@@ -48,6 +52,12 @@ export function storeOpenAlarms({ person, client, alarms }: Parts): () => void {
       stored.alarms.map((each) => ({ ...each, remainingMs: Math.max(0, each.remainingMs - ageMs) })),
     )
   }
+  // No connection brings back the unstored alarms of a node that is down.
+  if (mayStore(person))
+    void readRows<Snapshot>(person, 'alarms').then((rows) => {
+      const [stored] = rows ?? []
+      if (stored?.unstored && Date.now() - stored.at < unstoredLifeMs) alarms.unstored.keep(stored.unstored)
+    })
   const showing = setTimeout(restore, showAfterMs)
   let writing: ReturnType<typeof setTimeout> | undefined
   const write = () => {

@@ -1,5 +1,5 @@
-import type { Client } from '@holdfast/api/client'
-import type { UnstoredFrame } from '@holdfast/api/contract/alarm-state'
+import type { Client, ClientEvents } from '@holdfast/api/client'
+import type { UnstoredAlarm, UnstoredFrame } from '@holdfast/api/contract/alarm-state'
 
 export type Unstored = Omit<UnstoredFrame, 't'>
 
@@ -7,59 +7,142 @@ export const noUnstored: Unstored = { alarms: [], omitted: 0 }
 
 /** After a connect, a node that has unstored alarms sends them within this time. */
 const resendMs = 2_000
+const checkEveryMs = 5_000
+/** The largest difference between the times at which 2 nodes receive one alarm. */
+const skewMs = 5_000
+/** The latest messages that are compared with the lists of other nodes. */
+const comparedEntries = 500
+/** The source of the alarms of earlier connections. */
+const leftBehind = ''
 
-/** A stored alarm begins like its unstored text; the notes at the end differ. */
-const comparedCharacters = 80
+export interface UnstoredSources {
+  /** Whether the page's node reaches every cluster member. */
+  hearsAll(): Promise<boolean>
+  /** By URL, the lists of the members that this browser reaches but its node does not. */
+  askIsolated(): Promise<[string, Unstored][]>
+  /** @returns the function that cancels the timer */
+  setTimer(run: () => void, ms: number): () => void
+}
+
+/** The notes at the end of a stored alarm differ from those of its unstored text. */
+const withoutNotes = (text = ''): string => text.replace(/\n\[(Received|The attachments|Attachment) .*/s, '')
+
+const isCopy = (entry: ClientEvents['entry'], { channel, from, at, text }: UnstoredAlarm): boolean =>
+  entry.from === from &&
+  entry.channel === channel &&
+  entry.at >= at - skewMs &&
+  withoutNotes(entry.body) === withoutNotes(text)
 
 /**
- * Reports the node's list of unstored alarms. The list stays while there is no connection. At another node, an alarm stays until it
- * arrives as a message or every member is reachable, because it may still wait in an unreachable node's spool.
- * @returns the function that ends this
+ * Merges the unstored alarms of the page's node with those of other members. Another member's alarm stays until it arrives as a
+ * message or every member is reachable, because it may still wait in an unreachable node's spool.
  */
-export function followUnstored(
-  client: Pick<Client, 'on'>,
-  onChange: (list: Unstored) => void,
-  hearsAll: () => Promise<boolean> = async () => true,
-): () => void {
-  let shown = noUnstored
-  let isStale = false
-  let nodeUrl: string | undefined
-  let timer: ReturnType<typeof setTimeout> | undefined
-  const show = (list: Unstored): void => {
-    shown = list
-    onChange(list)
+export class UnstoredLists {
+  readonly #onChange: (list: Unstored) => void
+  #own = noUnstored
+  /** By URL, or `leftBehind`. */
+  readonly #others = new Map<string, Unstored>()
+  #entries: ClientEvents['entry'][] = []
+  /** The IDs of the alarms in `#others` that have arrived as messages. */
+  #stored = new Set<string>()
+
+  constructor(onChange: (list: Unstored) => void) {
+    this.#onChange = onChange
   }
-  const expire = async (): Promise<void> => {
-    if (!isStale || shown.alarms.length === 0) return
-    timer = setTimeout(expire, 5 * resendMs)
-    if ((await hearsAll().catch(() => false)) && isStale) show(noUnstored)
+
+  /** Shows the list of an earlier connection or page. */
+  keep({ alarms, omitted }: Unstored): void {
+    if (alarms.length === 0) return
+    const earlier = this.#others.get(leftBehind)?.alarms ?? []
+    this.#others.set(leftBehind, { alarms: [...earlier, ...alarms], omitted })
+    this.#show()
   }
-  const endings = [
-    () => clearTimeout(timer),
-    client.on('unstored', (list) => {
-      isStale = false
-      show(list)
-    }),
-    client.on('entry', ({ channel, from, body }) => {
-      if (!isStale) return
-      const alarms = shown.alarms.filter(
-        (alarm) =>
-          alarm.channel !== channel ||
-          alarm.from !== from ||
-          !body?.startsWith(alarm.text.slice(0, comparedCharacters)),
-      )
-      if (alarms.length < shown.alarms.length) show(alarms.length === 0 ? noUnstored : { ...shown, alarms })
-    }),
-    client.on('state', ({ state, url }) => {
-      clearTimeout(timer)
-      // A client leaves a read-only node without losing its connection first.
-      if (url !== nodeUrl) isStale = true
-      nodeUrl = url
-      if (state === 'live' || state === 'read-only') timer = setTimeout(expire, resendMs)
-      else if (state !== 'syncing') isStale = true
-    }),
-  ]
-  return () => {
-    for (const end of endings) end()
+
+  /** @returns the function that ends this */
+  follow(client: Pick<Client, 'on' | 'channels'>, sources?: UnstoredSources): () => void {
+    let nodeUrl: string | undefined
+    let stopChecks: (() => void) | undefined
+    const endings = [
+      () => stopChecks?.(),
+      client.on('unstored', (list) => {
+        this.#own = list
+        this.#adopt(list)
+        this.#show()
+      }),
+      client.on('entry', (entry) => {
+        if (this.#entries.push(entry) > comparedEntries) this.#entries.shift()
+        if (this.#others.size > 0) this.#show([entry])
+      }),
+      client.on('state', ({ state, url }) => {
+        stopChecks?.()
+        const isConnected = state === 'live' || state === 'read-only'
+        // A client leaves a read-only node without losing its connection first.
+        if (url !== nodeUrl || !(isConnected || state === 'syncing')) {
+          const own = this.#own
+          this.#own = noUnstored
+          this.keep(own)
+        }
+        nodeUrl = url
+        if (isConnected && sources) stopChecks = this.#startChecks(client, sources)
+      }),
+    ]
+    return () => {
+      for (const end of endings) end()
+    }
+  }
+
+  #startChecks(client: Pick<Client, 'channels'>, sources: UnstoredSources): () => void {
+    let isStopped = false
+    const check = async (): Promise<void> => {
+      const hadOthers = this.#others.size > 0
+      const [lists, hearsAll] = await Promise.all([
+        sources.askIsolated().catch(() => []),
+        hadOthers && sources.hearsAll().catch(() => false),
+      ])
+      if (isStopped) return
+      if (hearsAll) this.#others.clear()
+      for (const [url, list] of lists) {
+        this.#others.set(url, list)
+        this.#adopt(list)
+      }
+      // An isolated node does not know that the user has left a channel.
+      for (const source of this.#others.keys())
+        this.#filter(source, (each) => client.channels.has(each.channel))
+      if (hadOthers || this.#others.size > 0) this.#show()
+      cancel = sources.setTimer(check, checkEveryMs)
+    }
+    let cancel = sources.setTimer(check, resendMs)
+    return () => {
+      isStopped = true
+      cancel()
+    }
+  }
+
+  /** A node that lists an alarm will also report its end. */
+  #adopt({ alarms }: Unstored): void {
+    this.#filter(leftBehind, ({ id }) => !alarms.some((each) => each.id === id))
+  }
+
+  #filter(source: string, isKept: (alarm: UnstoredAlarm) => boolean): void {
+    const list = this.#others.get(source) ?? noUnstored
+    const alarms = list.alarms.filter(isKept)
+    if (alarms.length === 0) this.#others.delete(source)
+    else this.#others.set(source, { ...list, alarms })
+  }
+
+  #show(entries = this.#entries): void {
+    const others = [...this.#others.values()]
+    const listed = others.flatMap(({ alarms }) => alarms)
+    const isStored = (alarm: UnstoredAlarm) =>
+      this.#stored.has(alarm.id) || entries.some((entry) => isCopy(entry, alarm))
+    this.#stored = new Set(listed.filter(isStored).map(({ id }) => id))
+    const waiting = [...listed.filter(({ id }) => !this.#stored.has(id)), ...this.#own.alarms]
+    const alarms = [...new Map(waiting.map((alarm) => [alarm.id, alarm])).values()]
+    // The lists can overlap, so their counts cannot be added.
+    const omitted = Math.max(
+      this.#own.omitted,
+      ...others.map((list) => (alarms.length > 0 ? list.omitted : 0)),
+    )
+    this.#onChange({ alarms, omitted })
   }
 }

@@ -21,8 +21,10 @@ import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../../messaging/channels/channel-views.ts'
 import type { AlarmBoard } from './alarm-board.ts'
 import { AlarmReach, type AlarmReachOptions } from './alarm-reach.ts'
+import type { UnstoredAlarms } from './unstored-alarms.ts'
 
 interface AlarmQueriesOptions extends AlarmReachOptions {
+  unstored: Pick<UnstoredAlarms, 'readableBy'>
   views: Pick<ChannelViews, 'mark'>
   presence: Pick<Presence, 'reachOf' | 'stateOf'>
   liveAlarms: Pick<AlarmBoard, 'open' | 'overlay' | 'update' | 'remainingMs'>
@@ -65,6 +67,10 @@ export class AlarmQueries implements Part, AlarmsApi {
       .sort((a, b) => b.at - a.at || b.seq - a.seq)
     const page = alarms.slice(offset, offset + limit).map((alarm) => this.#view(alarm, personNo))
     return { alarms: page, ...(state === 'open' && { total: alarms.length }) }
+  }
+
+  async unstored(caller: Caller) {
+    return this.#o.unstored.readableBy(this.#personNo(caller))
   }
 
   async recipients(target: AlarmTarget, caller: Caller) {
