@@ -41,7 +41,13 @@ const clients = names<ClientName>('clients', clientNames)
 const [roundsPerEvent, timeoutMs] = [positive('rounds'), positive('timeout') * 1000]
 if (process.getuid?.() !== 0)
   throw new BenchError('failover needs root, for network namespaces and keepalived')
-const missing = missingPackages(['keepalived', 'iproute2', 'nftables', 'chromium-headless-shell'])
+const missing = missingPackages([
+  'keepalived',
+  'iputils-arping',
+  'iproute2',
+  'nftables',
+  'chromium-headless-shell',
+])
 if (missing) throw new BenchError(missing)
 
 if (process.env.BENCH_OWN_NETWORK === undefined) {

@@ -140,7 +140,7 @@ function control(tree, version) {
     'Pre-Depends: init-system-helpers (>= 1.54)',
     'Depends: libc6 (>= 2.36), libstdc++6 (>= 12), libgcc-s1, systemd (>= 252)',
     // For a cluster's shared address, and for copying backups to SMB shares.
-    'Recommends: keepalived, smbclient',
+    'Recommends: iputils-arping, keepalived, smbclient',
     'Section: net',
     'Priority: optional',
     'Description: secure messaging for places with no internet',

@@ -26,7 +26,7 @@ describe('the Debian package', () => {
     const fields = await must(['dpkg-deb', '--field', file])
     expect(fields).toMatch(/^Package: holdfast$/m)
     expect(fields).toMatch(/^Depends: .*systemd/m)
-    expect(fields).toMatch(/^Recommends: keepalived, smbclient/m)
+    expect(fields).toMatch(/^Recommends: iputils-arping, keepalived, smbclient/m)
     const lines = contents.trim().split('\n')
     expect(lines.filter((line) => !/^[d\-l]\S+ root\/root /.test(line))).toEqual([])
     expect(lines.filter((line) => /^-\S*[st]|^\S{8}w/.test(line) && !line.startsWith('l'))).toEqual([])

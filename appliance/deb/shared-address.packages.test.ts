@@ -22,7 +22,7 @@ test('the shared address survives a handover, a restart, a killed keepalived and
     const node = await PackagedNode.boot(host.name, deb, {
       network: host.network.slice('ns:'.length),
       settings: `HOLDFAST_CLUSTER_ADDRESS=${host.address}\n`,
-      extraPackages: ['keepalived'],
+      extraPackages: ['iputils-arping', 'keepalived'],
     })
     nodes[host.name] = cleanup.use(node)
     await node.install()
@@ -57,6 +57,12 @@ test('the shared address survives a handover, a restart, a killed keepalived and
   await expect.poll(members, guard).toMatchObject([{ state: 'online' }, { state: 'online' }])
   await command('set', `${address}/24`)
   const first = await holder()
+  // The ARP probe of an isolated node works in the unit's sandbox: only the standby gets a reply.
+  for (const [name, { machine }] of Object.entries(nodes)) {
+    await machine.must(['sh', '-c', 'echo 1 > /run/holdfast-address/probing'])
+    const read = 'runuser -u holdfast cat /run/holdfast-keepalived/probed'.split(' ')
+    await expect.poll(() => machine.must(read), guard).toMatch(name === first ? / 124\n/ : / 1\n/)
+  }
   expect(await command('test')).toMatchObject({ from: first })
   expect(await holder()).toBe(other(first))
 

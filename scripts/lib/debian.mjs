@@ -22,6 +22,7 @@ const programs = [
   { program: 'avahi-browse', package: 'avahi-utils', runners: ['integration'] },
   // Links that drop and narrow what they carry, and clocks that jump; `tc` comes with iproute2.
   { program: 'keepalived', package: 'keepalived', runners: ['integration', 'drill'] },
+  { program: '/usr/bin/arping', package: 'iputils-arping', runners: ['integration', 'drill'] },
   { program: 'nft', package: 'nftables', runners: ['integration', 'drill', 'packages'] },
   {
     program: `${libraries}/faketime/libfaketime.so.1`,

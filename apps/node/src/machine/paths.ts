@@ -38,6 +38,7 @@ export interface AppliancePaths {
   /** Root's files for the shared address; in memory. */
   keepalived: string
   keepalivedProgram: string
+  arpingProgram: string
   /** The saved network settings and time servers. */
   network: string
   /** The network settings in effect, as files of systemd-networkd; in memory. */
@@ -76,6 +77,7 @@ export function appliancePaths(root = '/'): AppliancePaths {
     sharedAddress: at('run/holdfast-address'),
     keepalived: at('run/holdfast-keepalived'),
     keepalivedProgram: at('usr/sbin/keepalived'),
+    arpingProgram: at('usr/bin/arping'),
     network: at('data/network'),
     networkd: at('run/systemd/network'),
     cards: at('sys/class/net'),

@@ -1,8 +1,11 @@
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import type { SharedAddressView } from '@holdfast/api/contract/shared-address'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { appliancePaths } from '../../src/machine/paths.ts'
+import { addressFiles } from '../../src/machine/shared-address/files.ts'
 import { pauseProcesses } from './fault.ts'
 import { hub, Lab } from './lab.ts'
 import { LabCluster } from './lab-cluster.ts'
@@ -68,7 +71,7 @@ async function subscribePager(name: string) {
 
 test('refuses an address that the nodes cannot hold', async () => {
   const inSubnet = (last: number) => lab.address(hub).replace(/\d+$/, String(last))
-  await expect(set(`${inSubnet(50)}/24`)).rejects.toThrow('keepalived is not installed')
+  await expect(set(`${inSubnet(50)}/24`)).rejects.toThrow('keepalived or arping is not installed')
   shared = new LabSharedAddress(cluster)
   await expect(set('192.168.77.5/24')).rejects.toThrow("outside the nodes' subnet")
   await expect(set(`${inSubnet(255)}/24`)).rejects.toThrow('broadcast address')
@@ -255,6 +258,23 @@ test('without a quorum the last node holds the address', async () => {
   await expect.poll(() => get('/readyz').catch(() => ''), guard).toContain('readOnly')
   expect(await shared.holder()).toBe(last)
   await Promise.all([holder.start(), other!.start()])
+  await healthy()
+})
+
+test('a holder that outlives the other nodes never gives up the address', async () => {
+  const holder = await healthy()
+  const others = cluster.nodes.filter((node) => node !== holder)
+  const pager = await subscribePager('survivor')
+  const logged = holder.log.length
+  await Promise.all(others.map((node) => node.kill()))
+  // The holder closes its connections when it lowers its priority.
+  await pager.ended
+  const { probed } = addressFiles(appliancePaths(holder.machineRoot))
+  const probes = new Set<string>()
+  await expect.poll(() => probes.add(readFileSync(probed, 'utf8')).size, guard).toBeGreaterThan(3)
+  expect(await shared.holders()).toEqual([holder])
+  expect(holder.log.slice(logged)).not.toContain('no longer holds')
+  await Promise.all(others.map((node) => node.start()))
   await healthy()
 })
 

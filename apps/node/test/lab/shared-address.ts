@@ -30,6 +30,8 @@ class Units implements AsyncDisposable {
     const paths = appliancePaths(node.machineRoot)
     mkdirSync(dirname(paths.keepalivedProgram), { recursive: true })
     symlinkSync('/usr/sbin/keepalived', paths.keepalivedProgram)
+    mkdirSync(dirname(paths.arpingProgram), { recursive: true })
+    symlinkSync('/usr/bin/arping', paths.arpingProgram)
     const run: RunTool = (program, args) =>
       program === 'systemctl' ? this.#systemctl(args[0]) : node.lab.run(node.host, [program, ...args])
     this.#watcher = watch(paths.sharedAddress, (_event, name) => {
@@ -85,7 +87,7 @@ export class LabSharedAddress implements AsyncDisposable {
 
   /** Installs keepalived on the nodes, without setting the address. Dispose of it before the lab. */
   constructor(cluster: LabCluster) {
-    requireTools({ keepalived: 'keepalived' })
+    requireTools({ keepalived: 'keepalived', arping: 'iputils-arping' })
     this.#cluster = cluster
     this.address = cluster.lab.address(hub).replace(/\d+$/, '50')
     this.url = `https://${this.address}:7443`

@@ -7,7 +7,7 @@ import { atomicWriteFile } from '../../platform/files.ts'
 import type { AppliancePaths } from '../paths.ts'
 import type { RunTool } from '../tools.ts'
 import { type AddressRequest, addressFiles, addressRequestSchema } from './files.ts'
-import { checkScript, keepalivedConfig } from './keepalived-config.ts'
+import { checkScript, keepalivedConfig, probeScript } from './keepalived-config.ts'
 
 const unit = 'holdfast-keepalived.service'
 const maxRequestBytes = 4096
@@ -43,7 +43,9 @@ async function apply(text: string, paths: AppliancePaths, run: RunTool): Promise
     return
   }
   const user = (await stat(paths.sharedAddress)).uid === 0 ? 'root' : 'holdfast'
-  const config = keepalivedConfig(request, { card: await cardFor(request, run), user, files })
+  const card = await cardFor(request, run)
+  const config = keepalivedConfig(request, { card, user, files })
+  await atomicWriteFile(files.probe, probeScript(request.address, card, files), 0o644)
   await atomicWriteFile(files.check, checkScript(files), 0o644)
   await atomicWriteFile(files.config, config, 0o644)
   await run('systemctl', [config === previous ? 'start' : 'reload-or-restart', unit])

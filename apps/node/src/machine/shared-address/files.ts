@@ -26,6 +26,11 @@ export const addressFiles = ({ sharedAddress: daemon, keepalived: root }: Applia
   heartbeat: join(daemon, 'heartbeat'),
   /** From keepalived's check: the uptime of its latest run. */
   checked: join(daemon, 'checked'),
+  /** From the daemon: not empty while it needs ARP probes. */
+  probing: join(daemon, 'probing'),
+  /** From the latest ARP probe: the uptime at its start, and the exit status of arping, which is 1 after a reply. */
+  probed: join(root, 'probed'),
+  probe: join(root, 'probe.sh'),
   config: join(root, 'keepalived.conf'),
   check: join(root, 'check.sh'),
   /** From root: the reason why it could not apply the request; empty otherwise. */

@@ -33,6 +33,12 @@ vrrp_script alive {
   timeout 5
   init_fail
 }
+vrrp_script probe {
+  script "/bin/sh ${files.probe}"
+  user root
+  interval 1
+  timeout 30
+}
 track_file priority {
   file "${files.priority}"
   weight 1
@@ -52,6 +58,7 @@ vrrp_instance holdfast {
   }
   track_script {
     alive
+    probe
   }
   track_file {
     priority
@@ -60,6 +67,16 @@ vrrp_instance holdfast {
 }
 `
 }
+
+/** Duplicate address detection (RFC 5227, section 2.1.1). It always succeeds, and reads no content from the daemon's folder. */
+export const probeScript = (address: string, card: string, { probing, probed }: AddressFiles): string =>
+  `[ -s '${probing}' ] || exit 0
+umask 022
+read -r uptime _ < /proc/uptime
+timeout 0.7 /usr/bin/arping -q -D -I ${card} ${address}
+echo "$uptime $?" > '${probed}'
+exit 0
+`
 
 /** Fails if the daemon has exited or its heartbeat has expired. It runs as the daemon's user, because it reads that user's files. */
 export const checkScript = ({ heartbeat, checked }: AddressFiles): string => `read -r uptime _ < /proc/uptime

@@ -14,7 +14,7 @@ const checkedWithinSeconds = 6
 const repeatRequestSeconds = 15
 
 /** Unlike the wall clock, the daemon and keepalived's check read it alike, and nobody sets it. */
-const uptimeSeconds = (): number => Number.parseFloat(readFileSync('/proc/uptime', 'latin1'))
+export const uptimeSeconds = (): number => Number.parseFloat(readFileSync('/proc/uptime', 'latin1'))
 
 function read(path: string): string {
   try {
@@ -30,6 +30,7 @@ export class Keepalived {
   readonly #files: AddressFiles
   #request = { text: '', at: 0 }
   #priority: number | null = null
+  #isProbing: boolean | null = null
   #checkedAt = -Infinity
 
   constructor(paths: AppliancePaths) {
@@ -41,9 +42,9 @@ export class Keepalived {
   get unsupported(): string | null {
     if (!existsSync(this.#paths.sharedAddress))
       return 'Only the appliance and the Debian package can hold a shared address. Use a load balancer for containers.'
-    return existsSync(this.#paths.keepalivedProgram)
+    return existsSync(this.#paths.keepalivedProgram) && existsSync(this.#paths.arpingProgram)
       ? null
-      : 'keepalived is not installed. Run: apt install keepalived'
+      : 'keepalived or arping is not installed. Run: apt install keepalived iputils-arping'
   }
 
   get isRunning(): boolean {
@@ -74,6 +75,18 @@ export class Keepalived {
     this.#write(this.#files.withdrawn, `${Number(priority === withdrawn)}\n`)
     this.#write(this.#files.priority, `${priority}\n`)
     this.#priority = priority
+  }
+
+  /** While this is on, keepalived sends an ARP probe for the address every second. */
+  setProbing(isProbing: boolean): void {
+    if (isProbing !== this.#isProbing) this.#write(this.#files.probing, isProbing ? '1\n' : '')
+    this.#isProbing = isProbing
+  }
+
+  /** `startedAt` is an uptime in seconds. A failed probe counts as unanswered, because 2 holders are better than none. */
+  get latestProbe(): { startedAt: number; isAnswered: boolean } | null {
+    const [, uptime, status] = /^(\S+) (\d+)\n/.exec(read(this.#files.probed)) ?? []
+    return uptime === undefined ? null : { startedAt: Number(uptime), isAnswered: status === '1' }
   }
 
   heartbeat(validMs: number): void {

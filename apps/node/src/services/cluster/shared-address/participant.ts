@@ -8,9 +8,9 @@ import type { Logger } from '../../../platform/logger.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { candidatesFor, sharedAddressOf } from '../../../state/shared-address.ts'
 import { SharedConnections } from './connections.ts'
-import type { Keepalived } from './keepalived.ts'
+import { type Keepalived, uptimeSeconds } from './keepalived.ts'
 import { holderPriority, priorityOf, withdrawn } from './priority.ts'
-import { probe, tryConnection } from './probe.ts'
+import { tryConnection } from './probe.ts'
 import { Vacancy } from './vacancy.ts'
 
 /** In election timeouts, which a site with slow machines raises. */
@@ -18,7 +18,6 @@ const patience = { heartbeat: 1.8, readOnly: 0.75 } as const
 const wildcards = ['::', '0.0.0.0']
 const takeoverMs = 5000
 const probeMs = 100
-const vacancyProbeMs = 500
 
 export interface ParticipantOptions {
   nodeId: string
@@ -41,7 +40,7 @@ export class Participant {
   #isHolder = false
   readonly #o: ParticipantOptions
   readonly #connections = new SharedConnections(() => this.#active?.address ?? null)
-  readonly #vacancy = new Vacancy((address) => probe(address, this.#o.httpsPort(), vacancyProbeMs))
+  readonly #vacancy: Vacancy
   /** The address for which keepalived is configured. */
   #active: SharedAddress | null = null
   #priority = withdrawn
@@ -52,6 +51,7 @@ export class Participant {
 
   constructor(options: ParticipantOptions) {
     this.#o = options
+    this.#vacancy = new Vacancy(options.keepalived, uptimeSeconds)
   }
 
   get held(): string | undefined {
@@ -91,8 +91,8 @@ export class Participant {
     const candidates = setting === null ? [] : candidatesFor(directory, setting)
     const own = candidates.find(({ id }) => id === nodeId)
     const wanted = own !== undefined && keepalived.unsupported === null ? setting : null
-    if (wanted?.address !== this.#active?.address) this.#vacancy.reset()
     if (wanted === null && this.#active === null) return void keepalived.request(null)
+    if (wanted?.address !== this.#active?.address) this.#vacancy.reset()
     keepalived.heartbeat(patience.heartbeat * config.raftElectionMs)
     if (this.#change !== null || this.#isStopped) return
     this.#observe()
@@ -106,8 +106,9 @@ export class Participant {
     const isLastingReadOnly = clock.monotonic() - this.#writableAt > patience.readOnly * config.raftElectionMs
     const isIsolated = this.#o.isIsolated()
     if (!isIsolated) this.#vacancy.reset()
-    else if (!isHolder) this.#vacancy.search(wanted.address)
-    const isYielding = isIsolated && !this.#vacancy.isFound && (!isHolder || isLastingReadOnly)
+    const rank = candidates.indexOf(own)
+    const isYielding =
+      isIsolated && !this.#vacancy.check({ isHolder, rank }) && (!isHolder || isLastingReadOnly)
     this.#setPriority(
       priorityOf({
         isWithdrawn: isYielding || this.#o.closed() !== null || !wildcards.includes(config.host),
@@ -115,7 +116,7 @@ export class Participant {
         isWritable,
         isLastingReadOnly,
         isOtherWritable: this.#o.isOtherWritable(),
-        rank: candidates.indexOf(own),
+        rank,
       }),
     )
     const peers = candidates.filter((each) => each !== own).map(({ address }) => address)
@@ -146,9 +147,9 @@ export class Participant {
 
   async stop(): Promise<void> {
     this.#isStopped = true
-    this.#vacancy.reset()
     try {
       await this.handOver()
+      if (this.#active !== null) this.#vacancy.reset()
     } catch (error) {
       // keepalived gives up the address when the heartbeat expires.
       this.#o.logger.error({ err: error }, 'the shared address could not be handed over')

@@ -16,18 +16,14 @@ export function tryConnection(host: string, port: number, timeoutMs: number): Pr
   }).finally(() => socket.destroy())
 }
 
-/** `tcp`: a device accepted or refused the connection. `arp`: it has answered only ARP, possibly up to 45 s ago. */
-export type ProbeResult = 'tcp' | 'arp' | 'none'
-
 /** Looks for a device with the address in this node's subnet. A firewall can drop or reject the connection, but not ARP. */
-export async function probe(address: string, port = probePort, timeoutMs = probeMs): Promise<ProbeResult> {
-  const result = await tryConnection(address, port, timeoutMs)
-  if (result === 'connected' || result === 'ECONNREFUSED') return 'tcp'
+export async function isInUse(address: string): Promise<boolean> {
+  const result = await tryConnection(address, probePort, probeMs)
+  if (result === 'connected' || result === 'ECONNREFUSED') return true
   const table = await readFile('/proc/self/net/arp', 'latin1')
-  const isKnown = table.split('\n').some((row) => {
+  return table.split('\n').some((row) => {
     const [ip, , flags] = row.split(/\s+/)
     // ATF_COM of if_arp.h: the entry is complete.
     return ip === address && (Number(flags) & 2) !== 0
   })
-  return isKnown ? 'arp' : 'none'
 }

@@ -31,7 +31,7 @@ import { candidatesFor, sharedAddressOf } from '../../../state/shared-address.ts
 import { permits, permittedNames } from '../../../trust/name-constraints.ts'
 import { Keepalived } from './keepalived.ts'
 import { Participant, type ParticipantOptions } from './participant.ts'
-import { probe } from './probe.ts'
+import { isInUse } from './probe.ts'
 import { findingsOf, holdersOf, type Member, nodeView, type Report, reportSchema } from './reports.ts'
 
 const reportKind = 'shared-address'
@@ -106,7 +106,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
       const obstacle = this.#participant.obstacle(shared)
       return {
         obstacle,
-        isInUse: obstacle === null && shouldProbe && (await probe(shared.address)) !== 'none',
+        isInUse: obstacle === null && shouldProbe && (await isInUse(shared.address)),
       }
     })
     nodeCalls.handle(testCall, ({ id }) => void this.#runTest(id))

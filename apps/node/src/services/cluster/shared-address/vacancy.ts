@@ -1,43 +1,42 @@
-import { setTimeout as sleep } from 'node:timers/promises'
-import type { ProbeResult } from './probe.ts'
+import type { Keepalived } from './keepalived.ts'
 
-const probeEveryMs = 500
+/** Per rank. It keeps 2 isolated holders that have yielded to each other from returning together. */
+const holdOffSeconds = 2
 
 /**
  * A member that hears no majority must not compete for the address while the majority holds it: a firewall can cut the
  * members from each other, and leave both sides reachable by clients. ARP still passes then, and shows the other holder.
  */
 export class Vacancy {
-  /** No device has answered for the address during this isolation. */
-  isFound = false
-  readonly #probe: (address: string) => Promise<ProbeResult>
-  #search: AbortController | null = null
+  readonly #keepalived: Pick<Keepalived, 'setProbing' | 'latestProbe'>
+  readonly #uptimeSeconds: () => number
+  /** Earlier probes do not count; null: this node is not isolated. */
+  #since: number | null = null
+  #isVacant: boolean | null = null
 
-  constructor(probe: (address: string) => Promise<ProbeResult>) {
-    this.#probe = probe
+  constructor(keepalived: Pick<Keepalived, 'setProbing' | 'latestProbe'>, uptimeSeconds: () => number) {
+    this.#keepalived = keepalived
+    this.#uptimeSeconds = uptimeSeconds
   }
 
-  /** Probes until the address is vacant. This node must not hold it meanwhile. */
-  search(address: string): void {
-    if (this.#search !== null) return
-    this.#search = new AbortController()
-    void this.#run(address, this.#search.signal)
+  /**
+   * Whether this isolated node may hold the address. Until the first probe, a holder keeps it, because the other members
+   * may have lost power, and equipment would then send its alarms to nobody.
+   */
+  check({ isHolder, rank }: { isHolder: boolean; rank: number }): boolean {
+    this.#since ??= this.#uptimeSeconds()
+    this.#keepalived.setProbing(true)
+    const probe = this.#keepalived.latestProbe
+    if (probe !== null && probe.startedAt >= this.#since) {
+      this.#isVacant = !probe.isAnswered
+      if (isHolder && probe.isAnswered) this.#since = this.#uptimeSeconds() + rank * holdOffSeconds
+    }
+    return this.#isVacant ?? isHolder
   }
 
   reset(): void {
-    this.#search?.abort()
-    this.#search = null
-    this.isFound = false
-  }
-
-  async #run(address: string, signal: AbortSignal): Promise<void> {
-    for (let answersTcp = false; !signal.aborted; await sleep(probeEveryMs, null, { ref: false })) {
-      // A failed probe counts as vacant, because 2 holders are better than none.
-      const result = await this.#probe(address).catch(() => 'none')
-      answersTcp ||= result === 'tcp'
-      // No firewall hides a holder that has answered before, so its ARP entry is outdated.
-      if (result === 'none' || (result === 'arp' && answersTcp)) break
-    }
-    if (!signal.aborted) this.isFound = true
+    this.#keepalived.setProbing(false)
+    this.#since = null
+    this.#isVacant = null
   }
 }
