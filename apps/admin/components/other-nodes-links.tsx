@@ -14,13 +14,15 @@ const texts = {
 } as const
 
 /**
- * The way to the other nodes. Each has its own sessions, so people sign in there again.
- * @param reason `away`: this node does not answer, so a node that it heard lately can help. `cut-off`: it can change
- * nothing, and neither can a node that it hears; one that it does not hear may be off, or on the side that goes on.
+ * Links to sign in at the other nodes. They open a new tab, so that a link to a dead node cannot end this page's alarms.
+ * @param reason `away`: this node cannot be used, and any other may work. `cut-off`: it is read-only, and so are the nodes
+ * that it hears; one that it does not hear may have a quorum.
  */
 export function OtherNodesLinks({ reason }: { reason: keyof typeof texts }) {
   const all = useSyncExternalStore(subscribeOtherNodes, otherNodes, () => none)
-  const nodes = all.filter(({ isHeard = true }) => isHeard === (reason === 'away'))
+  const nodes = all.filter(
+    ({ url, isHeard = true }) => url !== window.location.origin && (reason === 'away' || !isHeard),
+  )
   const pathname = usePathname()
   if (nodes.length === 0) return null
   return (
@@ -33,6 +35,8 @@ export function OtherNodesLinks({ reason }: { reason: keyof typeof texts }) {
             variant="link"
             isInline
             component="a"
+            target="_blank"
+            rel="noopener"
             href={pageAt(node, { pathname, search: window.location.search })}
           >
             {node.name}

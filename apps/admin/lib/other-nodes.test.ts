@@ -27,6 +27,7 @@ test('the other nodes are known again in a page that finds its node away', async
   expect(later.pageAt(two, { pathname: '/messages', search: '?id=c_1' })).toBe(
     'https://10.0.0.2:7443/messages?id=c_1',
   )
+  expect(later.pageAt(two, { pathname: '/sso', search: '?code=1' })).toBe(`${two.url}/login`)
   later.rememberNodes([])
   expect(later.otherNodes()).toEqual([])
 })
@@ -41,4 +42,14 @@ test('nothing but the address of a node becomes a link', async () => {
   stored.set('holdfast-nodes', '{')
   vi.resetModules()
   expect((await import('./other-nodes.ts')).otherNodes()).toEqual([])
+})
+
+test('the node that a page has failed over to stays in the list', async () => {
+  const { otherNodes, rememberNodes } = await import('./other-nodes.ts')
+  const one = { name: 'kaldvik-1', url: 'https://10.0.0.1:7443' }
+  rememberNodes([two])
+  rememberNodes([two], two.url)
+  expect(otherNodes()).toEqual([two])
+  rememberNodes([one], two.url)
+  expect(otherNodes()).toMatchObject([two, one])
 })

@@ -18,9 +18,12 @@ let nodes: readonly OtherNode[] | null = null
 const listeners = new Set<() => void>()
 const none: readonly OtherNode[] = []
 
-/** Takes over what the node says; nothing when it says nothing of others. */
-export function rememberNodes(others: readonly OtherNode[]): void {
-  const next = others.filter(isNode).slice(0, mostNodes)
+/** @param source the URL of the node that sent the list after a failover. It does not list itself, so its entry is kept. */
+export function rememberNodes(others: readonly OtherNode[], source: string | null = null): void {
+  const kept = otherNodes().filter(({ url }) => url === source && !others.some((each) => each.url === url))
+  const next = [...kept.map((node) => ({ ...node, isHeard: true })), ...others]
+    .filter(isNode)
+    .slice(0, mostNodes)
   if (JSON.stringify(next) === JSON.stringify(otherNodes())) return
   nodes = next
   try {
@@ -41,8 +44,9 @@ export function subscribeOtherNodes(listener: () => void): () => void {
   return () => listeners.delete(listener)
 }
 
-/** The same page at another node. */
+/** The same page at another node. A single sign-on callback is valid only at the address where it began. */
 export function pageAt(node: OtherNode, place: { pathname: string; search: string }): string {
+  if (place.pathname.startsWith('/sso')) return `${node.url}/login`
   return `${node.url}${place.pathname}${place.search}`
 }
 

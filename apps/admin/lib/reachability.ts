@@ -15,6 +15,7 @@ interface Reachability {
 /** Between two looks at a node that does not answer; short, because a restart takes a second or two. */
 const probeIntervalMs = 2000
 const probeTimeoutMs = 4000
+const watchIntervalMs = 10_000
 
 /** With jitter, so that the browsers of a restarted node do not all return at once. */
 const probeDelayMs = () => probeIntervalMs * (0.5 + Math.random() / 2)
@@ -29,26 +30,43 @@ function change(next: Reachability): void {
   for (const listener of listeners) listener()
 }
 
-async function probe(): Promise<void> {
-  try {
-    const answer = await fetchAtNode(paths.health(), {
-      cache: 'no-store',
-      signal: AbortSignal.timeout(probeTimeoutMs),
-    })
-    if (answer.ok) {
-      markReachable()
-      return
-    }
-  } catch {
-    // No answer is what the banner says; the next look follows below.
+/** @param send `fetch` asks the page's own node, also after a failover */
+export function responds(
+  send: (path: string, init: RequestInit) => Promise<Response> = fetchAtNode,
+): Promise<boolean> {
+  return send(paths.health(), { cache: 'no-store', signal: AbortSignal.timeout(probeTimeoutMs) }).then(
+    ({ ok }) => ok,
+    () => false,
+  )
+}
+
+/**
+ * Health checks for a page without a heartbeat: a request to a node that drops packets takes minutes to fail.
+ * @returns the function that stops them
+ */
+export function watchReachability(): () => void {
+  let isStopped = false
+  const check = async () => {
+    next = setTimeout(check, watchIntervalMs)
+    const since = Date.now()
+    if (state.reachable && !(await responds()) && !isStopped) markUnreachable(since)
   }
+  let next = setTimeout(check, probeIntervalMs)
+  return () => {
+    isStopped = true
+    clearTimeout(next)
+  }
+}
+
+async function probe(): Promise<void> {
+  if (await responds()) return markReachable()
   change({ ...state, attempts: state.attempts + 1 })
   timer = setTimeout(probe, probeDelayMs())
 }
 
-export function markUnreachable(): void {
+export function markUnreachable(since = Date.now()): void {
   if (!state.reachable) return
-  change({ reachable: false, since: Date.now(), attempts: 0 })
+  change({ reachable: false, since, attempts: 0 })
   timer = setTimeout(probe, probeDelayMs())
 }
 

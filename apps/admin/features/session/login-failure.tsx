@@ -3,6 +3,7 @@
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
+import { OtherNodesLinks } from '../../components/other-nodes-links.tsx'
 import { type Failure, failureOf } from '../../lib/errors.ts'
 import { formatDuration } from '../../lib/format.ts'
 
@@ -28,6 +29,10 @@ const signInTitles: Partial<Record<Failure['code'], string>> = {
 const isDirectoryOutage = (error: unknown) =>
   error instanceof Error && error.message.includes('directory is unreachable')
 
+/** A cluster member's message is written for signed-in users. Other `no-quorum` messages, such as an edge node's, apply here. */
+const isForSignedInUsers = (error: unknown) =>
+  error instanceof Error && error.message.includes('you can read')
+
 /** Why a sign-in was refused; while locked out it counts the wait down. */
 export function LoginFailure({ error, waitSeconds, wrongTitle, wrongText }: LoginFailureProps) {
   if (error === null) return null
@@ -38,6 +43,9 @@ export function LoginFailure({ error, waitSeconds, wrongTitle, wrongText }: Logi
         {t`The login name or password is incorrect, or could not be checked. During the outage, a directory account needs the password of its last sign-in. Try again later, or tell an administrator.`}
       </Alert>
     )
+  const text = isForSignedInUsers(error)
+    ? t`This node is read-only and cannot start a session. Try again later, or tell an administrator.`
+    : failure.text
   const title = signInTitles[failure.code] ?? failure.title
   return (
     <Alert
@@ -48,7 +56,12 @@ export function LoginFailure({ error, waitSeconds, wrongTitle, wrongText }: Logi
     >
       {failure.code === 'wrong-credentials'
         ? (wrongText ?? (wrongTitle === undefined ? wrongPassword : failure.text))
-        : failure.text}
+        : text}
+      {failure.code === 'no-quorum' && (
+        <p>
+          <OtherNodesLinks reason="away" />
+        </p>
+      )}
       {waitSeconds > 0 && (
         <p>
           <Trans>

@@ -13,6 +13,7 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { isOwnPath, paths } from '../../lib/paths.ts'
+import { watchReachability } from '../../lib/reachability.ts'
 import { ProviderButton } from '../single-sign-on/provider-button.tsx'
 import { useProviderLabel } from '../single-sign-on/use-provider-label.ts'
 import { type FactorNeeded, LoginFactor } from './login-factor.tsx'
@@ -50,6 +51,7 @@ export function LoginPage() {
   useEffect(() => {
     if (mustSetUp) router.replace(paths.setup(hadSession ? 'replaced' : undefined))
   }, [mustSetUp, hadSession, router])
+  useEffect(watchReachability, [])
 
   const asked = query.get('next') ?? paths.overview()
   const enter = () => {

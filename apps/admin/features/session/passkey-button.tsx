@@ -5,7 +5,9 @@ import { KeyIcon } from '@patternfly/react-icons/dist/esm/icons/key-icon'
 import { useMutation } from '@tanstack/react-query'
 import { BusyButton } from '../../components/busy-button.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
+import { failureOf } from '../../lib/errors.ts'
 import { showPasskey } from '../../lib/passkeys.ts'
+import { LoginFailure } from './login-failure.tsx'
 
 interface PasskeyButtonProps {
   children: string
@@ -24,7 +26,11 @@ export function PasskeyButton({ children, variant = 'secondary', send }: Passkey
   })
   return (
     <>
-      <FailureAlert error={showing.error} />
+      {failureOf(showing.error).code === 'no-quorum' ? (
+        <LoginFailure error={showing.error} waitSeconds={0} />
+      ) : (
+        <FailureAlert error={showing.error} />
+      )}
       <BusyButton
         variant={variant}
         isBlock

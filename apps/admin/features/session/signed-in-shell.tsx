@@ -8,11 +8,14 @@ import { useRouter } from 'next/navigation'
 import { type ReactNode, useEffect, useRef, useState } from 'react'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { LeaveDialog } from '../../components/leave-dialog.tsx'
+import { OtherNodesLinks } from '../../components/other-nodes-links.tsx'
 import { UnreachableBanner } from '../../components/unreachable-banner.tsx'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { failureOf, signedOutCodes } from '../../lib/errors.ts'
+import { failoverNode } from '../../lib/failover/current-node.ts'
 import { rememberNodes } from '../../lib/other-nodes.ts'
 import { paths } from '../../lib/paths.ts'
+import { watchReachability } from '../../lib/reachability.ts'
 import { onSessionEnd } from '../../lib/session-end.ts'
 import { MessagingProvider } from '../messages/messaging-provider.tsx'
 import { NewsSignal } from '../messages/unread-signs.tsx'
@@ -44,7 +47,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   useEffect(() => {
     if (me.data === undefined) return
     hadSession.current = true
-    rememberNodes(me.data.others)
+    rememberNodes(me.data.others, failoverNode())
   }, [me.data])
   const others = me.data?.others.map(({ url }) => url) ?? []
   useFailoverCredential(leaving || others.length === 0 ? null : [me.data?.sessionId, ...others].join())
@@ -72,6 +75,8 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   }, [mustChange, router])
   // What the last person saw is forgotten once their pages are gone.
   useEffect(() => (leaving ? () => queryClient.clear() : undefined), [leaving])
+  const isWaiting = me.data === undefined || leaving
+  useEffect(() => (isWaiting ? watchReachability() : undefined), [isWaiting])
 
   if (me.data === undefined || leaving) {
     const failure = me.error === null ? null : failureOf(me.error)
@@ -94,6 +99,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
             }
           />
         )}
+        {failure?.code === 'no-quorum' && <OtherNodesLinks reason="away" />}
       </main>
     )
   }
