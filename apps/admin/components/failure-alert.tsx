@@ -4,6 +4,7 @@ import { t } from '@lingui/core/macro'
 import { Alert, AlertActionLink } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { failureOf } from '../lib/errors.ts'
+import { ChunkAdvice } from './chunk-advice.tsx'
 
 interface FailureAlertProps {
   error: unknown
@@ -32,7 +33,7 @@ export function FailureAlert({ error, onRetry, retry = t`Try again`, otherAction
         )
       }
     >
-      {failure.text}
+      {failure.isChunkError ? <ChunkAdvice /> : failure.text}
     </Alert>
   )
 }

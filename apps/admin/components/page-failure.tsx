@@ -9,7 +9,8 @@ import {
   EmptyStateBody,
   EmptyStateFooter,
 } from '@patternfly/react-core'
-import { isStaleBuild, staleBuildText } from '../lib/stale-build.ts'
+import { chunkErrorText, isChunkError } from '../lib/chunk-error.ts'
+import { ChunkAdvice } from './chunk-advice.tsx'
 
 interface PageFailureProps {
   error: Error
@@ -20,34 +21,27 @@ const reload = () => window.location.reload()
 
 /** Shown in place of a page that failed while it was drawn. */
 export function PageFailure({ error, onRetry }: PageFailureProps) {
-  const isStale = isStaleBuild(error)
+  if (isChunkError(error))
+    return (
+      <EmptyState status="warning" headingLevel="h1" titleText={chunkErrorText.title}>
+        <EmptyStateBody>
+          <ChunkAdvice />
+        </EmptyStateBody>
+      </EmptyState>
+    )
   return (
-    <EmptyState
-      status={isStale ? 'info' : 'danger'}
-      headingLevel="h1"
-      titleText={isStale ? staleBuildText.title : t`This page could not be displayed`}
-    >
+    <EmptyState status="danger" headingLevel="h1" titleText={t`This page could not be displayed`}>
       <EmptyStateBody>
-        {isStale
-          ? staleBuildText.text
-          : t`An error occurred in this page. Your data is not affected, and nothing was changed on the node. Browser error: “${{ message: error.message }}”.`}
+        {t`An error occurred in this page. Your data is not affected, and nothing was changed on the node. Browser error: “${{ message: error.message }}”.`}
       </EmptyStateBody>
       <EmptyStateFooter>
         <EmptyStateActions>
-          {isStale ? (
-            <Button onClick={reload}>
-              <Trans>Reload</Trans>
-            </Button>
-          ) : (
-            <>
-              <Button onClick={onRetry}>
-                <Trans>Try again</Trans>
-              </Button>
-              <Button variant="link" onClick={reload}>
-                <Trans>Reload page</Trans>
-              </Button>
-            </>
-          )}
+          <Button onClick={onRetry}>
+            <Trans>Try again</Trans>
+          </Button>
+          <Button variant="link" onClick={reload}>
+            <Trans>Reload page</Trans>
+          </Button>
         </EmptyStateActions>
       </EmptyStateFooter>
     </EmptyState>

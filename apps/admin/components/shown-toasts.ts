@@ -3,6 +3,7 @@ export interface Toast {
   variant: 'success' | 'danger' | 'info' | 'warning'
   title: string
   text?: string
+  isChunkError?: boolean
 }
 
 /** More than this cover the page. */

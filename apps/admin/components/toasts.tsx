@@ -4,6 +4,7 @@ import { t } from '@lingui/core/macro'
 import { Alert, AlertActionCloseButton, AlertGroup } from '@patternfly/react-core'
 import { createContext, type ReactNode, useCallback, useContext, useMemo, useRef, useState } from 'react'
 import type { Failure } from '../lib/errors.ts'
+import { ChunkAdvice } from './chunk-advice.tsx'
 import { type Toast, withToast } from './shown-toasts.ts'
 
 interface Toasts {
@@ -35,7 +36,7 @@ export function ToastProvider({ children }: { children: ReactNode }) {
     () => ({
       success: (title, text) => add({ variant: 'success', title, ...(text === undefined ? {} : { text }) }),
       info: (title, text) => add({ variant: 'info', title, ...(text === undefined ? {} : { text }) }),
-      failure: (failure) => add({ variant: 'danger', title: failure.title, text: failure.text }),
+      failure: (failure) => add({ variant: 'danger', ...failure }),
     }),
     [add],
   )
@@ -53,7 +54,7 @@ export function ToastProvider({ children }: { children: ReactNode }) {
             onTimeout={() => close(toast.id)}
             actionClose={<AlertActionCloseButton title={toast.title} onClose={() => close(toast.id)} />}
           >
-            {toast.text}
+            {toast.isChunkError ? <ChunkAdvice /> : toast.text}
           </Alert>
         ))}
       </AlertGroup>

@@ -125,3 +125,14 @@ test('signing out ends the session', async ({ page, context, node }) => {
   await page.goto(`${node.url}/settings`)
   await expect(page).toHaveURL(/\/login/)
 })
+
+test('a change of language does not reload a page whose node is down', async ({ page, node }) => {
+  await page.goto(`${node.url}/login`)
+  await expect(page.getByLabel('Login name')).toBeVisible()
+  await page.getByRole('button', { name: 'Language' }).click()
+  await page.route('**/healthz', (route) => route.abort())
+  const dialog = page.getByRole('dialog')
+  await dialog.getByRole('radio', { name: 'Deutsch' }).check()
+  await dialog.getByRole('button', { name: 'Save' }).click()
+  await expect(dialog).toContainText('node cannot be reached')
+})

@@ -71,6 +71,14 @@ test.describe('navigation', () => {
     await expectAccessible(page)
   })
 
+  test('a settings tab opens without loading a page from the node', async ({ page, context, node }) => {
+    await signIn(context, node)
+    await page.goto(`${node.url}/settings`)
+    await page.route(`${node.url}/settings**`, (route) => route.abort())
+    await page.getByRole('tab', { name: 'Certificates' }).click()
+    await expect(page.getByRole('tab', { name: 'Certificates', selected: true })).toBeVisible()
+  })
+
   test('a page that lost its program to an update offers to reload @full', async ({
     page,
     context,
@@ -81,7 +89,7 @@ test.describe('navigation', () => {
     await expect(page.getByRole('heading', { name: 'Settings', level: 1 })).toBeVisible()
     await page.route('**/_next/static/chunks/**', (route) => route.fulfill({ status: 404 }))
     await navigation(page).getByRole('link', { name: 'Audit' }).click()
-    await expect(page.getByRole('heading', { name: 'This page is out of date' })).toBeVisible()
+    await expect(page.getByRole('heading', { name: 'Part of this page could not be loaded' })).toBeVisible()
     await expectAccessible(page)
     await page.unroute('**/_next/static/chunks/**')
     await page.getByRole('button', { name: 'Reload' }).click()

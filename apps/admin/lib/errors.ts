@@ -1,8 +1,8 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { t } from '@lingui/core/macro'
 import { TRPCClientError } from '@trpc/client'
+import { chunkErrorText, isChunkError } from './chunk-error.ts'
 import { errorText, messageOf } from './error-text.ts'
-import { isStaleBuild, staleBuildText } from './stale-build.ts'
 
 /** What the UI shows when a call fails. */
 export interface Failure {
@@ -13,6 +13,8 @@ export interface Failure {
   text: string
   /** Milliseconds until it is worth trying again; null when the node did not say. */
   retryAfterMs: number | null
+  /** Code failed to load; `ChunkAdvice` can replace the text. */
+  isChunkError?: boolean
 }
 
 /** The one map from error codes to headings; the sentence itself comes from the node, which knows the particulars. */
@@ -73,7 +75,8 @@ export function failureOf(error: unknown): Failure {
       retryAfterMs: error.retryAfterMs,
     }
   const lacking = error instanceof TRPCClientError ? error.cause : error
-  if (isStaleBuild(lacking)) return { code: 'internal', ...staleBuildText, retryAfterMs: null }
+  if (isChunkError(lacking))
+    return { code: 'internal', ...chunkErrorText, retryAfterMs: null, isChunkError: true }
   if (error instanceof TRPCClientError) {
     const data: unknown = error.data
     if (typeof data === 'object' && data !== null && 'holdfast' in data && isErrorCode(data.holdfast)) {

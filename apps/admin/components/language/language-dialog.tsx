@@ -3,7 +3,9 @@
 import { t } from '@lingui/core/macro'
 import { FormGroup, Radio } from '@patternfly/react-core'
 import { useId, useState } from 'react'
+import { chunkErrorText } from '../../lib/chunk-error.ts'
 import { type Language, languages, storedLanguage, storeLanguage, translations } from '../../lib/languages.ts'
+import { responds } from '../../lib/reachability.ts'
 import { ActionDialog } from '../action-dialog.tsx'
 import { confirmLeave } from '../unsaved-changes.ts'
 
@@ -25,7 +27,13 @@ export default function LanguageDialog({ onClose }: { onClose: () => void }) {
   const id = useId()
   const [chosen, setChosen] = useState(storedLanguage)
   const [error, setError] = useState<Error | null>(null)
-  const apply = () => {
+  const [isPending, setPending] = useState(false)
+  const apply = async () => {
+    setPending(true)
+    if (!(await canReload().finally(() => setPending(false)))) {
+      setError(new Error(`${t`This page’s node cannot be reached.`} ${chunkErrorText.text}`))
+      return
+    }
     try {
       storeLanguage(chosen)
     } catch {
@@ -39,11 +47,11 @@ export default function LanguageDialog({ onClose }: { onClose: () => void }) {
     <ActionDialog
       title={t`Language`}
       confirm={t`Save`}
-      isPending={false}
+      isPending={isPending}
       error={error}
       onSubmit={(event) => {
         event.preventDefault()
-        apply()
+        void apply()
       }}
       onClose={onClose}
     >
@@ -69,4 +77,12 @@ export default function LanguageDialog({ onClose }: { onClose: () => void }) {
       </FormGroup>
     </ActionDialog>
   )
+}
+
+/** Whether the service worker or the page's own node can serve this page again. */
+async function canReload(): Promise<boolean> {
+  const cached =
+    navigator.serviceWorker?.controller &&
+    (await caches.match(window.location.pathname, { ignoreVary: true }).catch(() => null))
+  return cached ? true : responds(fetch)
 }

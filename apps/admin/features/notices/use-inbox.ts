@@ -3,11 +3,11 @@
 import { allowed } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
-import { useRouter } from 'next/navigation'
 import { useState } from 'react'
 import { useOverlay } from '../../components/overlays.ts'
 import { confirmLeave } from '../../components/unsaved-changes.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { useRouter } from '../../lib/failover/use-router.ts'
 import { useAlerts } from '../alerts/use-alerts.ts'
 import { useSession } from '../session/use-session.ts'
 

@@ -2,11 +2,12 @@
 
 import { t } from '@lingui/core/macro'
 import { PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/react-core'
-import { useRouter, useSearchParams } from 'next/navigation'
+import { useRouter } from 'next/navigation'
 import { type ReactNode, useEffect } from 'react'
 import { PageHeader } from '../../components/page-header.tsx'
 import { confirmLeave } from '../../components/unsaved-changes.ts'
 import { settingsHelp } from '../../lib/help.ts'
+import { changeQuery, usePageQuery } from '../../lib/page-query.ts'
 import { paths, type SettingsTab, settingsTabs } from '../../lib/paths.ts'
 import { GrantsTab } from '../grants/grants-tab.tsx'
 import { useAllowed } from '../session/use-session.ts'
@@ -38,7 +39,7 @@ const contentId = (tab: SettingsTab) => `settings-${tab}`
 /** Settings by subject; the tab stands in the address, so that it can be linked and survives a reload. */
 export function SettingsPage() {
   const router = useRouter()
-  const query = useSearchParams()
+  const query = usePageQuery()
   const may = useAllowed()
   const shown = settingsTabs.filter((tab) => may(tabs[tab].action))
   const active = shown.find((tab) => tab === query.get('tab')) ?? shown[0] ?? 'account'
@@ -59,7 +60,7 @@ export function SettingsPage() {
           activeKey={active}
           onSelect={(_event, key) => {
             const tab = settingsTabs.find((each) => each === key)
-            if (tab !== active) confirmLeave(() => router.replace(paths.settings(tab)))
+            if (tab !== active) confirmLeave(() => changeQuery(paths.settings(tab), { replace: true }))
           }}
           aria-label={t`Settings`}
           usePageInsets

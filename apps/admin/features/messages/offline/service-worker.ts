@@ -1,8 +1,8 @@
 'use client'
-/** The page's side of the service worker (service-worker/worker.ts). Every feature but offline start works without one. */
-import { useRouter } from 'next/navigation'
 import { useEffect, useSyncExternalStore } from 'react'
 import { confirmLeave } from '../../../components/unsaved-changes.ts'
+/** The page's side of the service worker (service-worker/worker.ts). Every feature but offline start works without one. */
+import { useRouter } from '../../../lib/failover/use-router.ts'
 import { changeQuery } from '../../../lib/page-query.ts'
 import type { WorkerMessage } from '../../../service-worker/routing.ts'
 
