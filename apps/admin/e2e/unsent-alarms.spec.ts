@@ -28,9 +28,11 @@ test('an alarm can be raised offline, and a bar shows it until it is sent or its
   const page = await context.newPage()
   let isOffline = false
   let disconnect = async () => {}
+  let inject = (_frame: object) => {}
   await page.routeWebSocket('**/client/v1', (socket) => {
     if (isOffline) return socket.close()
     const server = socket.connectToServer()
+    inject = (frame) => socket.send(JSON.stringify(frame))
     disconnect = async () => void (await Promise.all([server.close(), socket.close()]))
   })
   const setOffline = async (offline: boolean) => {
@@ -78,6 +80,43 @@ test('an alarm can be raised offline, and a bar shows it until it is sent or its
     await select(quay)
     await expect(message(page, 'Fire at berth 4')).toHaveCount(1)
     await expect.poll(() => stored(page)).toContain('Flood at berth 4')
+  })
+
+  await test.step('a stack of banners hides no alarm', async () => {
+    for (const hall of [1, 2]) {
+      const text = `Chlorine above 5 mg in hall ${hall}. Close the doors and leave by the north gate.`
+      await asOwner(node, (call) =>
+        call('messages.post', { channel: office.id, text, ack: { withinMs: 600_000, from: 'any' } }),
+      )
+    }
+    await expect(bar('2 alarms to acknowledge')).toBeVisible()
+    const fields = { channel: office.id, from: 'p', sender: 'Boiler', at: Date.now(), rings: true }
+    const alarms = [1, 2, 3, 4, 5, 6].map((i) => ({ ...fields, id: `a${i}`, text: `Burner ${i} fault` }))
+    inject({ t: 'unstored', alarms, omitted: 0 })
+    await expect(bar('6 equipment alarms')).toBeVisible()
+    await setOffline(true)
+    await raise('Flood')
+    const acknowledge = bar('to acknowledge').getByRole('button', { name: 'Acknowledge', exact: true })
+    await acknowledge.press('Enter')
+    await expect(bar('not sent yet')).toHaveCount(2)
+    for (const width of [1280, 390]) {
+      await page.setViewportSize({ width, height: 720 })
+      for (const each of [
+        acknowledge,
+        page.getByText('Burner 1 fault'),
+        ...(await bar('not sent yet').all()),
+      ])
+        await expect(each).toBeInViewport({ ratio: 0.99 })
+    }
+    await page.setViewportSize({ width: 640, height: 320 })
+    const more = page.locator('[popover] > p').getByRole('button', { name: 'Show more' })
+    await more.click()
+    await expect(bar('to acknowledge')).toBeInViewport({ ratio: 0.9 })
+    await page.setViewportSize({ width: 1280, height: 720 })
+    await expect(more).toBeHidden()
+    await acknowledge.press('Enter')
+    await setOffline(false)
+    await expect(bar('not sent')).toHaveCount(0)
   })
 
   await test.step('a refusal outlasts the channel', async () => {

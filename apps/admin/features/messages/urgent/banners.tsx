@@ -1,6 +1,6 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { type ReactNode, useLayoutEffect } from 'react'
+import { type ReactNode, useCallback, useLayoutEffect, useState } from 'react'
 import { useOnTop } from '../../../components/use-on-top.ts'
 import { joinDialogTabOrder } from './dialog-tab-order.ts'
 import css from './urgent.module.css'
@@ -35,9 +35,27 @@ export function Banners({ isFullScreen, alarmKey, children }: BannersProps) {
     if (stack.current !== null) return isFullScreen ? coverPage(stack.current) : movePageDown(stack.current)
   }, [stack, isFullScreen])
   useLayoutEffect(() => (stack.current ? joinDialogTabOrder(stack.current) : undefined), [stack])
+  const [hasMore, setHasMore] = useState(false)
+  const watchEnd = useCallback((end: HTMLElement) => {
+    // The margin allows for fractional heights.
+    const observer = new IntersectionObserver((changes) => setHasMore(!changes.at(-1)?.isIntersecting), {
+      root: end.parentElement,
+      rootMargin: '2px',
+    })
+    observer.observe(end)
+    return () => observer.disconnect()
+  }, [])
   return (
     <div ref={stack} popover="manual" tabIndex={-1} className={css.banners} data-full-screen={isFullScreen}>
       {children}
+      <span ref={watchEnd} />
+      {hasMore && (
+        <p className={css.scrollHint}>
+          <button type="button" onClick={() => stack.current?.scrollBy(0, 0.8 * stack.current.clientHeight)}>
+            {t`Show more`} ↓
+          </button>
+        </p>
+      )}
     </div>
   )
 }

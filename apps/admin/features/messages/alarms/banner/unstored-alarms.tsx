@@ -40,7 +40,12 @@ export function UnstoredAlarms() {
     const { scrollHeight = 0, scrollTop = 0, clientHeight = 0 } = list.current ?? {}
     setHasMore(scrollHeight - scrollTop - clientHeight > 2)
   }
-  useEffect(measure)
+  // The list also shrinks without a render, when another banner appears.
+  useEffect(() => {
+    const observer = new ResizeObserver(measure)
+    if (list.current) observer.observe(list.current)
+    return () => observer.disconnect()
+  })
   const silence = () => store?.perform({ kind: 'silence-unstored', ids: alarms.map(({ id }) => id) })
   return (
     <Notice
