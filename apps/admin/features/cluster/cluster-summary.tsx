@@ -16,8 +16,10 @@ import {
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
+import { useQuery } from '@tanstack/react-query'
 import { Facts } from '../../components/facts.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
+import { trpc } from '../../lib/api.ts'
 import { formatNumber } from '../../lib/format.ts'
 import { PaceStages, PaceText } from '../nodes/status/pace-text.tsx'
 import { useAllowed } from '../session/use-session.ts'
@@ -41,9 +43,11 @@ interface ClusterSummaryProps {
 /** How the cluster is, in a picture, a sentence and the few numbers that decide. */
 export function ClusterSummary({ view, isStale, lastAt, onRecover }: ClusterSummaryProps) {
   const may = useAllowed()
+  // The shared address's card keeps this fresh.
+  const shared = useQuery(trpc.sharedAddress.get.queryOptions()).data
   const verdict = isStale
     ? ({ look: 'warning', title: t`No response from the node`, text: '' } as const)
-    : verdictOf(view)
+    : verdictOf(view, shared)
   const Shape = icons[verdict.look]
   const { reachableVoters, voters, quorum } = view
   return (

@@ -174,9 +174,21 @@ function SetDialog({ current, onClose }: { current: string | null; onClose: () =
         <Trans>
           Choose an unused IPv4 address in the nodes’ subnet, outside the DHCP range. The check takes a few
           seconds.
-        </Trans>{' '}
-        {current !== null && t`The previous address stops working at once.`}
+        </Trans>
       </Content>
+      {current !== null && (
+        <Alert
+          variant="warning"
+          isInline
+          component="p"
+          title={t`The previous address stops working at once.`}
+        >
+          <Trans>
+            Browsers, pagers and equipment that still use it can no longer connect, and their alarms are lost
+            until you point them and your DNS records at the new address.
+          </Trans>
+        </Alert>
+      )}
       <TextField
         field={form.field('address')}
         label={t`Address and prefix length`}

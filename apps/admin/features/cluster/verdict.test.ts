@@ -56,6 +56,13 @@ function cluster(members: ClusterMember[], change: Partial<ClusterView> = {}): C
 }
 
 describe('the verdict on a cluster', () => {
+  it('is not healthy while the shared address has a problem', () => {
+    const view = cluster([member('a'), member('b'), member('c')])
+    const lookWith = (...holders: string[]) => verdictOf(view, { holders, problems: ['A problem.'] }).look
+    expect([lookWith(), lookWith('a'), lookWith('a', 'b')]).toEqual(['danger', 'warning', 'danger'])
+    expect(verdictOf(view, { holders: [], problems: [] }).title).toBe('Healthy')
+  })
+
   it('is good only with every voter there, in one state, and one to spare', () => {
     const three = [member('a'), member('b'), member('c')]
     expect(verdictOf(cluster(three)).look).toBe('success')

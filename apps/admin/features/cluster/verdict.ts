@@ -1,6 +1,7 @@
 import type { ClusterMember, ClusterView, MemberState } from '@holdfast/api/contract/cluster'
 import { missingContact } from '@holdfast/api/contract/contact'
 import { spareVoters } from '@holdfast/api/contract/quorum'
+import type { SharedAddressView } from '@holdfast/api/contract/shared-address'
 import { plural, t } from '@lingui/core/macro'
 import { sentence } from '../../components/forms/check-by.ts'
 import { formatMs } from '../../lib/format.ts'
@@ -43,7 +44,10 @@ export function nameOf(view: ClusterView, nodeId: string | null): string | null 
 }
 
 /** How the cluster is, in one line and what follows from it. */
-export function verdictOf(view: ClusterView): Verdict {
+export function verdictOf(
+  view: ClusterView,
+  shared?: Pick<SharedAddressView, 'holders' | 'problems'>,
+): Verdict {
   const { reachableVoters, voters, quorum } = view
   const there = t`${reachableVoters} of ${plural(voters, { one: '# voter', other: '# voters' })} available; a quorum needs ${quorum}.`
   if (!view.writable)
@@ -86,6 +90,12 @@ export function verdictOf(view: ClusterView): Verdict {
             })
           : t`The next failure will make the cluster read-only.`,
       ),
+    }
+  if (shared !== undefined && shared.problems.length > 0)
+    return {
+      look: shared.holders.length === 1 ? 'warning' : 'danger',
+      title: t`Problems with the shared address`,
+      text: withLeader(t`The problems are listed below.`),
     }
   const absent = view.members.filter(
     (member) => member.state === 'joining' && missingContact(member) !== null,
