@@ -125,6 +125,34 @@ test('a chat continues at another node, returns, and warns when no node is left'
     await expect(message(page, 'Pump 3 is leaking')).toHaveCount(1)
   })
 
+  // Without a service worker, lazy code is lost with the page's node.
+  const ownerContext = await browser.newContext({ ignoreHTTPSErrors: true, serviceWorkers: 'block' })
+  await signIn(ownerContext, first)
+  const admin = await ownerContext.newPage()
+
+  await test.step('the Cluster page warns about the shared address', async () => {
+    const data = {
+      address: '192.0.2.50/24',
+      url: null,
+      holders: [],
+      nodes: [],
+      problems: ['No holder.'],
+      tests: [],
+    }
+    await admin.route('**/trpc/sharedAddress.get*', (route) => route.fulfill({ json: { result: { data } } }))
+    const issued = admin.waitForResponse(
+      (answer) => answer.url().endsWith('auth.failover') && answer.ok(),
+      slow,
+    )
+    await admin.goto(`${first.url}/cluster`)
+    await issued
+    await expect(admin.getByRole('heading', { name: 'Problems with the shared address' })).toBeVisible(slow)
+    await admin.getByRole('button', { name: 'Change…', exact: true }).click()
+    await expect(admin.getByRole('dialog')).toContainText('their alarms are lost')
+    await admin.getByRole('button', { name: 'Cancel' }).click()
+    await admin.unrouteAll()
+  })
+
   await test.step('a killed node, and a reload while it is down', async () => {
     first.signal('SIGKILL')
     await post(second, 'Berth 4 is clear')
@@ -142,11 +170,37 @@ test('a chat continues at another node, returns, and warns when no node is left'
     await expect(box).toBeVisible()
   })
 
-  await test.step('a second failure, and a warning once no node is left', async () => {
-    const [used, last] = port() === second.port ? [second, third] : [third, second]
+  const [used, last] = port() === second.port ? [second, third] : [third, second]
+
+  await test.step('a second failure leaves a read-only node', async () => {
     used.signal('SIGKILL')
     await expect.poll(port, slow).toBe(last.port)
     await expect(page.getByText(/^Read-only:/)).toBeVisible(slow)
+  })
+
+  await test.step('code that is lost with its node does not ask for a reload', async () => {
+    // An owner's read-only banner has a lazy part.
+    const toasts = admin.getByRole('list', { name: 'Notices' })
+    await expect(toasts).toContainText('node cannot be reached. Keep this tab open', slow)
+    await expect(toasts.locator(`a[href$=":${last.port}/cluster"]`)).toHaveAttribute('target', '_blank')
+    await expect(admin.getByRole('button', { name: 'Reload' })).toHaveCount(0)
+  })
+
+  await test.step('a read-only node refuses a sign-in, and links to the nodes that the browser knows', async () => {
+    await ownerContext.clearCookies()
+    const known = JSON.stringify([{ name: 'gatehouse', url: first.url }])
+    await admin.addInitScript((nodes) => localStorage.setItem('holdfast-nodes', nodes), known)
+    await admin.goto(`${last.url}/login`)
+    await admin.getByLabel('Login name').fill(ana.name)
+    await admin.locator('input[type=password]').fill(ana.password)
+    await admin.getByRole('button', { name: 'Sign in', exact: true }).click()
+    const refusal = admin.getByRole('alert').filter({ hasText: 'Sign-in is currently unavailable' })
+    await expect(refusal.getByRole('link', { name: 'gatehouse' })).toBeVisible(slow)
+    await expect(refusal).not.toContainText('you can read')
+    await ownerContext.close()
+  })
+
+  await test.step('a warning once no node is left', async () => {
     const tones = await playedTones(page)
     last.signal('SIGKILL')
     await expect(warning).toBeVisible(slow)
@@ -164,6 +218,17 @@ test('a chat continues at another node, returns, and warns when no node is left'
     // The cookie is for all ports of localhost.
     const me = await context.request.get(`${second.url}/trpc/auth.me`)
     expect(await me.text()).toContain('session-ended')
+  })
+
+  await test.step('after the sign-out, the pages of a silent node link to the others', async () => {
+    await first.start()
+    first.signal('SIGSTOP')
+    for (const path of ['/messages', '/login']) {
+      await page.goto(first.url + path, { waitUntil: 'commit' })
+      await expect(page.getByText('The node has not responded')).toBeVisible(slow)
+      await expect(page.getByRole('link', { name: /^server-room-[23]$/ })).toHaveCount(2)
+    }
+    first.signal('SIGKILL')
   })
   expect(faults).toEqual([])
 })
