@@ -83,8 +83,8 @@ test('an offline answer survives its tab, and covers only the displayed text', a
   const answerOffline = async (online: Page, shown: string) => {
     await expect(banner(online)).toContainText(shown)
     await expect.poll(() => stored(online)).toMatch(new RegExp(`${shown}.*"conversations"`))
-    // The alarm is saved separately from the channel's preview, which has the same text.
-    await expect.poll(() => stored(online)).toMatch(new RegExp(`${shown} exit"[^{}]*"revision"`))
+    // The alarm is saved separately from the message, which has the same text and, once edited, a numeric revision.
+    await expect.poll(() => stored(online)).toMatch(new RegExp(`${shown} exit"[^{}]*"revision":"`))
     await online.close()
     const tab = await openTab({ isOffline: true })
     await expect(banner(tab)).toContainText(shown)
