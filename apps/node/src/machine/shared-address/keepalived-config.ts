@@ -3,6 +3,8 @@ import type { AddressFiles, AddressRequest } from './files.ts'
 
 /** A backup takes over after 3 missed advertisements and its skew time: about 1.4 s (RFC 9568, section 6.1). */
 const advertisementSeconds = 0.4
+/** keepalived 2.3 disables a script of root whose path has a symbolic link, as /bin/sh does. */
+const shell = '/usr/bin/dash'
 
 /**
  * - Advertisements are unicast and accepted only from members, so the router ID cannot clash with the site's routers or
@@ -27,14 +29,14 @@ global_defs {
   max_auto_priority -1
 }
 vrrp_script alive {
-  script "/bin/sh ${files.check}"
+  script "${shell} ${files.check}"
   user ${user}
   interval 1
   timeout 5
   init_fail
 }
 vrrp_script probe {
-  script "/bin/sh ${files.probe}"
+  script "${shell} ${files.probe}"
   user root
   interval 1
   timeout 30
