@@ -28,7 +28,7 @@ export const addressFiles = ({ sharedAddress: daemon, keepalived: root }: Applia
   checked: join(daemon, 'checked'),
   /** From the daemon: not empty while it needs ARP probes. */
   probing: join(daemon, 'probing'),
-  /** From the latest ARP probe: the uptime at its start, and the exit status of arping, which is 1 after a reply. */
+  /** From the latest ARP probe: the uptime at its start, and a status, which is 1 if another machine replied. */
   probed: join(root, 'probed'),
   probe: join(root, 'probe.sh'),
   config: join(root, 'keepalived.conf'),

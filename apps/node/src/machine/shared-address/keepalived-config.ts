@@ -75,8 +75,11 @@ export const probeScript = (address: string, card: string, { probing, probed }: 
   `[ -s '${probing}' ] || exit 0
 umask 022
 read -r uptime _ < /proc/uptime
-timeout 0.7 /usr/bin/arping -q -D -I ${card} ${address}
-echo "$uptime $?" > '${probed}'
+reply=$(timeout 0.7 /usr/bin/arping -D -I ${card} ${address})
+status=$?
+# A holder's second network card in the same LAN also replies.
+mac=$(echo "$reply" | grep -m 1 -oE '([0-9A-F]{2}:){5}[0-9A-F]{2}') && grep -qsix "$mac" /sys/class/net/*/address && status=0
+echo "$uptime $status" > '${probed}'
 exit 0
 `
 
