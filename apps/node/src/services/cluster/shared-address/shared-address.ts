@@ -21,6 +21,7 @@ import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { appliancePaths } from '../../../machine/paths.ts'
+import { PeerError } from '../../../peer/errors.ts'
 import type { PeerLinks } from '../../../peer/peer-links.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import { AlertSet, type Alerts } from '../../../platform/alerts.ts'
@@ -169,7 +170,12 @@ export class SharedAddressService implements Part, SharedAddressApi {
       conflict('No other node can take over the shared address now.')
     const id = randomUUID()
     await proposer.propose('sharedAddress.test', callerActor(caller), { node: holder.name })
-    await nodeCalls.call(testCall, holder.id, { id })
+    await nodeCalls.call(testCall, holder.id, { id }).catch((error) => {
+      if (!(error instanceof PeerError)) throw error
+      conflict(
+        `${holder.name} did not confirm the handover. Check which node holds the address, and try again.`,
+      )
+    })
     return { id, from: holder.name }
   }
 
