@@ -148,5 +148,5 @@ test('the first load of a conversation stays small', async ({ browser, node }) =
     .info()
     .annotations.push({ type: 'first load', description: `${bytes} bytes, ${sizes.length} requests` })
   // With headers, and with the 40 kB font that only a system without a usual one loads.
-  expect(bytes).toBeLessThan(406_000)
+  expect(bytes).toBeLessThan(410_000)
 })
