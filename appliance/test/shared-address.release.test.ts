@@ -35,7 +35,7 @@ async function changeNetwork(vm: Vm): Promise<void> {
 test('the shared address survives a handover, a network change and a power cut', async () => {
   const folder = testFolder('shared-address')
   {
-    await using cluster = await VmCluster.start({ folder, nodes: 2, bootSeconds, clockRate: 1 })
+    await using cluster = await VmCluster.start({ folder, nodes: 2, bootSeconds })
     const { client, machines, lan } = cluster
     const command = async (...args: string[]) =>
       JSON.parse(await client.run('cluster', 'shared-address', ...args, '--json'))

@@ -42,24 +42,18 @@ export class VmCluster implements AsyncDisposable {
   client!: CommandLine
   ca = ''
   readonly #image: string
-  readonly #clock: SlowClock
+  readonly #clock = new SlowClock(clockRate)
 
-  private constructor(lan: VmLan, image: string, rate: number) {
-    this.#clock = new SlowClock(rate)
+  private constructor(lan: VmLan, image: string) {
     this.#image = image
     this.lan = lan
   }
 
-  static async start(options: {
-    folder: string
-    nodes: number
-    bootSeconds: number
-    clockRate?: number
-  }): Promise<VmCluster> {
+  static async start(options: { folder: string; nodes: number; bootSeconds: number }): Promise<VmCluster> {
     const { nodes } = options
     const image = imageWithSettings(built('.raw'), join(options.folder, 'image'), slowRaft)
     disableTimerCheck(image)
-    const cluster = new VmCluster(await VmLan.make(nodes), image, options.clockRate ?? clockRate)
+    const cluster = new VmCluster(await VmLan.make(nodes), image)
     try {
       await cluster.#begin(options)
       for (let number = 2; number <= nodes; number++) await cluster.#grow(number, options)
