@@ -45,6 +45,7 @@ class LongestFirst extends BaseSequencer {
     const ranks = [
       /cluster\S*\.integration/,
       /\/test\/(lab|chaos|integration\/(edge|backup|copies|relay|topology|version-skew))\S*\.integration/,
+      /(replay|oci-contents|site-updates)\.integration/,
       /\.integration/,
       /simulation|property/,
     ]
