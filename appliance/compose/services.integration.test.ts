@@ -12,11 +12,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { createApi } from '@holdfast/api/client/api'
 import { connectNode } from '@holdfast/api/client/node'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest'
 import { parse } from 'yaml'
 import { decodeGrantCode } from '../../apps/node/src/cluster/join/join-code.ts'
 import { ask, upload } from '../../apps/node/test/file-client.ts'
-import { freePorts } from '../../apps/node/test/free-ports.ts'
+import { freePort, freePorts } from '../../apps/node/test/free-ports.ts'
 import {
   eventually,
   ownerName,
@@ -103,7 +103,7 @@ beforeAll(async () => {
   writeFileSync(join(ui, 'index.html'), '<!doctype html><title>The pages</title>')
   // They wait for the process that has the log, as containers start in any order.
   for (const name of beside)
-    services.set(name, new Daemon(dataDir, ['--port', '0'], { env: settingsOf(name) }))
+    services.set(name, new Daemon(dataDir, ['--port', String(await freePort())], { env: settingsOf(name) }))
   const names = { facility: 'Test', nodeName: 'node1', admin: ownerName, password: testPassword }
   await initialize({ dataDir, ...names }, { env: settingsOf('log') })
   home = await startNode({ dataDir, setUp: false, env: settingsOf('log') })
@@ -238,7 +238,9 @@ test('a service whose process ends is missed, its clients are told so, and it an
   const away = 'the messaging service is not running'
   await expect(owner.api.messages.page.query({ channel })).rejects.toThrow(away)
   await expect(home.sdk(owner, { firstAttempts: 3 }).live()).rejects.toThrow(away)
-  const again = new Daemon(home.dataDir, ['--port', '0'], { env: settingsOf('messaging') })
+  const again = new Daemon(home.dataDir, ['--port', String(await freePort())], {
+    env: settingsOf('messaging'),
+  })
   services.set('messaging', again)
   await again.started()
   expect(await owner.api.messages.post.mutate({ channel, text: 'back' })).toMatchObject({ seq: 1 })
@@ -319,6 +321,10 @@ test('while the process with the log restarts, gateways take nothing, clients ke
   await eventually('its gateway lets the client go', async () => client.state === 'waiting')
   await home.startAgain()
   expect(await kept).toMatchObject({ seq: 2 })
+  onTestFailed(() => {
+    for (const [name, { hasEnded, log }] of services)
+      console.error(`${name} ${hasEnded ? 'exited' : 'is running'}:\n${log.slice(-2000)}`)
+  })
   await eventually('every service is back', async () => {
     const { alerts } = await owner.api.overview.status.query()
     return alerts.every(({ code }) => code !== 'services')

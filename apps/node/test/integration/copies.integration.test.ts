@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { services } from '../../src/config/config.ts'
 import { discover } from '../../src/services/network/discovery/discover.ts'
 import { newPorts, portFlags, startCluster, type TestNodes } from '../cluster-harness.ts'
-import { freePorts } from '../free-ports.ts'
+import { freePort, freePorts } from '../free-ports.ts'
 import { eventually, type NodeOptions, startNode, type TestNode } from '../harness.ts'
 import { Daemon, holdfast } from '../node-process.ts'
 
@@ -268,7 +268,7 @@ test('where discovery is a process of its own, copies are noticed too, and the o
   const env = { ...settings, HOLDFAST_SERVICES: others.join() }
   const announcer = async ({ dataDir, port }: TestNode) => {
     const own = { HOLDFAST_SERVICES: 'discovery', HOLDFAST_PUBLIC_PORT: String(port) }
-    const daemon = new Daemon(dataDir, ['--port', '0'], { env: { ...settings, ...own } })
+    const daemon = new Daemon(dataDir, ['--port', String(await freePort())], { env: { ...settings, ...own } })
     onTestFinished(async () => void (await daemon.end('SIGKILL')))
     await daemon.started()
     return daemon
