@@ -1,4 +1,5 @@
 import '@patternfly/react-core/dist/styles/base.css'
+import './theme.css'
 import './globals.css'
 import './languages.css'
 import './tables.css'
