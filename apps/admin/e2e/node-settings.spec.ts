@@ -11,7 +11,7 @@ test('an owner turns on syslog from the token dialog, changes a setting and gene
   await using node = await startNode()
   await asOwner(node, (call) => call('channels.create', { name: 'ups-alarms', kind: 'group' }))
   await signIn(context, node)
-  await tokens.goto(`${node.url}/settings?tab=tokens`)
+  await tokens.goto(`${node.url}/equipment`)
   await tokens.getByRole('button', { name: 'Add a program' }).click()
   await tokens.getByLabel('Post as a device').check()
   await expect(tokens.getByText(/All inputs of .* are off/)).toBeVisible()

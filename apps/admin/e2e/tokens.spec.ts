@@ -8,7 +8,7 @@ test('an owner adds a program, which posts with its token, gets another one, and
 }) => {
   await asOwner(node, (call) => call('channels.create', { name: 'pump-alarms', kind: 'group' }))
   await signIn(context, node)
-  await page.goto(`${node.url}/settings?tab=tokens`)
+  await page.goto(`${node.url}/equipment`)
   await page.getByRole('button', { name: 'Add a program' }).click()
   const dialog = page.getByRole('dialog', { name: 'Add a program' })
   await dialog.getByRole('button', { name: 'Create token' }).click()
@@ -56,7 +56,7 @@ test('an owner adds an outgoing webhook with a CA, and removes the CA', async ({
   await asOwner(node, (call) => call('channels.create', { name: 'to-page', kind: 'group' }))
   await signIn(context, node)
   const ca = await (await context.request.get(`${node.url}/ca.pem`)).text()
-  await page.goto(`${node.url}/settings?tab=tokens`)
+  await page.goto(`${node.url}/equipment`)
   await page.getByRole('button', { name: 'Add an outgoing webhook' }).click()
   const dialog = page.getByRole('dialog', { name: 'Add an outgoing webhook' })
   await dialog.getByRole('textbox', { name: 'Name' }).fill('pager')
@@ -107,7 +107,7 @@ test('an owner exports a channel as a table', async ({ page, context, node }) =>
 test('an owner adds a device with an alarm rule, and removes the rule', async ({ page, context, node }) => {
   await asOwner(node, (call) => call('channels.create', { name: 'power', kind: 'group' }))
   await signIn(context, node)
-  await page.goto(`${node.url}/settings?tab=tokens`)
+  await page.goto(`${node.url}/equipment`)
   await page.getByRole('button', { name: 'Add a program' }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('textbox', { name: 'Name', exact: true }).fill('ruled-ups')

@@ -19,6 +19,7 @@ export const pageHelp: Readonly<Record<string, string>> = {
   [paths.directory()]: 'operating/directory',
   [paths.singleSignOn()]: 'operating/single-sign-on',
   [paths.import()]: 'operating/import',
+  [paths.equipment()]: 'operating/equipment',
 }
 
 export const settingsHelp: Readonly<Record<SettingsTab, string>> = {

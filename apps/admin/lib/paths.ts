@@ -46,6 +46,7 @@ export const paths = {
   directory: () => '/directory',
   singleSignOn: () => '/single-sign-on',
   import: () => '/import',
+  equipment: () => '/equipment',
   devices: (device?: string) => withId('/devices', device),
   /** Opens the approval dialog of a pending device. */
   approveDevice: (device: string) => `${withId('/devices', device)}&approve=1`,

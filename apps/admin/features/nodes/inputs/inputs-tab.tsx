@@ -59,7 +59,7 @@ export function InputsTab({ node }: { node: string }) {
         <Trans>An input accepts alarms only from the addresses of programs that post as a device.</Trans>{' '}
         {firewallNotes[view.platform]}{' '}
         {may('tokens.create') && (
-          <Link href={paths.settings('tokens')}>
+          <Link href={paths.equipment()}>
             <Trans>Add a program</Trans>
           </Link>
         )}
