@@ -16,3 +16,16 @@ export const i18n = setupI18n({
   locale,
   messages: { [locale]: catalogue?.messages ?? {} },
 })
+
+let hasConsoleMessages = false
+
+/** Does nothing until the console's part of the catalogue has loaded. */
+export function addConsoleMessages(): void {
+  const part = globalThis.holdfastParts?.console
+  if (catalogue === undefined || part === undefined || hasConsoleMessages) return
+  hasConsoleMessages = true
+  // `i18n.load` would render the whole page again.
+  Object.assign(i18n.messages, part.messages)
+  catalogue.texts = { ...catalogue.texts, ...part.texts }
+}
+addConsoleMessages()

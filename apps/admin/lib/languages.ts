@@ -25,7 +25,11 @@ export const translations = Object.keys(languages).filter((each) => each !== 'en
 export const chatPaths = /^\/(login|terminal|messages|account)\/?$/
 
 /** The compiled catalogues of this build. */
-export type CatalogueIndex = Record<Translation, { src: string; isReviewed: boolean }>
+export type CatalogueIndex = Record<
+  Translation,
+  /** The addresses of the chat's part and of the other parts. */
+  { src: string; console?: string; server?: string; isReviewed: boolean }
+>
 
 export interface Catalogue {
   language: Translation
@@ -40,6 +44,8 @@ declare global {
   var holdfastLanguages: { preferred: Language; index: CatalogueIndex } | undefined
   /** Set by a script below /locales/. Undefined in English, and when that script failed to load. */
   var holdfastCatalogue: Catalogue | undefined
+  /** The other parts, once their scripts have run. */
+  var holdfastParts: { console?: Omit<Catalogue, 'language'>; server?: Record<string, string> } | undefined
 }
 
 const storageKey = 'holdfast-language'

@@ -1,0 +1,33 @@
+/** The node's text on the chat's pages, where its translations load on demand. Until then, the English text is shown. */
+import { isServerWritten, type TextOrigin, translateEntry } from '@holdfast/api/client/translation/entries'
+import { useEffect, useMemo, useSyncExternalStore } from 'react'
+import { loadPart, subscribeParts } from './catalogue-parts.ts'
+import { serverTranslator } from './translate-text.ts'
+
+const none = () => null
+
+function useTranslator(isNeeded: boolean) {
+  useEffect(() => {
+    if (isNeeded) loadPart('server')
+  }, [isNeeded])
+  return useSyncExternalStore(subscribeParts, isNeeded ? serverTranslator : none, none)
+}
+
+/** For an alert, an error or the reason for being read-only. */
+export function useServerText<Text extends string | null | undefined>(text: Text): Text | string {
+  const translate = useTranslator(Boolean(text))
+  return useMemo(() => (text && translate?.(text)) || text, [text, translate])
+}
+
+/** For any message or alarm. Only notices, posted alerts and the notes of escalations change. */
+export function useEntryText(text: string, { id, kind }: TextOrigin = {}): string {
+  const translate = useTranslator(isServerWritten({ id, kind }))
+  return useMemo(
+    () => (translate ? translateEntry(text, { id, kind }, translate) : text),
+    [text, id, kind, translate],
+  )
+}
+
+export const ServerText = ({ text }: { text: string }): string => useServerText(text)
+
+export const EntryText = ({ text, of }: { text: string; of: TextOrigin }): string => useEntryText(text, of)
