@@ -1,7 +1,6 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Button } from '@patternfly/react-core'
 import { usePathname } from 'next/navigation'
 import { useSyncExternalStore } from 'react'
 import { otherNodes, pageAt, subscribeOtherNodes } from '../lib/other-nodes.ts'
@@ -31,16 +30,9 @@ export function OtherNodesLinks({ reason }: { reason: keyof typeof texts }) {
       {nodes.map((node, i) => (
         <span key={node.url}>
           {i > 0 && ', '}
-          <Button
-            variant="link"
-            isInline
-            component="a"
-            target="_blank"
-            rel="noopener"
-            href={pageAt(node, { pathname, search: window.location.search })}
-          >
+          <a target="_blank" rel="noopener" href={pageAt(node, { pathname, search: window.location.search })}>
             {node.name}
-          </Button>
+          </a>
         </span>
       ))}
     </span>

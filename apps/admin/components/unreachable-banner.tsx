@@ -2,10 +2,10 @@
 
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Banner, Button } from '@patternfly/react-core'
 import { useSyncExternalStore } from 'react'
 import { formatDuration } from '../lib/format.ts'
 import { probeNow, reachability, subscribeReachability } from '../lib/reachability.ts'
+import { Notice, NoticeButton } from './notice/notice.tsx'
 import { OtherNodesLinks } from './other-nodes-links.tsx'
 import { useNow } from './use-now.ts'
 
@@ -18,19 +18,16 @@ export function UnreachableBanner() {
 function Message({ since }: { since: number }) {
   useNow()
   return (
-    <Banner status="danger" screenReaderText={t`Node unreachable`}>
-      <span className="hf-banner">
-        <span>
-          <Trans>
-            The node has not responded for {ph({ duration: formatDuration(Date.now() - since) })}. This page
-            may be out of date. Retrying every few seconds.
-          </Trans>
-        </span>
-        <Button variant="link" isInline onClick={probeNow}>
-          <Trans>Retry now</Trans>
-        </Button>
-        <OtherNodesLinks reason="away" />
-      </span>
-    </Banner>
+    <Notice
+      kind="disconnected"
+      summary={t`Node unreachable`}
+      actions={<NoticeButton onClick={probeNow}>{t`Retry now`}</NoticeButton>}
+    >
+      <Trans>
+        The node has not responded for {ph({ duration: formatDuration(Date.now() - since) })}. This page may
+        be out of date. Retrying every few seconds.
+      </Trans>{' '}
+      <OtherNodesLinks reason="away" />
+    </Notice>
   )
 }

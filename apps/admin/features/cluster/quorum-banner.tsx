@@ -2,11 +2,10 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Banner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import Link from 'next/link'
 import { usePathname } from 'next/navigation'
 import { lazy, useSyncExternalStore } from 'react'
+import { Notice, NoticeLink } from '../../components/notice/notice.tsx'
 import { OnDemand } from '../../components/on-demand.tsx'
 import { OtherNodesLinks } from '../../components/other-nodes-links.tsx'
 import { trpc } from '../../lib/api.ts'
@@ -43,31 +42,31 @@ export function QuorumBanner() {
         ? null
         : (status.data.reason ?? t`Too few nodes are available for a quorum.`)
   const isThere = pathname.replace(/\/$/, '') === paths.cluster()
+  // While the node is silent its last answer is old, and the connection notice names the other nodes already.
+  if (!reachable || reason === null) return null
   return (
-    <div aria-live="assertive">
-      {/* While the node is silent its last answer is old, and the banner above names the other nodes already. */}
-      {reachable && reason !== null && (
-        <Banner status="danger" screenReaderText={t`Read-only`}>
-          <span className="hf-banner">
-            <span>
-              <Trans>
-                <strong>Read-only:</strong> {reason}
-              </Trans>
-            </span>
-            {may('copies.keep') && (
-              <OnDemand>
-                <CopyDecision />
-              </OnDemand>
-            )}
-            {mayAsk && !isThere && (
-              <Link prefetch={false} href={paths.cluster()}>
-                <Trans>View cluster</Trans>
-              </Link>
-            )}
-            <OtherNodesLinks reason="cut-off" />
-          </span>
-        </Banner>
-      )}
-    </div>
+    <Notice
+      kind="readOnly"
+      summary={t`Read-only`}
+      actions={
+        <>
+          {may('copies.keep') && (
+            <OnDemand>
+              <CopyDecision />
+            </OnDemand>
+          )}
+          {mayAsk && !isThere && (
+            <NoticeLink href={paths.cluster()}>
+              <Trans>View cluster</Trans>
+            </NoticeLink>
+          )}
+        </>
+      }
+    >
+      <Trans>
+        <strong>Read-only:</strong> {reason}
+      </Trans>{' '}
+      <OtherNodesLinks reason="cut-off" />
+    </Notice>
   )
 }

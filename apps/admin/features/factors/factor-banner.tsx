@@ -2,10 +2,9 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Banner, Button } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import Link from 'next/link'
 import { useState } from 'react'
+import { Notice, NoticeButton, NoticeLink } from '../../components/notice/notice.tsx'
 import { trpc } from '../../lib/api.ts'
 import { formatDate } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
@@ -17,24 +16,19 @@ export function FactorBanner() {
   if (factorDue?.isOver) return null
   if (factorDue)
     return (
-      <Banner status="warning" screenReaderText={t`Second factor`}>
-        <span className="hf-banner">
-          <span>
-            {factorDue.demand === 'passkey'
-              ? t`Add a passkey by ${{ date: formatDate(factorDue.until) }}. After that, you cannot use your account until you add one.`
-              : t`Add a second factor by ${{ date: formatDate(factorDue.until) }}. After that, you cannot use your account until you add one.`}
-          </span>
-          <AddLink />
-        </span>
-      </Banner>
+      <Notice kind="deadline" actions={<AddLink />}>
+        {factorDue.demand === 'passkey'
+          ? t`Add a passkey by ${{ date: formatDate(factorDue.until) }}. After that, you cannot use your account until you add one.`
+          : t`Add a second factor by ${{ date: formatDate(factorDue.until) }}. After that, you cannot use your account until you add one.`}
+      </Notice>
     )
   return role === 'member' ? null : <Suggestion />
 }
 
 const AddLink = () => (
-  <Link prefetch={false} href={paths.account()}>
+  <NoticeLink href={paths.account()}>
     <Trans>Add it now</Trans>
-  </Link>
+  </NoticeLink>
 )
 
 /** Shown until there is one, or the person said no in this browser. */
@@ -51,18 +45,21 @@ function Suggestion() {
     setIsRefused(true)
   }
   return (
-    <Banner status="info" screenReaderText={t`Second factor`}>
-      <span className="hf-banner">
-        <span>
-          <Trans>
-            Anyone with your password has full access to your account. Add a second factor to protect it.
-          </Trans>
-        </span>
-        <AddLink />
-        <Button variant="link" isInline onClick={refuse}>
-          <Trans>Not now</Trans>
-        </Button>
-      </span>
-    </Banner>
+    <Notice
+      kind="advice"
+      summary={t`Add a second factor`}
+      actions={
+        <>
+          <AddLink />
+          <NoticeButton onClick={refuse}>
+            <Trans>Not now</Trans>
+          </NoticeButton>
+        </>
+      }
+    >
+      <Trans>
+        Anyone with your password has full access to your account. Add a second factor to protect it.
+      </Trans>
+    </Notice>
   )
 }

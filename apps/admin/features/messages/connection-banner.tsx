@@ -2,14 +2,13 @@
 import type { HomeLine } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert } from '@patternfly/react-core'
+import { Notice } from '../../components/notice/notice.tsx'
 import { useNow } from '../../components/use-now.ts'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { errorTitles } from '../../lib/errors.ts'
 import { formatDateTime, formatTime } from '../../lib/format.ts'
 import { reachability } from '../../lib/reachability.ts'
 import { quietMs } from './offline/not-connected-banner.tsx'
-import { OfflineNotices } from './offline/offline-notices.tsx'
 import { useLive } from './use-messaging.tsx'
 
 const dayMs = 86_400_000
@@ -22,9 +21,8 @@ function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: Home
   // Why nothing is stored here any more stands above every page.
   if (refused !== undefined)
     return waiting === 0 ? null : (
-      <Alert
-        variant="warning"
-        isInline
+      <Notice
+        kind="outage"
         title={plural(waiting, {
           one: '# message queued at this site',
           other: '# messages queued at this site',
@@ -34,12 +32,12 @@ function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: Home
           The core no longer accepts this edge node. Queued messages are delivered only if an administrator
           transfers them by courier file.
         </Trans>
-      </Alert>
+      </Notice>
     )
   return (
-    <Alert
-      variant="warning"
-      isInline
+    <Notice
+      kind="outage"
+      summary={t`Link to the core is down`}
       title={
         since === undefined
           ? t`Link to the core is down; ${queued}`
@@ -54,21 +52,15 @@ function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: Home
         (signInUntil > nodeTime
           ? t`Offline sign-in is available until ${{ time: formatDateTime(signInUntil) }}.`
           : t`No one can sign in here until then.`)}
-    </Alert>
+    </Notice>
   )
 }
 
-export function ConnectionBanner() {
-  return (
-    <>
-      <LinkNotice />
-      <OfflineNotices />
-    </>
-  )
-}
+/** @deprecated The frame shows `LinkNotice`. */
+export const ConnectionBanner = () => null
 
 /** Says why messages do not arrive live. `NotConnectedBanner` covers a node that does not respond. */
-function LinkNotice() {
+export function LinkNotice() {
   const link = useLive((state) => state.link)
   const home = useLive((state) => state.home)
   const now = useNow() - clockOffsetMs()
@@ -78,11 +70,11 @@ function LinkNotice() {
     const code = link.reason?.code ?? ''
     const title = Object.entries(errorTitles).find(([known]) => known === code)?.[1]
     return (
-      <Alert variant="danger" isInline title={title ?? t`Connection closed`}>
+      <Notice kind="disconnected" title={title ?? t`Connection closed`}>
         {link.reason?.message}
-      </Alert>
+      </Notice>
     )
   }
   if (link.state === 'waiting' || !reachability().reachable || now - link.since < quietMs) return null
-  return <Alert variant="info" isInline isPlain title={t`Connecting…`} />
+  return <Notice kind="connecting" title={t`Connecting…`} />
 }

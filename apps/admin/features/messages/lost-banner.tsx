@@ -1,12 +1,12 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, AlertActionCloseButton } from '@patternfly/react-core'
+import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
 import { channelTitle } from './channel-looks.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
 /** Says which messages this page had shown that the node does not have any more, until it is closed. */
-export function LostBanner() {
+export function LostNotice() {
   const messaging = useMessaging()
   const lost = useLive((state) => state.lost)
   const channels = useLive((state) => state.channels)
@@ -18,18 +18,19 @@ export function LostBanner() {
   })
   if (texts.length === 0) return null
   const missing = texts.join('; ')
-  const title = t`Some messages were lost`
   return (
-    <Alert
-      variant="warning"
-      isInline
-      title={title}
-      actionClose={<AlertActionCloseButton title={title} onClose={() => messaging.forgetLost()} />}
+    <Notice
+      kind="undelivered"
+      title={t`Some messages were lost`}
+      actions={<NoticeButton onClick={() => messaging.forgetLost()}>{t`Close`}</NoticeButton>}
     >
       <Trans>
         The node was rolled back to an earlier state. Missing: {missing}. Resend any messages that are still
         needed.
       </Trans>
-    </Alert>
+    </Notice>
   )
 }
+
+/** @deprecated The frame shows `LostNotice`. */
+export const LostBanner = () => null

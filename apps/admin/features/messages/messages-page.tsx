@@ -10,16 +10,13 @@ import { failureOf } from '../../lib/errors.ts'
 import { changeQuery, usePageQuery } from '../../lib/page-query.ts'
 import { paths } from '../../lib/paths.ts'
 import { channelTitle } from './channel-looks.tsx'
-import { ConnectionBanner } from './connection-banner.tsx'
 import { ConversationView } from './conversation-view.tsx'
 import { useMessageLinks } from './forward/use-message-links.ts'
 import { Loading, NothingOpen } from './frame/nothing-open.tsx'
 import { Sidebar } from './frame/sidebar.tsx'
-import { LostBanner } from './lost-banner.tsx'
 import css from './messages.module.css'
 import { NewsAnnouncer } from './news-announcer.tsx'
 import { isPanel, Panel } from './panels.tsx'
-import { SetAsideBanner } from './set-aside.tsx'
 import { DialogHost } from './ui/dialogs.tsx'
 import { showMessage } from './ui/panel-address.ts'
 import { MessagingContext, useLive } from './use-messaging.tsx'
@@ -112,42 +109,35 @@ function Chat() {
   }
 
   return (
-    <>
-      <SetAsideBanner />
-      <div className={css.layout} data-open={id !== null || isAlarms} data-panel={isPanel(panel)}>
-        <h1 className="pf-v6-screen-reader">
-          <Trans>Messages</Trans>
-        </h1>
-        <Sidebar className={css.sidebar} selectedId={id} onOpen={open} onEnter={enter} />
-        <section
-          ref={conversation}
-          className={css.conversation}
-          aria-label={channel ? channelTitle(channel) : isAlarms ? t`Alarms` : t`Conversation`}
-        >
-          {channel !== undefined ? (
-            <ConversationView
-              key={channel.id}
-              channel={channel}
-              beginsToWrite={entered === channel.id}
-              jumpTo={seq}
-              onJump={onJump}
-              onBack={showList}
-            />
-          ) : isAlarms ? (
-            <OnDemand onFailure={showList}>
-              <AlarmsPage onBack={showList} />
-            </OnDemand>
-          ) : (
-            <>
-              <ConnectionBanner />
-              <LostBanner />
-              <NothingOpen isMissing={id !== null} onOpen={open} onBack={showList} />
-            </>
-          )}
-        </section>
-        {isPanel(panel) && <Panel name={panel} channel={channel} />}
-        <NewsAnnouncer openChannel={id} />
-      </div>
-    </>
+    <div className={css.layout} data-open={id !== null || isAlarms} data-panel={isPanel(panel)}>
+      <h1 className="pf-v6-screen-reader">
+        <Trans>Messages</Trans>
+      </h1>
+      <Sidebar className={css.sidebar} selectedId={id} onOpen={open} onEnter={enter} />
+      <section
+        ref={conversation}
+        className={css.conversation}
+        aria-label={channel ? channelTitle(channel) : isAlarms ? t`Alarms` : t`Conversation`}
+      >
+        {channel !== undefined ? (
+          <ConversationView
+            key={channel.id}
+            channel={channel}
+            beginsToWrite={entered === channel.id}
+            jumpTo={seq}
+            onJump={onJump}
+            onBack={showList}
+          />
+        ) : isAlarms ? (
+          <OnDemand onFailure={showList}>
+            <AlarmsPage onBack={showList} />
+          </OnDemand>
+        ) : (
+          <NothingOpen isMissing={id !== null} onOpen={open} onBack={showList} />
+        )}
+      </section>
+      {isPanel(panel) && <Panel name={panel} channel={channel} />}
+      <NewsAnnouncer openChannel={id} />
+    </div>
   )
 }

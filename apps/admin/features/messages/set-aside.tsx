@@ -1,9 +1,9 @@
 'use client'
 import type { SetAsideView } from '@holdfast/api/contract/messages'
 import { plural, t } from '@lingui/core/macro'
-import { Alert, AlertActionLink } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { lazy, useState } from 'react'
+import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
 import { OnDemand } from '../../components/on-demand.tsx'
 import { trpc } from '../../lib/api.ts'
 import { useAllowed } from '../session/use-session.ts'
@@ -36,9 +36,8 @@ function Banner({ messages, program }: { messages: readonly SetAsideView[]; prog
   if (messages.length === 0) return null
   return (
     <>
-      <Alert
-        variant="warning"
-        isInline
+      <Notice
+        kind="undelivered"
         title={
           program
             ? t`Undelivered messages of ${program}: ${{ count: messages.length }}`
@@ -47,7 +46,7 @@ function Banner({ messages, program }: { messages: readonly SetAsideView[]; prog
                 other: '# of your messages were not delivered',
               })
         }
-        actionLinks={<AlertActionLink onClick={() => setOpen(true)}>{t`Review`}</AlertActionLink>}
+        actions={<NoticeButton onClick={() => setOpen(true)}>{t`Review`}</NoticeButton>}
       />
       {isOpen && (
         <OnDemand onFailure={() => setOpen(false)}>

@@ -1,21 +1,29 @@
 'use client'
 
 import type { ReactNode } from 'react'
+import { NoticeBar } from '../../components/notice/notice.tsx'
 import { UnreachableBanner } from '../../components/unreachable-banner.tsx'
 import { QuorumBanner } from '../cluster/quorum-banner.tsx'
 import { FactorBanner } from '../factors/factor-banner.tsx'
 import { NewCaBanner } from '../trust/new-ca-banner.tsx'
 import { OfflineBanner } from './offline-banner.tsx'
 
-/** The banners above both the chat and the console. */
-export function Banners({ unreachable = <UnreachableBanner /> }: { unreachable?: ReactNode }) {
+/** The notices above both the chat and the console, and the frame's own as `children`. */
+export function Banners({
+  unreachable = <UnreachableBanner />,
+  children,
+}: {
+  unreachable?: ReactNode
+  children?: ReactNode
+}) {
   return (
-    <div className="hf-banners">
+    <NoticeBar>
       {unreachable}
       <QuorumBanner />
       <OfflineBanner />
       <NewCaBanner />
       <FactorBanner />
-    </div>
+      {children}
+    </NoticeBar>
   )
 }

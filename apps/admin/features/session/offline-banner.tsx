@@ -2,7 +2,7 @@
 
 import { allowed } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
-import { Banner } from '@patternfly/react-core'
+import { Notice } from '../../components/notice/notice.tsx'
 import { roleTitles } from '../../lib/role-titles.ts'
 import { useSession } from './use-session.ts'
 
@@ -12,12 +12,10 @@ export function OfflineBanner() {
   if (accountRole === undefined || accountRole === 'member') return null
   const role = roleTitles[accountRole]
   return (
-    <Banner status="info" screenReaderText={t`Offline session`}>
-      <span className="hf-banner">
-        {allowed('frame.sync', accountRole)
-          ? t`You signed in during an outage, so you have a member’s rights only. Sign in again when the link is restored to use your role (${role}).`
-          : t`You signed in during an outage. Your role (${role}) has no access to messages, and its pages need the link to the core.`}
-      </span>
-    </Banner>
+    <Notice kind="status" summary={t`Offline session`}>
+      {allowed('frame.sync', accountRole)
+        ? t`You signed in during an outage, so you have a member’s rights only. Sign in again when the link is restored to use your role (${role}).`
+        : t`You signed in during an outage. Your role (${role}) has no access to messages, and its pages need the link to the core.`}
+    </Notice>
   )
 }

@@ -1,10 +1,9 @@
 'use client'
 
-import { ph, t } from '@lingui/core/macro'
+import { ph } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Banner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import Link from 'next/link'
+import { Notice, NoticeLink } from '../../components/notice/notice.tsx'
 import { trpc } from '../../lib/api.ts'
 import { formatDate } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
@@ -15,24 +14,20 @@ const lookMs = 10 * 60_000
 /** Asks a person whose browser has not shown yet that it trusts the new CA to add it in time. */
 export function NewCaBanner() {
   const { data } = useQuery(trpc.ca.check.queryOptions(undefined, { refetchInterval: lookMs }))
+  if (!data) return null
   return (
-    <div aria-live="polite">
-      {data && (
-        <Banner status="warning" screenReaderText={t`New CA`}>
-          <span className="hf-banner">
-            <span>
-              <Trans>
-                This facility has a new CA. Add it to this computer before{' '}
-                {ph({ date: formatDate(data.endsAt) })}. After that date, browsers without it show a
-                certificate warning.
-              </Trans>
-            </span>
-            <Link prefetch={false} href={paths.trust(data.code)}>
-              <Trans>Show instructions</Trans>
-            </Link>
-          </span>
-        </Banner>
-      )}
-    </div>
+    <Notice
+      kind="deadline"
+      actions={
+        <NoticeLink href={paths.trust(data.code)}>
+          <Trans>Show instructions</Trans>
+        </NoticeLink>
+      }
+    >
+      <Trans>
+        This facility has a new CA. Add it to this computer before {ph({ date: formatDate(data.endsAt) })}.
+        After that date, browsers without it show a certificate warning.
+      </Trans>
+    </Notice>
   )
 }

@@ -1,8 +1,7 @@
 'use client'
 import { lazy, type ReactNode, Suspense } from 'react'
-import { Banners } from '../../session/banners.tsx'
 import { useAllowed, useSession } from '../../session/use-session.ts'
-import { NotConnectedBanner } from '../offline/not-connected-banner.tsx'
+import { ChatNotices } from './chat-notices.tsx'
 import css from './frame.module.css'
 import { useVisualViewport } from './use-visual-viewport.ts'
 
@@ -27,7 +26,7 @@ export function ChatFrame({ children }: { children: ReactNode }) {
 function Frame({ children }: { children: ReactNode }) {
   return (
     <main ref={useVisualViewport()} className={css.frame}>
-      <Banners unreachable={<NotConnectedBanner />} />
+      <ChatNotices />
       {children}
     </main>
   )

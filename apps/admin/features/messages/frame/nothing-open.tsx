@@ -1,16 +1,16 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Spinner } from '@patternfly/react-core'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
 import { StartButtons } from '../start-menu.tsx'
+import { TextButton } from '../ui/text-button.tsx'
 import { useLive } from '../use-messaging.tsx'
 import css from './frame.module.css'
 
 export function Loading({ label }: { label: string }) {
   return (
     <div className={css.empty}>
-      <Spinner size="lg" aria-label={label} />
+      <div role="progressbar" className={css.spinner} aria-label={label} />
     </div>
   )
 }
@@ -32,9 +32,9 @@ export function NothingOpen({ isMissing, onOpen, onBack }: NothingOpenProps) {
         <CommentsIcon />
         <h2>{t`You are not in this channel`}</h2>
         <p>{t`You may have left it or been removed from it. Choose another channel from the list.`}</p>
-        <Button variant="link" onClick={onBack}>
+        <TextButton onClick={onBack}>
           <Trans>Show my channels</Trans>
-        </Button>
+        </TextButton>
       </div>
     )
   if (hasChannels)

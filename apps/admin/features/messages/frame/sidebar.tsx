@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
+import { useIsPhone } from '../../../components/use-media.ts'
 import { useRouter } from '../../../lib/failover/use-router.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useFacilityName } from '../../session/use-facility-name.ts'
@@ -26,6 +27,7 @@ interface SidebarProps {
 
 export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps) {
   const router = useRouter()
+  const isPhone = useIsPhone()
   const may = useAllowed()
   const facility = useFacilityName() ?? 'Holdfast'
   const hasNoChannel = useLive((state) => state.me !== null && state.channels.size === 0)
@@ -54,7 +56,7 @@ export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps
           </p>
         )}
       </nav>
-      <BlockedHint />
+      {!isPhone && <BlockedHint />}
       <SidebarFooter />
     </div>
   )

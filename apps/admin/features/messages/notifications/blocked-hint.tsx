@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { BellSlashIcon } from '@patternfly/react-icons/dist/esm/icons/bell-slash-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
+import { Notice, NoticeButton } from '../../../components/notice/notice.tsx'
 import { IconButton } from '../ui/icon-button.tsx'
 import { requestPermission, turn, useIsOn, usePermission } from './browser-settings.ts'
 import css from './hint.module.css'
@@ -13,11 +14,11 @@ import { useIsSoundBlocked } from './use-sound-blocked.ts'
 const soundDelayMs = 5_000
 
 /** Says that the browser blocks notifications or sound, until the user dismisses it in this browser. */
-export function BlockedHint() {
-  return useIsOn('hint') ? <Hint /> : null
+export function BlockedHint({ isNotice = false }: { isNotice?: boolean }) {
+  return useIsOn('hint') ? <Hint isNotice={isNotice} /> : null
 }
 
-function Hint() {
+function Hint({ isNotice }: { isNotice: boolean }) {
   const permission = usePermission()
   const [wantsNotifications, wantsSound] = [useIsOn('notifications'), useIsOn('sound')]
   const isSoundBlocked = useIsSoundBlocked(soundDelayMs)
@@ -31,6 +32,20 @@ function Hint() {
             { text: t`Sound is blocked.`, action: t`Allow sound`, onClick: () => {} }
           : null
   if (hint === null) return null
+  const dismiss = () => turn('hint', false)
+  if (isNotice)
+    return (
+      <Notice
+        kind="muted"
+        title={hint.text}
+        actions={
+          <>
+            <NoticeButton onClick={hint.onClick}>{hint.action}</NoticeButton>
+            <NoticeButton onClick={dismiss}>{t`Dismiss hint`}</NoticeButton>
+          </>
+        }
+      />
+    )
   return (
     <div className={css.hint}>
       <button type="button" className={css.action} onClick={hint.onClick}>
@@ -39,7 +54,7 @@ function Hint() {
           {hint.text} <u>{hint.action}</u>
         </span>
       </button>
-      <IconButton label={t`Dismiss hint`} icon={<TimesIcon />} onClick={() => turn('hint', false)} />
+      <IconButton label={t`Dismiss hint`} icon={<TimesIcon />} onClick={dismiss} />
     </div>
   )
 }

@@ -1,8 +1,8 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, AlertActionCloseButton, AlertActionLink } from '@patternfly/react-core'
 import { useState } from 'react'
+import { Notice, NoticeButton } from '../../../components/notice/notice.tsx'
 import { useIsOutdated } from './service-worker.ts'
 import { useStoreStatus } from './use-offline-store.ts'
 
@@ -14,27 +14,22 @@ export function OfflineNotices() {
   return (
     <>
       {hasFailed && !isDismissed && (
-        <Alert
-          variant="warning"
-          isInline
-          isLiveRegion
+        <Notice
+          kind="storage"
           title={t`This browser’s storage is full or unavailable`}
-          actionClose={<AlertActionCloseButton aria-label={t`Close`} onClose={() => setIsDismissed(true)} />}
+          actions={<NoticeButton onClick={() => setIsDismissed(true)}>{t`Close`}</NoticeButton>}
         >
           <Trans>
             Drafts and unsent messages are kept only while this tab is open. Free some space on this device,
             or allow this site to store data.
           </Trans>
-        </Alert>
+        </Notice>
       )}
       {isOutdated && (
-        <Alert
-          variant="info"
-          isInline
+        <Notice
+          kind="status"
           title={t`Holdfast was updated`}
-          actionLinks={
-            <AlertActionLink onClick={() => window.location.reload()}>{t`Reload`}</AlertActionLink>
-          }
+          actions={<NoticeButton onClick={() => window.location.reload()}>{t`Reload`}</NoticeButton>}
         />
       )}
     </>

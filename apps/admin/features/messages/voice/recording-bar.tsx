@@ -1,8 +1,8 @@
 'use client'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { t } from '@lingui/core/macro'
-import { Button } from '@patternfly/react-core'
 import { useEffect, useState } from 'react'
+import { TextButton } from '../ui/text-button.tsx'
 import type { RecorderState } from './use-recorder.ts'
 import css from './voice.module.css'
 import { minutesAndSeconds, voiceNoteMaxSeconds } from './voice-note.ts'
@@ -57,12 +57,10 @@ export function RecordingBar({ state, isHeld, onSend, onCancel }: RecordingBarPr
       </span>
       {!isHeld && (
         <span className={css.actions}>
-          <Button size="sm" isDisabled={state.phase === 'starting'} onClick={onSend}>
+          <TextButton isPrimary disabled={state.phase === 'starting'} onClick={onSend}>
             {t`Send`}
-          </Button>
-          <Button variant="link" size="sm" onClick={onCancel}>
-            {t`Cancel`}
-          </Button>
+          </TextButton>
+          <TextButton onClick={onCancel}>{t`Cancel`}</TextButton>
         </span>
       )}
     </section>
