@@ -3,7 +3,6 @@ import { kindOfFile, voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import type { FileView } from '@holdfast/api/contract/files'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button } from '@patternfly/react-core'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useState } from 'react'
 import { OnDemand } from '../../components/on-demand.tsx'
@@ -12,6 +11,7 @@ import { useFailoverNode } from '../../lib/failover/use-node-url.ts'
 import { formatBytes } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { Confirm } from '../messages/ui/confirm.tsx'
+import { IconButton } from '../messages/ui/icon-button.tsx'
 import { VoicePlayer } from '../messages/voice/voice-player.tsx'
 import { FileIcon } from './file-icon.tsx'
 import css from './files.module.css'
@@ -43,12 +43,10 @@ export function MessageFiles({ files, mayRemove, ...props }: MessageFilesProps) 
           <li key={file.id} className={css.file}>
             <CarriedFile file={file} {...props} />
             {mayRemove && !file.expired && (
-              <Button
-                variant="secondary"
-                size="sm"
+              <IconButton
                 className={css.remove}
                 icon={<TimesIcon />}
-                aria-label={t`Remove ${{ name: file.name }} from the message`}
+                label={t`Remove ${{ name: file.name }} from the message`}
                 tabIndex={props.tabIndex}
                 onClick={() => setRemoving(file)}
               />

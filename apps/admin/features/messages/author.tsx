@@ -12,13 +12,20 @@ export interface Author {
 
 const hues = 8
 
+// Firefox 115 has no segmenter.
+const graphemes = 'Segmenter' in Intl ? new Intl.Segmenter() : null
+
+function firstLetter(word = '?'): string {
+  if (/^[ -~]{2}/.test(word)) return word.charAt(0)
+  return graphemes?.segment(word).containing(0)?.segment ?? [...word][0] ?? '?'
+}
+
 /** First letters of up to two words; by grapheme, so that an emoji or a combined letter stays whole. */
 function initials(displayName: string): string {
   const words = displayName.split(/\s+/u).filter((word) => word !== '')
   const chosen = words.length > 1 ? [words[0], words.at(-1)] : [words[0]]
-  const graphemes = new Intl.Segmenter(undefined, { granularity: 'grapheme' })
   return chosen
-    .map((word) => [...graphemes.segment(word ?? '?')][0]?.segment ?? '?')
+    .map((word) => firstLetter(word))
     .join('')
     .toLocaleUpperCase()
 }

@@ -8,10 +8,8 @@ import { failureOf } from '../../lib/errors.ts'
 import { useDirectory } from '../people/use-directory.ts'
 import { BackButton } from './back-button.tsx'
 import { ChannelMark, channelTitle, kindTexts, stateWords } from './channel-looks.tsx'
-import { ConnectionBanner } from './connection-banner.tsx'
 import { Loading } from './frame/nothing-open.tsx'
 import { lastRead, noneWaiting } from './live-state.ts'
-import { LostBanner } from './lost-banner.tsx'
 import css from './messages.module.css'
 import { unreadLineOf } from './preferences/preferences.ts'
 import { useUnreadMark } from './preferences/use-preferences.ts'
@@ -175,8 +173,6 @@ export function ConversationView(props: ConversationViewProps) {
         </div>
         <ChannelTools channel={channel} detail={detail} onJump={jump} onLeft={onBack} />
       </header>
-      <ConnectionBanner />
-      <LostBanner />
       {failure !== null && <FailureAlert error={failure} onRetry={() => void load()} />}
       {conversation === undefined || isGoingBack ? (
         <div className={css.area}>{failure === null && <Loading label={t`Loading the messages`} />}</div>

@@ -3,10 +3,10 @@ import { linkParts } from '@holdfast/api/client/markdown/links'
 import { parseForward } from '@holdfast/api/contract/forwarding'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { plural, t } from '@lingui/core/macro'
-import { Button } from '@patternfly/react-core'
 import { useState } from 'react'
 import { ForwardedQuote } from './forward/forwarded-quote.tsx'
 import css from './messages.module.css'
+import { TextButton } from './ui/text-button.tsx'
 import { TextNodes } from './writing/text-nodes.tsx'
 import { useTree } from './writing/use-tree.ts'
 
@@ -63,11 +63,11 @@ function FoldedText({ text, data }: BodyProps) {
         <TextNodes nodes={nodes} mentions={data?.mentions} />
       </div>
       {isLong && (
-        <Button variant="link" isInline size="sm" aria-expanded={open} onClick={() => setOpen(!open)}>
+        <TextButton aria-expanded={open} onClick={() => setOpen(!open)}>
           {open
             ? t`Show less`
             : plural(text.length, { one: 'Show all (# character)', other: 'Show all (# characters)' })}
-        </Button>
+        </TextButton>
       )}
     </>
   )

@@ -11,6 +11,7 @@ import { MessageAlarm } from './alarms/message-alarm.tsx'
 import type { Author } from './author.tsx'
 import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
+import { preferencesOf } from './preferences/preferences.ts'
 import { SavedMark } from './preferences/saved-mark.tsx'
 import { AuthorName, AuthorPicture } from './profile/author-name.tsx'
 import { QueuedMarks, useRevised } from './queued.tsx'
@@ -22,6 +23,7 @@ import { ThreadLink, ThreadRoot } from './threads/thread-links.tsx'
 import { MessageTools, type MessageToolsProps } from './tools.tsx'
 import { Tag } from './ui/tag.tsx'
 import { useLongPressFocus } from './use-long-press.ts'
+import { useLive } from './use-messaging.tsx'
 import { clockTime, fullTime, importedText, writtenText } from './when.ts'
 
 interface MessageProps extends MessageToolsProps {
@@ -55,7 +57,7 @@ function Doubt({ entry: { lostNode } }: { entry: Pick<Entry, 'lostNode'> }) {
   )
 }
 
-function Content({ entry, active, mayChange, actions }: MessageProps) {
+function Content({ entry, active, mayChange, actions, hasMarks }: MessageProps & { hasMarks: boolean }) {
   const { body, files = [] } = entry
   if (entry.deleted === true)
     return (
@@ -72,7 +74,7 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
       {entry.target !== undefined && (
         <ReplyQuote channel={entry.channel} message={entry.target} onJump={actions.jump} />
       )}
-      <PriorityLabel priority={entry.priority} />
+      {entry.priority && <PriorityLabel priority={entry.priority} />}
       {body !== fileNames(files) && <MessageBody text={body} data={entry.data} />}
       {files.length > 0 && (
         <MessageFiles
@@ -83,15 +85,15 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
         />
       )}
       {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
-      <QueuedMarks message={entry} />
-      <SavedMark channel={entry.channel} seq={entry.seq} />
+      {hasMarks && <QueuedMarks message={entry} />}
+      {hasMarks && <SavedMark channel={entry.channel} seq={entry.seq} />}
       {entry.data?.imported && <span className={css.edited}>{importedText(entry.writtenAt)}</span>}
       {entry.writtenAt !== undefined && !entry.data?.imported && (
         <span className={css.edited}>{writtenText(entry.writtenAt, entry.at)}</span>
       )}
       <Doubt entry={entry} />
-      <MessageAlarm entry={entry} tabIndex={active ? 0 : -1} />
-      <ReactionBar entry={entry} tabIndex={active ? 0 : -1} />
+      {entry.data && <MessageAlarm entry={entry} tabIndex={active ? 0 : -1} />}
+      {(hasMarks || entry.reactions) && <ReactionBar entry={entry} tabIndex={active ? 0 : -1} />}
     </>
   )
 }
@@ -100,6 +102,12 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
 export const Message = memo(function Message(stored: MessageProps) {
   const props = { ...stored, entry: useRevised(stored.entry) }
   const { entry, author, opensGroup, mine, active, highlighted, marks } = props
+  // Few messages have marks, so 1 subscription replaces those of their components.
+  const hasMarks = useLive(
+    (state) =>
+      state.waiting.has(entry.channel) ||
+      preferencesOf(state, entry.channel).saved?.includes(entry.seq) === true,
+  )
   const isInThread = useContext(ThreadRoot) !== null
   const longPress = useLongPressFocus()
   const [isHovered, setIsHovered] = useState(false)
@@ -108,6 +116,8 @@ export const Message = memo(function Message(stored: MessageProps) {
   const receipt = marks !== null && entry.deleted !== true && (
     <ReceiptMark receipts={receipts(marks, entry.seq, entry.from)} tabIndex={active ? 0 : -1} />
   )
+  const time = clockTime(entry.at)
+  const title = active || isHovered ? fullTime(entry.at) : undefined
   const classes = [
     css.message,
     opensGroup ? css.opens : '',
@@ -120,36 +130,35 @@ export const Message = memo(function Message(stored: MessageProps) {
       data-seq={entry.seq}
       className={classes.join(' ')}
       tabIndex={active ? 0 : -1}
-      aria-label={`${mine ? t`You` : author.displayName}, ${clockTime(entry.at)}`}
+      aria-label={`${mine ? t`You` : author.displayName}, ${time}`}
       onFocus={() => props.actions.activate(entry.seq)}
       onPointerOver={({ pointerType }) => setIsHovered(pointerType !== 'touch')}
       onPointerLeave={() => setIsHovered(false)}
       {...longPress}
     >
-      <div className={css.gutter}>
-        {opensGroup ? (
+      {opensGroup && (
+        <div className={css.gutter}>
           <AuthorPicture author={author} />
-        ) : (
-          <time className={css.sideTime} title={fullTime(entry.at)}>
-            {clockTime(entry.at)}
+        </div>
+      )}
+      {!opensGroup && (active || isHovered) && (
+        <time className={`${css.gutter} ${css.sideTime}`} title={title}>
+          {time}
+        </time>
+      )}
+      {opensGroup && (
+        <header className={css.heading}>
+          <AuthorName author={author} tabIndex={active ? 0 : -1} />
+          {mine && <span className={css.subtle}>{t`you`}</span>}
+          <time dateTime={new Date(entry.at).toISOString()} title={title}>
+            {time}
           </time>
-        )}
-      </div>
-      <div className={css.content}>
-        {opensGroup && (
-          <header className={css.heading}>
-            <AuthorName author={author} tabIndex={active ? 0 : -1} />
-            {mine && <span className={css.subtle}>{t`you`}</span>}
-            <time dateTime={new Date(entry.at).toISOString()} title={fullTime(entry.at)}>
-              {clockTime(entry.at)}
-            </time>
-            {receipt}
-          </header>
-        )}
-        <Content {...props} />
-        {!opensGroup && receipt}
-        <ThreadLink entry={entry} tabIndex={active ? 0 : -1} />
-      </div>
+          {receipt}
+        </header>
+      )}
+      <Content {...props} hasMarks={hasMarks} />
+      {!opensGroup && receipt}
+      <ThreadLink entry={entry} tabIndex={active ? 0 : -1} />
       {hasTools && <MessageTools {...props} />}
     </article>
   )

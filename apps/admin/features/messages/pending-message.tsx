@@ -2,7 +2,6 @@
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Spinner } from '@patternfly/react-core'
 import { MessageFiles } from '../files/message-files.tsx'
 import { UploadList, useUploads } from '../files/upload-list.tsx'
 import { AckRequested, MessageAlarm } from './alarms/message-alarm.tsx'
@@ -17,6 +16,7 @@ import { ReplyQuote } from './quote.tsx'
 import { ReactionBar } from './reactions.tsx'
 import type { PendingSend } from './sends.ts'
 import { MessageTools } from './tools.tsx'
+import { TextButton } from './ui/text-button.tsx'
 import { messageKey } from './urgent/urgent-inbox.ts'
 import { useLongPressFocus } from './use-long-press.ts'
 import { useLive, useMessaging } from './use-messaging.tsx'
@@ -51,7 +51,7 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
       <div className={css.gutter}>
         <AuthorDisc author={author} />
       </div>
-      <div className={css.content}>
+      <div>
         <div className={isFailed ? undefined : css.pending}>
           <PriorityLabel priority={send.priority} />
           {send.body !== fileNames(files) && (
@@ -63,21 +63,21 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
         {isFailed ? (
           <div className={css.failed} role="alert">
             <Trans>Not sent.</Trans> {send.failure}
-            <Button variant="link" isInline size="sm" onClick={onRetry}>
+            <TextButton onClick={onRetry}>
               <Trans>Send again</Trans>
-            </Button>
-            <Button variant="link" isInline size="sm" onClick={onDiscard}>
+            </TextButton>
+            <TextButton onClick={onDiscard}>
               <Trans>Discard</Trans>
-            </Button>
+            </TextButton>
           </div>
         ) : (
           <span className={css.subtle}>
-            {send.isKept !== true && <Spinner isInline size="sm" aria-hidden="true" />}{' '}
+            {send.isKept !== true && <span className="hf-spinner" />}{' '}
             {isUploading ? t`Waiting for files to upload…` : place}{' '}
             {hasFiles && (
-              <Button variant="link" isInline size="sm" onClick={onDiscard}>
+              <TextButton onClick={onDiscard}>
                 <Trans>Cancel</Trans>
-              </Button>
+              </TextButton>
             )}
           </span>
         )}
@@ -111,7 +111,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
       <div className={css.gutter}>
         <AuthorDisc author={author} />
       </div>
-      <div className={css.content}>
+      <div>
         <header className={css.heading}>
           <strong dir="auto">{author.displayName}</strong>
           {mine && <span className={css.subtle}>{t`you`}</span>}

@@ -2,7 +2,6 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Spinner } from '@patternfly/react-core'
 import { ArrowDownIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-down-icon'
 import { ArrowUpIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-up-icon'
 import {
@@ -26,6 +25,7 @@ import { PendingMessage, WaitingMessage } from './pending-message.tsx'
 import type { MemberMark } from './receipts.ts'
 import type { PendingSend } from './sends.ts'
 import { closesGroup, timeline } from './timeline.ts'
+import { TextButton } from './ui/text-button.tsx'
 import { useUrgentOpening } from './urgent/use-urgent-opening.ts'
 import { useAnchoredScroll } from './use-anchored-scroll.ts'
 import { useAuthorOf } from './use-authors.tsx'
@@ -158,12 +158,13 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     <div className={css.area}>
       {endFrom !== null && props.unread > 0 && props.read + 1 < endFrom && (
         <div className={css.above}>
-          <Button variant="link" size="sm" icon={<ArrowUpIcon />} onClick={handlers.onFirstUnread}>
+          <TextButton onClick={handlers.onFirstUnread}>
+            <ArrowUpIcon />
             {newMessagesAboveText(props.unread)}
-          </Button>
-          <Button variant="link" size="sm" onClick={handlers.onAllRead}>
+          </TextButton>
+          <TextButton onClick={handlers.onAllRead}>
             <Trans>Mark as read</Trans>
-          </Button>
+          </TextButton>
         </div>
       )}
       {/* biome-ignore lint/a11y/noStaticElementInteractions: arrow keys move between the focusable messages inside */}
@@ -173,7 +174,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
           <p className={css.notice}>{t`Earlier messages load when the connection is restored.`}</p>
         ) : hasOlder(conversation) ? (
           <div className={css.notice}>
-            <Spinner size="md" aria-label={t`Loading older messages`} />
+            <span className="hf-spinner" role="progressbar" aria-label={t`Loading older messages`} />
           </div>
         ) : (
           <p className={css.notice}>
@@ -241,14 +242,10 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
       </div>
       {(!isAtEnd || !isAtHead) && (
         <div className={css.newest}>
-          <Button
-            variant={props.unread > 0 ? 'primary' : 'secondary'}
-            size="sm"
-            icon={<ArrowDownIcon />}
-            onClick={onNewest}
-          >
+          <TextButton data-unread={props.unread > 0} onClick={onNewest}>
+            <ArrowDownIcon />
             {props.unread > 0 ? newMessagesText(props.unread) : t`Jump to latest`}
-          </Button>
+          </TextButton>
         </div>
       )}
     </div>

@@ -15,8 +15,8 @@ import { useAuthorOf } from '../use-authors.tsx'
 import { useLive } from '../use-messaging.tsx'
 import { MentionBadge } from '../writing/mention-counts.tsx'
 import { usePlainText } from '../writing/use-tree.ts'
+import css from './channel-row.module.css'
 import { rowTime } from './row-time.ts'
-import css from './sidebar.module.css'
 
 interface ChannelRowProps {
   channel: ChannelState
@@ -33,6 +33,22 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
   const previewId = useId()
   const unread = unreadText(channel.unread)
   const title = channelTitle(channel)
+  const badges = (
+    <span className={css.badges}>
+      <PreferenceBadges channel={channel} />
+      {hasUrgent && <UrgentMark>{t`Urgent`}</UrgentMark>}
+      <MentionBadge channel={channel} className={css.count} />
+      {unread !== null && (
+        <span className={css.count}>
+          {unread}
+          <span className="pf-v6-screen-reader">
+            {' '}
+            {plural(channel.unread, { one: 'unread message', other: 'unread messages' })}
+          </span>
+        </span>
+      )}
+    </span>
+  )
   return (
     <li>
       <button
@@ -48,45 +64,39 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
           {peer && <AuthorDisc author={peer} />}
           <ChannelMark channel={channel} presence={presence} />
         </span>
-        <span className={css.name} title={title}>
-          <bdi>{title}</bdi> {peer && <StatusMark person={peer.id} />}
-        </span>
-        {last && (
-          <>
+        <span className={css.line}>
+          <span className={css.name} title={title}>
+            <bdi>{title}</bdi> {peer && <StatusMark person={peer.id} />}
+          </span>
+          {last && !isUnread && !hasUrgent && (
             <span className={css.time} aria-hidden="true">
               {rowTime(last.at, nodeNow())}
             </span>
-            <Preview id={previewId} last={last} peerId={peer?.id} />
-          </>
-        )}
-        <span className={css.badges}>
-          <PreferenceBadges channel={channel} />
-          {hasUrgent && <UrgentMark>{t`Urgent`}</UrgentMark>}
-          <MentionBadge channel={channel} className={css.count} />
-          {unread !== null && (
-            <span className={css.count}>
-              {unread}
-              <span className="pf-v6-screen-reader">
-                {' '}
-                {plural(channel.unread, { one: 'unread message', other: 'unread messages' })}
-              </span>
-            </span>
           )}
+          {badges}
         </span>
+        {last && <Preview id={previewId} last={last} peerId={peer?.id} />}
       </button>
     </li>
   )
 })
+
+/** The first word, which leaves room for the text. A title or an initial, such as "Dr.", keeps the word after it. */
+const shortName = (name: string): string => /^(?:\S+\.\s+)?[^\s,]+/u.exec(name)?.[0] ?? name
 
 /** The text is generated content, so that the browser's search finds a message once: in the conversation. */
 function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: string | undefined }) {
   const me = useLive((state) => state.me?.id)
   const author = useAuthorOf()(last.from)
   const text = usePlainText({ body: last.text, data: last.format && { format: last.format } })
-  const sender = last.from === me ? t`You` : last.from === peerId ? undefined : author.displayName
+  const sender = last.from === me ? t`You` : last.from === peerId ? undefined : shortName(author.displayName)
   return (
     <span id={id} className={css.preview} aria-hidden="true">
-      {sender !== undefined && <span className={css.sender} data-text={sender} />}
+      {sender !== undefined && (
+        <span className={css.sender}>
+          <span data-text={sender} />
+        </span>
+      )}
       <span data-text={last.text === '' ? t`Message deleted` : previewText(text)} />
     </span>
   )

@@ -28,7 +28,7 @@ export function useIsThreadRoot(message: MessageRef): boolean {
 }
 
 /** The node finds the root of a stored message; a queued reply is followed through the queue first. */
-function openThread({ waiting }: LiveState, entry: AnyMessage): void {
+export function openThread({ waiting }: LiveState, entry: AnyMessage): void {
   let message = refOf(entry)
   for (const queued of (waiting.get(entry.channel) ?? noneWaiting).toReversed())
     if (typeof message !== 'number' && isSameMessage(queued, message))

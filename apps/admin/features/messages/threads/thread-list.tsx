@@ -2,7 +2,6 @@
 import { type Identified, isSameMessage, type MessageRef } from '@holdfast/api/client/queued'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
-import { Button } from '@patternfly/react-core'
 import { type KeyboardEvent, memo, useLayoutEffect, useMemo, useState } from 'react'
 import { nodeNow } from '../../../lib/clock.ts'
 import type { WaitingMessage as Queued } from '../live-state.ts'
@@ -12,6 +11,7 @@ import shared from '../messages.module.css'
 import { PendingMessage, WaitingMessage } from '../pending-message.tsx'
 import { noSends } from '../sends.ts'
 import { dayKey, timeline } from '../timeline.ts'
+import { TextButton } from '../ui/text-button.tsx'
 import { useAnchoredScroll } from '../use-anchored-scroll.ts'
 import { useAuthorOf } from '../use-authors.tsx'
 import { useLive, useMessaging } from '../use-messaging.tsx'
@@ -125,9 +125,9 @@ export const ThreadList = memo(function ThreadList({
       {root ? row(root) : <p className={css.note}>{t`The first message of this thread is not available.`}</p>}
       <p className={css.count}>{count === 0 ? t`No replies yet` : repliesText(count)}</p>
       {hasOlder && (
-        <Button variant="link" isBlock onClick={() => void onOlder()}>
-          {t`Show earlier replies`}
-        </Button>
+        <p className={css.note}>
+          <TextButton onClick={() => void onOlder()}>{t`Show earlier replies`}</TextButton>
+        </p>
       )}
       {timeline(replies, null, me).map((item) => {
         if (item.kind === 'message') return row(item.entry, item.opensGroup)
