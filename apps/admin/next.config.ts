@@ -1,5 +1,6 @@
 import type { NextConfig } from 'next'
-import { titleTooltipFiles } from './lib/loaders/without-title-tooltip.ts'
+import { styleFiles } from './lib/loaders/lean-styles.ts'
+import { iconFiles } from './lib/loaders/single-icon.ts'
 import { labelledFiles } from './locales/patternfly.ts'
 
 /** A static export: the daemon serves the files, so that there is no second process and no server-side rendering. */
@@ -11,6 +12,14 @@ const config: NextConfig = {
   // npm run typecheck does it, with the compiler of the other parts.
   typescript: { ignoreBuildErrors: true },
   images: { unoptimized: true },
+  experimental: {
+    // Few large chunks compress better, and a browser opens only 6 connections to a node.
+    turbopackChunking: {
+      minChunkSize: 400_000,
+      maxMergeChunkSize: 1_500_000,
+      priorityRoutes: [/^\/messages/],
+    },
+  },
   turbopack: {
     rules: {
       '*.{ts,tsx}': {
@@ -20,8 +29,9 @@ const config: NextConfig = {
       },
       '*.js': [
         { condition: { path: labelledFiles }, loaders: ['./locales/patternfly.ts'] },
-        { condition: { path: titleTooltipFiles }, loaders: ['./lib/loaders/without-title-tooltip.ts'] },
+        { condition: { path: iconFiles }, loaders: ['./lib/loaders/single-icon.ts'] },
       ],
+      '*.css': { condition: { path: styleFiles }, loaders: ['./lib/loaders/lean-styles.ts'] },
     },
   },
   transpilePackages: [
