@@ -1,7 +1,6 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Button } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { chunkErrorText } from '../lib/chunk-error.ts'
 import { responds } from '../lib/reachability.ts'
@@ -21,7 +20,11 @@ export function ChunkAdvice() {
   return isUp ? (
     <>
       {t`The node was updated, or the connection was interrupted.`}{' '}
-      <Button variant="link" isInline onClick={() => window.location.reload()}>{t`Reload page`}</Button>
+      <button
+        type="button"
+        className="hf-link"
+        onClick={() => window.location.reload()}
+      >{t`Reload page`}</button>
     </>
   ) : (
     <>

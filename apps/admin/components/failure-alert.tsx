@@ -1,7 +1,6 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Alert, AlertActionLink } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { failureOf } from '../lib/errors.ts'
 import { ChunkAdvice } from './chunk-advice.tsx'
@@ -19,21 +18,17 @@ export function FailureAlert({ error, onRetry, retry = t`Try again`, otherAction
   if (error === null || error === undefined) return null
   const failure = failureOf(error)
   return (
-    <Alert
-      variant="danger"
-      isInline
-      title={failure.title}
-      role="alert"
-      actionLinks={
-        onRetry && (
-          <>
-            <AlertActionLink onClick={onRetry}>{retry}</AlertActionLink>
-            {otherAction}
-          </>
-        )
-      }
-    >
-      {failure.isChunkError ? <ChunkAdvice /> : failure.text}
-    </Alert>
+    <div className="hf-callout" data-variant="danger" role="alert">
+      <h4>{failure.title}</h4>
+      <div>{failure.isChunkError ? <ChunkAdvice /> : failure.text}</div>
+      {onRetry && (
+        <div className="hf-actions">
+          <button type="button" className="hf-link" onClick={onRetry}>
+            {retry}
+          </button>
+          {otherAction}
+        </div>
+      )}
+    </div>
   )
 }

@@ -2,13 +2,6 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Button,
-  EmptyState,
-  EmptyStateActions,
-  EmptyStateBody,
-  EmptyStateFooter,
-} from '@patternfly/react-core'
 import { chunkErrorText, isChunkError } from '../lib/chunk-error.ts'
 import { ChunkAdvice } from './chunk-advice.tsx'
 
@@ -23,27 +16,27 @@ const reload = () => window.location.reload()
 export function PageFailure({ error, onRetry }: PageFailureProps) {
   if (isChunkError(error))
     return (
-      <EmptyState status="warning" headingLevel="h1" titleText={chunkErrorText.title}>
-        <EmptyStateBody>
+      <div className="hf-page-message">
+        <h1>{chunkErrorText.title}</h1>
+        <p>
           <ChunkAdvice />
-        </EmptyStateBody>
-      </EmptyState>
+        </p>
+      </div>
     )
   return (
-    <EmptyState status="danger" headingLevel="h1" titleText={t`This page could not be displayed`}>
-      <EmptyStateBody>
+    <div className="hf-page-message">
+      <h1>{t`This page could not be displayed`}</h1>
+      <p>
         {t`An error occurred in this page. Your data is not affected, and nothing was changed on the node. Browser error: “${{ message: error.message }}”.`}
-      </EmptyStateBody>
-      <EmptyStateFooter>
-        <EmptyStateActions>
-          <Button onClick={onRetry}>
-            <Trans>Try again</Trans>
-          </Button>
-          <Button variant="link" onClick={reload}>
-            <Trans>Reload page</Trans>
-          </Button>
-        </EmptyStateActions>
-      </EmptyStateFooter>
-    </EmptyState>
+      </p>
+      <div className="hf-actions">
+        <button type="button" className="hf-button" data-kind="primary" onClick={onRetry}>
+          <Trans>Try again</Trans>
+        </button>
+        <button type="button" className="hf-link" onClick={reload}>
+          <Trans>Reload page</Trans>
+        </button>
+      </div>
+    </div>
   )
 }

@@ -1,8 +1,18 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Alert, AlertActionCloseButton, AlertGroup } from '@patternfly/react-core'
-import { createContext, type ReactNode, useCallback, useContext, useMemo, useRef, useState } from 'react'
+import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
+import {
+  createContext,
+  type ReactNode,
+  useCallback,
+  useContext,
+  useEffect,
+  useMemo,
+  useRef,
+  useState,
+} from 'react'
+import { createPortal } from 'react-dom'
 import type { Failure } from '../lib/errors.ts'
 import { ChunkAdvice } from './chunk-advice.tsx'
 import { type Toast, withToast } from './shown-toasts.ts'
@@ -21,6 +31,8 @@ const ToastContext = createContext<Toasts | null>(null)
 export function ToastProvider({ children }: { children: ReactNode }) {
   const [toasts, setToasts] = useState<Toast[]>([])
   const nextId = useRef(1)
+  const [host, setHost] = useState<HTMLElement | null>(null)
+  useEffect(() => setHost(document.body), [])
 
   const add = useCallback((toast: Omit<Toast, 'id'>) => {
     const id = nextId.current
@@ -44,21 +56,48 @@ export function ToastProvider({ children }: { children: ReactNode }) {
   return (
     <ToastContext value={value}>
       {children}
-      <AlertGroup isToast isLiveRegion aria-label={t`Notices`}>
-        {toasts.map((toast) => (
-          <Alert
-            key={toast.id}
-            variant={toast.variant}
-            title={toast.title}
-            timeout={toast.variant === 'danger' ? false : successMs}
-            onTimeout={() => close(toast.id)}
-            actionClose={<AlertActionCloseButton title={toast.title} onClose={() => close(toast.id)} />}
-          >
-            {toast.isChunkError ? <ChunkAdvice /> : toast.text}
-          </Alert>
-        ))}
-      </AlertGroup>
+      {host &&
+        createPortal(
+          <ul className="hf-toasts" aria-live="polite" aria-label={t`Notices`}>
+            {toasts.map((toast) => (
+              <ToastItem key={toast.id} toast={toast} onClose={close} />
+            ))}
+          </ul>,
+          host,
+        )}
     </ToastContext>
+  )
+}
+
+function ToastItem({ toast, onClose }: { toast: Toast; onClose: (id: number) => void }) {
+  const { id, variant } = toast
+  const [isHeld, setHeld] = useState(false)
+  useEffect(() => {
+    if (variant === 'danger' || isHeld) return
+    const timer = setTimeout(onClose, successMs, id)
+    return () => clearTimeout(timer)
+  }, [id, variant, isHeld, onClose])
+  const [hold, release] = [() => setHeld(true), () => setHeld(false)]
+  return (
+    <li
+      className="hf-callout"
+      data-variant={variant}
+      onPointerEnter={hold}
+      onPointerLeave={release}
+      onFocus={hold}
+      onBlur={release}
+    >
+      <h4>{toast.title}</h4>
+      <div>{toast.isChunkError ? <ChunkAdvice /> : toast.text}</div>
+      <button
+        type="button"
+        className="hf-toast-close"
+        aria-label={`${t`Close`}: ${toast.title}`}
+        onClick={() => onClose(id)}
+      >
+        <TimesIcon />
+      </button>
+    </li>
   )
 }
 

@@ -2,12 +2,12 @@
 import { kindOfFile } from '@holdfast/api/contract/file-types'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Progress } from '@patternfly/react-core'
 import { PauseIcon } from '@patternfly/react-icons/dist/esm/icons/pause-icon'
 import { PlayIcon } from '@patternfly/react-icons/dist/esm/icons/play-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useState, useSyncExternalStore } from 'react'
 import { paths } from '../../lib/paths.ts'
+import { IconButton } from '../messages/ui/icon-button.tsx'
 import { FileIcon } from './file-icon.tsx'
 import type { FileUpload } from './file-upload.ts'
 import css from './files.module.css'
@@ -45,38 +45,34 @@ export function UploadList({ uploads, place, isDraft }: UploadListProps) {
             ) : (
               <span className={css.failure} role="alert">
                 {file.failure}{' '}
-                <Button variant="link" isInline size="sm" onClick={() => uploads.retry(place)}>
+                <button type="button" className="hf-link" onClick={() => uploads.retry(place)}>
                   <Trans>Try again</Trans>
-                </Button>
+                </button>
               </span>
             )}
             {isDraft && (
               <PhotoPlace file={file} onKeep={(keeps) => uploads.keepPhotoPlace(file.key, keeps)} />
             )}
             {file.id === null && file.failure === null && (
-              <Progress
-                size="sm"
-                measureLocation="none"
+              <progress
+                className="hf-progress"
+                max={100}
                 aria-label={t`Upload of ${{ name: file.name }}`}
                 value={file.size === 0 ? 0 : (file.sent / file.size) * 100}
               />
             )}
           </div>
           {file.id === null && file.failure === null && (
-            <Button
-              variant="plain"
-              size="sm"
+            <IconButton
               icon={file.isPaused ? <PlayIcon /> : <PauseIcon />}
-              aria-label={file.isPaused ? t`Resume ${{ name: file.name }}` : t`Pause ${{ name: file.name }}`}
+              label={file.isPaused ? t`Resume ${{ name: file.name }}` : t`Pause ${{ name: file.name }}`}
               onClick={() => uploads.pause(file.key, !file.isPaused)}
             />
           )}
           {isDraft && (
-            <Button
-              variant="plain"
-              size="sm"
+            <IconButton
               icon={<TimesIcon />}
-              aria-label={t`Remove ${{ name: file.name }}`}
+              label={t`Remove ${{ name: file.name }}`}
               onClick={() => uploads.remove(place, file.key)}
             />
           )}
@@ -109,9 +105,9 @@ function PhotoPlace({ file, onKeep }: { file: FileUpload; onKeep: (keeps: boolea
   return (
     <span className={css.facts}>
       {isKept ? t`Sent with its location.` : t`Sent without its location.`}{' '}
-      <Button variant="link" isInline size="sm" onClick={() => onKeep(!isKept)}>
+      <button type="button" className="hf-link" onClick={() => onKeep(!isKept)}>
         {isKept ? t`Remove the location` : t`Keep the location`}
-      </Button>
+      </button>
     </span>
   )
 }

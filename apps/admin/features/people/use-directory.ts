@@ -2,7 +2,7 @@
 
 import { limits } from '@holdfast/api/contract/limits'
 import type { PersonView } from '@holdfast/api/contract/people'
-import { useQuery } from '@tanstack/react-query'
+import { queryOptions, useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
 import { api, trpc } from '../../lib/api.ts'
 import { useAllowed } from '../session/use-session.ts'
@@ -24,6 +24,21 @@ async function loadEverybody(signal: AbortSignal): Promise<PersonView[]> {
   return people
 }
 
+/** All users of the hook share one index. */
+const indexes = new WeakMap<readonly PersonView[], ReadonlyMap<string, PersonView>>()
+
+function indexOf(people: readonly PersonView[]): ReadonlyMap<string, PersonView> {
+  const index = indexes.get(people) ?? new Map(people.map((person) => [person.id, person]))
+  indexes.set(people, index)
+  return index
+}
+
+export const directoryOptions = queryOptions({
+  queryKey: [...trpc.people.list.queryKey(), 'directory'],
+  queryFn: ({ signal }) => loadEverybody(signal),
+  staleTime: directoryFreshMs,
+})
+
 interface Directory {
   people: readonly PersonView[]
   byId: ReadonlyMap<string, PersonView>
@@ -34,17 +49,12 @@ interface Directory {
 /** Everybody's names by id: entries of channels and presence carry ids only. Empty for roles that may not know. */
 export function useDirectory(): Directory {
   const may = useAllowed()
-  const query = useQuery({
-    queryKey: [...trpc.people.list.queryKey(), 'directory'],
-    queryFn: ({ signal }) => loadEverybody(signal),
-    staleTime: directoryFreshMs,
-    enabled: may('people.list'),
-  })
+  const query = useQuery({ ...directoryOptions, enabled: may('people.list') })
   const people = query.data
   return useMemo(
     () => ({
       people: people ?? [],
-      byId: new Map((people ?? []).map((person) => [person.id, person])),
+      byId: indexOf(people ?? []),
       isLoaded: people !== undefined,
       error: query.error,
     }),

@@ -2,7 +2,6 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { AlertActionLink, Spinner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useRouter } from 'next/navigation'
 import { type ReactNode, useEffect, useRef, useState } from 'react'
@@ -84,7 +83,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
       <main className="hf-entry">
         <UnreachableBanner />
         {failure === null || signedOutCodes.has(failure.code) || failure.code === 'unreachable' ? (
-          <Spinner aria-label={t`Loading`} />
+          <span className="hf-spinner" role="progressbar" aria-label={t`Loading`} />
         ) : (
           <FailureAlert
             error={me.error}
@@ -92,9 +91,13 @@ export function SignedInShell({ children }: { children: ReactNode }) {
             // A site whose line is cut does not know a session of before, and takes people in by itself.
             otherAction={
               failure.code === 'no-quorum' && (
-                <AlertActionLink onClick={() => router.replace(paths.login({ next: here() }))}>
+                <button
+                  type="button"
+                  className="hf-link"
+                  onClick={() => router.replace(paths.login({ next: here() }))}
+                >
                   <Trans>Sign in</Trans>
-                </AlertActionLink>
+                </button>
               )
             }
           />

@@ -6,7 +6,6 @@ import { memo, useCallback, useContext, useMemo, useRef, useState } from 'react'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { formatNumber } from '../../../lib/format.ts'
 import { BackButton } from '../back-button.tsx'
-import { ConnectionBanner } from '../connection-banner.tsx'
 import frame from '../frame/frame.module.css'
 import { Loading } from '../frame/nothing-open.tsx'
 import layout from '../messages.module.css'
@@ -59,7 +58,6 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
           <h2>{t`Alarms`}</h2>
         </div>
       </header>
-      <ConnectionBanner />
       {recent.isError && (isConnected || all.length === 0) && (
         <FailureAlert error={recent.error} onRetry={() => void recent.refetch()} />
       )}

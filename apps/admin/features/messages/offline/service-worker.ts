@@ -9,6 +9,9 @@ import type { WorkerMessage } from '../../../service-worker/routing.ts'
 /** The worker's downloads wait until the chat has loaded its own data. */
 const registerDelayMs = 2_000
 
+/** Read once, because the router removes the tag during a navigation. */
+const pageBuild = globalThis.document?.querySelector<HTMLMetaElement>('meta[name="holdfast-build"]')?.content
+
 let isOutdated = false
 const listeners = new Set<() => void>()
 
@@ -53,8 +56,7 @@ export function useServiceWorker(isConnected: boolean): void {
         if (pathname === window.location.pathname) changeQuery(pathname + search)
         else confirmLeave(() => router.push(pathname + search))
       } else if (data.type === 'installed') {
-        isOutdated =
-          data.build !== document.querySelector<HTMLMetaElement>('meta[name="holdfast-build"]')?.content
+        isOutdated = pageBuild !== undefined && data.build !== pageBuild
         for (const listener of listeners) listener()
       }
     }

@@ -22,7 +22,8 @@ export function Banners({ isFullScreen, alarmKey, children }: BannersProps) {
   useLayoutEffect(() => {
     const element = stack.current
     if (element === null) return
-    if (!element.matches(':popover-open')) element.showPopover()
+    // Without popovers (before Safari 17 and Firefox 125), the z-index keeps the stack in front.
+    if (typeof element.showPopover === 'function' && !element.matches(':popover-open')) element.showPopover()
     if (alarmKey === '') return
     // A native modal dialog or a full-screen video would make the banner inert.
     if (document.fullscreenElement) void document.exitFullscreen().catch(() => {})

@@ -7,7 +7,6 @@ import { type CsvColumns, csvTime, ExportButton } from '../../../../components/e
 import { FailureAlert } from '../../../../components/failure-alert.tsx'
 import { api, trpc } from '../../../../lib/api.ts'
 import { usePageQuery } from '../../../../lib/page-query.ts'
-import { ConnectionBanner } from '../../connection-banner.tsx'
 import { Loading } from '../../frame/nothing-open.tsx'
 import { SidePanel } from '../../ui/side-panel.tsx'
 import { ListedAlarm } from '../listed-alarm.tsx'
@@ -72,7 +71,6 @@ function Recipients({ target }: { target: AlarmRef }) {
       }
     >
       {error !== null && <FailureAlert error={error} onRetry={() => void refetch()} />}
-      {isForEveryone && error === null && <ConnectionBanner />}
       <div className={css.board} data-wide-panel={isForEveryone || undefined}>
         {alarm && <ListedAlarm alarm={alarm} />}
         {data && (
