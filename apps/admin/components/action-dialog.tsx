@@ -15,6 +15,8 @@ export interface ActionDialogProps {
   dismiss?: string
   variant?: 'small' | 'medium'
   isDanger?: boolean
+  /** It raises an alarm, so its button is red. */
+  isAlarm?: boolean
   /** Its text is read out when it opens. */
   isQuestion?: boolean
   isReady?: boolean
@@ -60,7 +62,7 @@ export function ActionDialog(props: ActionDialogProps) {
         <FailureAlert error={props.error} />
         <BusyButton
           {...(needsClick ? { onClick: props.onSubmit } : { type: 'submit', form: `${id}-form` })}
-          variant={props.isDanger ? 'danger' : 'primary'}
+          variant={props.isAlarm ? 'danger' : props.isDanger ? 'warning' : 'primary'}
           isDisabled={!isReady}
           isBusy={isPending}
         >

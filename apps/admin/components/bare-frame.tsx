@@ -1,23 +1,33 @@
 'use client'
 
-import { Card, CardBody } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { BrandName } from './brand.tsx'
+import css from './entry-frame.module.css'
 import { ThemeToggle } from './theme-toggle.tsx'
 
-/** The page of an address that belongs to no other frame: the brand, the theme, and what there is to say. */
-export function BareFrame({ children }: { children: ReactNode }) {
+interface BareFrameProps {
+  /** Beside the theme buttons. */
+  tools?: ReactNode
+  footer?: ReactNode
+  isWide?: boolean
+  children: ReactNode
+}
+
+/** The frame of pages without a session. The brand stands where the chat and the console have their sidebar. */
+export function BareFrame({ tools, footer, isWide = false, children }: BareFrameProps) {
   return (
-    <div className="hf-entry">
-      <header className="hf-entry-head">
+    <div className={css.frame}>
+      <header className={css.side}>
         <BrandName size={32} />
-        <ThemeToggle />
+        <div className={css.tools}>
+          {tools}
+          <ThemeToggle />
+        </div>
       </header>
-      <main className="hf-entry-main">
-        <Card className="hf-entry-card">
-          <CardBody>{children}</CardBody>
-        </Card>
+      <main className={css.main} data-wide={isWide}>
+        {children}
       </main>
+      {footer !== undefined && <footer className={css.footer}>{footer}</footer>}
     </div>
   )
 }

@@ -10,24 +10,18 @@ import {
   EmptyStateFooter,
   Skeleton,
 } from '@patternfly/react-core'
-import {
-  ActionsColumn,
-  ExpandableRowContent,
-  type IAction,
-  Table,
-  Tbody,
-  Td,
-  Th,
-  Thead,
-  Tr,
-} from '@patternfly/react-table'
-import { type ComponentType, type ReactNode, useId, useState } from 'react'
+import { AngleRightIcon } from '@patternfly/react-icons/dist/esm/icons/angle-right-icon'
+import { ArrowUpIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-up-icon'
+import type { IAction } from '@patternfly/react-table'
+import { type ComponentType, Fragment, type MouseEvent, type ReactNode, useId, useState } from 'react'
 import { i18n } from '../lib/i18n.ts'
 import type { Bulk } from './bulk/bulk.ts'
 import { BulkBar } from './bulk/bulk-bar.tsx'
 import { SelectBox } from './bulk/select-box.tsx'
 import { useSelection } from './bulk/use-selection.ts'
 import { FailureAlert } from './failure-alert.tsx'
+import { RowMenu } from './row-menu.tsx'
+import css from './table.module.css'
 import { type Paging, TablePagination } from './table-pagination.tsx'
 
 export interface Column<Row> {
@@ -73,6 +67,7 @@ export interface DataTableProps<Row> {
   initialSort?: { key: string; direction: 'asc' | 'desc' }
 }
 
+const hidden = (text: string) => <span className="pf-v6-screen-reader">{text}</span>
 const skeletonRows = 5
 const compare = new Intl.Collator(i18n.locale, { numeric: true, sensitivity: 'base' })
 
@@ -115,9 +110,100 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   const selectedOnPage = page.filter(selection.has).length
   const columnCount = columns.length + [bulk, expanded, actions].filter(Boolean).length
 
+  const heading = ({ key, title, width, isTitleHidden, sort: sortValue }: Column<Row>) => {
+    const direction = hasAll && sort?.key === key ? sort.direction : undefined
+    return (
+      <th
+        key={key}
+        scope="col"
+        style={width && { inlineSize: `${width}%` }}
+        aria-sort={direction && `${direction}ending`}
+      >
+        {isTitleHidden ? (
+          hidden(title)
+        ) : sortValue && hasAll ? (
+          <button
+            type="button"
+            onClick={() => setSort({ key, direction: direction === 'asc' ? 'desc' : 'asc' })}
+          >
+            {title}
+            <ArrowUpIcon />
+          </button>
+        ) : (
+          title
+        )}
+      </th>
+    )
+  }
+
+  const renderRow = (row: Row, rowIndex: number) => {
+    const key = rowKey(row)
+    const onClick = ({ target, currentTarget }: MouseEvent) => {
+      // React also delivers the clicks in a row's menu, which is outside the row.
+      if (!(target instanceof Element) || !currentTarget.contains(target)) return
+      if (target.closest('td[data-label]')) onOpen?.(row)
+    }
+    return (
+      <Fragment key={key}>
+        <tr className={onOpen && css.opens} data-open={props.openKey === key} onClick={onClick}>
+          {bulk && (
+            <td className={css.select}>
+              <SelectBox
+                label={t`Select row`}
+                describedBy={`${id}-${rowIndex}`}
+                checked={selection.has(row)}
+                onChange={(isChecked) => selection.set([row], isChecked)}
+              />
+            </td>
+          )}
+          {expanded && (
+            <td className={css.expand}>
+              <button
+                type="button"
+                className={css.iconButton}
+                aria-label={t`Details`}
+                aria-expanded={open.has(key)}
+                onClick={() => toggle(key)}
+              >
+                <AngleRightIcon />
+              </button>
+            </td>
+          )}
+          {columns.map((column, index) => (
+            <td
+              key={column.key}
+              data-label={column.isTitleHidden ? '' : column.title}
+              data-fit={column.modifier}
+              {...(index === 0 && { id: `${id}-${rowIndex}`, className: css.name })}
+            >
+              {index === 0 && onOpen ? (
+                <button type="button" aria-expanded={props.openKey === key}>
+                  {column.cell(row)}
+                </button>
+              ) : (
+                // On a narrow screen each part of a cell would get a line of its own.
+                <span>{column.cell(row)}</span>
+              )}
+            </td>
+          ))}
+          {actions && (
+            <td className={css.actions}>
+              <RowMenu items={actions(row)} />
+            </td>
+          )}
+        </tr>
+        {expanded && open.has(key) && (
+          <tr>
+            <td colSpan={columnCount}>{expanded(row)}</td>
+          </tr>
+        )}
+      </Fragment>
+    )
+  }
+
   const isEmpty = rows !== undefined && rows.length === 0
   return (
-    <div className="hf-table">
+    <div className={css.list}>
       {props.toolbar}
       {props.error !== null && props.error !== undefined && (
         <FailureAlert error={props.error} {...(props.onRetry ? { onRetry: props.onRetry } : {})} />
@@ -126,128 +212,30 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
         <EmptyTable {...props} />
       ) : (
         (rows !== undefined || !props.error) && (
-          <Table
-            aria-label={props.label}
-            aria-busy={rows === undefined}
-            variant="compact"
-            gridBreakPoint="grid-lg"
-          >
-            <Thead>
-              <Tr>
+          // biome-ignore lint/a11y/noNoninteractiveElementToInteractiveRole: rows can be selected and opened
+          <table role="grid" className={css.table} aria-label={props.label} aria-busy={rows === undefined}>
+            <thead>
+              <tr>
                 {bulk && (
-                  <Th className="hf-select" aria-label={t`Selection`}>
+                  <th scope="col" className={css.select} aria-label={t`Selection`}>
                     <SelectBox
                       label={t`Select this page`}
                       checked={selectedOnPage > 0 && (selectedOnPage === page.length || 'mixed')}
                       onChange={(isChecked) => selection.set(page, isChecked)}
                     />
-                  </Th>
+                  </th>
                 )}
-                {expanded && <Th screenReaderText={t`Expand row`} modifier="fitContent" />}
-                {columns.map((column, index) => (
-                  <Th
-                    key={column.key}
-                    {...(column.width ? { width: column.width } : {})}
-                    modifier={column.modifier === 'fitContent' ? 'fitContent' : 'nowrap'}
-                    {...(column.isTitleHidden ? { screenReaderText: column.title } : {})}
-                    {...(column.sort && hasAll
-                      ? {
-                          sort: {
-                            columnIndex: index,
-                            sortBy: {
-                              ...(sort ? { index: columns.findIndex((each) => each.key === sort.key) } : {}),
-                              direction: sort?.direction ?? 'asc',
-                              defaultDirection: 'asc' as const,
-                            },
-                            onSort: (_event: unknown, _index: number, direction: 'asc' | 'desc') =>
-                              setSort({ key: column.key, direction }),
-                          },
-                        }
-                      : {})}
-                  >
-                    {column.isTitleHidden ? null : column.title}
-                  </Th>
-                ))}
-                {actions && <Th screenReaderText={t`Actions`} />}
-              </Tr>
-            </Thead>
+                {expanded && <th scope="col">{hidden(t`Expand row`)}</th>}
+                {columns.map(heading)}
+                {actions && <th scope="col">{hidden(t`Actions`)}</th>}
+              </tr>
+            </thead>
             {shown === undefined ? (
               <SkeletonBody columns={columnCount} />
             ) : (
-              shown.map((row, rowIndex) => {
-                const key = rowKey(row)
-                const isOpen = open.has(key)
-                const rowActions = actions?.(row) ?? []
-                return (
-                  <Tbody key={key} isExpanded={isOpen}>
-                    <Tr
-                      isRowSelected={props.openKey === key}
-                      {...(onOpen ? { className: 'hf-row-open', onClick: () => onOpen(row) } : {})}
-                    >
-                      {bulk && (
-                        <Td className="hf-select" onClick={(event) => event.stopPropagation()}>
-                          <SelectBox
-                            label={t`Select row`}
-                            describedBy={`${id}-${rowIndex}`}
-                            checked={selection.has(row)}
-                            onChange={(isChecked) => selection.set([row], isChecked)}
-                          />
-                        </Td>
-                      )}
-                      {expanded && (
-                        <Td
-                          expand={{
-                            rowIndex,
-                            isExpanded: isOpen,
-                            onToggle: () => toggle(key),
-                            expandId: 'row',
-                          }}
-                        />
-                      )}
-                      {columns.map((column, index) => (
-                        <Td
-                          key={column.key}
-                          dataLabel={column.title}
-                          {...(bulk && index === 0 ? { id: `${id}-${rowIndex}` } : {})}
-                          {...(column.modifier ? { modifier: column.modifier } : {})}
-                        >
-                          {index === 0 && onOpen ? (
-                            <Button
-                              variant="link"
-                              isInline
-                              className="hf-row-button"
-                              aria-expanded={props.openKey === key}
-                              onClick={(event) => {
-                                event.stopPropagation()
-                                onOpen(row)
-                              }}
-                            >
-                              {column.cell(row)}
-                            </Button>
-                          ) : (
-                            // On a narrow screen each part of a cell would get a line of its own.
-                            <span className="hf-cell">{column.cell(row)}</span>
-                          )}
-                        </Td>
-                      ))}
-                      {actions && (
-                        <Td isActionCell onClick={(event) => event.stopPropagation()}>
-                          {rowActions.length > 0 && <ActionsColumn items={rowActions} />}
-                        </Td>
-                      )}
-                    </Tr>
-                    {expanded && (
-                      <Tr isExpanded={isOpen}>
-                        <Td colSpan={columnCount}>
-                          <ExpandableRowContent>{isOpen && expanded(row)}</ExpandableRowContent>
-                        </Td>
-                      </Tr>
-                    )}
-                  </Tbody>
-                )
-              })
+              <tbody>{shown.map(renderRow)}</tbody>
             )}
-          </Table>
+          </table>
         )
       )}
       {paging !== undefined && !isEmpty && <TablePagination label={props.label} paging={paging} />}
@@ -266,19 +254,19 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
 
 function SkeletonBody({ columns }: { columns: number }) {
   return (
-    <Tbody>
+    <tbody>
       {Array.from({ length: skeletonRows }, (_, row) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: placeholders have no identity
-        <Tr key={row}>
+        <tr key={row}>
           {Array.from({ length: columns }, (_, column) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: placeholders have no identity
-            <Td key={column}>
+            <td key={column}>
               <Skeleton screenreaderText={row === 0 && column === 0 ? t`Loading` : ''} />
-            </Td>
+            </td>
           ))}
-        </Tr>
+        </tr>
       ))}
-    </Tbody>
+    </tbody>
   )
 }
 

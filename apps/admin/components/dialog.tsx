@@ -11,20 +11,21 @@ const inside = `${dialog}__body .pf-v6-c-button:enabled`
 const button = `${dialog}__footer .pf-v6-c-button:enabled`
 const closer = `${dialog}__close .pf-v6-c-button`
 
-/** `wanted` in a dialog that has nothing of `better`: in a list of selectors the document's order decides, not the list's. */
-const lacking = (better: string[], wanted: string) => `${dialog}:not(:has(${better.join(', ')})) ${wanted}`
-
 /**
- * Where the keyboard starts in a dialog: in its first field, or, where it only asks, on the way back, or, where it only
- * tells, on what copies it. None of them does harm when Enter is pressed too early.
+ * The initial focus: the first field, else Cancel, else a copy button. None of them does harm when Enter is pressed too early.
+ * If that control is below the fold, the body takes the focus, so that the dialog opens at its top.
  */
-const firstFocus = [
-  field,
-  lacking([field], wayBack),
-  lacking([field, wayBack], inside),
-  lacking([field, wayBack, inside], button),
-  lacking([field, inside, button], closer),
-].join(', ')
+function initialFocus(): HTMLElement {
+  const box = listPlace()
+  const body = box.querySelector<HTMLElement>(`${dialog}__body`) ?? box
+  const control = [field, wayBack, inside, button, closer]
+    .map((selector) => box.querySelector<HTMLElement>(selector))
+    .find((element) => element !== null)
+  const fold = body.getBoundingClientRect().bottom
+  if (control && !(body.contains(control) && control.getBoundingClientRect().bottom > fold)) return control
+  body.tabIndex = 0
+  return body
+}
 
 /**
  * Where a control puts the list that it opens: into the dialog in which it is, because a dialog hides everything else from
@@ -35,7 +36,8 @@ export const listPlace = () => [...document.querySelectorAll<HTMLElement>(dialog
 /** The one dialog of the UI. */
 export function Dialog(props: Omit<ModalProps, 'ref' | 'elementToFocus'>) {
   useOverlay(props.isOpen === true, () => props.onClose?.(new KeyboardEvent('keydown', { key: 'Escape' })))
-  return <Modal {...props} elementToFocus={firstFocus} />
+  // PatternFly passes the value to focus-trap, which also accepts a function.
+  return <Modal {...props} elementToFocus={initialFocus as unknown as HTMLElement} />
 }
 
 /** A dialog with what is shown once: its button closes it, and neither Escape nor a cross does. */

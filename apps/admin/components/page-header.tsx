@@ -1,11 +1,11 @@
 'use client'
 
 import { Trans } from '@lingui/react/macro'
-import { Flex, FlexItem, PageSection, Title } from '@patternfly/react-core'
 import { usePathname } from 'next/navigation'
 import type { ReactNode } from 'react'
 import { pageHelp } from '../lib/help.ts'
 import { HelpLink } from './help-link.tsx'
+import css from './page-header.module.css'
 
 interface PageHeaderProps {
   title: string
@@ -23,32 +23,20 @@ export function PageHeader({ title, description, status, actions, help }: PageHe
   const pathname = usePathname()
   const section = help ?? pageHelp[pathname]
   return (
-    <PageSection hasBodyWrapper={false} className="hf-page-header">
-      <Flex
-        justifyContent={{ default: 'justifyContentSpaceBetween' }}
-        alignItems={{ default: 'alignItemsFlexStart' }}
-        rowGap={{ default: 'rowGapSm' }}
-      >
-        <FlexItem className="hf-shrink">
-          <Flex
-            alignItems={{ default: 'alignItemsBaseline' }}
-            columnGap={{ default: 'columnGapMd' }}
-            rowGap={{ default: 'rowGapXs' }}
-          >
-            <Title headingLevel="h1" size="xl">
-              {title}
-            </Title>
-            {status}
-            {section !== undefined && (
-              <HelpLink section={section}>
-                <Trans>Help</Trans>
-              </HelpLink>
-            )}
-            {description !== undefined && <p className="hf-subtle">{description}</p>}
-          </Flex>
-        </FlexItem>
-        {actions !== undefined && <FlexItem>{actions}</FlexItem>}
-      </Flex>
-    </PageSection>
+    <div className={css.header}>
+      <div className={css.text}>
+        <div className={css.title}>
+          <h1>{title}</h1>
+          {status}
+          {section !== undefined && (
+            <HelpLink section={section}>
+              <Trans>Help</Trans>
+            </HelpLink>
+          )}
+        </div>
+        {description !== undefined && <p className="hf-subtle">{description}</p>}
+      </div>
+      {actions !== undefined && <div>{actions}</div>}
+    </div>
   )
 }

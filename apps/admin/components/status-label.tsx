@@ -17,10 +17,10 @@ const looks = {
   active: { text: t`Active` },
   suspended: { status: 'warning', text: t`Suspended` },
   erased: { isSubtle: true, text: t`Erased` },
-  locked: { status: 'danger', text: t`Locked out` },
+  locked: { status: 'warning', text: t`Locked out` },
   pending: { status: 'info', text: t`Pending` },
   approved: { text: t`Approved` },
-  revoked: { status: 'danger', text: t`Revoked` },
+  revoked: { isSubtle: true, text: t`Revoked` },
   archived: { isSubtle: true, text: t`Archived` },
   done: { text: t`Done` },
   refused: { status: 'danger', text: t`Refused` },
@@ -50,7 +50,11 @@ export function StatusLabel({ status, children }: StatusLabelProps) {
   const look: Look = looks[status]
   const text = children ?? look.text
   if (look.status === undefined)
-    return <span className={look.isSubtle ? 'hf-state hf-subtle' : 'hf-state'}>{text}</span>
+    return (
+      <span className={look.isSubtle ? 'hf-state hf-subtle' : 'hf-state'} data-status={status}>
+        {text}
+      </span>
+    )
   return (
     <Label isCompact variant="outline" status={look.status}>
       {text}

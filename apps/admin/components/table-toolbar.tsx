@@ -1,14 +1,8 @@
 'use client'
 
-import {
-  FormSelect,
-  FormSelectOption,
-  SearchInput,
-  Toolbar,
-  ToolbarContent,
-  ToolbarItem,
-} from '@patternfly/react-core'
+import { FormSelect, FormSelectOption, SearchInput } from '@patternfly/react-core'
 import { Children, type ReactNode } from 'react'
+import css from './table.module.css'
 
 interface TableToolbarProps {
   /** Names the search for screen readers: "Search people". */
@@ -25,25 +19,19 @@ interface TableToolbarProps {
 /** What stands above a table: search, filters, buttons and the count. */
 export function TableToolbar({ label, placeholder, text, onText, found, children }: TableToolbarProps) {
   return (
-    <Toolbar inset={{ default: 'insetNone' }}>
-      <ToolbarContent alignItems="center">
-        <ToolbarItem>
-          <SearchInput
-            aria-label={label}
-            placeholder={placeholder}
-            value={text}
-            onChange={(_event, value) => onText(value)}
-            onClear={() => onText('')}
-          />
-        </ToolbarItem>
-        {Children.map(children, (child) => child && <ToolbarItem>{child}</ToolbarItem>)}
-        {found && (
-          <ToolbarItem align={{ default: 'alignEnd' }} className="hf-found">
-            {found}
-          </ToolbarItem>
-        )}
-      </ToolbarContent>
-    </Toolbar>
+    <div className={css.toolbar}>
+      <div className={css.search}>
+        <SearchInput
+          aria-label={label}
+          placeholder={placeholder}
+          value={text}
+          onChange={(_event, value) => onText(value)}
+          onClear={() => onText('')}
+        />
+      </div>
+      {Children.map(children, (child) => child && <div>{child}</div>)}
+      {found && <div className={css.found}>{found}</div>}
+    </div>
   )
 }
 

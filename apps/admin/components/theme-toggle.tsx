@@ -1,7 +1,6 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { DesktopIcon } from '@patternfly/react-icons/dist/esm/icons/desktop-icon'
 import { MoonIcon } from '@patternfly/react-icons/dist/esm/icons/moon-icon'
 import { SunIcon } from '@patternfly/react-icons/dist/esm/icons/sun-icon'
@@ -17,16 +16,18 @@ const choices: { theme: Theme; label: string; icon: typeof SunIcon }[] = [
 export function ThemeToggle() {
   const chosen = useSyncExternalStore(subscribeTheme, currentTheme, () => 'system')
   return (
-    <ToggleGroup isCompact aria-label={t`Theme`}>
+    <fieldset aria-label={t`Theme`}>
       {choices.map(({ theme, label, icon: Icon }) => (
-        <ToggleGroupItem
+        <button
           key={theme}
+          type="button"
           aria-label={label}
-          icon={<Icon />}
-          isSelected={chosen === theme}
-          onChange={() => setTheme(theme)}
-        />
+          aria-pressed={chosen === theme}
+          onClick={() => setTheme(theme)}
+        >
+          <Icon />
+        </button>
       ))}
-    </ToggleGroup>
+    </fieldset>
   )
 }

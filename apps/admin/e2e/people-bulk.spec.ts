@@ -22,8 +22,10 @@ test('all matching people are exported, grouped and suspended, and a failed row 
   await page.goto(`${node.url}/people`)
   await page.getByRole('textbox', { name: 'Search people' }).fill(crew)
   await expect(page.getByText('22 people')).toBeVisible()
-  await page.getByRole('button', { name: /1 - 22/ }).click()
-  await page.getByRole('menuitem', { name: '20 per page', exact: true }).click()
+  await page.getByRole('combobox', { name: 'Rows per page' }).selectOption('20')
+  await page.getByRole('button', { name: 'Next page' }).click()
+  await expect(page.getByText('21–22 of 22')).toBeVisible()
+  await page.getByRole('button', { name: 'First page' }).click()
   await expect(page.getByRole('checkbox', { name: 'Select row' })).toHaveCount(20)
 
   const download = page.waitForEvent('download')

@@ -9,9 +9,10 @@ test.describe('theme', () => {
     await page.emulateMedia({ colorScheme: 'light' })
     await signIn(context, node)
     await page.goto(`${node.url}/settings`)
-    await page.getByRole('button', { name: 'Dark theme' }).click()
+    const menu = page.getByRole('button', { name: /^Account menu/ })
+    await menu.click()
+    await page.getByRole('menuitem', { name: 'Dark theme' }).click()
     await expect(page.locator('html')).toHaveClass(/pf-v6-theme-dark/)
-    await expect(page.getByRole('button', { name: 'Dark theme' })).toHaveAttribute('aria-pressed', 'true')
 
     // Without the program's scripts only the inline one runs: it alone must have painted the page dark.
     await page.route('**/*.js', (route) => route.abort())
@@ -20,7 +21,9 @@ test.describe('theme', () => {
     await page.unroute('**/*.js')
 
     await page.reload()
-    await page.getByRole('button', { name: 'System theme' }).click()
+    await menu.click()
+    await expect(page.getByRole('menuitem', { name: 'Dark theme' })).toHaveAttribute('aria-current', 'true')
+    await page.getByRole('menuitem', { name: 'System theme' }).click()
     await expect(page.locator('html')).not.toHaveClass(/pf-v6-theme-dark/)
     await page.emulateMedia({ colorScheme: 'dark' })
     await expect(page.locator('html')).toHaveClass(/pf-v6-theme-dark/)
@@ -29,14 +32,26 @@ test.describe('theme', () => {
 
 test.describe('navigation', () => {
   test('shows each role its own pages', async ({ browser, node }) => {
-    const daily = ['Overview', 'Messages', 'Presence', 'People & groups', 'Devices', 'Channels', 'Files']
-    const system = ['Nodes', 'Cluster', 'Topology', 'Alerts']
+    const status = ['Overview', 'Alerts']
+    const daily = [...status, 'Messages', 'People & groups', 'Presence', 'Devices']
     const providers = ['Directory', 'Single sign-on']
+    const messaging = ['Channels', 'Files']
+    const system = ['Nodes', 'Cluster', 'Topology']
     const pages: Record<string, string[]> = {
-      owner: [...daily, 'Audit', ...system, 'Backups', 'Updates', 'Settings', ...providers, 'Import'],
-      operator: [...daily, ...system, 'Backups', 'Updates', 'Settings'],
-      auditor: ['Overview', 'Audit', ...system, 'Updates', 'Settings', ...providers],
-      installer: ['Overview', ...system, 'Updates', 'Settings'],
+      owner: [
+        ...daily,
+        ...providers,
+        ...messaging,
+        'Import',
+        ...system,
+        'Backups',
+        'Updates',
+        'Audit',
+        'Settings',
+      ],
+      operator: [...daily, ...messaging, ...system, 'Backups', 'Updates', 'Settings'],
+      auditor: [...status, ...providers, ...system, 'Updates', 'Audit', 'Settings'],
+      installer: [...status, ...system, 'Updates', 'Settings'],
     }
     for (const [role, titles] of Object.entries(pages)) {
       const context = await browser.newContext({ ignoreHTTPSErrors: true })
@@ -44,6 +59,7 @@ test.describe('navigation', () => {
       const page = await context.newPage()
       await page.goto(`${node.url}/settings`)
       await expect(navigation(page).getByRole('link')).toHaveText(titles)
+      await expect(navigation(page).getByRole('link').last()).toBeInViewport({ ratio: 1 })
       await context.close()
     }
   })

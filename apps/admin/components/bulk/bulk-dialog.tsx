@@ -92,7 +92,7 @@ export function BulkDialog<Row>({ action, rows, nameOf, rowKey, onFinished, onCl
             <Button
               type="submit"
               form={`${id}-form`}
-              variant={action.isDanger ? 'danger' : 'primary'}
+              variant={action.isDanger ? 'warning' : 'primary'}
               isDisabled={action.isReady === false}
             >
               {action.title}

@@ -10,7 +10,7 @@ interface SelectBoxProps {
 /** The checkbox of a row or page. Its label fills the cell, so a near miss does not open the row. */
 export function SelectBox({ label, describedBy, checked, onChange }: SelectBoxProps) {
   return (
-    <label className="hf-select-box">
+    <label>
       <input
         type="checkbox"
         aria-label={label}

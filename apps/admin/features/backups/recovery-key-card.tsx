@@ -12,6 +12,7 @@ import { BusyButton } from '../../components/busy-button.tsx'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
+import { printAlone } from '../../components/print-alone.ts'
 import { PrintOrDownload } from '../../components/print-or-download.tsx'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { nodeNow } from '../../lib/clock.ts'
@@ -118,7 +119,7 @@ function NewKeySheet({
           Print it or save it to a USB stick. Keep 2 copies, away from the nodes. It cannot be shown again.
         </Trans>
       </Alert>
-      <section className="hf-kit-sheet" aria-label={t`Backup key`}>
+      <section ref={printAlone} className="hf-kit-sheet" aria-label={t`Backup key`}>
         <div className="hf-print-only">
           <Title headingLevel="h2">
             <Trans>Holdfast backup key</Trans>

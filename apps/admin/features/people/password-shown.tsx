@@ -4,9 +4,12 @@ import type { PersonView } from '@holdfast/api/contract/people'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { OnceDialog } from '../../components/dialog.tsx'
 import { Facts } from '../../components/facts.tsx'
+import { trpc } from '../../lib/api.ts'
+import { invitationAddress } from './invitation/address.ts'
 import { InvitationDialog } from './invitation/invitation-dialog.tsx'
 import { PrintInvitations } from './invitation/print-invitations.tsx'
 
@@ -24,6 +27,8 @@ export function PasswordShown({
   onClose,
 }: NewPassword & { onClose: () => void }) {
   const { name } = person
+  const { data: node } = useQuery(trpc.setup.state.queryOptions())
+  const address = node && invitationAddress(window.location.origin, node.host, node.sharedAddress)
   const invitee = person.kind === 'person' ? { ...person, password } : null
   if (!isGenerated) return invitee && <InvitationDialog person={invitee} onClose={onClose} />
   return (
@@ -40,6 +45,10 @@ export function PasswordShown({
         <Facts
           label={t`Credentials`}
           facts={[
+            {
+              term: t`Address`,
+              value: address && <CopyableText text={address} label={t`address`} isWrapped />,
+            },
             { term: t`Login name`, value: <CopyableText text={name} label={t`login name`} /> },
             { term: t`Password`, value: <CopyableText text={password} label={t`password`} isWrapped /> },
           ]}

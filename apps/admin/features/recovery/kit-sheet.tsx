@@ -4,6 +4,7 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Title } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
+import { printAlone } from '../../components/print-alone.ts'
 import { PrintOrDownload } from '../../components/print-or-download.tsx'
 import { formatDateTime } from '../../lib/format.ts'
 import { kitText, type RecoveryKit } from './kit-text.ts'
@@ -12,7 +13,7 @@ import { kitText, type RecoveryKit } from './kit-text.ts'
 export function KitSheet({ kit }: { kit: RecoveryKit }) {
   return (
     <>
-      <section className="hf-kit-sheet" aria-label={t`Recovery kit`}>
+      <section ref={printAlone} className="hf-kit-sheet" aria-label={t`Recovery kit`}>
         <div className="hf-print-only">
           <Title headingLevel="h2">
             <Trans>Holdfast recovery kit</Trans>

@@ -3,26 +3,18 @@
 import { allowed, type Role } from '@holdfast/api/contract/policy'
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Bullseye,
-  EmptyState,
-  EmptyStateBody,
-  NotificationBadge,
-  PageSection,
-  Spinner,
-  Tooltip,
-} from '@patternfly/react-core'
+import { Bullseye, EmptyState, EmptyStateBody, PageSection, Spinner } from '@patternfly/react-core'
 import { LockIcon } from '@patternfly/react-icons/dist/esm/icons/lock-icon'
 import { usePathname } from 'next/navigation'
 import { lazy, type ReactNode, Suspense, useEffect } from 'react'
-import { AppShell } from '../../components/app-shell.tsx'
-import { MemberShell } from '../../components/member-shell.tsx'
+import { AppShell } from '../../components/console/app-shell.tsx'
+import { UserMenu } from '../../components/console/user-menu.tsx'
 import { UnreachableBanner } from '../../components/unreachable-banner.tsx'
 import { confirmLeave } from '../../components/unsaved-changes.ts'
-import { UserMenu } from '../../components/user-menu.tsx'
 import { useRouter } from '../../lib/failover/use-router.ts'
 import { paths } from '../../lib/paths.ts'
 import { roleTitles } from '../../lib/role-titles.ts'
+import { AuthorDisc } from '../messages/author.tsx'
 import { UnreadBadge, UnreadButton } from '../messages/unread-signs.tsx'
 import { InboxDrawer } from '../notices/inbox-drawer.tsx'
 import { useInbox } from '../notices/use-inbox.ts'
@@ -45,10 +37,11 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
   const pathname = usePathname()
   const signOut = useSignOut()
   const inbox = useInbox()
-  const { role, accountRole, displayName, name, deviceMissing, factorDue } = useSession()
+  const { personId, role, accountRole, displayName, name, deviceMissing, factorDue } = useSession()
   const page = pathname === '/' ? '/' : pathname.replace(/\/$/, '')
   const parts = {
-    place: <Place />,
+    facility: useFacilityName(),
+    node: useNodeName(),
     banner: (
       <Banners
         unreachable={
@@ -59,21 +52,12 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
         }
       />
     ),
-    notices: {
-      badge: (
-        <NotificationBadge
-          variant={inbox.isSevere ? 'attention' : inbox.count > 0 ? 'unread' : 'read'}
-          count={inbox.count}
-          isExpanded={inbox.isOpen}
-          aria-label={inbox.label}
-          onClick={inbox.toggle}
-        />
-      ),
-      drawer: inbox.isOpen ? <InboxDrawer inbox={inbox} /> : null,
-    },
+    inbox,
+    inboxDrawer: inbox.isOpen && <InboxDrawer inbox={inbox} />,
     userMenu: (
       <UserMenu
         name={displayName}
+        avatar={<AuthorDisc author={{ id: personId, name, displayName }} small />}
         detail={`${name} · ${roleTitles[role]}`}
         onAccount={() => confirmLeave(() => router.push(paths.account()))}
         onSignOut={signOut}
@@ -93,45 +77,17 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
       )}
     </Suspense>
   )
-  if ((accountRole ?? role) === 'member')
-    return (
-      <MemberShell {...parts} badge={<UnreadBadge />}>
-        {content}
-      </MemberShell>
-    )
   return (
     <AppShell
       {...parts}
-      groups={navigationFor(role, accountRole).map((group) => ({
-        ...group,
-        entries: group.entries.map((entry) => ({
-          ...entry,
-          isActive: entry.path === page,
-          badge: entry.path === paths.messages() && <UnreadBadge />,
-        })),
-      }))}
-      homePath={homeOf(role)}
+      groups={(accountRole ?? role) === 'member' ? null : navigationFor(role, accountRole)}
+      page={page}
+      unread={<UnreadBadge />}
+      unreadButton={<UnreadButton />}
       onNavigate={(path) => router.push(path)}
-      news={<UnreadButton />}
     >
       {content}
     </AppShell>
-  )
-}
-
-/** Facility and node in the masthead. */
-function Place() {
-  const facility = useFacilityName()
-  const nodeName = useNodeName()
-  if (facility === undefined || nodeName === undefined) return null
-  const text = [facility, nodeName].filter(Boolean).join(' · ')
-  return (
-    <Tooltip content={text}>
-      <span className="hf-place-name">
-        <strong>{facility}</strong>
-        <span className="hf-subtle"> · {nodeName}</span>
-      </span>
-    </Tooltip>
   )
 }
 

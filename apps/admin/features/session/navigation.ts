@@ -29,29 +29,32 @@ interface Entry {
   action: Action
 }
 
-/** The pages by group, in the order of the sidebar. */
-const groups: { title: string; entries: Entry[] }[] = [
+/** The pages by task, in the order of the sidebar. */
+const groups: { title: string | null; entries: Entry[] }[] = [
   {
-    title: t`Status`,
+    title: null,
     entries: [
       { path: paths.overview(), title: t`Overview`, icon: TachometerAltIcon, action: 'overview.status' },
-    ],
-  },
-  {
-    title: t`Chat`,
-    entries: [
+      { path: paths.alerts(), title: t`Alerts`, icon: BellIcon, action: 'alerts.list' },
       { path: paths.messages(), title: t`Messages`, icon: CommentsIcon, action: 'frame.send' },
-      { path: paths.presence(), title: t`Presence`, icon: UserCheckIcon, action: 'presence.list' },
     ],
   },
   {
-    title: t`Manage`,
+    title: t`People`,
     entries: [
       { path: paths.people(), title: t`People & groups`, icon: UsersIcon, action: 'people.get' },
+      { path: paths.presence(), title: t`Presence`, icon: UserCheckIcon, action: 'presence.list' },
       { path: paths.devices(), title: t`Devices`, icon: LaptopIcon, action: 'devices.list' },
+      { path: paths.directory(), title: t`Directory`, icon: AddressBookIcon, action: 'ldap.get' },
+      { path: paths.singleSignOn(), title: t`Single sign-on`, icon: KeyIcon, action: 'oidc.get' },
+    ],
+  },
+  {
+    title: t`Messaging`,
+    entries: [
       { path: paths.channels(), title: t`Channels`, icon: HashtagIcon, action: 'channels.listAll' },
       { path: paths.storedFiles(), title: t`Files`, icon: FolderOpenIcon, action: 'storedFiles.list' },
-      { path: paths.audit(), title: t`Audit`, icon: HistoryIcon, action: 'audit.search' },
+      { path: paths.import(), title: t`Import`, icon: FileImportIcon, action: 'imports.list' },
     ],
   },
   {
@@ -60,18 +63,10 @@ const groups: { title: string; entries: Entry[] }[] = [
       { path: paths.nodes(), title: t`Nodes`, icon: ServerIcon, action: 'cluster.status' },
       { path: paths.cluster(), title: t`Cluster`, icon: ClusterIcon, action: 'cluster.status' },
       { path: paths.topology(), title: t`Topology`, icon: TopologyIcon, action: 'topology.get' },
-      { path: paths.alerts(), title: t`Alerts`, icon: BellIcon, action: 'alerts.list' },
       { path: paths.backups(), title: t`Backups`, icon: DatabaseIcon, action: 'backups.list' },
       { path: paths.updates(), title: t`Updates`, icon: SyncAltIcon, action: 'updates.status' },
+      { path: paths.audit(), title: t`Audit`, icon: HistoryIcon, action: 'audit.search' },
       { path: paths.settings(), title: t`Settings`, icon: CogIcon, action: 'auth.me' },
-    ],
-  },
-  {
-    title: t`Integrations`,
-    entries: [
-      { path: paths.directory(), title: t`Directory`, icon: AddressBookIcon, action: 'ldap.get' },
-      { path: paths.singleSignOn(), title: t`Single sign-on`, icon: KeyIcon, action: 'oidc.get' },
-      { path: paths.import(), title: t`Import`, icon: FileImportIcon, action: 'imports.list' },
     ],
   },
 ]

@@ -60,6 +60,7 @@ function Confirmation({ template, onClose }: { template: AlarmTemplateView; onCl
       title={t`Raise “${name}”?`}
       confirm={t`Raise alarm`}
       isDanger
+      isAlarm
       isReady={isArmed}
       run={send}
       onClose={onClose}

@@ -7,6 +7,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { createPortal, flushSync } from 'react-dom'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
+import { printAlone } from '../../../components/print-alone.ts'
 import { trpc } from '../../../lib/api.ts'
 import { invitationAddress } from './address.ts'
 import css from './invitation.module.css'
@@ -51,7 +52,7 @@ export function PrintInvitations({ people }: { people: readonly Invitee[] }) {
       {data !== undefined &&
         printed.length > 0 &&
         createPortal(
-          <div className={css.sheets}>
+          <div ref={printAlone} className={css.sheets}>
             {printed.map((person) => (
               <InvitationSheet
                 key={person.name}

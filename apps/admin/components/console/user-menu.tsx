@@ -2,22 +2,16 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Divider,
-  Dropdown,
-  DropdownGroup,
-  DropdownItem,
-  DropdownList,
-  MenuToggle,
-} from '@patternfly/react-core'
-import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
-import { useState } from 'react'
-import { paths } from '../lib/paths.ts'
-import { setTheme, themes } from '../lib/theme.ts'
-import { useLanguageDialog } from './language/use-language-dialog.tsx'
+import { Divider, Dropdown, DropdownGroup, DropdownItem, DropdownList } from '@patternfly/react-core'
+import { type ReactNode, useState, useSyncExternalStore } from 'react'
+import { paths } from '../../lib/paths.ts'
+import { currentTheme, setTheme, subscribeTheme, themes } from '../../lib/theme.ts'
+import { useLanguageDialog } from '../language/use-language-dialog.tsx'
+import css from './app-shell.module.css'
 
 interface UserMenuProps {
   name: string
+  avatar: ReactNode
   /** Login name and role in words. */
   detail: string
   onAccount: () => void
@@ -26,9 +20,10 @@ interface UserMenuProps {
 
 const themeWords = { system: t`System theme`, light: t`Light theme`, dark: t`Dark theme` } as const
 
-/** Who is signed in, with the way out. Holds the theme too, for screens too narrow for its buttons. */
-export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) {
+/** The account menu: account, language, manual, theme and sign-out. */
+export function UserMenu({ name, avatar, detail, onAccount, onSignOut }: UserMenuProps) {
   const [isOpen, setIsOpen] = useState(false)
+  const chosen = useSyncExternalStore(subscribeTheme, currentTheme, () => 'system')
   const language = useLanguageDialog()
   return (
     <>
@@ -36,18 +31,19 @@ export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) 
         isOpen={isOpen}
         onOpenChange={setIsOpen}
         onSelect={() => setIsOpen(false)}
-        popperProps={{ position: 'end' }}
+        popperProps={{ position: 'end', preventOverflow: true }}
         toggle={(ref) => (
-          <MenuToggle
+          <button
             ref={ref}
-            variant="plainText"
-            isExpanded={isOpen}
+            type="button"
+            className={css.account}
+            aria-expanded={isOpen}
             onClick={() => setIsOpen((open) => !open)}
-            icon={<UserIcon />}
             aria-label={t`Account menu for ${name}`}
           >
-            <span className="hf-user-name">{name}</span>
-          </MenuToggle>
+            {avatar}
+            <bdi>{name}</bdi>
+          </button>
         )}
       >
         <DropdownGroup label={detail}>
@@ -67,7 +63,12 @@ export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) 
         <DropdownGroup label={t`Theme`}>
           <DropdownList>
             {themes.map((theme) => (
-              <DropdownItem key={theme} onClick={() => setTheme(theme)}>
+              <DropdownItem
+                key={theme}
+                isSelected={theme === chosen}
+                aria-current={theme === chosen}
+                onClick={() => setTheme(theme)}
+              >
                 {themeWords[theme]}
               </DropdownItem>
             ))}
