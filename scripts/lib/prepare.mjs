@@ -158,7 +158,7 @@ async function buildManual() {
     })
   await whenChanged({
     name: 'manual',
-    sources: ['apps/admin/manual', 'docs', 'CHANGELOG.md', 'package-lock.json'],
+    sources: ['apps/admin/manual', 'apps/admin/app/palette.css', 'docs', 'CHANGELOG.md', 'package-lock.json'],
     withDocuments: true,
     results: [`${built}/index.html`],
     title: 'Building the manual',

@@ -14,6 +14,7 @@ interface ConfirmDialogProps {
   confirm: string
   dismiss?: string
   isDanger?: boolean
+  isAlarm?: boolean
   /** Text that has to be typed first; for what can never be undone. */
   typed?: string
   /** Whether what stands in `children` allows to go on. */

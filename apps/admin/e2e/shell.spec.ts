@@ -35,7 +35,7 @@ test.describe('navigation', () => {
     const status = ['Overview', 'Alerts']
     const daily = [...status, 'Messages', 'People & groups', 'Presence', 'Devices']
     const providers = ['Directory', 'Single sign-on']
-    const messaging = ['Channels', 'Files']
+    const messaging = ['Channels', 'Equipment', 'Files']
     const system = ['Nodes', 'Cluster', 'Topology']
     const pages: Record<string, string[]> = {
       owner: [

@@ -3,26 +3,32 @@ import { sizeText } from '@holdfast/api/contract/size-text'
 import { t } from '@lingui/core/macro'
 import { i18n, language } from './i18n.ts'
 
+/** Creating a formatter is slow, so each waits for its first use. */
+function once<Value>(create: () => Value): () => Value {
+  let value: Value | undefined
+  return () => (value ??= create())
+}
+
 const { locale } = i18n
-const integer = new Intl.NumberFormat(locale, { maximumFractionDigits: 0 })
-const decimal = new Intl.NumberFormat(locale, { maximumFractionDigits: 1 })
-const dateAndTime = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium' })
-const dateOnly = new Intl.DateTimeFormat(locale, { dateStyle: 'medium' })
-const timeOnly = new Intl.DateTimeFormat(locale, { timeStyle: 'short' })
-const timeWithSeconds = new Intl.DateTimeFormat(locale, { timeStyle: 'medium' })
+const integer = once(() => new Intl.NumberFormat(locale, { maximumFractionDigits: 0 }))
+const decimal = once(() => new Intl.NumberFormat(locale, { maximumFractionDigits: 1 }))
+const dateAndTime = once(() => new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium' }))
+const dateOnly = once(() => new Intl.DateTimeFormat(locale, { dateStyle: 'medium' }))
+const timeOnly = once(() => new Intl.DateTimeFormat(locale, { timeStyle: 'short' }))
+const timeWithSeconds = once(() => new Intl.DateTimeFormat(locale, { timeStyle: 'medium' }))
 
 const secondMs = 1000
 const minuteMs = 60 * secondMs
 const hourMs = 60 * minuteMs
 const dayMs = 24 * hourMs
 
-export const formatNumber = (value: number) => integer.format(value)
+export const formatNumber = (value: number) => integer().format(value)
 
 /** One decimal below ten, none above: 0.4, 7.2, 1,240. */
-export const formatRate = (value: number) => (value < 10 ? decimal.format(value) : integer.format(value))
+export const formatRate = (value: number) => (value < 10 ? decimal().format(value) : integer().format(value))
 
 export const formatPercent = (value: number) =>
-  `${value < 10 ? decimal.format(value) : integer.format(value)} %`
+  `${value < 10 ? decimal().format(value) : integer().format(value)} %`
 
 const sizeUnits = ['byte', 'kilobyte', 'megabyte', 'gigabyte', 'terabyte'] as const
 const englishUnits = { millisecond: 'ms', second: 's', minute: 'min', hour: 'h', day: 'd' } as const
@@ -37,7 +43,7 @@ function formatUnit(value: number, unit: string): string {
 
 /** English uses the same symbols as the command line. */
 const timeUnit = (value: number, unit: keyof typeof englishUnits) =>
-  language === 'en' ? `${decimal.format(value)} ${englishUnits[unit]}` : formatUnit(value, unit)
+  language === 'en' ? `${decimal().format(value)} ${englishUnits[unit]}` : formatUnit(value, unit)
 
 /** 1.5 KB, 128 MB. A kilobyte has 1,024 bytes. */
 export function formatBytes(bytes: number): string {
@@ -50,10 +56,10 @@ export function formatBytes(bytes: number): string {
   return formatUnit(value < 10 && power > 0 ? value : Math.round(value), sizeUnits[power] ?? 'byte')
 }
 
-const list = new Intl.ListFormat(locale, { type: 'conjunction' })
+const list = once(() => new Intl.ListFormat(locale, { type: 'conjunction' }))
 
 /** Ana, Ben and Cem. */
-export const formatList = (items: readonly string[]) => list.format(items)
+export const formatList = (items: readonly string[]) => list().format(items)
 
 /** A title inside a sentence. German nouns keep their capital letter. */
 export const midSentence = (title: string) => (language === 'de' ? title : title.toLowerCase())
@@ -84,10 +90,10 @@ export function formatAge(at: number, now: number): string {
   return distance < 5 * secondMs ? t`just now` : t`${{ duration: formatDuration(distance) }} ago`
 }
 
-export const formatDateTime = (at: number) => dateAndTime.format(at)
-export const formatDate = (at: number) => dateOnly.format(at)
-export const formatTime = (at: number) => timeOnly.format(at)
-export const formatTimeWithSeconds = (at: number) => timeWithSeconds.format(at)
+export const formatDateTime = (at: number) => dateAndTime().format(at)
+export const formatDate = (at: number) => dateOnly().format(at)
+export const formatTime = (at: number) => timeOnly().format(at)
+export const formatTimeWithSeconds = (at: number) => timeWithSeconds().format(at)
 
 /** A hash or fingerprint cut to its beginning, for places where the whole does not fit. */
 export const shortHash = (hash: string, characters = 12) =>

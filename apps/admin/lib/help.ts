@@ -27,7 +27,6 @@ export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
   node: 'operating/discovery',
   clock: 'operating/clock',
   certificates: 'operating/names',
-  tokens: 'operating/integrations',
   grants: 'concepts/roles#grants-for-scripts',
   account: 'using/account',
 }

@@ -2,15 +2,7 @@
 const withId = (path: string, id?: string) =>
   id === undefined ? path : `${path}?id=${encodeURIComponent(id)}`
 
-export const settingsTabs = [
-  'facility',
-  'node',
-  'clock',
-  'certificates',
-  'tokens',
-  'grants',
-  'account',
-] as const
+export const settingsTabs = ['facility', 'node', 'clock', 'certificates', 'grants', 'account'] as const
 export type SettingsTab = (typeof settingsTabs)[number]
 
 export const paths = {

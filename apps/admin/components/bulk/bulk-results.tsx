@@ -4,6 +4,7 @@ import { t } from '@lingui/core/macro'
 import { Alert } from '@patternfly/react-core'
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table'
 import { StatusLabel } from '../status-label.tsx'
+import css from '../table.module.css'
 import { TablePagination, usePaging } from '../table-pagination.tsx'
 import type { RowResult } from './run-bulk.ts'
 
@@ -31,7 +32,7 @@ export function BulkResults<Row>({ results, nameOf, rowKey }: BulkResultsProps<R
   const sorted = groups.flatMap(({ rows, text }) => rows.map((result) => ({ ...result, text })))
   const isIncomplete = groups.some(({ outcome }) => outcome === 'failed' || outcome === 'not-run')
   return (
-    <div className="hf-table">
+    <div className={css.list}>
       <Alert
         isInline
         isPlain

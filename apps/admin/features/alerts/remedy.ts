@@ -21,8 +21,7 @@ function remedyPage({ code, node }: Subject): PageLink {
   if (base.startsWith('backup') || base === 'restore-drill')
     return { label: t`Open backups`, path: paths.backups() }
   if (/^(audit-|checkpoint-|owner-code)/.test(base)) return { label: t`Open audit log`, path: paths.audit() }
-  if (/^(webhook-|token-|built-in-)/.test(base))
-    return { label: t`Open programs`, path: paths.settings('tokens') }
+  if (/^(webhook-|token-|built-in-)/.test(base)) return { label: t`Open programs`, path: paths.equipment() }
   if (/^(group-leftovers|program-unassigned|subscriptions-closed)$/.test(base))
     return { label: t`Review channels`, path: paths.channels() }
   if (base.startsWith('directory-')) return { label: t`Open directory`, path: paths.directory() }

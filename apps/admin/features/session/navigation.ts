@@ -12,6 +12,7 @@ import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon
 import { HistoryIcon } from '@patternfly/react-icons/dist/esm/icons/history-icon'
 import { KeyIcon } from '@patternfly/react-icons/dist/esm/icons/key-icon'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
+import { PlugIcon } from '@patternfly/react-icons/dist/esm/icons/plug-icon'
 import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
 import { SyncAltIcon } from '@patternfly/react-icons/dist/esm/icons/sync-alt-icon'
 import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachometer-alt-icon'
@@ -53,6 +54,7 @@ const groups: { title: string | null; entries: Entry[] }[] = [
     title: t`Messaging`,
     entries: [
       { path: paths.channels(), title: t`Channels`, icon: HashtagIcon, action: 'channels.listAll' },
+      { path: paths.equipment(), title: t`Equipment`, icon: PlugIcon, action: 'tokens.list' },
       { path: paths.storedFiles(), title: t`Files`, icon: FolderOpenIcon, action: 'storedFiles.list' },
       { path: paths.import(), title: t`Import`, icon: FileImportIcon, action: 'imports.list' },
     ],

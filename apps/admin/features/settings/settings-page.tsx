@@ -11,7 +11,6 @@ import { changeQuery, usePageQuery } from '../../lib/page-query.ts'
 import { paths, type SettingsTab, settingsTabs } from '../../lib/paths.ts'
 import { GrantsTab } from '../grants/grants-tab.tsx'
 import { useAllowed } from '../session/use-session.ts'
-import { TokensTab } from '../tokens/tokens-tab.tsx'
 import { AccountTab } from './account-tab.tsx'
 import { CertificatesTab } from './certificates-tab.tsx'
 import { ClockCard } from './clock-card.tsx'
@@ -23,7 +22,6 @@ const tabs: Record<SettingsTab, { title: string; action: string; content: () => 
   node: { title: t`Discovery`, action: 'settings.node', content: () => <NodeTab /> },
   clock: { title: t`Clock`, action: 'time.read', content: () => <ClockCard /> },
   certificates: { title: t`Certificates`, action: 'auth.me', content: () => <CertificatesTab /> },
-  tokens: { title: t`Tokens`, action: 'tokens.list', content: () => <TokensTab /> },
   grants: { title: t`Script approvals`, action: 'grants.list', content: () => <GrantsTab /> },
   account: { title: t`My account`, action: 'auth.me', content: () => <AccountTab /> },
 }
@@ -31,6 +29,7 @@ const tabs: Record<SettingsTab, { title: string; action: string; content: () => 
 /** Former tabs, for bookmarks. */
 const movedTabs = new Map([
   ['backups', paths.backups()],
+  ['tokens', paths.equipment()],
   ['updates', paths.updates()],
 ])
 
@@ -53,7 +52,7 @@ export function SettingsPage() {
       <PageHeader
         title={t`Settings`}
         help={settingsHelp[active]}
-        description={t`Manage the facility policy, certificates, tokens and your account.`}
+        description={t`Manage the facility policy, certificates and your account.`}
       />
       <PageSection hasBodyWrapper={false} type="tabs">
         <Tabs

@@ -66,7 +66,7 @@ export function SetupCodeStep({ draft, refusal, onDraft }: CodeStepProps) {
           </p>
           <p>
             <Trans>
-              You can also add this node from a member’s Cluster page, with the code on this node’s console.
+              You can also add this node from a member’s Nodes page, with the code on this node’s console.
               This page then continues automatically.
             </Trans>
           </p>

@@ -39,7 +39,7 @@ export function SetupJoinStep({ draft, onDraft }: StepProps) {
     >
       <Content component="p">
         <Trans>
-          Create a join code on a cluster member, with “Invite by code” on the Cluster page or with{' '}
+          Create a join code on a cluster member, with “Invite by code” on the Nodes page or with{' '}
           <span className="hf-code">{command}</span>. The code works once and expires soon. A code from
           “Invite an edge node” sets this node up as an edge node or relay.
         </Trans>

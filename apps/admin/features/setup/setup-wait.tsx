@@ -38,7 +38,7 @@ export function SetupWait({ facility, onStartOver }: { facility: string; onStart
           }
         >
           <Trans>
-            Copying a large facility takes time. Check the progress in the node’s log or on a member’s Cluster
+            Copying a large facility takes time. Check the progress in the node’s log or on a member’s Nodes
             page.
           </Trans>
         </Alert>

@@ -7,6 +7,18 @@ const { version, sidebar }: { version: string; sidebar: DefaultTheme.SidebarItem
   readFileSync(new URL('../generated/site.json', import.meta.url), 'utf8'),
 )
 
+/** Syntax colours from the palette, whose variables follow the theme. */
+const codeTheme = {
+  name: 'holdfast',
+  fg: 'var(--hf-ink)',
+  bg: 'var(--hf-shade)',
+  settings: [
+    { scope: ['comment'], settings: { foreground: 'var(--hf-ink-subtle)' } },
+    { scope: ['keyword', 'storage', 'entity.name', 'support'], settings: { foreground: 'var(--hf-accent)' } },
+    { scope: ['string.quoted', 'constant.numeric'], settings: { foreground: 'var(--hf-warning)' } },
+  ],
+}
+
 export default defineConfig({
   title: `Holdfast ${version} manual`,
   description: 'The manual of this Holdfast node',
@@ -29,7 +41,7 @@ export default defineConfig({
         `<code v-pre>${markdown.utils.escapeHtml(tokens[index]?.content ?? '')}</code>`
     },
     anchor: { slugify: anchorOf },
-    theme: { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' },
+    theme: { light: codeTheme, dark: codeTheme },
   },
   // Disabling transitions takes an inline style, which the content security policy forbids.
   appearance: { disableTransition: false },

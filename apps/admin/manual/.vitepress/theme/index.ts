@@ -1,3 +1,4 @@
+import '../../../app/palette.css'
 import './theme.css'
 
 export { default } from 'vitepress/theme-without-fonts'
