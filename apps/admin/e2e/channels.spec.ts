@@ -1,5 +1,7 @@
+import type { Page } from '@playwright/test'
 import { addPerson, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
+import { addTalker } from './talk.ts'
 
 test('a channel is made with people, gets a topic and a retention, is archived and brought back', async ({
   page,
@@ -90,4 +92,65 @@ test('an owner assigns a channel to a device that an operator has added', async 
   await expectAccessible(page)
   await row.getByRole('button', { name: 'Assign' }).click()
   await expect(row).not.toContainText('Does not use this channel')
+})
+
+test('staff create and archive a channel in the chat, and a member manages it', async ({
+  page,
+  context,
+  browser,
+  node,
+}) => {
+  const name = `pilots-${process.pid}`
+  const mia = await addTalker(browser, node, 'Mia Lund')
+  const ola = await addPerson(node, { displayName: 'Ola Berg' })
+  const pick = async (on: Page, person: { name: string }, confirm: string) => {
+    await on.getByRole('combobox', { name: 'People' }).fill(person.name)
+    await on.getByRole('option', { name: new RegExp(`${person.name}$`) }).click()
+    await on.getByRole('button', { name: confirm, exact: true }).click()
+  }
+  await signIn(context, node)
+  await page.goto(`${node.url}/messages`)
+  await page.getByRole('button', { name: 'New conversation' }).click()
+  await page.getByRole('menuitem', { name: 'Create a channel…' }).click()
+  await page.getByRole('textbox', { name: 'Name' }).fill(name)
+  await pick(page, mia, 'Create')
+  await expect(page.getByRole('textbox', { name: `Message ${name}` })).toBeVisible()
+  await page.getByRole('button', { name: 'Show 2 members' }).click()
+  await page.getByRole('button', { name: 'Manage Mia Lund' }).click()
+  await page.getByRole('menuitemradio', { name: 'Manager' }).click()
+  await expect(page.getByRole('tabpanel').getByText('Manager')).toHaveCount(2)
+
+  await mia.page.goto(page.url())
+  const panel = mia.page.getByRole('tabpanel')
+  await panel.getByRole('button', { name: 'Add people or groups' }).click()
+  await expect(mia.page.getByRole('dialog')).toContainText('the same earlier messages')
+  await pick(mia.page, ola, 'Add')
+  await panel.getByRole('button', { name: 'Manage Ola Berg' }).click()
+  await mia.page.getByRole('menuitem', { name: 'Remove from channel' }).click()
+  await mia.page.getByRole('button', { name: 'Remove', exact: true }).click()
+  await expect(panel.getByRole('listitem')).toHaveCount(2)
+  await mia.page.getByRole('tab', { name: 'Members' }).press('ArrowLeft')
+  await expect(panel).toContainText('Ask an operator or owner to archive')
+  await panel.getByRole('button', { name: 'Edit topic' }).click()
+  await mia.page.getByRole('textbox', { name: 'Topic' }).fill('Boarding times')
+  await mia.page.getByRole('button', { name: 'Save', exact: true }).click()
+  await expect(page.getByText('Boarding times')).toBeVisible()
+
+  await mia.page.getByRole('tab', { name: 'Files' }).click()
+  await expect(panel).toContainText('appear here')
+  await page
+    .locator('input[type=file]')
+    .first()
+    .setInputFiles({ name: 'tides.txt', mimeType: 'text/plain', buffer: Buffer.from('High water 06:12') })
+  await page.getByRole('textbox', { name: `Message ${name}` }).press('Enter')
+  await panel.getByRole('button', { name: /^tides\.txt/ }).click()
+  await expect(mia.page.getByRole('dialog')).toContainText('High water 06:12')
+
+  await page.getByRole('tab', { name: 'About' }).click()
+  await expectAccessible(page)
+  await page.getByRole('button', { name: 'Archive channel' }).click()
+  await page.getByRole('button', { name: 'Archive', exact: true }).click()
+  await page.getByRole('button', { name: 'Unarchive channel' }).click()
+  await expect(page.getByRole('textbox', { name: `Message ${name}` })).toBeVisible()
+  expect(mia.faults).toEqual([])
 })

@@ -7,7 +7,9 @@ import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
 import { nobody, PeopleField, pickedPeople } from '../people/people-field.tsx'
+import { useSession } from '../session/use-session.ts'
 import { GroupsField } from './groups-field.tsx'
+import { roleIn } from './member-roles.ts'
 import { refreshChannels } from './refresh.ts'
 
 const schema = channelMembers.extend({ members: pickedPeople })
@@ -15,6 +17,8 @@ const schema = channelMembers.extend({ members: pickedPeople })
 /** Adds people by name and groups as a whole. */
 export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail; onClose: () => void }) {
   const toasts = useToasts()
+  const { personId } = useSession()
+  const isManager = roleIn(channel, personId) === 'manager'
   const form = useSchemaForm({
     schema,
     values: { id: channel.id, members: nobody, groups: [] },
@@ -33,7 +37,15 @@ export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail
       isReady={form.isChanged}
       onClose={onClose}
     >
+      <p>
+        {channel.kind === 'open'
+          ? t`New members can read all earlier messages and files.`
+          : isManager
+            ? t`New members can read the same earlier messages and files as you.`
+            : t`You are not a manager of this channel, so new members can read only later messages. The channel shows that you added them.`}
+      </p>
       <PeopleField
+        closesOnPick
         field={form.field('members')}
         label={t`People`}
         without={channel.members.filter((member) => member.via === null)}

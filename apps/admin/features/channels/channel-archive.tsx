@@ -1,23 +1,33 @@
 'use client'
 
 import type { ChannelView } from '@holdfast/api/contract/channels'
-import { t } from '@lingui/core/macro'
+import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Content } from '@patternfly/react-core'
+import { Alert, Content } from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { useToasts } from '../../components/toasts.tsx'
-import { api } from '../../lib/api.ts'
+import { api, trpc } from '../../lib/api.ts'
 import { refreshChannels } from './refresh.ts'
+
+export const archiveEffects = t`Open alarms are cancelled permanently. Equipment, programs and escalations cannot post in an archived channel.`
 
 /** Asks before a channel becomes read-only; the way back asks nothing. */
 export function ChannelArchive({ channel, onClose }: { channel: ChannelView; onClose: () => void }) {
   const toasts = useToasts()
+  const alarms = useQuery(
+    trpc.alarms.list.queryOptions(
+      { channel: channel.id, limit: 1 },
+      { enabled: channel.joined, staleTime: 0 },
+    ),
+  )
+  const count = alarms.data?.total ?? 0
   return (
     <ConfirmDialog
       title={t`Archive ${{ channel: channel.title }}?`}
       confirm={t`Archive`}
       run={async () => {
-        await api.channels.archive.mutate({ id: channel.id })
+        await api.channels.setArchived.mutate({ id: channel.id, archived: true })
         toasts.success(t`${{ channel: channel.title }} archived`)
         void refreshChannels()
       }}
@@ -29,6 +39,20 @@ export function ChannelArchive({ channel, onClose }: { channel: ChannelView; onC
           time.
         </Trans>
       </Content>
+      <Content component="p">{archiveEffects}</Content>
+      {count > 0 && (
+        <Alert
+          isInline
+          isPlain
+          isLiveRegion
+          variant="warning"
+          component="p"
+          title={plural(count, {
+            one: 'This channel has # open alarm.',
+            other: 'This channel has # open alarms.',
+          })}
+        />
+      )}
     </ConfirmDialog>
   )
 }

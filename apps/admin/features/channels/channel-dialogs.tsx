@@ -14,9 +14,9 @@ import { TextField } from '../../components/forms/text-field.tsx'
 import { type FormField, useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
-import { kindTexts } from '../messages/channel-looks.tsx'
 import { nobody, PeopleField, pickedPeople } from '../people/people-field.tsx'
 import { GroupsField } from './groups-field.tsx'
+import { kindOptions } from './kind-options.ts'
 import { refreshChannels } from './refresh.ts'
 import { RetentionField } from './retention-field.tsx'
 
@@ -49,11 +49,6 @@ function ChannelFields({ form, isNew = false, children }: ChannelFieldsProps) {
 }
 
 const createSchema = channelCreate.extend({ members: pickedPeople })
-const kinds = channelCreate.shape.kind.options.map((kind) => ({
-  value: kind,
-  label: kindTexts[kind].title,
-  description: kindTexts[kind].text,
-}))
 
 interface ChannelCreateProps {
   onCreated: (id: string) => void
@@ -85,7 +80,7 @@ export function ChannelCreate({ onCreated, onClose }: ChannelCreateProps) {
   return (
     <FormDialog form={form} title={t`Create channel`} confirm={t`Create`} variant="medium" onClose={onClose}>
       <ChannelFields form={form} isNew>
-        <RadioField field={form.field('kind')} label={t`Kind`} options={kinds} />
+        <RadioField field={form.field('kind')} label={t`Kind`} options={kindOptions} />
         <PeopleField field={form.field('members')} label={t`People`} />
         <GroupsField field={form.field('groups')} label={t`Groups`} />
       </ChannelFields>

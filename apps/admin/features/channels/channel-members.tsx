@@ -1,6 +1,7 @@
 'use client'
 
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { memberRoles } from '@holdfast/api/contract/names'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -17,30 +18,17 @@ import {
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
-import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import type { Column } from '../../components/data-table.tsx'
 import { SearchedTable } from '../../components/searched-table.tsx'
 import { useToasts } from '../../components/toasts.tsx'
-import { api, trpc } from '../../lib/api.ts'
+import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { ChannelAddMembers } from './channel-add-members.tsx'
+import { ChannelRemoveMember, type Removal } from './channel-remove-member.tsx'
 import css from './channels.module.css'
+import { type Member, roleWords } from './member-roles.ts'
 import { refreshChannels } from './refresh.ts'
-
-type Member = ChannelDetail['members'][number]
-const roles = ['member', 'poster', 'manager'] as const
-const roleWords: Record<Member['role'], string> = {
-  member: t`Member`,
-  poster: t`Poster`,
-  manager: t`Manager`,
-}
-
-/** A person or a group that is about to be removed. */
-interface Removal {
-  name: string
-  what: { members?: string[]; groups?: string[] }
-}
 
 /** Who is in a channel and as what, with what may be changed there. */
 export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
@@ -109,7 +97,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
             setRole.mutate({ id: channel.id, person: member.id, role: role as Member['role'] })
           }
         >
-          {roles.map((role) => (
+          {memberRoles.map((role) => (
             <FormSelectOption key={role} value={role} label={roleWords[role]} />
           ))}
         </FormSelect>
@@ -128,7 +116,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
             size="sm"
             icon={<TimesIcon />}
             aria-label={t`Remove ${{ name: member.displayName }}`}
-            onClick={() => setRemoving({ name: member.displayName, what: { members: [member.id] } })}
+            onClick={() => setRemoving({ kind: 'members', id: member.id, name: member.displayName })}
           />
         ),
     },
@@ -151,7 +139,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
                 textMaxWidth="12rem"
                 {...(mayChange
                   ? {
-                      onClose: () => setRemoving({ name: group.name, what: { groups: [group.id] } }),
+                      onClose: () => setRemoving({ kind: 'groups', ...group }),
                       closeBtnAriaLabel: t`Remove the group ${{ name: group.name }}`,
                     }
                   : {})}
@@ -179,34 +167,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
       />
       {isAdding && <ChannelAddMembers channel={channel} onClose={() => setIsAdding(false)} />}
       {removing !== null && (
-        <ConfirmDialog
-          isDanger
-          title={
-            removing.what.groups === undefined
-              ? t`Remove ${{ name: removing.name }} from ${{ channel: channel.title }}?`
-              : t`Remove the group ${{ name: removing.name }} from ${{ channel: channel.title }}?`
-          }
-          confirm={t`Remove`}
-          run={async () => {
-            const { members } = await api.channels.removeMembers.mutate({ id: channel.id, ...removing.what })
-            const group = members.find(({ id }) => removing.what.members?.includes(id))?.via
-            if (group)
-              toasts.failure({
-                code: 'conflict',
-                retryAfterMs: null,
-                title: t`${{ name: removing.name }} is still a member`,
-                text: t`The group ${{ group }} is in this channel.`,
-              })
-            void refreshChannels()
-          }}
-          onClose={() => setRemoving(null)}
-        >
-          <Content component="p">
-            {removing.what.groups === undefined
-              ? t`They lose access to the channel immediately.`
-              : t`People who are members only through this group lose access to the channel immediately.`}
-          </Content>
-        </ConfirmDialog>
+        <ChannelRemoveMember channel={channel} removal={removing} onClose={() => setRemoving(null)} />
       )}
     </Stack>
   )

@@ -3,6 +3,7 @@ import { plural, t } from '@lingui/core/macro'
 import type { BulkAction } from '../../components/bulk/bulk.ts'
 import { type CsvColumns, csvTime } from '../../components/export-button.tsx'
 import { api } from '../../lib/api.ts'
+import { archiveEffects } from './channel-archive.tsx'
 
 /** Each key is the action's row in the policy table. */
 export const channelActions: BulkAction<ChannelView>[] = [
@@ -10,7 +11,11 @@ export const channelActions: BulkAction<ChannelView>[] = [
     key: 'channels.archive',
     title: t`Archive`,
     question: (count) => plural(count, { one: 'Archive # channel?', other: 'Archive # channels?' }),
-    body: <p>{t`Archived channels are read-only. Members can still read and search them.`}</p>,
+    body: (
+      <p>
+        {t`Archived channels are read-only. Members can still read and search them.`} {archiveEffects}
+      </p>
+    ),
     skip: ({ archived }) => (archived ? t`The channel is already archived.` : null),
     run: ({ id }) => api.channels.archive.mutate({ id }),
   },

@@ -36,9 +36,7 @@ function GroupPicker({ picked, onChange, without = [] }: GroupPickerProps) {
   if (offered.length === 0)
     return (
       <Content component="small" className="hf-subtle">
-        {query.data.rows.length === 0
-          ? t`No groups yet. Create one under People & groups.`
-          : t`All groups have already been added.`}
+        {query.data.rows.length === 0 ? t`No groups yet.` : t`All groups have already been added.`}
       </Content>
     )
   return (

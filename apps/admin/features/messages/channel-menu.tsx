@@ -1,9 +1,13 @@
 'use client'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import type { ChannelState } from '@holdfast/api/contract/frames'
+import { t } from '@lingui/core/macro'
+import { InfoCircleIcon } from '@patternfly/react-icons/dist/esm/icons/info-circle-icon'
 import { AlarmSettingsItem } from './alarm-policy/entry-points.tsx'
 import { LeaveItem } from './leave-item.tsx'
 import { ChannelPreferenceItems } from './preferences/menu-items.tsx'
+import { MenuItem } from './ui/menu.tsx'
+import { openPanel } from './ui/panel-address.ts'
 
 interface ChannelMenuProps {
   channel: ChannelState
@@ -16,6 +20,9 @@ interface ChannelMenuProps {
 export function ChannelMenuItems(props: ChannelMenuProps) {
   return (
     <>
+      <MenuItem icon={<InfoCircleIcon />} onSelect={() => openPanel('channel')}>
+        {props.channel.kind === 'direct' ? t`Conversation details` : t`Channel details`}
+      </MenuItem>
       <ChannelPreferenceItems channel={props.channel} />
       {props.detail && <AlarmSettingsItem detail={props.detail} />}
       {props.detail && <LeaveItem detail={props.detail} onLeft={props.onLeft} />}

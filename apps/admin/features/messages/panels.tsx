@@ -10,6 +10,7 @@ const panels: Record<string, ComponentType<{ channel: ChannelState | undefined }
   alarm: lazy(async () => ({
     default: (await import('./alarms/board/recipients-panel.tsx')).RecipientsPanel,
   })),
+  channel: lazy(async () => ({ default: (await import('./channel/channel-panel.tsx')).ChannelPanel })),
   mentions: lazy(async () => ({ default: (await import('./writing/mentions-panel.tsx')).MentionsPanel })),
   saved: lazy(async () => ({ default: (await import('./preferences/saved-panel.tsx')).SavedPanel })),
   thread: lazy(async () => ({ default: (await import('./threads/thread-panel.tsx')).ThreadPanel })),

@@ -110,7 +110,7 @@ export function JoinDialog({ onOpen, onClose }: StartProps & { onClose: () => vo
           onRetry={() => void list.refetch()}
           empty={{
             title: t`No open channels to join`,
-            body: t`You have joined every open channel. Owners, security officers and operators can create more under Channels.`,
+            body: t`You have joined every open channel.`,
           }}
         />
       </ModalBody>

@@ -1,17 +1,23 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button } from '@patternfly/react-core'
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
 import { PlusIcon } from '@patternfly/react-icons/dist/esm/icons/plus-icon'
 import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
+import { useQuery } from '@tanstack/react-query'
 import { lazy } from 'react'
+import { trpc } from '../../lib/api.ts'
+import { useAllowed } from '../session/use-session.ts'
+import css from './channel/start.module.css'
 import { showDialog } from './ui/dialogs.tsx'
 import { IconButton } from './ui/icon-button.tsx'
 import { Menu, MenuItem } from './ui/menu.tsx'
 
 const DirectDialog = lazy(async () => ({ default: (await import('./start-dialogs.tsx')).DirectDialog }))
 const JoinDialog = lazy(async () => ({ default: (await import('./start-dialogs.tsx')).JoinDialog }))
+const CreateDialog = lazy(async () => ({
+  default: (await import('./channel/create-dialog.tsx')).CreateDialog,
+}))
 
 interface StartProps {
   onOpen: (channel: string) => void
@@ -28,17 +34,39 @@ const show = (Dialog: typeof JoinDialog, onOpen: StartProps['onOpen']) => () =>
     />
   ))
 
+function useMayCreate(): boolean {
+  const byRole = useAllowed()('channels.create')
+  const bySetting = useQuery(trpc.channels.mayCreate.queryOptions(undefined, { enabled: !byRole }))
+  return byRole || bySetting.data === true
+}
+
 /** For somebody who has no channel yet. */
 export function StartButtons({ onOpen }: StartProps) {
+  const mayCreate = useMayCreate()
   return (
     <>
-      <Button onClick={show(JoinDialog, onOpen)}>
+      <button type="button" className={css.button} data-primary onClick={show(JoinDialog, onOpen)}>
         <Trans>Join an open channel</Trans>
-      </Button>
-      <Button variant="secondary" onClick={show(DirectDialog, onOpen)}>
+      </button>
+      <button type="button" className={css.button} onClick={show(DirectDialog, onOpen)}>
         <Trans>Send a direct message</Trans>
-      </Button>
+      </button>
+      {mayCreate && (
+        <button type="button" className={css.button} onClick={show(CreateDialog, onOpen)}>
+          <Trans>Create channel</Trans>
+        </button>
+      )}
     </>
+  )
+}
+
+/** A component of its own, so that its query waits until the menu opens. */
+function CreateItem({ onOpen }: StartProps) {
+  if (!useMayCreate()) return null
+  return (
+    <MenuItem icon={<PlusIcon />} onSelect={show(CreateDialog, onOpen)}>
+      <Trans>Create a channel…</Trans>
+    </MenuItem>
   )
 }
 
@@ -52,6 +80,7 @@ export function StartMenu({ onOpen }: StartProps) {
       <MenuItem icon={<HashtagIcon />} onSelect={show(JoinDialog, onOpen)}>
         <Trans>Join an open channel…</Trans>
       </MenuItem>
+      <CreateItem onOpen={onOpen} />
     </Menu>
   )
 }

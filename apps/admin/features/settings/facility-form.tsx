@@ -110,6 +110,11 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
           label={t`Message retention for new channels`}
         />
         <CheckboxField
+          field={form.field('memberChannels')}
+          label={t`Members can create channels`}
+          description={t`Managers can then also archive their channels, except default channels and those with equipment or programs.`}
+        />
+        <CheckboxField
           field={form.field('browserStorage')}
           label={t`Store messages in browsers`}
           description={t`The chat opens without a connection, and unsent messages survive closing the tab. Turn this off for shared computers: each browser then deletes its stored messages when it next connects.`}

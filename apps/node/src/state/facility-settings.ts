@@ -12,6 +12,7 @@ export const defaultPolicy = {
   lockoutAttempts: 5,
   passwordMinLength: limits.passwordMinLength,
   defaultRetentionDays: null,
+  memberChannels: false,
   factorRules: {},
   factorGraceDays: 14,
   browserStorage: true,

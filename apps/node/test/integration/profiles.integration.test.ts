@@ -238,3 +238,48 @@ describe('with an earlier release', { tags: 'full' }, () => {
     await arrives(after.picture, 404)
   })
 })
+
+test('managers edit the topic; members create and archive channels only if the facility allows it', async () => {
+  const { settings, channels: staff, tokens } = core.owner.api
+  const [manager, member, outsider] = [await core.newPerson(), await core.newPerson(), await core.newPerson()]
+  const { channels } = manager.api
+  const allow = async (memberChannels: boolean) =>
+    settings.update.mutate({ version: (await settings.get.query()).version, memberChannels })
+  const create = (name: string, kind: 'group' | 'open' = 'group') =>
+    channels.createOwn.mutate({ name, kind, members: [member.id] })
+  expect(await channels.mayCreate.query()).toBe(false)
+  await expect(create('crew')).rejects.toThrow(/Only staff/)
+
+  await allow(true)
+  const { id } = await create('crew')
+  const [archive, topic] = [
+    { id, archived: true },
+    { id, topic: 'Shift plan' },
+  ]
+  for (const [{ api }, reason] of [
+    [member, /Only a manager/],
+    [outsider, /no such channel/],
+  ] as const) {
+    await expect(api.channels.setTopic.mutate(topic)).rejects.toThrow(reason)
+    await expect(api.channels.setArchived.mutate(archive)).rejects.toThrow(reason)
+  }
+  await channels.setArchived.mutate(archive)
+  expect(await channels.get.query({ id })).toMatchObject({ archived: true, mayArchive: true })
+  await expect(channels.setTopic.mutate(topic)).rejects.toThrow(/archived/)
+  await channels.setArchived.mutate({ id, archived: false })
+
+  const canteen = { id: (await create('canteen', 'open')).id, archived: true }
+  await staff.setDefault.mutate({ id: canteen.id, isDefault: true })
+  await expect(channels.setArchived.mutate(canteen)).rejects.toThrow(/default channel/)
+  await staff.setDefault.mutate({ id: canteen.id, isDefault: false })
+  await tokens.create.mutate({ name: 'freezer', channels: ['canteen'], can: ['post'] })
+  await expect(channels.setArchived.mutate(canteen)).rejects.toThrow(/equipment/)
+  await staff.setArchived.mutate(canteen)
+
+  for (let count = 2; count < limits.memberChannels; count++) await create(`crew-${count}`)
+  await expect(create('surplus')).rejects.toThrow(/at most 100/)
+
+  await allow(false)
+  await expect(channels.setArchived.mutate(archive)).rejects.toThrow(/in this facility/)
+  expect(await channels.setTopic.mutate(topic)).toMatchObject(topic)
+})

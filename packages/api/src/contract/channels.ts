@@ -42,6 +42,16 @@ export const channelUpdate = z.object({
 })
 export type ChannelUpdate = z.infer<typeof channelUpdate>
 
+/** The channel gets the facility's default retention. */
+export const channelCreateOwn = channelCreate.pick({ name: true, kind: true, topic: true, members: true })
+export type ChannelCreateOwn = z.infer<typeof channelCreateOwn>
+
+export const channelTopic = z.object({ id: idSchema, topic: lineSchema(limits.topicLength) })
+export type ChannelTopic = z.infer<typeof channelTopic>
+
+export const channelArchived = z.object({ id: idSchema, archived: z.boolean() })
+export type ChannelArchived = z.infer<typeof channelArchived>
+
 export const directInput = z.object({ person: reference })
 
 /** The other people; the caller is always included. */
@@ -112,6 +122,8 @@ export interface ChannelDetail extends ChannelView {
     read: number
   }[]
   groups: { id: string; name: string }[]
+  /** Set when the caller may archive and unarchive it. */
+  mayArchive?: true
 }
 
 export interface ChannelsApi {
@@ -121,6 +133,10 @@ export interface ChannelsApi {
   listAll(query: ChannelsQuery, caller: Caller): Promise<Page<ChannelView>>
   get(value: { id: string }, caller: Caller): Promise<ChannelDetail>
   create(value: ChannelCreate, caller: Caller): Promise<ChannelView>
+  mayCreate(caller: Caller): Promise<boolean>
+  createOwn(value: ChannelCreateOwn, caller: Caller): Promise<ChannelView>
+  setTopic(value: ChannelTopic, caller: Caller): Promise<ChannelView>
+  setArchived(value: ChannelArchived, caller: Caller): Promise<void>
   direct(value: { person: string }, caller: Caller): Promise<ChannelView>
   directGroup(value: { people: string[] }, caller: Caller): Promise<ChannelView>
   setDefault(value: ChannelDefault, caller: Caller): Promise<ChannelView>

@@ -79,6 +79,8 @@ export const limits = {
   directPeople: 8,
   /** Channels that new people join. */
   defaultChannels: 20,
+  /** Channels that a user with the role `member` creates, including archived ones. */
+  memberChannels: 100,
   /** A profile picture. */
   profilePictureBytes: 16 * 1024,
   statusLength: 100,

@@ -40,6 +40,8 @@ export const settingsUpdate = z.object({
   lockoutAttempts: z.int().min(3).max(100).optional(),
   passwordMinLength: z.int().min(8).max(128).optional(),
   defaultRetentionDays: retentionDaysSchema.optional(),
+  /** Whether members may create channels, and managers archive theirs. */
+  memberChannels: z.boolean().optional(),
   factorRules: factorRules.optional(),
   /** Time to add a factor, from when it is asked of somebody. */
   factorGraceDays: z.int().min(0).max(365).optional(),

@@ -1,10 +1,13 @@
 import { idInput, listQuery } from '../contract/calls.ts'
 import {
+  channelArchived,
   channelCreate,
+  channelCreateOwn,
   channelDefault,
   channelMemberRole,
   channelMembers,
   channelsQuery,
+  channelTopic,
   channelUpdate,
   directGroupInput,
   directInput,
@@ -20,6 +23,17 @@ export const channels = router({
   create: procedure
     .input(channelCreate)
     .mutation(({ ctx, input }) => ctx.services.channels.create(input, ctx.caller)),
+  /** Whether the caller's role or the setting `memberChannels` allows `createOwn`. */
+  mayCreate: procedure.query(({ ctx }) => ctx.services.channels.mayCreate(ctx.caller)),
+  createOwn: procedure
+    .input(channelCreateOwn)
+    .mutation(({ ctx, input }) => ctx.services.channels.createOwn(input, ctx.caller)),
+  setTopic: procedure
+    .input(channelTopic)
+    .mutation(({ ctx, input }) => ctx.services.channels.setTopic(input, ctx.caller)),
+  setArchived: procedure
+    .input(channelArchived)
+    .mutation(({ ctx, input }) => ctx.services.channels.setArchived(input, ctx.caller)),
   /** The direct channel with a person, made when there is none yet. */
   direct: procedure
     .input(directInput)

@@ -1,11 +1,14 @@
 import type { Caller, ListQuery, Page } from '@holdfast/api/contract/calls'
 import type {
+  ChannelArchived,
   ChannelCreate,
+  ChannelCreateOwn,
   ChannelDefault,
   ChannelDetail,
   ChannelMemberRole,
   ChannelMembers,
   ChannelsQuery,
+  ChannelTopic,
   ChannelUpdate,
   ChannelView,
 } from '@holdfast/api/contract/channels'
@@ -25,6 +28,7 @@ import { refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { groupIds, personIds } from '../../identity/people/people.ts'
 import { type ChannelViews, isFound } from './channel-views.ts'
 import { demandProvisional, findDirectGroup, openDirect } from './direct-channels.ts'
+import { archiveRefusal, demandCreator, demandTopicEditor, mayCreate } from './self-service.ts'
 
 /** Channels: who talks with whom, and for how long it is kept. */
 export class ChannelsService implements Part {
@@ -37,6 +41,7 @@ export class ChannelsService implements Part {
   private readonly proposer: Proposer
   private readonly views: ChannelViews
   private readonly isEdge: boolean
+  private readonly creators = new Set<string>()
 
   constructor(options: { directory: Directory; proposer: Proposer; views: ChannelViews; home: Home | null }) {
     this.directory = options.directory
@@ -93,6 +98,7 @@ export class ChannelsService implements Part {
       ...this.view(channel, caller),
       members: members.sort((a, b) => (a.name < b.name ? -1 : 1)),
       groups,
+      ...(archiveRefusal(this.directory, channel, caller) === null && { mayArchive: true }),
     }
   }
 
@@ -112,6 +118,34 @@ export class ChannelsService implements Part {
       groups: groupIds(this.directory, value.groups),
     })
     return this.view(this.find(id), caller)
+  }
+
+  async mayCreate(caller: Caller): Promise<boolean> {
+    return mayCreate(this.directory, caller)
+  }
+
+  async createOwn(value: ChannelCreateOwn, caller: Caller): Promise<ChannelView> {
+    demandCreator(this.directory, caller)
+    // Concurrent calls would all pass the quota check.
+    if (this.creators.has(caller.personId))
+      throw new HoldfastError('conflict', 'Your previous channel is still being created. Try again.')
+    this.creators.add(caller.personId)
+    try {
+      return await this.create({ ...value, groups: [], fileRetentionDays: null }, caller)
+    } finally {
+      this.creators.delete(caller.personId)
+    }
+  }
+
+  async setTopic({ id, topic }: ChannelTopic, caller: Caller): Promise<ChannelView> {
+    demandTopicEditor(this.directory, this.visible(id, caller), caller)
+    return this.update({ id, topic }, caller)
+  }
+
+  async setArchived(value: ChannelArchived, caller: Caller): Promise<void> {
+    const refusal = archiveRefusal(this.directory, this.visible(value.id, caller), caller)
+    if (refusal !== null) throw new HoldfastError('forbidden', refusal)
+    await this.proposer.propose('channel.archive', callerActor(caller), value)
   }
 
   async direct({ person }: { person: string }, caller: Caller): Promise<ChannelView> {

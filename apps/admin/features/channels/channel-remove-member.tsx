@@ -1,0 +1,56 @@
+'use client'
+import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { t } from '@lingui/core/macro'
+import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
+import { useToasts } from '../../components/toasts.tsx'
+import { api } from '../../lib/api.ts'
+import { refreshChannels } from './refresh.ts'
+
+/** A person or a group that is about to be removed. */
+export interface Removal {
+  kind: 'members' | 'groups'
+  id: string
+  name: string
+}
+
+interface RemoveProps {
+  channel: ChannelDetail
+  removal: Removal
+  onClose: () => void
+}
+
+export function ChannelRemoveMember({ channel, removal: { kind, id, name }, onClose }: RemoveProps) {
+  const toasts = useToasts()
+  const remove = async () => {
+    const { members } = await api.channels.removeMembers.mutate({ id: channel.id, [kind]: [id] })
+    const group = members.find((member) => member.id === id)?.via
+    if (group)
+      toasts.failure({
+        code: 'conflict',
+        retryAfterMs: null,
+        title: t`${name} is still a member`,
+        text: t`The group ${group} is in this channel.`,
+      })
+    void refreshChannels()
+  }
+  return (
+    <ConfirmDialog
+      isDanger
+      title={
+        kind === 'members'
+          ? t`Remove ${name} from ${{ channel: channel.title }}?`
+          : t`Remove the group ${name} from ${{ channel: channel.title }}?`
+      }
+      confirm={t`Remove`}
+      run={remove}
+      onClose={onClose}
+    >
+      <p>
+        {kind === 'members'
+          ? t`They lose access to the channel immediately.`
+          : t`People who are members only through this group lose access to the channel immediately.`}{' '}
+        {channel.kind === 'open' && t`Anyone can join an open channel again.`}
+      </p>
+    </ConfirmDialog>
+  )
+}

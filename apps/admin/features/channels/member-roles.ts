@@ -1,0 +1,13 @@
+import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { t } from '@lingui/core/macro'
+
+export type Member = ChannelDetail['members'][number]
+
+export const roleWords: Record<Member['role'], string> = {
+  member: t`Member`,
+  poster: t`Poster`,
+  manager: t`Manager`,
+}
+
+export const roleIn = ({ members }: ChannelDetail, personId: string): Member['role'] | undefined =>
+  members.find(({ id }) => id === personId)?.role

@@ -1,0 +1,49 @@
+/** Permissions on channels that come from a channel role or a facility setting, in addition to those of the policy table. */
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
+import { allowed } from '@holdfast/api/contract/policy'
+import { isManager } from '../../../state/conversation.ts'
+import type { ChannelRecord, Directory } from '../../../state/directory.ts'
+import { facilitySettings } from '../../../state/facility-settings.ts'
+
+export const mayCreate = (directory: Directory, { role }: Caller): boolean =>
+  allowed('channels.create', role) || facilitySettings(directory).memberChannels
+
+export function demandCreator(directory: Directory, caller: Caller): void {
+  if (!mayCreate(directory, caller))
+    throw new HoldfastError('forbidden', 'Only staff can create channels in this facility.')
+  if (allowed('channels.create', caller.role)) return
+  const created = [...directory.channels.values()].filter(
+    ({ kind, createdBy }) => kind !== 'direct' && createdBy === caller.personId,
+  )
+  if (created.length >= limits.memberChannels)
+    throw new HoldfastError(
+      'too-many',
+      `A member can create at most ${limits.memberChannels} channels. Ask an operator to create this one.`,
+    )
+}
+
+function manages(directory: Directory, channel: ChannelRecord, caller: Caller): boolean {
+  const person = directory.people.get(caller.personId)
+  return person !== undefined && isManager(channel, person)
+}
+
+export function demandTopicEditor(directory: Directory, channel: ChannelRecord, caller: Caller): void {
+  if (!allowed('channels.update', caller.role) && !manages(directory, channel, caller))
+    throw new HoldfastError('forbidden', 'Only a manager of the channel can change its topic.')
+  if (channel.archivedAt !== null) throw new HoldfastError('channel-archived', 'This channel is archived.')
+}
+
+/** The reason why the caller may not archive or unarchive the channel, or null. */
+export function archiveRefusal(directory: Directory, channel: ChannelRecord, caller: Caller): string | null {
+  if (channel.kind === 'direct') return 'A direct conversation cannot be archived.'
+  if (allowed('channels.archive', caller.role)) return null
+  const onlyStaff = 'Only an owner, security officer or operator can archive or unarchive'
+  if (!facilitySettings(directory).memberChannels) return `${onlyStaff} channels in this facility.`
+  if (!manages(directory, channel, caller))
+    return 'Only a manager of the channel can archive or unarchive it.'
+  if (directory.settings.get('defaultChannels').includes(channel.id)) return `${onlyStaff} a default channel.`
+  const hasProgram = [...channel.members.keys()].some((no) => directory.peopleByNo.get(no)?.can)
+  return hasProgram ? `${onlyStaff} a channel with equipment or programs.` : null
+}
