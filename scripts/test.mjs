@@ -71,6 +71,7 @@ async function prepareAll() {
     etcd: needs('integration', 'e2e', 'drill', 'vm'),
   })
   const selects = (pattern) => groups.some(({ files = [] }) => files.some((path) => pattern.test(path)))
+  if (selects(/browsers\/core-story/)) await installPrograms(['browsers'])
   if (programSets.includes('integration')) await installOlderNodes(root)
   if (needs('drill') || selects(/(tls-clients|ntfy-\w+)\.integration/)) await installCondaPrograms(root)
   return null

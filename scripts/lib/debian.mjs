@@ -36,6 +36,10 @@ const programs = [
     package: 'chromium-headless-shell',
     runners: ['quick', 'e2e', 'drill', 'vm'],
   },
+  { program: 'firefox-esr', package: 'firefox-esr', runners: ['browsers'] },
+  { program: 'WebKitWebDriver', package: 'webkit2gtk-driver', runners: ['browsers'] },
+  { program: 'xvfb-run', package: 'xvfb', runners: ['browsers'] },
+  { program: 'xauth', package: 'xauth', runners: ['browsers'] },
   { program: 'clamd', package: 'clamav-daemon', runners: ['integration', 'e2e'] },
   // Backup targets.
   { program: 'smbd', package: 'samba', runners: ['integration'] },

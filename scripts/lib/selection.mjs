@@ -63,6 +63,8 @@ export const fullOnly = [
   'apps/node/test/compat/relay-gateway-update.integration.test.ts',
   'apps/node/test/compat/rolling-update.integration.test.ts',
   'apps/node/test/integration/npm-install.integration.test.ts',
+  // It needs 2 more browsers.
+  'apps/admin/e2e/browsers/core-story.spec.ts',
   // Slow variations: chaos/disk-full and chaos/cluster cover a full disk and the network lab in the CI tier.
   'apps/node/test/integration/cluster-nospace.integration.test.ts',
   'apps/node/test/lab/lab-node.integration.test.ts',

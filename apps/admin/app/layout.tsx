@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs'
 import { t } from '@lingui/core/macro'
 import type { Metadata, Viewport } from 'next'
 import type { ReactNode } from 'react'
+import { browserScript } from '../browsers/feature-test.ts'
 import { languageScript } from '../lib/languages.ts'
 import { themeScript } from '../lib/theme.ts'
 import { Providers } from './providers.tsx'
@@ -32,6 +33,8 @@ export default function RootLayout({ children }: { children: ReactNode }) {
   return (
     <html lang="en" suppressHydrationWarning>
       <head>
+        {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this program, allowed by its hash */}
+        <script dangerouslySetInnerHTML={{ __html: browserScript }} />
         {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this program, allowed by its hash */}
         <script dangerouslySetInnerHTML={{ __html: themeScript }} />
         {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this build, allowed by its hash */}

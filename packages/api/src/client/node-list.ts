@@ -1,7 +1,7 @@
 import { Backoff, type BackoffOptions, defaultBackoff } from './backoff.ts'
 import { clientBounds } from './bounds.ts'
 import { UnreachableError } from './errors.ts'
-import { nodeOrigin } from './urls.ts'
+import { nodeOrigin, parseUrl } from './urls.ts'
 
 /** Upper ends of the time for which a node without quorum is not asked to store anything while another one might. */
 const readOnlyBackoff = { baseMs: 1_000, maxMs: 10_000 } as const satisfies BackoffOptions
@@ -142,7 +142,7 @@ export class NodeList {
     const scheme = `${new URL(best).protocol}//`
     const named = new Set<string>()
     for (const url of urls.slice(0, clientBounds.nodes))
-      if (typeof url === 'string' && URL.canParse(url) && url.startsWith(scheme)) named.add(nodeOrigin(url))
+      if (typeof url === 'string' && parseUrl(url) && url.startsWith(scheme)) named.add(nodeOrigin(url))
     if (options.complete && named.size > 0)
       this.#nodes = this.#nodes.filter((node) => node.given || node.url === best || named.has(node.url))
     // Shuffled, so that clients that lose a node do not all go to the same one.

@@ -50,7 +50,8 @@ export function isClientId(id: string): boolean {
 /** Why a text cannot be sent; null when it can. */
 export function bodyFault(body: string): string | null {
   if (body === '') return 'it is empty'
-  if (!body.isWellFormed() || body.includes('\u0000')) return 'it must be well-formed Unicode without NUL'
+  if (/\p{Surrogate}/u.test(body) || body.includes('\u0000'))
+    return 'it must be well-formed Unicode without NUL'
   if (body.length * maxBytesPerUnit <= limits.bodyBytes) return null
   const bytes = encoder.encode(body).length
   return bytes <= limits.bodyBytes ? null : `it has ${bytes} bytes; the maximum is ${limits.bodyBytes}`

@@ -8,6 +8,15 @@ export const trpcPath = '/trpc'
 /** They need the interface too (`fe80::1%eth0`), for which URLs have no place (RFC 4291, section 2.5.6). */
 const linkLocal = /^\w+:\/\/\[fe[89ab][0-9a-f]:/i
 
+/** `URL.parse`, which Node.js 20 and the oldest supported browsers lack. */
+export function parseUrl(address: string, base?: string): URL | null {
+  try {
+    return new URL(address, base)
+  } catch {
+    return null
+  }
+}
+
 /**
  * The origin of a node's address.
  * @throws HoldfastError `bad-request` when it is not an https (or, for a node behind a local proxy, http) address.
@@ -18,7 +27,7 @@ export function nodeOrigin(address: string): string {
       'bad-request',
       `"${address}" is a link-local address, which cannot be used in a URL. Use the node's name or another address.`,
     )
-  const url = URL.canParse(address) ? new URL(address) : null
+  const url = parseUrl(address)
   const schemes: Record<string, string> = {
     'https:': 'https:',
     'wss:': 'https:',

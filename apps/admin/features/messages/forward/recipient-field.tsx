@@ -84,7 +84,7 @@ export function RecipientField({ chosen, onChoose }: RecipientFieldProps) {
         {matches.map((recipient) => {
           const Icon = kindIcons[recipient.kind]
           return (
-            <label key={recipient.id}>
+            <label key={recipient.id} data-chosen={chosen?.id === recipient.id}>
               <input
                 type="radio"
                 name={group}
