@@ -31,12 +31,17 @@ const children = (parent: Identifier | undefined) =>
     Identifier,
   ][]
 
-/** Every global, with the owner `globalThis`, and its static and instance members. */
+/** Every global, with the owner `globalThis`, and its static and instance members. The data marks only web APIs as static. */
 export const apis = [...children(data.api), ...children(data.javascript.builtins)].flatMap(
   ([owner, global]) => [
-    { owner: 'globalThis', name: owner, isMissing: isMissing(global) },
+    { owner: 'globalThis', name: owner, isStatic: true, isMissing: isMissing(global) },
     ...children(global)
       .filter(([name]) => name !== owner)
-      .map(([name, member]) => ({ owner, name: name.replace('_static', ''), isMissing: isMissing(member) })),
+      .map(([name, member]) => ({
+        owner,
+        name: name.replace('_static', ''),
+        isStatic: name.endsWith('_static'),
+        isMissing: isMissing(member),
+      })),
   ],
 )

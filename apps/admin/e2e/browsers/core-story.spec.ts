@@ -85,7 +85,7 @@ for (const [name, launch] of Object.entries(browsers))
       )
       await see('[role=alert]', 'Evacuate berth 4')
       await click('[role=alert] button', 'Acknowledge')
-      await see('article', '1 of 1 acknowledged')
+      await see('article', 'Acknowledged at')
     })
 
     await test.step('write and reload offline', async () => {

@@ -9,8 +9,8 @@ export async function removeNewerApis(context: BrowserContext): Promise<void> {
       const owners = missing.map(({ owner }) =>
         Reflect.get(globalThis, owner === 'Window' ? 'window' : owner),
       )
-      for (const [index, { name }] of missing.entries())
-        for (const target of [owners[index], owners[index]?.prototype])
+      for (const [index, { name, isStatic }] of missing.entries())
+        for (const target of [owners[index], !isStatic && owners[index]?.prototype])
           if (target) Reflect.deleteProperty(target, name)
     },
     apis.filter(({ isMissing }) => isMissing),

@@ -3,7 +3,7 @@
 import type { ChannelView } from '@holdfast/api/contract/channels'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Content } from '@patternfly/react-core'
+import { Alert } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { useToasts } from '../../components/toasts.tsx'
@@ -33,13 +33,13 @@ export function ChannelArchive({ channel, onClose }: { channel: ChannelView; onC
       }}
       onClose={onClose}
     >
-      <Content component="p">
+      <p>
         <Trans>
           The channel becomes read-only. Members can still read and search it. You can unarchive it at any
           time.
         </Trans>
-      </Content>
-      <Content component="p">{archiveEffects}</Content>
+      </p>
+      <p>{archiveEffects}</p>
       {count > 0 && (
         <Alert
           isInline

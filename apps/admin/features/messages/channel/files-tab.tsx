@@ -13,6 +13,7 @@ import { api, trpc } from '../../../lib/api.ts'
 import { formatBytes, formatDate } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { FileIcon } from '../../files/file-icon.tsx'
+import { smallPictureBytes } from '../../files/pictures.ts'
 import { SentPicture } from '../../files/sent-picture.tsx'
 import { isViewable } from '../../files/viewable.ts'
 import { useDirectory } from '../../people/use-directory.ts'
@@ -88,11 +89,18 @@ function FileLink({
 }) {
   const [isRefused, setIsRefused] = useState(false)
   const unavailable = file.expired ? t`no longer available` : file.held && t`quarantined: may contain malware`
+  const hasThumbnail =
+    kindOfFile(file.type) === 'picture' && (file.preview !== undefined || file.size <= smallPictureBytes)
   const content = (
     <>
       <span className={css.thumbnail}>
-        {file.preview && !unavailable && !isRefused ? (
-          <SentPicture src={paths.file(file.preview)} alt="" isLazy onRefused={() => setIsRefused(true)} />
+        {hasThumbnail && !unavailable && !isRefused ? (
+          <SentPicture
+            src={paths.file(file.preview ?? file.id)}
+            alt=""
+            isLazy
+            onRefused={() => setIsRefused(true)}
+          />
         ) : (
           <FileIcon type={file.type} />
         )}

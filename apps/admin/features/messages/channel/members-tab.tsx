@@ -37,7 +37,11 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
   const wanted = text.trim().toLowerCase()
   const found = detail.members
     .filter(({ name, displayName }) => name.includes(wanted) || displayName.toLowerCase().includes(wanted))
-    .sort((a, b) => Number(b.role === 'manager') - Number(a.role === 'manager'))
+    .sort(
+      (a, b) =>
+        Number(b.role === 'manager') - Number(a.role === 'manager') ||
+        a.displayName.localeCompare(b.displayName),
+    )
   const hidden = found.length - maxShown
   return (
     <>
