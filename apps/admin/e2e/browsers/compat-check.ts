@@ -36,7 +36,7 @@ const matches = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].m
 export const missingApis = (script: string): string[] => [
   ...matches(script, /(?<![\w$.])([A-Z]\w+\.\w+)\(/g).filter((path) => missingPaths.has(path)),
   ...matches(script, /(?<![\w$.])(\w{8,})\(/g).filter(isMissingGlobal),
-  ...matches(script, /\.(?<![^\w$.][A-Z]\w\w+\.)(\w+)\(/g)
+  ...matches(script, /\.(?<!(?:^|[^\w$.])[A-Z]\w\w+\.)(\w+)\(/g)
     .filter((name) => missingMethods.has(name))
     .map((name) => `.${name}`),
   ...matches(script, /\.(?:keys|values|entries)\(\)\.(\w+)\(/g)
