@@ -32,18 +32,29 @@ const missingMethods = new Set(
 
 const matches = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, found = '']) => found)
 
-/** An optional call, as in `element.showPopover?.()`, counts as guarded. */
-export const missingApis = (script: string): string[] => [
-  ...matches(script, /(?<![\w$.])([A-Z]\w+\.\w+)\(/g).filter((path) => missingPaths.has(path)),
-  ...matches(script, /(?<![\w$.])(\w{8,})\(/g).filter(isMissingGlobal),
-  ...matches(script, /\.(?<!(?:^|[^\w$.])[A-Z]\w\w+\.)(\w+)\(/g)
-    .filter((name) => missingMethods.has(name))
-    .map((name) => `.${name}`),
-  ...matches(script, /\.(?:keys|values|entries)\(\)\.(\w+)\(/g)
-    .map((name) => `Iterator.${name}`)
-    .filter((path) => missingPaths.has(path)),
-  ...matches(script, /(:has|:popover-open)[("'`]/g),
-]
+/** A feature test guards the uses within this many characters after it. */
+const guardReach = 200
+
+/** Optional calls, and calls just after a test with `typeof` or `in`, count as guarded. */
+export function missingApis(script: string): string[] {
+  const unguarded = (pattern: RegExp, isLacking: (api: string) => boolean) =>
+    [...script.matchAll(pattern)].flatMap(({ 1: api = '', index }) => {
+      if (!isLacking(api)) return []
+      const name = api === ':popover-open' ? 'showPopover' : api.split('.').at(-1)
+      const guard = new RegExp(`typeof [\\w$.]*${name}|"${name}" ?in`)
+      return guard.test(script.slice(Math.max(0, index - guardReach), index)) ? [] : [api]
+    })
+  return [
+    ...unguarded(/(?<![\w$.])([A-Z]\w+\.\w+)\(/g, (path) => missingPaths.has(path)),
+    // Shorter names may be the minifier's.
+    ...unguarded(/(?<![\w$.])(\w{8,})\(/g, isMissingGlobal),
+    ...unguarded(/(\.(?<!(?:^|[^\w$.])[A-Z]\w\w+\.)\w+)\(/g, (method) => missingMethods.has(method.slice(1))),
+    ...unguarded(/\.(?:keys|values|entries)\(\)(\.\w+)\(/g, (method) =>
+      missingPaths.has(`Iterator${method}`),
+    ).map((method) => `Iterator${method}`),
+    ...unguarded(/(:has|:popover-open)[("'`]/g, () => true),
+  ]
+}
 
 /** Rules inside `@supports` count as guarded. */
 export function missingCss(sheet: string): { feature: string; selector: string }[] {

@@ -18,9 +18,9 @@ const polyfilled = [
   '.isWellFormed',
   '.toWellFormed',
 ]
-/** Their callers test for them first. */
+/** The libraries that call these test for them in a way that the check does not recognise. */
 const guarded =
-  /^(Intl.Segmenter|Error.captureStackTrace|Uint8Array.from(Base64|Hex)|\.(toBase64|toHex|checkVisibility|showOpenFilePicker|startViewTransition|(request|cancel)IdleCallback))$/
+  /^(Error.captureStackTrace|Uint8Array.from(Base64|Hex)|\.(toBase64|toHex|showOpenFilePicker|startViewTransition))$/
 /** Methods of the UI and its libraries that share a name with a newer API. */
 const namesakes = ['.bytes', '.isValid', '.login', '.resize', '.watch']
 /** The layout works without these. */
