@@ -12,14 +12,6 @@ const config: NextConfig = {
   // npm run typecheck does it, with the compiler of the other parts.
   typescript: { ignoreBuildErrors: true },
   images: { unoptimized: true },
-  experimental: {
-    // Few large chunks compress better, and a browser opens only 6 connections to a node.
-    turbopackChunking: {
-      minChunkSize: 400_000,
-      maxMergeChunkSize: 1_500_000,
-      priorityRoutes: [/^\/messages/],
-    },
-  },
   turbopack: {
     rules: {
       '*.{ts,tsx}': {

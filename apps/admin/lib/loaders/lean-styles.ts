@@ -21,12 +21,12 @@ export function withoutUnusedRules(css: string): string {
  * @param isShared whether another style sheet names the variable
  */
 export function inlineConstants(css: string, isShared: (name: string) => boolean): string {
-  const declared = Array.from(css.matchAll(declaration), ([, name]) => name)
+  // Every mention but a plain read: declarations, registrations and reads with a fallback of their own.
+  const declared: string[] = css.replace(/var\([\w-]+\)/g, '').match(variableName) ?? []
   const constants = new Map<string, string>()
   const collect = (line: string, name: string, value: string): string => {
     if (declared.indexOf(name) !== declared.lastIndexOf(name) || isShared(name)) return line
-    if (css.includes(`var(${name},`) || /var\((?!--pf-t--)|initial|inherit|unset|revert/.test(value))
-      return line
+    if (/var\((?!--pf-t--)|initial|inherit|unset|revert/.test(value)) return line
     constants.set(name, value)
     return ''
   }
