@@ -43,3 +43,6 @@ export interface Rule {
   /** What it lets the caller do afterwards; results.ts says which roles may have a grave one at all. */
   result: PlainResult | GraveResult | DependingResult
 }
+
+/** Everybody but auditor and installer, who do not take part in conversations. */
+export const talkers: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk', 'member']

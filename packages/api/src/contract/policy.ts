@@ -1,11 +1,12 @@
 /** The one table of who may do what, and what they have afterwards. Anything not in it is refused. */
 
+import { channelPolicy } from './channel-policy.ts'
 import { identityPolicy } from './identity-policy.ts'
 import { importPolicy } from './import-policy.ts'
 import { ldapPolicy } from './ldap-policy.ts'
 import { ldapSyncPolicy } from './ldap-sync-policy.ts'
 import { oidcPolicy } from './oidc-policy.ts'
-import { type Input, type Role, type Rule, roles } from './policy-rule.ts'
+import { type Input, type Role, type Rule, roles, talkers } from './policy-rule.ts'
 import { systemPolicy } from './system-policy.ts'
 import { updatePolicy } from './update-policy.ts'
 
@@ -22,8 +23,6 @@ export const roleTitles: Record<Role, string> = {
 }
 
 const staff: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk']
-/** Everybody but auditor and installer, who do not take part in conversations. */
-const talkers: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk', 'member']
 const allButMembers: readonly Role[] = ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk']
 
 export const inputOf = (value: unknown): Input =>
@@ -129,31 +128,7 @@ export const policy = {
   'groups.remove': { who: ['owner', 'security', 'operator'], result: 'runs' },
   'groups.addMembers': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
   'groups.removeMembers': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
-  'channels.list': { who: talkers, result: 'shows' },
-  'channels.listAll': { who: ['owner', 'security', 'operator'], result: 'shows' },
-  'channels.get': { who: talkers, result: 'shows' },
-  'channels.create': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
-  'channels.direct': { who: talkers, result: 'talks' },
-  'channels.directGroup': { who: talkers, result: 'talks' },
-  'channels.setDefault': { who: ['owner', 'security', 'operator'], result: 'runs' },
-  'channels.update': {
-    who: ['owner', 'security', 'operator'],
-    result: {
-      usually: 'runs',
-      may: 'erases',
-      when: ({ retentionDays, fileRetentionDays }) =>
-        retentionDays !== undefined || fileRetentionDays !== undefined,
-    },
-  },
-  'channels.archive': { who: ['owner', 'security', 'operator'], result: 'runs' },
-  'channels.unarchive': { who: ['owner', 'security', 'operator'], result: 'runs' },
-  'channels.mayCreate': { who: talkers, result: 'shows' },
-  'channels.createOwn': { who: talkers, result: 'runs' },
-  'channels.setTopic': { who: talkers, result: 'runs' },
-  'channels.setArchived': { who: talkers, result: 'runs' },
-  'channels.addMembers': { who: talkers, result: 'runs' },
-  'channels.removeMembers': { who: talkers, result: 'runs' },
-  'channels.setMemberRole': { who: talkers, result: 'runs' },
+  ...channelPolicy,
   'alarms.list': { who: talkers, result: 'talks' },
   'alarms.recipients': { who: talkers, result: 'talks' },
   'alarms.unstored': { who: talkers, result: 'talks' },
@@ -161,8 +136,6 @@ export const policy = {
   'alarmPolicy.get': { who: talkers, result: 'shows' },
   'alarmPolicy.set': { who: talkers, result: 'runs' },
   'alarmPolicy.templates': { who: talkers, result: 'talks' },
-  'channels.join': { who: talkers, result: 'talks' },
-  'channels.leave': { who: talkers, result: 'talks' },
   'messages.page': { who: talkers, result: 'talks' },
   'messages.thread': { who: talkers, result: 'talks' },
   'messages.search': { who: talkers, result: 'talks' },
