@@ -2,8 +2,17 @@
 
 import { usePathname } from 'next/navigation'
 import { type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react'
-import { language } from '../lib/i18n.ts'
-import { languageAt, preferredLanguage } from '../lib/languages.ts'
+import { canReload } from '../lib/can-reload.ts'
+import { preloadParts } from '../lib/catalogue-parts.ts'
+import { lacksConsoleMessages, language } from '../lib/i18n.ts'
+import { storeChoice, storedChoice } from '../lib/language-choice.ts'
+import {
+  chatPaths,
+  languageAt,
+  languageOfBrowser,
+  preferredLanguage,
+  signedOutPaths,
+} from '../lib/languages.ts'
 import { translateText } from '../lib/translate-text.ts'
 
 /** The unread count, page name and suffix of "(3) Messages · Holdfast". */
@@ -24,13 +33,23 @@ function translateTitles(): () => void {
   return () => observer.disconnect()
 }
 
+/** After a sign-out, the next user gets the browser's language. */
+async function leaveAccountLanguage(): Promise<void> {
+  if (!storedChoice()?.session || !storeChoice(null) || preferredLanguage() === languageOfBrowser()) return
+  if (await canReload()) window.location.reload()
+}
+
 /**
  * Keeps the page in one language. The prerendered HTML is English, so other languages replace it instead of hydrating it.
- * A language that covers only the chat needs a reload between chat and console, because modules keep their messages.
+ * A language that covers only the chat needs a reload between chat and console, because modules keep their messages. So does
+ * opening the console before its part of the catalogue has arrived.
  */
 export function LanguageBoundary({ children }: { children: ReactNode }) {
-  const wanted = languageAt(usePathname(), preferredLanguage())
-  const needsReload = useRef(wanted).current !== wanted
+  const path = usePathname()
+  const wanted = languageAt(path, preferredLanguage())
+  const first = useRef({ wanted, path }).current
+  const needsReload =
+    first.wanted !== wanted || (chatPaths.test(first.path) && !chatPaths.test(path) && lacksConsoleMessages())
   const [isReplaced, setReplaced] = useState(false)
   useLayoutEffect(() => {
     if (language === 'en') return
@@ -40,6 +59,10 @@ export function LanguageBoundary({ children }: { children: ReactNode }) {
   useEffect(() => {
     if (needsReload) window.location.reload()
   }, [needsReload])
+  useEffect(() => (language === 'en' ? undefined : preloadParts()), [])
+  useEffect(() => {
+    if (signedOutPaths.test(path)) void leaveAccountLanguage()
+  }, [path])
 
   if (needsReload) return null
   if (isReplaced)

@@ -77,6 +77,14 @@ test('Arabic, chosen at sign-in, is right to left in the chat and on the account
   await account.click()
   await page.getByRole('menuitem', { name: 'حسابي' }).click()
   await expect(page.getByRole('heading', { name: 'حسابي' })).toBeVisible()
+
+  await test.step('the language leaves with the user, and returns from the account', async () => {
+    await page.goBack()
+    await account.click()
+    await page.getByRole('menuitem', { name: 'تسجيل الخروج' }).click()
+    await submitSignIn(page, omar, ['Login name', 'Password'])
+    await expect(account).toBeVisible()
+  })
 })
 
 test('the console is in German, but stays English for French', async ({ browser, node }) => {
@@ -89,7 +97,14 @@ test('the console is in German, but stays English for French', async ({ browser,
 
   const { context, page, faults } = await browserIn(browser, 'de-CH')
   await signIn(context, node)
-  await page.goto(`${node.url}/people`)
+  await page.goto(`${node.url}/messages`)
+  await page.getByRole('button', { name: /^Kontomenü/ }).hover()
+  await expect.poll(() => page.evaluate(() => Object.keys(globalThis.holdfastParts ?? {}).length)).toBe(2)
+  await page.getByRole('button', { name: /konsole/i }).click()
+  await page
+    .getByRole('link', { name: /^Personen/ })
+    .first()
+    .click()
   await expect(page.getByRole('heading', { name: 'Personen & Gruppen' })).toBeVisible()
   await expect(page.getByRole('row', { name: /Eigentümer/ })).toBeVisible()
   await page.getByRole('link', { name: 'Übersicht' }).click()

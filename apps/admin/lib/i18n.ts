@@ -1,12 +1,14 @@
 /** The Lingui instance behind the `t` macro. It is active on import, so module-level constants can hold messages. */
 import { setupI18n } from '@lingui/core'
-import { type Language, regionalLocale } from './languages.ts'
+import { type Language, languages, regionalLocale } from './languages.ts'
 
 const catalogue = globalThis.holdfastCatalogue
 
 /** The language of this page. It is fixed until the page is loaded again. */
 export const language: Language = catalogue?.language ?? 'en'
-const locale = regionalLocale(language, typeof document === 'undefined' ? [] : navigator.languages)
+const region = regionalLocale(language, typeof document === 'undefined' ? [] : navigator.languages)
+/** Some Arabic regions have their own digits, which would mix with those of unformatted numbers. */
+const locale = language === 'ar' ? `${region}-u-nu-latn` : region
 
 /**
  * `i18n.locale` includes the browser's region. A message without a translation falls back to the English in the code, which
@@ -29,3 +31,7 @@ export function addConsoleMessages(): void {
   catalogue.texts = { ...catalogue.texts, ...part.texts }
 }
 addConsoleMessages()
+
+/** True on a chat page until the console's part has loaded. */
+export const lacksConsoleMessages = (): boolean =>
+  catalogue !== undefined && languages[language].scope === 'all' && !hasConsoleMessages

@@ -1,26 +1,46 @@
 import { runInNewContext } from 'node:vm'
 import { expect, test } from 'vitest'
-import { type CatalogueIndex, languageScript, regionalLocale, translations } from './languages.ts'
+import type { LanguageChoice } from './language-choice.ts'
+import {
+  browserKey,
+  type CatalogueIndex,
+  choiceKey,
+  languageScript,
+  regionalLocale,
+  translations,
+} from './languages.ts'
 
 const index = Object.fromEntries(
-  translations.map((code) => [code, { src: `/locales/${code}.js`, isReviewed: false }]),
+  translations.map((code) => [
+    code,
+    { src: code, server: 'server', ...(code === 'de' && { console: 'console' }), isReviewed: false },
+  ]),
 ) as CatalogueIndex
 
-/** The catalogue that the inline script loads. An `undefined` stored choice stands for refused storage. */
-function loaded(stored: string | null | undefined, browser: string[], pathname: string): string | null {
+/** The parts that the inline script loads. An `undefined` stored choice stands for refused storage. */
+function loaded(
+  stored: string | LanguageChoice | null | undefined,
+  browser: string[],
+  pathname: string,
+): string | null {
+  const items: Record<string, string> =
+    typeof stored === 'string' ? { [browserKey]: stored } : { [choiceKey]: JSON.stringify(stored) }
   let written = ''
   runInNewContext(languageScript(index), {
     self: {},
-    localStorage: stored === undefined ? undefined : { getItem: () => stored },
+    localStorage: stored === undefined ? undefined : { getItem: (key: string) => items[key] ?? null },
     navigator: { languages: browser },
     location: { pathname },
     document: { write: (html: string) => (written += html) },
   })
-  return /^<script src="\/locales\/(\w+)\.js"><\/script>$/.exec(written)?.[1] ?? (written || null)
+  return written.replace(/<script src="(\w+)"><\/script>/g, '$1 ').trim() || null
 }
 
 test.each([
-  [null, ['de-AT', 'en'], '/people', 'de'],
+  [null, ['de-AT', 'en'], '/people', 'de console server'],
+  [{ session: 's', language: 'de' } as const, ['fr'], '/messages', 'de'],
+  [{ session: 's', language: 'de' } as const, ['fr'], '/login', 'fr'],
+  [{ session: null, language: 'de' } as const, ['fr'], '/login', 'de'],
   [null, ['en-US', 'de'], '/login', null],
   [null, ['ja', 'fr-CA'], '/messages', 'fr'],
   [null, ['ja'], '/messages', null],
@@ -30,7 +50,7 @@ test.each([
   ['en', ['de'], '/login', null],
   ['constructor', ['es'], '/login', 'es'],
   [undefined, ['es-419'], '/login', 'es'],
-])('the choice %s in a browser for %j loads at %s: %s', (stored, browser, path, expected) =>
+])('the choice %j in a browser for %j loads at %s: %s', (stored, browser, path, expected) =>
   expect(loaded(stored, browser, path)).toBe(expected),
 )
 

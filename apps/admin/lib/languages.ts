@@ -1,4 +1,5 @@
 /** The UI's languages, the choice between them, and the script that loads the chosen catalogue. */
+import type { LanguageCode } from '@holdfast/api/contract/preferences'
 import type { Messages } from '@lingui/core'
 
 interface LanguageInfo {
@@ -16,7 +17,7 @@ export const languages = {
   es: { name: 'Español', machineNote: 'Traducción automática', dir: 'ltr', scope: 'chat' },
   fr: { name: 'Français', machineNote: 'Traduction automatique', dir: 'ltr', scope: 'chat' },
   ar: { name: 'العربية', machineNote: 'ترجمة آلية', dir: 'rtl', scope: 'chat' },
-} as const satisfies Record<string, LanguageInfo>
+} as const satisfies Record<LanguageCode, LanguageInfo>
 export type Language = keyof typeof languages
 export type Translation = Exclude<Language, 'en'>
 export const translations = Object.keys(languages).filter((each) => each !== 'en') as Translation[]
@@ -41,27 +42,43 @@ export interface Catalogue {
 
 declare global {
   /** Set by `languageScript`. */
-  var holdfastLanguages: { preferred: Language; index: CatalogueIndex } | undefined
+  var holdfastLanguages: { preferred: Language; browser: Language; index: CatalogueIndex } | undefined
   /** Set by a script below /locales/. Undefined in English, and when that script failed to load. */
   var holdfastCatalogue: Catalogue | undefined
   /** The other parts, once their scripts have run. */
   var holdfastParts: { console?: Omit<Catalogue, 'language'>; server?: Record<string, string> } | undefined
 }
 
-const storageKey = 'holdfast-language'
+/** A language that version 0.3.0 stored for the whole browser. It counts as the browser's language until the dialog is saved. */
+export const browserKey = 'holdfast-language'
+/** See language-choice.ts. */
+export const choiceKey = 'holdfast-account-language'
+/** These pages do not use the previous user's language. */
+export const signedOutPaths = /^\/(login|setup)\/?$/
 
 /**
- * Runs in the head and loads the catalogue of the stored choice, else of the browser's first supported language.
+ * Runs in the head and loads the catalogue of the user's choice, else of the browser's first supported language.
  * `document.write` blocks the parser, so the catalogue is there before any module evaluates its messages.
  */
 export const languageScript = (index: CatalogueIndex): string =>
-  `(()=>{let stored;try{stored=localStorage.getItem('${storageKey}')}catch{}
-const index=${JSON.stringify(index)},everywhere=${JSON.stringify(translations.filter((each) => languages[each].scope === 'all'))},
-preferred=[stored,...navigator.languages].map(tag=>String(tag).split('-')[0].toLowerCase()).find(code=>code==='en'||Object.hasOwn(index,code))??'en'
-self.holdfastLanguages={preferred,index}
-if(preferred!=='en'&&(everywhere.includes(preferred)||${chatPaths}.test(location.pathname)))document.write('\\x3cscript src="'+index[preferred].src+'">\\x3c/script>')})()`
+  `(()=>{let stored,choice;try{stored=localStorage.getItem('${browserKey}');choice=JSON.parse(localStorage.getItem('${choiceKey}'))}catch{}
+const index=${JSON.stringify(index)},path=location.pathname,
+first=(...tags)=>tags.map(tag=>String(tag).split('-')[0].toLowerCase()).find(code=>code==='en'||Object.hasOwn(index,code))??'en',
+browser=first(stored,...navigator.languages),preferred=choice?.session&&${signedOutPaths}.test(path)?browser:first(choice?.language,browser),parts=index[preferred]
+self.holdfastLanguages={preferred,browser,index}
+if(parts)for(const src of ${chatPaths}.test(path)?[parts.src]:parts.console?[parts.src,parts.console,parts.server]:[])document.write('\\x3cscript src="'+src+'">\\x3c/script>')})()`
 
 export const preferredLanguage = (): Language => globalThis.holdfastLanguages?.preferred ?? 'en'
+
+/** For a language that does not change the current page, such as French in the console. */
+export function setPreferredLanguage(language: Language): void {
+  if (globalThis.holdfastLanguages) globalThis.holdfastLanguages.preferred = language
+}
+
+export const languageOfBrowser = (): Language => globalThis.holdfastLanguages?.browser ?? 'en'
+
+export const asLanguage = (code: unknown): Language | null =>
+  typeof code === 'string' && Object.hasOwn(languages, code) ? (code as Language) : null
 
 /** The language of the page at `path` for a user who prefers `language`. */
 export const languageAt = (path: string, language: Language): Language =>
@@ -73,22 +90,3 @@ export const regionalLocale = (language: Language, browserLocales: readonly stri
   browserLocales
     .map((tag) => /^[a-z]{2}(-([A-Z]{2}|\d{3}))?(?![a-zA-Z\d])/.exec(tag)?.[0])
     .find((tag) => tag?.slice(0, 2) === language) ?? (language === 'en' ? 'en-GB' : language)
-
-/** Null: follow the browser. */
-export function storedLanguage(): Language | null {
-  try {
-    const stored = localStorage.getItem(storageKey)
-    return stored !== null && Object.hasOwn(languages, stored) ? (stored as Language) : null
-  } catch {
-    return null
-  }
-}
-
-/**
- * Takes effect when the page is loaded again.
- * @throws DOMException when the browser refuses storage
- */
-export function storeLanguage(language: Language | null): void {
-  if (language === null) localStorage.removeItem(storageKey)
-  else localStorage.setItem(storageKey, language)
-}

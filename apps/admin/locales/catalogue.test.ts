@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest'
 import { Trans, TranslationProvider } from '../components/trans.tsx'
 import { type Catalogue, languages, translations } from '../lib/languages.ts'
 import { renderCatalogues } from './catalogue.ts'
-import { catalogueScript } from './compile.ts'
+import { catalogueScripts } from './compile.ts'
 import { extractMessages, readSource, uiFiles } from './extract.ts'
 import { translationFaults } from './faults.ts'
 import { hardCodedText } from './hard-coded.ts'
@@ -41,7 +41,7 @@ describe.each(translations)('%s', (language) => {
 
   test('compiles into a script that sets the language, direction and page titles', async () => {
     const page = { self: {} as { holdfastCatalogue: Catalogue }, document: { documentElement: {} } }
-    runInNewContext(catalogueScript(language, await readPo(language), source), page)
+    runInNewContext(catalogueScripts(language, await readPo(language), source).chat, page)
     expect(page.document.documentElement).toEqual({ lang: language, dir: languages[language].dir })
     expect(page.self.holdfastCatalogue.texts['Sign in']).toMatch(/^(?!Sign in)\p{L}/u)
   })

@@ -1,24 +1,52 @@
-/** Compiles each translation into generated/locales/LANGUAGE.HASH.js. The UI build runs this file first. */
+/** Compiles each translation into generated/locales/LANGUAGE.PART.HASH.js. The UI build runs this file first. */
+
 import { createHash } from 'node:crypto'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CatalogType } from '@lingui/conf'
 import { compileMessageOrThrow } from '@lingui/message-utils/compileMessage'
-import { type Catalogue, languages, type Translation, translations } from '../lib/languages.ts'
-import { plainContext, uiFolder } from './extract.ts'
+import {
+  type Catalogue,
+  type CatalogueIndex,
+  languages,
+  type Translation,
+  translations,
+} from '../lib/languages.ts'
+import { pagerContext, plainContext, serverContext, uiFolder } from './extract.ts'
 import { isMachineMade, readPo } from './po.ts'
+import { chatMessages } from './scope.ts'
 
-/** The script also sets `lang` and `dir`, so a page whose catalogue fails to load stays English and left to right. */
-export function catalogueScript(language: Translation, translated: CatalogType, source: CatalogType): string {
-  const catalogue: Catalogue = { language, messages: {}, texts: {} }
+/** The node reads the second line for its pagers. */
+const partScript = (name: string, content: object) =>
+  `(self.holdfastParts??={}).${name}=\n${JSON.stringify(content)}\n`
+
+/**
+ * Only `chat` blocks the chat's start. It also sets `lang` and `dir`, so a page whose catalogue fails to load stays English and left
+ * to right.
+ */
+export function catalogueScripts(language: Translation, translated: CatalogType, source: CatalogType) {
+  const chat: Catalogue = { language, messages: {}, texts: {} }
+  const rest: Omit<Catalogue, 'language'> = { messages: {}, texts: {} }
+  const server: Record<string, string> = {}
+  const pager: Record<string, string> = {}
+  const inChat = chatMessages(source)
   for (const [id, { message = '', context, translation }] of Object.entries(translated)) {
     if (!translation) continue
-    const isPageTitle = source[id]?.origin?.some(([path]) => /^app\/.*\bpage\.tsx$/.test(path))
-    if (context === plainContext || isPageTitle) catalogue.texts[message] = translation
-    if (context !== plainContext) catalogue.messages[id] = compileMessageOrThrow(translation)
+    const comesFrom = (file: RegExp) => source[id]?.origin?.some(([path]) => file.test(path))
+    // PatternFly reads some of its labels when its module loads.
+    const part = id in inChat || !(id in source) || comesFrom(/^@patternfly/) ? chat : rest
+    if (context === serverContext) server[message] = translation
+    else if (context === pagerContext) pager[message] = translation
+    else if (context !== plainContext) part.messages[id] = compileMessageOrThrow(translation)
+    if (context === plainContext || comesFrom(/^app\/.*\bpage\.tsx$/)) part.texts[message] = translation
   }
   const attributes = JSON.stringify({ lang: language, dir: languages[language].dir })
-  return `self.holdfastCatalogue=${JSON.stringify(catalogue)};Object.assign(document.documentElement,${attributes})\n`
+  return {
+    chat: `self.holdfastCatalogue=${JSON.stringify(chat)};Object.assign(document.documentElement,${attributes})\n`,
+    console: partScript('console', rest),
+    server: partScript('server', server),
+    pager: partScript('pager', pager),
+  }
 }
 
 if (import.meta.main) {
@@ -26,13 +54,23 @@ if (import.meta.main) {
   rmSync(join(folder, 'locales'), { recursive: true, force: true })
   mkdirSync(join(folder, 'locales'), { recursive: true })
   const source = await readPo('en')
-  const index: Record<string, { src: string; isReviewed: boolean }> = {}
+  const index: Partial<CatalogueIndex> = {}
   for (const language of translations) {
     const translated = await readPo(language)
-    const script = catalogueScript(language, translated, source)
-    const src = `/locales/${language}.${createHash('sha256').update(script).digest('hex').slice(0, 12)}.js`
-    writeFileSync(join(folder, src), script)
-    index[language] = { src, isReviewed: !Object.values(translated).some(isMachineMade) }
+    const scripts = catalogueScripts(language, translated, source)
+    const write = (part: keyof typeof scripts) => {
+      const hash = createHash('sha256').update(scripts[part]).digest('hex').slice(0, 12)
+      const src = `/locales/${language}.${part}.${hash}.js`
+      writeFileSync(join(folder, src), scripts[part])
+      return src
+    }
+    write('pager')
+    index[language] = {
+      src: write('chat'),
+      server: write('server'),
+      ...(languages[language].scope === 'all' && { console: write('console') }),
+      isReviewed: !Object.values(translated).some(isMachineMade),
+    }
   }
   writeFileSync(join(folder, 'catalogues.json'), JSON.stringify(index))
 }

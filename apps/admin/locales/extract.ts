@@ -1,17 +1,29 @@
-/** Collects the English messages: the UI's own, those of packages/api that the UI shows, and PatternFly's labels. */
+/** Collects the English messages: the UI's own, those of packages/api that the UI shows, PatternFly's labels and the server's texts. */
+
 import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { parseSync, traverse } from '@babel/core'
+import { join, posix } from 'node:path'
+import { traverse } from '@babel/core'
 import extractPlugin, { type ExtractedMessage } from '@lingui/babel-plugin-extract-messages'
 import type { CatalogType } from '@lingui/conf'
 import { generateMessageId } from '@lingui/message-utils/generateMessageId'
 import { expandMacros, linguiConfig } from './macros.ts'
+import { parseSource } from './parse.ts'
 import { fileOf, patternflyLabels, textsOf } from './patternfly.ts'
+import { serverTexts } from './server/extract.ts'
 
 export const uiFolder = join(import.meta.dirname, '..')
 
 /** The context of messages that are looked up by their English text. They are plain text, not ICU messages. */
 export const plainContext = 'plain text'
+
+/** Sentences of the server, which are matched against its English text. */
+export const serverContext = 'server'
+/** Templates that the server fills in for pagers. */
+export const pagerContext = 'pager'
+export const isPlain = (context = ''): boolean =>
+  [plainContext, serverContext, pagerContext].includes(context)
+/** The comment of a server text that every language needs. */
+export const membersComment = 'Shown to members'
 
 /** Files of packages/api with text that reaches the UI through `translateText`. */
 const apiFiles = [
@@ -27,18 +39,6 @@ export const uiFiles = (): string[] =>
     .toSorted()
 
 export const readSource = (path: string) => readFileSync(join(uiFolder, path), 'utf8')
-
-export function parseSource(source: string, filename: string) {
-  const tree = parseSync(source, {
-    filename,
-    babelrc: false,
-    configFile: false,
-    browserslistConfigFile: false,
-    parserOpts: { plugins: filename.endsWith('.tsx') ? ['typescript', 'jsx'] : ['typescript'] },
-  })
-  if (tree === null) throw new Error(`${filename} could not be parsed.`)
-  return tree
-}
 
 /** Single-line literals of 2 or more words, or 1 capitalised word, with `{0}`, `{1}`… for their values. */
 function proseOf(path: string): string[] {
@@ -81,5 +81,14 @@ export function extractMessages(): CatalogType {
   addPlain('packages/api/src/contract/dns.ts', 'Zone file (BIND, NSD, Knot)')
   for (const [component, labels] of Object.entries(patternflyLabels))
     for (const text of labels.flatMap(textsOf)) addPlain(fileOf(component), text)
+  for (const { file, text: message, audience } of serverTexts()) {
+    const context = audience === 'pagers' ? pagerContext : serverContext
+    add(posix.join('apps/node/src', file), {
+      id: generateMessageId(message, context),
+      message,
+      context,
+      ...(audience !== 'staff' && { comment: membersComment }),
+    })
+  }
   return messages
 }

@@ -2,7 +2,7 @@
 import type { CatalogType } from '@lingui/conf'
 import { type CompiledMessage, compileMessageOrThrow } from '@lingui/message-utils/compileMessage'
 import type { Language } from '../lib/languages.ts'
-import { plainContext } from './extract.ts'
+import { isPlain } from './extract.ts'
 
 interface Parts {
   /** Placeholders and tags, and `#` if the `other` form of a plural shows the number. */
@@ -41,8 +41,7 @@ export function translationFaults(
   { message = '', translation, context }: Pick<CatalogType[string], 'message' | 'translation' | 'context'>,
 ): string[] {
   if (!translation) return []
-  const parse = (text: string) =>
-    context === plainContext ? plainParts(text) : partsOf(compileMessageOrThrow(text))
+  const parse = (text: string) => (isPlain(context) ? plainParts(text) : partsOf(compileMessageOrThrow(text)))
   let parts: Parts
   try {
     parts = parse(translation)

@@ -1,7 +1,7 @@
 /** Finds UI text that bypasses the catalogue. */
 import { traverse, type types } from '@babel/core'
-import { parseSource } from './extract.ts'
 import { expandMacros } from './macros.ts'
+import { parseSource } from './parse.ts'
 
 /** Attributes and object properties whose value is shown or read aloud. */
 const textName =

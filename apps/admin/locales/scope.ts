@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import type { CatalogType } from '@lingui/conf'
 import { type Language, languages } from '../lib/languages.ts'
-import { readSource, uiFiles, uiFolder } from './extract.ts'
+import { membersComment, readSource, uiFiles, uiFolder } from './extract.ts'
 
 /** Sign-in, chat and account. The files that they import belong to the scope too. */
 const chatSources = [
@@ -19,7 +19,7 @@ export function chatFiles(): Set<string> {
   // A set's iterator also visits the files that are added on the way.
   for (const file of files)
     for (const [, target = ''] of readSource(file).matchAll(
-      /(?:^import (?!type )[^']*|\bimport\()'(\.[^']+\.tsx?)'/gm,
+      /(?:^import (?!type )[^']*|^export \{[^']*|\bimport\(\s*)'(\.[^']+\.tsx?)'/gm,
     )) {
       const path = posix.join(posix.dirname(file), target)
       if (existsSync(join(uiFolder, path))) files.add(path)
@@ -27,12 +27,18 @@ export function chatFiles(): Set<string> {
   return files
 }
 
-export function messagesFor(language: Language, source: CatalogType): CatalogType {
-  if (languages[language].scope === 'all') return source
+export const messagesFor = (language: Language, source: CatalogType): CatalogType =>
+  languages[language].scope === 'all' ? source : chatMessages(source)
+
+export function chatMessages(source: CatalogType): CatalogType {
   const files = chatFiles()
   return Object.fromEntries(
-    Object.entries(source).filter(([, { origin = [] }]) =>
-      origin.some(([path]) => files.has(path) || (!path.startsWith('features/') && chatLibraries.test(path))),
+    Object.entries(source).filter(
+      ([, { origin = [], comments }]) =>
+        comments?.includes(membersComment) ||
+        origin.some(
+          ([path]) => files.has(path) || (!path.startsWith('features/') && chatLibraries.test(path)),
+        ),
     ),
   )
 }

@@ -3,9 +3,10 @@
 import { t } from '@lingui/core/macro'
 import { FormGroup, Radio } from '@patternfly/react-core'
 import { useId, useState } from 'react'
+import { canReload } from '../../lib/can-reload.ts'
 import { chunkErrorText } from '../../lib/chunk-error.ts'
-import { type Language, languages, storedLanguage, storeLanguage, translations } from '../../lib/languages.ts'
-import { responds } from '../../lib/reachability.ts'
+import { storeChoice, storedChoice } from '../../lib/language-choice.ts'
+import { type Language, languages, translations } from '../../lib/languages.ts'
 import { ActionDialog } from '../action-dialog.tsx'
 import { confirmLeave } from '../unsaved-changes.ts'
 
@@ -22,10 +23,10 @@ function Notes({ code }: { code: Language }) {
   )
 }
 
-/** Stores the language in this browser and reloads the page. */
+/** Stores the language in this browser and reloads the page. `useAccountLanguage` then saves it in the account. */
 export default function LanguageDialog({ onClose }: { onClose: () => void }) {
   const id = useId()
-  const [chosen, setChosen] = useState(storedLanguage)
+  const [chosen, setChosen] = useState(() => storedChoice()?.language ?? null)
   const [error, setError] = useState<Error | null>(null)
   const [isPending, setPending] = useState(false)
   const apply = async () => {
@@ -34,9 +35,7 @@ export default function LanguageDialog({ onClose }: { onClose: () => void }) {
       setError(new Error(`${t`This page’s node cannot be reached.`} ${chunkErrorText.text}`))
       return
     }
-    try {
-      storeLanguage(chosen)
-    } catch {
+    if (!storeChoice({ session: storedChoice()?.session ?? null, language: chosen, isUnsaved: true })) {
       setError(new Error(t`The browser does not allow this page to store settings.`))
       return
     }
@@ -55,6 +54,7 @@ export default function LanguageDialog({ onClose }: { onClose: () => void }) {
       }}
       onClose={onClose}
     >
+      <p>{t`Your choice is saved in your account, for all your browsers and pagers.`}</p>
       <FormGroup role="radiogroup" aria-label={t`Language`} isStack>
         <Radio
           id={`${id}-browser`}
@@ -77,12 +77,4 @@ export default function LanguageDialog({ onClose }: { onClose: () => void }) {
       </FormGroup>
     </ActionDialog>
   )
-}
-
-/** Whether the service worker or the page's own node can serve this page again. */
-async function canReload(): Promise<boolean> {
-  const cached =
-    navigator.serviceWorker?.controller &&
-    (await caches.match(window.location.pathname, { ignoreVary: true }).catch(() => null))
-  return cached ? true : responds(fetch)
 }

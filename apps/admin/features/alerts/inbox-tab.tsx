@@ -13,6 +13,7 @@ import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { formatDateTime, formatDuration } from '../../lib/format.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
 import { approvalLink, manualSectionOf, remedyOf } from './remedy.ts'
 import { foregroundMs, refreshAlerts, useAlerts } from './use-alerts.ts'
@@ -26,7 +27,13 @@ const muteChoices = [
 
 const openColumns: Column<NodeAlert>[] = [
   { key: 'level', title: t`Level`, modifier: 'nowrap', cell: (row) => <Level alert={row} /> },
-  { key: 'message', title: t`Alert`, width: 50, modifier: 'breakWord', cell: (row) => row.message },
+  {
+    key: 'message',
+    title: t`Alert`,
+    width: 50,
+    modifier: 'breakWord',
+    cell: (row) => translateText(row.message),
+  },
   { key: 'node', title: t`Node`, modifier: 'nowrap', cell: (row) => row.node, sort: (row) => row.node },
   {
     key: 'since',
@@ -39,7 +46,13 @@ const openColumns: Column<NodeAlert>[] = [
 ]
 
 const resolvedColumns: Column<ResolvedAlert>[] = [
-  { key: 'message', title: t`Alert`, width: 60, modifier: 'breakWord', cell: (row) => row.message },
+  {
+    key: 'message',
+    title: t`Alert`,
+    width: 60,
+    modifier: 'breakWord',
+    cell: (row) => translateText(row.message),
+  },
   { key: 'node', title: t`Node`, modifier: 'nowrap', cell: (row) => row.node },
   {
     key: 'resolved',

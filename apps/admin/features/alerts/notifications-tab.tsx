@@ -12,6 +12,7 @@ import { StatusLabel } from '../../components/status-label.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { RelayDialog } from './relay-dialog.tsx'
 import { levelChoices, RuleDialog } from './rule-dialog.tsx'
 import { foregroundMs, refreshAlerts, useAlerts } from './use-alerts.ts'
@@ -46,7 +47,7 @@ export function NotificationsTab() {
     if (failure === undefined) return t`Active`
     return (
       <>
-        <StatusLabel status="warning">{t`Failing`}</StatusLabel> {failure.message}
+        <StatusLabel status="warning">{t`Failing`}</StatusLabel> {translateText(failure.message)}
       </>
     )
   }

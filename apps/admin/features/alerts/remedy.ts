@@ -14,18 +14,21 @@ export interface PageLink {
 type Subject = Pick<NodeAlert, 'code' | 'node'>
 
 const clusterCodes =
-  /^(address|chain|etcd|former-keys|generation|node-unreachable|peer-key|quorum|raft-log|shared-address.*|unfit)$/
+  /^(address|chain|etcd|former-keys|generation|node-unreachable|peer-key|quorum|raft-log|unfit)$/
 
 function remedyPage({ code, node }: Subject): PageLink {
   const base = baseCode(code)
   if (base.startsWith('backup') || base === 'restore-drill')
     return { label: t`Open backups`, path: paths.backups() }
   if (/^(audit-|checkpoint-|owner-code)/.test(base)) return { label: t`Open audit log`, path: paths.audit() }
-  if (/^(webhook-|token-|built-in-)/.test(base)) return { label: t`Open programs`, path: paths.equipment() }
+  if (/^(input-(refused|unknown-sender)$|webhook-|token-|built-in-)/.test(base))
+    return { label: t`Open equipment`, path: paths.equipment() }
   if (/^(group-leftovers|program-unassigned|subscriptions-closed)$/.test(base))
     return { label: t`Review channels`, path: paths.channels() }
   if (base.startsWith('directory-')) return { label: t`Open directory`, path: paths.directory() }
-  if (clusterCodes.test(base)) return { label: t`Open cluster`, path: paths.cluster() }
+  if (base.startsWith('shared-address'))
+    return { label: t`Open nodes`, path: `${paths.nodes()}?view=availability` }
+  if (clusterCodes.test(base)) return { label: t`Open nodes`, path: paths.nodes() }
   switch (base) {
     case 'alert-delivery':
       return { label: t`Open rules`, path: paths.alerts('notifications') }
@@ -42,13 +45,11 @@ function remedyPage({ code, node }: Subject): PageLink {
       return { label: t`Open devices`, path: `${paths.devices()}?filter=offline` }
     case 'input-delayed':
     case 'input-dropped':
-    case 'input-refused':
-    case 'input-unknown-sender':
     case 'input-port':
       return { label: t`Open node`, path: paths.nodes(node, 'inputs') }
     case 'edge-copy':
     case 'site-disconnected':
-      return { label: t`Open topology`, path: paths.topology() }
+      return { label: t`Open nodes`, path: paths.nodes() }
     case 'site-update-failed':
       return { label: t`Open updates`, path: paths.updates() }
     case 'file-key':

@@ -13,6 +13,7 @@ import {
 } from '@patternfly/react-core'
 import { HelpLink } from '../../components/help-link.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
+import { ServerText } from '../../lib/use-server-text.ts'
 import { approvalLink, manualSectionOf, remedyOf } from '../alerts/remedy.ts'
 
 /** The Alerts page lists the rest. */
@@ -39,7 +40,9 @@ export function InboxItems({ alerts, approvals, role, onOpen }: InboxItemsProps)
           <NotificationDrawerListItem key={alertKey(alert)} variant={variant} isHoverable={false}>
             <NotificationDrawerListItemHeader variant={variant} title={alert.node} headingLevel="h2" />
             <NotificationDrawerListItemBody timestamp={<RelativeTime at={alert.since} />}>
-              <p>{alert.message}</p>
+              <p>
+                <ServerText text={alert.message} />
+              </p>
               <Flex>
                 {page !== null && (
                   <Button variant="link" isInline onClick={() => onOpen(page.path)}>

@@ -13,6 +13,7 @@ import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { recordBrowserLanguage } from '../session/use-account-language.ts'
 import { PagerCoverage } from './pager-coverage.tsx'
 import { PagerStatus } from './pager-status.tsx'
 import css from './pagers.module.css'
@@ -33,6 +34,7 @@ function NameDialog({ onAdded, onClose }: { onAdded: (pager: AddedPager) => void
     values: { name: '' },
     send: async (input) => {
       onAdded(await api.pagers.add.mutate(input))
+      recordBrowserLanguage()
       void queryClient.invalidateQueries(trpc.pagers.mine.pathFilter())
     },
   })

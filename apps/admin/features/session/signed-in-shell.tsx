@@ -20,6 +20,7 @@ import { MessagingProvider } from '../messages/messaging-provider.tsx'
 import { NewsSignal } from '../messages/unread-signs.tsx'
 import { UrgentAlert } from '../messages/urgent/urgent-alert.tsx'
 import { ProofDialog } from './proof-dialog.tsx'
+import { useAccountLanguage } from './use-account-language.ts'
 import { useAttendance } from './use-attendance.ts'
 import { openLogin, useFailoverCredential } from './use-failover.ts'
 import { SessionContext } from './use-session.ts'
@@ -72,6 +73,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
     setLeaving(true)
     router.replace(paths.login({ next: here() }))
   }, [mustChange, router])
+  useAccountLanguage(leaving || mustChange ? undefined : me.data)
   // What the last person saw is forgotten once their pages are gone.
   useEffect(() => (leaving ? () => queryClient.clear() : undefined), [leaving])
   const isWaiting = me.data === undefined || leaving

@@ -77,6 +77,7 @@ function fakeServices(seen: Seen): Services {
         seen.logins++
         return { ...login, token: testToken, expiresAt: Date.now() + 3600_000 }
       },
+      languages: () => ({}),
       signedInAt: () => null,
       storeUntil: () => null,
       logout: async () => {

@@ -8,6 +8,7 @@ import type { Standing } from '../data/standing.ts'
 import { AlarmFrames } from '../gateway/alarm-frames.ts'
 import { gatewayPart } from '../gateway/gateway-part.ts'
 import { sendUnstoredFrames } from '../gateway/unstored-frames.ts'
+import { builtUi } from '../http/built-ui.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { readRelease } from '../machine/release.ts'
 import { JobRunner } from '../platform/jobs/job-runner.ts'
@@ -107,6 +108,7 @@ export function sharedServices(
     ...messaging,
     core,
     config,
+    uiFolder: config.uiDir ?? builtUi(),
     settingsFile: new SettingsFile(config.dataDir, flags, environment.holdfast),
     platform: readRelease(appliancePaths(environment.machineRoot)).kind,
     version,

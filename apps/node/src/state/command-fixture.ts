@@ -168,6 +168,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'file.decide': fc.record({ id: fileId, isReleased: fc.boolean() }),
   'file.expire': fc.record({ channel: channelId }),
   'file.remove': fc.record({ id: fileId, entry: hash }),
+  'preference.setLanguage': fc.record({ language: fc.constantFrom(null, 'de' as const) }),
   'preference.setQuietHours': fc.record({
     quietHours: fc.constantFrom(null, { from: '22:00', to: '06:00', timeZone: 'UTC' }),
   }),

@@ -59,6 +59,30 @@ test('it rings, repeats, answers and catches up for an unreplicated channel, whi
       expect(readFileSync(join(file.parentPath, file.name)).includes(secret), file.name).toBe(false)
 })
 
+test('it uses its owner’s language for forwarded and replicated channels, but keeps the alarm’s text', async () => {
+  const { core, api, ann, bo, local, pager, post, phone } = await setUp()
+  await ann.api.auth.setLanguage.mutate({ browserLanguage: 'de' })
+  await api.alarmPolicy.set.mutate({ channel: local, steps: [{ people: [ann.id] }] })
+  const stream = await phone.stream()
+  const english = await new Phone(core, await bo.api.pagers.add.mutate({ name: 'Phone' })).stream()
+
+  await post('The spool is full.', { ack })
+  const alarm = await stream.until(titled('Alarm von ', 'The spool is full.'))
+  await english.until(titled('Alarm from ', 'The spool is full.'))
+  expect(alarm.actions).toMatchObject([{ label: 'Quittieren' }])
+  expect((await phone.press(alarm)).status).toBe(200)
+  await stream.until(titled('Übernommen von ', 'Ton zu beenden'))
+  await post('Restart the node.', { channel: local, ack: { ...ack, withinMs: 1000 } })
+  await stream.until(titled('', 'Restart the node.\n\nNicht quittierter Alarm von '))
+
+  await ann.api.auth.setLanguage.mutate({ language: 'fr' })
+  expect(await ann.api.auth.me.query()).toMatchObject({ language: 'fr', browserLanguage: 'de' })
+  await post('Dry', { channel: local, priority: 'normal', alarmKey: 'tank', allClear: true })
+  await stream.until(titled('Fin d’alarme', 'Dry'))
+  await ann.api.pagers.test.mutate({ id: pager.id })
+  await stream.until(titled('Alarme de test', 'Ceci est un test.'))
+})
+
 test('during an outage the site escalates to it, and afterwards it gets the missed pages despite a restart', async () => {
   const { api, edge, ann, chat, local, remote, post, phone } = await setUp()
   const stream = await phone.stream()

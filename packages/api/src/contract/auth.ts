@@ -1,4 +1,5 @@
 /** Signing in, sessions and recovery codes: inputs, views, and the service behind the procedures. */
+
 import * as z from 'zod'
 import type { Caller, Origin } from './calls.ts'
 import { factorProof, type PasskeyLogin } from './factors.ts'
@@ -6,6 +7,7 @@ import type { IdentityProvider } from './identities.ts'
 import { limits } from './limits.ts'
 import { passwordSchema } from './names.ts'
 import type { Role } from './policy.ts'
+import { type AccountLanguages, languageCodes } from './preferences.ts'
 
 export const loginInput = z.object({
   name: z.string().min(1).max(limits.nameLength),
@@ -18,6 +20,14 @@ export const loginInput = z.object({
   cookie: z.boolean().default(false),
 })
 export type LoginInput = z.infer<typeof loginInput>
+
+/** An absent field stays as it is. */
+export const languageInput = z.object({
+  /** Null removes the choice. */
+  language: z.enum(languageCodes).nullish(),
+  browserLanguage: z.enum(languageCodes).optional(),
+})
+export type LanguageInput = z.infer<typeof languageInput>
 
 export const recoverInput = z.object({
   name: z.string().min(1).max(limits.nameLength),
@@ -94,6 +104,8 @@ export interface AuthApi {
   signedInAt(caller: Caller): number | null
   /** Identity providers that the caller's account is linked to; empty for a local account. */
   providers(caller: Caller): IdentityProvider[]
+  languages(caller: Caller): AccountLanguages
+  setLanguage(value: LanguageInput, caller: Caller): Promise<void>
   changePassword(value: ChangePasswordInput, caller: Caller): Promise<void>
   /** Replaces all of the caller's codes. */
   renewRecoveryCodes(

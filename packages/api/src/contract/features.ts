@@ -63,6 +63,7 @@ export const features = {
   totpResync: '0.3.0',
   webhookCa: '0.3.0',
 
+  accountLanguage: '0.4.0',
   /** The state table of alarms: revisions, requests for help and recipients who follow the channel. */
   alarmLifecycle: '0.4.0',
   /** Escalation targets are limited by their author's access, and announced in the channel. */

@@ -269,7 +269,7 @@ export type ServerFrame =
   | { t: 'channel'; change: 'added' | 'updated'; channel: ChannelState }
   | { t: 'channel'; change: 'removed'; channel: { id: string } }
   /** The preferences of the user's account: after `ready`, and when they change. */
-  | { t: 'preferences'; quietHours?: QuietHours }
+  | { t: 'preferences'; quietHours?: QuietHours; language?: string; browserLanguage?: string }
   | { t: 'presence'; people: PresenceState[] }
   | ({ t: 'profile' } & Profile)
   | AlarmFrame

@@ -51,6 +51,7 @@ export const policy = {
   'auth.recover': { who: 'public', result: 'enters' },
   'auth.prove': { who: 'session', result: 'enters' },
   'auth.logout': { who: 'session', result: 'own' },
+  'auth.setLanguage': { who: 'session', result: 'own' },
   'auth.me': { who: 'session', result: 'own' },
   'auth.failover': { who: 'session', result: 'own' },
   'auth.changePassword': { who: 'session', result: 'enters' },

@@ -35,6 +35,17 @@ export interface QuietHours {
   timeZone: string
 }
 
+export const languageCodes = ['en', 'de', 'es', 'fr', 'ar'] as const
+export type LanguageCode = (typeof languageCodes)[number]
+
+/** ISO 639-1 codes. A later version may store codes that this one lacks. */
+export interface AccountLanguages {
+  /** The user's choice for all browsers and pagers. Absent: each browser uses its own language. */
+  language?: string
+  /** The language of the user's browser, which pagers use without a choice. */
+  browserLanguage?: string
+}
+
 export function withChange(before: ChannelPreferences, change: PreferenceChange): ChannelPreferences {
   const { notify = before.notify, favourite = before.favourite, unreadFrom = before.unreadFrom } = change
   const saved = new Set(before.saved)

@@ -1,5 +1,6 @@
 import {
   changePasswordInput,
+  languageInput,
   loginInput,
   proveInput,
   recoverInput,
@@ -42,7 +43,11 @@ export const auth = router({
     storeUntil: ctx.services.auth.storeUntil(ctx.caller),
     signedInAt: ctx.services.auth.signedInAt(ctx.caller),
     providers: ctx.services.auth.providers(ctx.caller),
+    ...ctx.services.auth.languages(ctx.caller),
   })),
+  setLanguage: procedure
+    .input(languageInput)
+    .mutation(({ ctx, input }) => ctx.services.auth.setLanguage(input, ctx.caller)),
   /** A credential with which this page continues its session at another member. Null without the session cookie or a cluster. */
   failover: procedure
     .input(failoverInput)

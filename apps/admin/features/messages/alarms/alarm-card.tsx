@@ -1,6 +1,7 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import type { ComponentProps, ReactNode } from 'react'
+import { EntryText } from '../../../lib/use-server-text.ts'
 import { AlarmState } from './alarm-state.tsx'
 import css from './alarms.module.css'
 import { AnswerButtons } from './answer-buttons.tsx'
@@ -11,7 +12,11 @@ import type { Alarm } from './store/alarm.ts'
 export const AlarmText = ({ alarm }: { alarm: Alarm }) => (
   <>
     <p className={css.text} dir="auto">
-      {alarm.text || <i>{t`This message is no longer available.`}</i>}
+      {alarm.text ? (
+        <EntryText text={alarm.text} of={alarm} />
+      ) : (
+        <i>{t`This message is no longer available.`}</i>
+      )}
     </p>
     <Attachments alarm={alarm} />
   </>

@@ -7,6 +7,7 @@ import { useNow } from '../../../components/use-now.ts'
 import { queryClient, trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
+import { useEntryText } from '../../../lib/use-server-text.ts'
 import { useDirectory } from '../../people/use-directory.ts'
 import { AlarmBanner, AlarmBar } from '../alarms/banner/alarm-banner.tsx'
 import { AlarmNotices, hasNotices } from '../alarms/banner/alarm-notices.tsx'
@@ -114,7 +115,7 @@ function UrgentBanner({
     return () => clearTimeout(timer)
   }, [message.key])
 
-  const body = usePlainText(message)
+  const body = useEntryText(usePlainText(message), { id: message.key.slice(message.from.length + 1) })
   const shown = shorten(body, shownCharacters, shownLines)
   return (
     <div role="alert" className={css.banner}>

@@ -1,4 +1,5 @@
 /** Preferences are private, so they have no audit events. */
+import type { LanguageInput } from '@holdfast/api/contract/auth'
 import { limits } from '@holdfast/api/contract/limits'
 import { type ChannelPreferences, type QuietHours, withChange } from '@holdfast/api/contract/preferences'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
@@ -29,12 +30,22 @@ function admitSaving(applying: Applying, seq: number, by: Participant): void {
     refuse('too-many', `You can save up to ${limits.savedMessages} messages. Remove one first.`)
 }
 
-const setQuietHours: Handler<{ quietHours: QuietHours | null }> = (applying, { quietHours }, actor) => {
-  if (applying.directory.people.get(actor.id)?.status !== 'active')
+/** An undefined field of `change` is removed. */
+function changeAccount(applying: Applying, personId: string, change: object): void {
+  if (applying.directory.people.get(personId)?.status !== 'active')
     refuse('session-ended', 'This account is not active.')
-  const before = read<AccountPreferences>(applying, actor.id, accountScope)
-  write(applying, actor.id, accountScope, { ...before, quietHours: quietHours ?? undefined })
+  const before = read<AccountPreferences>(applying, personId, accountScope)
+  write(applying, personId, accountScope, { ...before, ...change })
 }
+
+const setQuietHours: Handler<{ quietHours: QuietHours | null }> = (applying, { quietHours }, actor) =>
+  changeAccount(applying, actor.id, { quietHours: quietHours ?? undefined })
+
+const setLanguage: Handler<LanguageInput> = (applying, { language, browserLanguage }, actor) =>
+  changeAccount(applying, actor.id, {
+    ...(language !== undefined && { language: language ?? undefined }),
+    ...(browserLanguage && { browserLanguage }),
+  })
 
 /** Removes a user's preferences for one channel, or all of them. */
 export function dropPreferences(applying: Applying, personId: string, channelId?: string): void {
@@ -55,4 +66,5 @@ function write(applying: Applying, personId: string, channelId: string, value: o
 
 export const preferenceHandlers = {
   'preference.setQuietHours': { apply: setQuietHours, by: 'person', feature: 'preferences' },
+  'preference.setLanguage': { apply: setLanguage, by: 'person', feature: 'accountLanguage' },
 } satisfies Handlers

@@ -4,6 +4,7 @@ import { Trans } from '@lingui/react/macro'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { useCallback, useLayoutEffect, useRef, useState } from 'react'
 import { paths } from '../../../../lib/paths.ts'
+import { EntryText, useEntryText } from '../../../../lib/use-server-text.ts'
 import { SoundBlocked } from '../../urgent/banners.tsx'
 import { shorten } from '../../urgent/shorten.ts'
 import css from '../../urgent/urgent.module.css'
@@ -40,7 +41,7 @@ export function AlarmBar({ onExpand }: { onExpand: () => void }) {
         {isSilenced && ` · ${t`Silenced`}`}
         {waiting.length > 1 && (
           <span className={css.newest}>
-            {t`Newest:`} <bdi>{shorten(newestFirst(waiting)[0]?.text ?? '', previewCharacters, 1)}</bdi>
+            {t`Newest:`} <Preview alarm={newestFirst(waiting)[0]} />
           </span>
         )}
       </p>
@@ -89,7 +90,7 @@ export function AlarmBanner({ layout, isSoundBlocked }: { layout: BannerSize; is
       <BellIcon className={css.icon} />
       <div className={css.text}>
         <p className={css.body} dir="auto" data-long={alarm.text.length > shortCharacters}>
-          {alarm.text || t`This message is no longer available.`}
+          {alarm.text ? <EntryText text={alarm.text} of={alarm} /> : t`This message is no longer available.`}
         </p>
         <Attachments alarm={alarm} />
         <p>
@@ -158,4 +159,8 @@ function Origin({ alarm: { senderName: sender, channelName: channel, at } }: { a
       From <bdi>{sender}</bdi> in <bdi>{channel}</bdi>, {time}
     </Trans>
   )
+}
+
+function Preview({ alarm }: { alarm: Alarm | undefined }) {
+  return <bdi>{shorten(useEntryText(alarm?.text ?? '', alarm), previewCharacters, 1)}</bdi>
 }

@@ -2,6 +2,7 @@ import { proofNeeded } from '@holdfast/api/contract/access'
 import type {
   AuthApi,
   ChangePasswordInput,
+  LanguageInput,
   LoginInput,
   ProveInput,
   RecoverInput,
@@ -13,12 +14,14 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { PasskeyLogin } from '@holdfast/api/contract/factors'
 import type { IdentityProvider } from '@holdfast/api/contract/identities'
 import { plainName } from '@holdfast/api/contract/name-text'
+import type { AccountLanguages } from '@holdfast/api/contract/preferences'
 import type { Home } from '../../../data/standing.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { DeviceRecord, PersonRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 import { identityOf, providersOf } from '../../../state/identities/identity.ts'
 import { refuseProviderAccount } from '../../../state/identities/local-password.ts'
+import { accountLanguages } from '../../../state/preferences.ts'
 import type { DpopVerifier } from '../../../trust/dpop.ts'
 import { checkPassword } from '../../../trust/password-rules.ts'
 import type { Rank } from '../../../trust/passwords.ts'
@@ -213,6 +216,14 @@ export class AuthService implements AuthApi {
 
   signedInAt(caller: Caller): number | null {
     return this.lifecycle.signedInAt(caller)
+  }
+
+  languages(caller: Caller): AccountLanguages {
+    return accountLanguages(this.o.db, caller.personId)
+  }
+
+  async setLanguage(value: LanguageInput, caller: Caller): Promise<void> {
+    await this.o.proposer.propose('preference.setLanguage', callerActor(caller), value)
   }
 
   storeUntil(caller: Caller): number | null {

@@ -18,8 +18,6 @@ export const alarmTrayLimits = { visible: 8, burst: 5, groupsPerRing: 3, carried
 /** With 3 times as many sequence IDs as notifications, an ID is not reused in the ring that cleared it. */
 const slots = Array.from({ length: 3 * alarmTrayLimits.visible }, (_, n) => `alarm${n}`)
 
-const prefixes = { new: '', updated: 'Updated: ', reminder: 'Reminder: ' } as const
-
 type Queue = Map<string, Ask>
 type Level = 'urgent' | 'other'
 const levels = ['urgent', 'other'] as const
@@ -88,7 +86,7 @@ export class AlarmTray {
   showAlone({ id, cause, head }: Ask, item: Item, now: number): boolean {
     const isAlone = item.priority === 5 && this.#cards.length === 0 && !this.isPending
     if (!isAlone || this.#lanes.urgent.budget.take(now) === 0) return false
-    this.#add([{ id, cause, item }], alarmNotification([item], prefixes[cause], 0), head)
+    this.#add([{ id, cause, item }], alarmNotification(this.#writer.say, [item], cause, 0), head)
     return true
   }
 
@@ -151,7 +149,7 @@ export class AlarmTray {
 
   test(): void {
     this.#makeRoom()
-    this.#add([], testAlarm)
+    this.#add([], testAlarm(this.#writer.say))
   }
 
   #ringAgain({ alarms }: Card): boolean {
@@ -238,10 +236,10 @@ export class AlarmTray {
     for (const id of ids) this.#dequeue(id)
     this.#makeRoom()
     const { cause = 'new', head } = group[0] ?? {}
-    const prefix = group.every((each) => each.cause === cause) ? prefixes[cause] : ''
     const notification = alarmNotification(
+      this.#writer.say,
       group.map(({ item }) => item),
-      prefix,
+      group.every((each) => each.cause === cause) ? cause : 'new',
       this.#backlogSize,
     )
     this.#add(group, notification, group.length === 1 ? head : undefined)

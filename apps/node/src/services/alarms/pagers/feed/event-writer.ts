@@ -1,4 +1,5 @@
 import type { Clock } from '../../../../platform/clock.ts'
+import { english, type Say } from '../pager-languages.ts'
 import type { Pager } from '../pager-registry.ts'
 import { uniqueId } from './event-ids.ts'
 import type { Notification } from './notifications.ts'
@@ -21,11 +22,18 @@ export class EventWriter {
   hasOutageNotice = false
   readonly #subscriber: Subscriber
   readonly #clock: Pick<Clock, 'now'>
+  readonly #say: () => Say
 
-  constructor(subscriber: Subscriber, clock: Pick<Clock, 'now'>, position: string) {
+  constructor(subscriber: Subscriber, clock: Pick<Clock, 'now'>, position: string, say = () => english) {
+    this.#say = say
     this.#subscriber = subscriber
     this.#clock = clock
     this.position = position
+  }
+
+  /** The current language of the pager's owner. */
+  get say(): Say {
+    return this.#say()
   }
 
   control(name: 'open' | 'keepalive'): void {

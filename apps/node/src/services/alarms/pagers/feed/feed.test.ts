@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { type NtfyEvent, visibleAfter } from '../../../../../test/pager-client.ts'
 import { TestMachine } from '../../../../state/machine-fixture.ts'
 import { TestClock } from '../../../../trust/clock-fixture.ts'
+import { english } from '../pager-languages.ts'
 import { ackToken, verifyAckToken } from './ack-token.ts'
 import { AlarmTray } from './alarm-tray.ts'
 import { Backlog } from './backlog.ts'
@@ -69,7 +70,9 @@ test.each([
   ['火', 270],
   ['\n', 11],
 ])('text beyond the screen is marked, and a truncated one has no button: %j', (sign, fitting) => {
-  const all = [fitting, fitting + 1, 4097].map((count) => notificationOf([alarm(sign.repeat(count))], ''))
+  const all = [fitting, fitting + 1, 4097].map((count) =>
+    notificationOf(english, [alarm(sign.repeat(count))], 'alarms'),
+  )
   expect(all.map(({ title, buttons }) => [title, buttons?.length])).toEqual([
     ['Alarm', 1],
     ['Tap to read all: Alarm', 1],

@@ -1,5 +1,7 @@
 /** The texts of messages and alarms. With the facility setting `pagerText` off, they name neither text, person nor channel. */
+
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
+import { translateEntry } from '@holdfast/api/client/translation/entries'
 import type { CloseReason, UnstoredAlarm } from '@holdfast/api/contract/alarm-state'
 import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { fileNames } from '@holdfast/api/contract/file-name'
@@ -9,14 +11,15 @@ import { type Alarm, queuedPositions, revisionOf } from '../../../../state/alarm
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { BoardAlarm } from '../../runtime/alarm-board.ts'
-import { type Item, soundHint, withoutText } from './notifications.ts'
+import { english, Renderings, type Say } from '../pager-languages.ts'
+import { type Item, messageBytes, soundHint, withoutText } from './notifications.ts'
 import type { Page } from './pages.ts'
 
-const outcomes: Record<CloseReason, string> = {
-  acknowledged: 'Taken',
-  'all-clear': 'All clear',
-  cancelled: 'Cancelled',
-  expired: 'Expired',
+const outcomes: Record<CloseReason, (say: Say, by: string | null) => string> = {
+  acknowledged: (say, by) => (by === null ? say`Taken` : say`Taken by ${by}`),
+  'all-clear': (say) => say`All clear`,
+  cancelled: (say, by) => (by === null ? say`Cancelled` : say`Cancelled by ${by}`),
+  expired: (say) => say`Expired`,
 }
 
 const priorityOf = (priority: Priority | undefined, isAlarm: boolean): Item['priority'] =>
@@ -26,72 +29,79 @@ const pathOf = (channel: string, seq: number): string =>
   `/messages?id=${encodeURIComponent(channel)}${seq === 0 || seq > queuedPositions ? '' : `&seq=${seq}`}`
 
 export class Items {
+  readonly sayTo: (personNo: number) => Say
   readonly #directory: Directory
   readonly #dueAt: (alarm: Alarm) => number
-  /** An item is rendered once for all its pagers. */
-  #rendered = new WeakMap<Page | BoardAlarm, Item>()
+  /** An item is rendered once for all its pagers with the same language. */
+  #rendered = new Renderings<Page | BoardAlarm, Item>()
   #showsText: boolean | null = null
 
-  constructor(directory: Directory, dueAt: (alarm: Alarm) => number) {
+  constructor(directory: Directory, dueAt: (alarm: Alarm) => number, sayTo: Items['sayTo'] = () => english) {
+    this.sayTo = sayTo
     this.#directory = directory
     this.#dueAt = dueAt
   }
 
   settingsChanged(): void {
     this.#showsText = null
-    this.#rendered = new WeakMap()
+    this.#rendered = new Renderings()
   }
 
-  of(source: Page | BoardAlarm): Item {
-    let item = this.#rendered.get(source)
-    if (item === undefined) {
-      item = 'entry' in source ? (source.forwarded?.item ?? this.#message(source)) : this.#alarm(source)
-      this.#rendered.set(source, item)
-    }
-    return item
+  of(source: Page | BoardAlarm, say: Say): Item {
+    return this.#rendered.get(source, say, () =>
+      'entry' in source ? (source.forwarded?.item ?? this.#message(source, say)) : this.#alarm(source, say),
+    )
   }
 
-  unstored(alarm: UnstoredAlarm): Item {
+  /** Translates a posted alert or the notes of an escalation, unless that makes it too long to have a button. */
+  translate(text: string, { id }: { id: string }, say: Say): string {
+    const translated = translateEntry(text, { id }, say.translate)
+    return translated === text || Buffer.byteLength(translated) > messageBytes ? text : translated
+  }
+
+  unstored(alarm: UnstoredAlarm, say: Say): Item {
     const hasText = this.#hasText()
     return {
-      title: hasText ? `Alarm from ${this.#source(alarm)}` : 'Alarm',
-      message: hasText ? alarm.text : withoutText,
+      title: hasText ? say`Alarm from ${this.#source(alarm, say)}` : say`Alarm`,
+      message: hasText ? alarm.text : withoutText(say),
       priority: 5,
       isUncut: true,
+      ...(!hasText && { isHidden: true }),
     }
   }
 
   /** For the sender and the managers; the newest request is first. */
-  help(current: BoardAlarm): Item {
+  help(current: BoardAlarm, say: Say): Item {
     const { help } = current.alarm
-    const { message, path } = this.of(current)
+    const { message, path } = this.of(current, say)
     const fields = { priority: 5, path, isAboutPeople: true, dueAt: help[0]?.at ?? 0 } as const
-    if (!this.#hasText()) return { title: 'Someone needs help', message, ...fields }
-    const names = help.map(({ personNo }) => this.#name(personNo)).reverse()
-    const title = `${names.join(', ')} ${names.length === 1 ? 'needs' : 'need'} help`
-    const short = names.length > 2 ? `${names.length} people need help` : title
+    if (!this.#hasText()) return { title: say`Someone needs help`, message, isHidden: true, ...fields }
+    const names = help.map(({ personNo }) => this.#name(personNo, say)).reverse()
+    const list = names.join(', ')
+    const title = names.length === 1 ? say`${list} needs help` : say`${list} need help`
+    const short = names.length > 2 ? say`${names.length} people need help` : title
     return { title: short, message: `${title}.\n${message}`, ...fields }
   }
 
   /** Replaces an alarm that no longer waits for the user. */
-  notice(alarm: Alarm, text: string, outcome: string): Item {
-    const hint = priorities[alarm.priority] === 'urgent' ? soundHint : ''
-    return { title: outcome, message: `${(this.#hasText() && text) || withoutText}${hint}`, priority: 2 }
+  notice(say: Say, alarm: Alarm, text: string, outcome: string): Item {
+    const hint = priorities[alarm.priority] === 'urgent' ? soundHint(say) : ''
+    return { title: outcome, message: `${(this.#hasText() && text) || withoutText(say)}${hint}`, priority: 2 }
   }
 
   /** Why an alarm no longer waits for the user. */
-  outcome({ closed, taken, ack, help, escalates }: Alarm, personNo: number): string {
+  outcome({ closed, taken, ack, help, escalates }: Alarm, personNo: number, say: Say): string {
     if (escalates !== null && closed?.reason === 'cancelled' && closed.by === null)
-      return 'Replaced by a newer text'
-    if (closed === null && help.some((each) => each.personNo === personNo)) return 'You asked for help'
-    if (closed === null || (closed.reason === 'acknowledged' && ack.from === 'all')) return 'Answered'
+      return say`Replaced by a newer text`
+    if (closed === null && help.some((each) => each.personNo === personNo)) return say`You asked for help`
+    if (closed === null || (closed.reason === 'acknowledged' && ack.from === 'all')) return say`Answered`
     const by =
       closed.reason === 'acknowledged'
         ? (taken?.personNo ?? closed.by)
         : closed.reason === 'cancelled'
           ? closed.by
           : null
-    return `${outcomes[closed.reason]}${by !== null && this.#hasText() ? ` by ${this.#name(by)}` : ''}`
+    return outcomes[closed.reason](say, by !== null && this.#hasText() ? this.#name(by, say) : null)
   }
 
   #hasText(): boolean {
@@ -99,50 +109,58 @@ export class Items {
     return this.#showsText
   }
 
-  #name(personNo: number): string {
-    return this.#directory.peopleByNo.get(personNo)?.displayName ?? 'Unknown user'
+  #name(personNo: number, say: Say): string {
+    return this.#directory.peopleByNo.get(personNo)?.displayName ?? say`Unknown user`
   }
 
-  #source({ from, channel }: { from: string; channel: string }): string {
+  #source({ from, channel }: { from: string; channel: string }, say: Say): string {
     const { people, channels } = this.#directory
     const name = channels.get(channel)?.name
-    return `${people.get(from)?.displayName ?? 'Unknown sender'}${name ? ` in #${name}` : ''}`
+    const sender = people.get(from)?.displayName ?? say`Unknown sender`
+    return name ? say`${sender} in #${name}` : sender
   }
 
-  #alarm({ alarm, ref, text, files }: BoardAlarm): Item {
+  #alarm({ alarm, ref, text, files }: BoardAlarm, say: Say): Item {
     const isRollCall = alarm.ack.rollCall === true && alarm.ack.from === 'all'
-    const kind = isRollCall ? 'Roll call' : 'Alarm'
-    const attached = files.length === 0 ? '' : `\nTap to open: ${fileNames(files)}`
-    const message = this.#hasText() ? text.trim() + attached : ''
+    const kind = isRollCall ? say`Roll call` : say`Alarm`
+    const attached = files.length === 0 ? '' : `\n${say`Tap to open: ${fileNames(files)}`}`
+    const message = this.#hasText() ? this.translate(text.trim(), ref, say) + attached : ''
     // A pager cannot play a voice note.
     const isReadable = text.trim() !== '' && files.every((file) => voiceNoteSeconds(file) === null)
     const hasButtons =
       isReadable && (this.#hasText() || facilitySettings(this.#directory).pagerAckWithoutText)
     return {
       title: this.#hasText()
-        ? `${kind} from ${this.#source(ref)}, deadline ${formatDeadline(alarm.ack.withinMs)}`
+        ? say`${kind} from ${this.#source(ref, say)}, deadline ${formatDeadline(alarm.ack.withinMs)}`
         : kind,
-      message: message || withoutText,
+      message: message || withoutText(say),
       priority: priorityOf(priorities[alarm.priority], true),
       path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq),
       dueAt: this.#dueAt(alarm),
+      ...(message === '' && { isHidden: true }),
       ...(isRollCall && { isAboutPeople: true }),
       ...(hasButtons && { alarm: { ...ref, shown: revisionOf(alarm), isRollCall } }),
     }
   }
 
-  #message({ entry, isAlarm, isAllClear, outcome: ended }: Page): Item {
-    const outcome = isAllClear ? outcomes['all-clear'] : ended
+  #message({ entry, isAlarm, isAllClear, outcomeIn }: Page, say: Say): Item {
+    const ended = outcomeIn?.(say)
+    const outcome = isAllClear ? say`All clear` : ended
     const isSilent = isAllClear ? entry.priority !== 'urgent' : ended !== undefined
-    const kind = isAlarm ? 'Alarm' : entry.priority === 'urgent' ? 'Urgent message' : 'New message'
-    const title = this.#hasText() ? `${isAlarm ? 'Alarm from ' : ''}${this.#source(entry)}` : kind
-    const text = messagePlainText(entry).trim() || entry.files?.map(({ name }) => name).join(', ')
+    const kind = isAlarm ? say`Alarm` : entry.priority === 'urgent' ? say`Urgent message` : say`New message`
+    const source = this.#source(entry, say)
+    const title = !this.#hasText() ? kind : isAlarm ? say`Alarm from ${source}` : source
+    const text =
+      this.translate(messagePlainText(entry).trim(), entry, say) ||
+      entry.files?.map(({ name }) => name).join(', ')
     return {
       title:
-        outcome === undefined
-          ? `${entry.kind === 'edit' ? 'Updated: ' : ''}${title}`
-          : `${outcome}: ${title}`,
-      message: (this.#hasText() && text) || withoutText,
+        outcome !== undefined
+          ? `${outcome}: ${title}`
+          : entry.kind === 'edit'
+            ? say`Updated: ${title}`
+            : title,
+      message: (this.#hasText() && text) || withoutText(say),
       priority: isSilent ? 2 : priorityOf(entry.priority, isAlarm),
       path: pathOf(entry.channel, entry.kind === 'edit' ? (entry.target ?? 0) : entry.seq),
     }

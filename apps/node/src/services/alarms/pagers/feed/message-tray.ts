@@ -1,5 +1,7 @@
 /** The message notifications on 1 phone. A notification's sequence ID is the ID of its newest page, so any node can clear it. */
+
 import type { Entry } from '@holdfast/api/contract/frames'
+import type { Say } from '../pager-languages.ts'
 import { groupId, timeOf } from './event-ids.ts'
 import type { EventWriter } from './event-writer.ts'
 import type { Items } from './items.ts'
@@ -37,12 +39,15 @@ export const newestOf = ({ pages }: Pick<Delivery, 'pages'>): Page => pages.at(-
 
 /** Groups the pages of each lane that has more than the phone keeps. */
 export function messageDeliveries(
+  say: Say,
   pages: readonly Page[],
   items: Pick<Items, 'of'>,
   isStorm = false,
 ): Delivery[] {
   return lanes.flatMap((lane) => {
-    const own = pages.filter((page) => laneOf(page) === lane).map((page) => ({ page, item: items.of(page) }))
+    const own = pages
+      .filter((page) => laneOf(page) === lane)
+      .map((page) => ({ page, item: items.of(page, say) }))
     const { visible, groups: limit } = laneLimits[lane]
     const count = pages.filter((page) => sharesPlaces(laneOf(page), lane)).length
     const groups = isStorm || count > visible ? groupMessages(own, limit) : own.map((each) => [each])
@@ -50,8 +55,9 @@ export function messageDeliveries(
     return groups.map((group, n) => ({
       pages: (n === 0 ? [...omitted, ...group] : group).map(({ page }) => page),
       notification: notificationOf(
+        say,
         group.map(({ item }) => item),
-        'new messages',
+        'messages',
         n === 0 ? omitted.length : 0,
       ),
     }))
@@ -149,13 +155,13 @@ export class MessageTray {
   }
 
   #send(pages: readonly Page[], isStorm: boolean): void {
-    const deliveries = messageDeliveries(pages, this.#items, isStorm)
+    const deliveries = messageDeliveries(this.#writer.say, pages, this.#items, isStorm)
     const added = deliveries.map(cardOf)
     this.cards = this.cards.filter(({ id }) => !added.some((card) => card.id === id))
     for (const page of pages) for (const card of this.cards) if (card.lane === laneOf(page)) card.newer += 1
     const cleared = this.#trim(added)
     if (cleared.some(({ lane, entries }) => lane === 'urgent' && !entries.every(this.#isRead)))
-      this.#writer.show(infoSlot, earlierUrgent)
+      this.#writer.show(infoSlot, earlierUrgent(this.#writer.say))
     this.cards.push(...added)
     deliver(this.#writer, deliveries, pages)
   }

@@ -54,12 +54,13 @@ export class NoticeTray {
   }
 
   #write(slot: number, items: Map<string, Item>, omitted: number): void {
+    const { say } = this.#writer
     const all = [...items.values()]
-    const lastHint = all.findLastIndex(({ message }) => message.endsWith(soundHint))
+    const lastHint = all.findLastIndex(({ message }) => message.endsWith(soundHint(say)))
     const listed = all.map((item, n) =>
-      n < lastHint ? { ...item, message: item.message.replace(soundHint, '') } : item,
+      n < lastHint ? { ...item, message: item.message.replace(soundHint(say), '') } : item,
     )
     if (items.size === 0) this.#writer.clear(`notice${slot}`)
-    else this.#writer.show(`notice${slot}`, notificationOf(listed, 'ended alarms', omitted))
+    else this.#writer.show(`notice${slot}`, notificationOf(say, listed, 'ended', omitted))
   }
 }

@@ -1,5 +1,7 @@
 /** Lays out notifications. A button covers only texts that its event carries whole. */
+
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
+import { english, Renderings, type Say } from '../pager-languages.ts'
 import { encodeClaim } from './ack-token.ts'
 
 /** ntfy's limit on a message. */
@@ -7,8 +9,8 @@ export const messageBytes = 4096
 /** An estimate of an expanded notification, which cannot scroll. Android also drops all text after 1,024 characters. */
 const screen = { lines: 12, columns: 45 } as const
 export const alarmsPerGroup = 10
-export const withoutText = 'Open Holdfast to read it.'
-export const soundHint = '\nTap to stop the sound.'
+export const withoutText = (say: Say): string => say`Open Holdfast to read it.`
+export const soundHint = (say: Say): string => `\n${say`Tap to stop the sound.`}`
 
 export interface Notification {
   title: string
@@ -28,30 +30,31 @@ export interface Item extends Omit<Notification, 'buttons'> {
   dueAt?: number
   /** A roll call or a request for help. */
   isAboutPeople?: true
+  /** Of an alarm whose message is only `withoutText`. An older core does not forward this. */
+  isHidden?: true
   /** The content that a button acknowledges. */
   alarm?: AlarmRef & { shown: string; isRollCall: boolean }
 }
 
-export const welcome: Notification = {
+export const welcome = (say: Say): Notification => ({
   title: 'Holdfast',
-  message:
-    'This phone is connected. It rings for alarms, urgent messages, direct messages, mentions and replies.',
+  message: say`This phone is connected. It rings for alarms, urgent messages, direct messages, mentions and replies.`,
   priority: 3,
   path: '/messages',
-}
+})
 
-export const testAlarm: Notification = {
-  title: 'Test alarm',
-  message: 'This is a test. An urgent message rings like this.',
+export const testAlarm = (say: Say): Notification => ({
+  title: say`Test alarm`,
+  message: say`This is a test. An urgent message rings like this.`,
   priority: 5,
   path: '/messages',
-}
+})
 
-export const earlierUrgent: Notification = {
-  title: 'Earlier urgent messages',
-  message: 'Newer notifications have replaced them. Tap to read them.',
+export const earlierUrgent = (say: Say): Notification => ({
+  title: say`Earlier urgent messages`,
+  message: say`Newer notifications have replaced them. Tap to read them.`,
   priority: 2,
-}
+})
 
 export function truncate(text: string): string {
   if (Buffer.byteLength(text) <= messageBytes) return text
@@ -75,57 +78,77 @@ const listOf = (items: readonly Item[]): string =>
     .map(({ title, message }, n) => `${title === items[n - 1]?.title ? '' : `${title}:\n`}• ${message}`)
     .join('\n')
 
-function layOut(title: string, text: string, items: readonly Item[]): Notification {
+function layOut(say: Say, title: string, text: string, items: readonly Item[]): Notification {
   const [first] = items
   const isWhole = fitsScreen(text)
   const alarms = items.flatMap(({ alarm }) => alarm ?? [])
   // The app's topic screen shows the whole event with its buttons, and a pager's owner may not be signed in anywhere else.
   const message = items.length === 1 && first?.isUncut ? text : truncate(text)
   return {
-    title: isWhole ? title : `Tap to read all: ${title}`,
+    title: isWhole ? title : say`Tap to read all: ${title}`,
     message,
     priority: Math.max(...items.map(({ priority }) => priority)) as Notification['priority'],
     path: items.every((item) => item.title === first?.title) ? first?.path : undefined,
-    ...(message === text && alarms.length > 0 && { buttons: buttonsFor(alarms) }),
+    ...(message === text && alarms.length > 0 && { buttons: buttonsFor(say, alarms) }),
   }
 }
 
-function buttonsFor(alarms: readonly NonNullable<Item['alarm']>[]): NonNullable<Notification['buttons']> {
+function buttonsFor(
+  say: Say,
+  alarms: readonly NonNullable<Item['alarm']>[],
+): NonNullable<Notification['buttons']> {
   if (alarms[0]?.isRollCall)
     return [
-      { id: 'safe', label: 'I am safe', claim: encodeClaim(alarms, 'safe') },
-      { id: 'help', label: 'I need help', claim: encodeClaim(alarms, 'help') },
+      { id: 'safe', label: say`I am safe`, claim: encodeClaim(alarms, 'safe') },
+      { id: 'help', label: say`I need help`, claim: encodeClaim(alarms, 'help') },
     ]
-  const label = alarms.length === 1 ? 'Acknowledge' : `Acknowledge these ${alarms.length}`
+  const label = alarms.length === 1 ? say`Acknowledge` : say`Acknowledge these ${alarms.length}`
   return [{ id: 'acknowledge', label, claim: encodeClaim(alarms) }]
 }
 
-const singles = new WeakMap<Item, Notification>()
+const singles = new Renderings<Item, Notification>()
 
-/**
- * @param noun names the items in the title of a group
- * @param omitted the number of earlier items that the group only counts
- */
-export function notificationOf(items: readonly Item[], noun: string, omitted = 0): Notification {
+type Titles<Value> = Record<string, (say: Say, value: Value) => string>
+
+const groupTitles = {
+  alarms: (say, count) => say`${count} alarms`,
+  ended: (say, count) => say`${count} ended alarms`,
+  messages: (say, count) => say`${count} new messages`,
+} satisfies Titles<number>
+
+const alarmTitles = {
+  new: (_, title) => title,
+  updated: (say, title) => say`Updated: ${title}`,
+  reminder: (say, title) => say`Reminder: ${title}`,
+  unstored: (say, title) => say`Not yet stored: ${title}`,
+} satisfies Titles<string>
+
+/** @param omitted the number of earlier items that the group only counts */
+export function notificationOf(
+  say: Say,
+  items: readonly Item[],
+  kind: keyof typeof groupTitles,
+  omitted = 0,
+): Notification {
   const [item] = items
   if (item === undefined || items.length + omitted > 1) {
-    const note = omitted === 0 ? '' : `Open Holdfast for the first ${omitted}.\n`
-    return layOut(`${items.length + omitted} ${noun}`, note + listOf(items), items)
+    const note = omitted === 0 ? '' : `${say`Open Holdfast for the first ${omitted}.`}\n`
+    return layOut(say, groupTitles[kind](say, items.length + omitted), note + listOf(items), items)
   }
-  return (
-    singles.get(item) ??
-    (singles.set(item, layOut(item.title, item.message, items)).get(item) as Notification)
-  )
+  return singles.get(item, say, () => layOut(say, item.title, item.message, items))
 }
 
 /** @param more the number of open alarms that are not on the phone */
-export function alarmNotification(items: readonly Item[], prefix: string, more: number): Notification {
-  const notification = notificationOf(items, 'alarms')
-  if (prefix === '' && more === 0) return notification
-  return {
-    ...notification,
-    title: `${prefix}${notification.title}${more === 0 ? '' : ` (${more} more open)`}`,
-  }
+export function alarmNotification(
+  say: Say,
+  items: readonly Item[],
+  cause: keyof typeof alarmTitles,
+  more: number,
+): Notification {
+  const notification = notificationOf(say, items, 'alarms')
+  if (cause === 'new' && more === 0) return notification
+  const title = alarmTitles[cause](say, notification.title)
+  return { ...notification, title: more === 0 ? title : say`${title} (${more} more open)` }
 }
 
 /** Fills up to `limit` groups that fit the screen, from the start of the list. A roll call, or a long or hidden text, stays alone. */
@@ -136,7 +159,7 @@ export function groupAlarms<T extends { item: Item }>(alarms: readonly T[], limi
     const items = [...(last ?? []), alarm].map(({ item }) => item)
     const hasRoom =
       items.length <= alarmsPerGroup &&
-      !items.some((item) => item.alarm?.isRollCall || item.message === withoutText)
+      !items.some((item) => item.alarm?.isRollCall || item.isHidden || item.message === withoutText(english))
     if (last !== undefined && hasRoom && fitsScreen(listOf(items))) last.push(alarm)
     else if (groups.length < limit) groups.push([alarm])
     else break

@@ -41,7 +41,7 @@ export function messageEvent(
   let actions = ''
   for (const { id, label, claim } of buttons) {
     const request = `"url":"${origin}/${pager.topic}/ack","method":"POST","headers":{"Authorization":"Bearer ${ackToken(pager, claim)}"}`
-    actions += `${actions && ','}{"id":"${id}","action":"http","label":"${label}","clear":true,${request}}`
+    actions += `${actions && ','}{"id":"${id}","action":"http","label":${JSON.stringify(label)},"clear":true,${request}}`
   }
   return `${text},"actions":[${actions}]}`
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '../../../../platform/clock.ts'
 import { outageAfterMs } from '../../runtime/unstored-alarms.ts'
+import type { Say } from '../pager-languages.ts'
 import { followsOutageNotice, sentAt } from './event-ids.ts'
 import type { EventWriter } from './event-writer.ts'
 import type { Notification } from './notifications.ts'
@@ -13,21 +14,23 @@ const keepMs = { min: 15_000, max: 120_000 } as const
 const notices = {
   link: {
     afterMs: 60_000,
-    title: 'This site is disconnected',
-    message:
-      'Alarms from other sites do not ring, and your answers reach only this site until the link returns.',
-    priority: 3,
+    render: (say) => ({
+      title: say`This site is disconnected`,
+      message: say`Alarms from other sites do not ring, and your answers reach only this site until the link returns.`,
+      priority: 3,
+    }),
   },
   quorum: {
     afterMs: 10_000,
-    title: 'Alarms may not reach this phone',
-    message:
-      'Its node has no quorum or is read-only. Until it recovers, only equipment alarms that reach this node ring, and no alarm can be acknowledged.',
-    priority: 4,
+    render: (say) => ({
+      title: say`Alarms may not reach this phone`,
+      message: say`Its node has no quorum or is read-only. Until it recovers, only equipment alarms that reach this node ring, and no alarm can be acknowledged.`,
+      priority: 4,
+    }),
   },
-} satisfies Record<string, Notification & { afterMs: number }>
+} satisfies Record<string, { afterMs: number; render(say: Say): Notification }>
 
-type Writer = Pick<EventWriter, 'show' | 'clear' | 'hasOutageNotice'>
+type Writer = Pick<EventWriter, 'say' | 'show' | 'clear' | 'hasOutageNotice'>
 
 /**
  * Tells pagers that their edge node's link is down or their node cannot write, because they still look connected. A node that cannot
@@ -103,6 +106,6 @@ export class OutageNotice {
     const notice = notices[this.#kind]
     if (writer.hasOutageNotice || this.#lastedMs < notice.afterMs) return
     writer.hasOutageNotice = true
-    writer.show(outageSlot, notice)
+    writer.show(outageSlot, notice.render(writer.say))
   }
 }

@@ -1,20 +1,22 @@
 /** The alarm board as pagers see it. The requests for help of 1 alarm count as a further alarm for its sender and managers. */
+
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { priorities } from '@holdfast/api/contract/names'
 import type Database from 'better-sqlite3'
 import { type Alarm, helpId } from '../../../../state/alarms/alarm.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
-import { accessTo, alarmText, mayManage } from '../../../../state/alarms/alarm-view.ts'
+import { accessTo, alarmRefOf, alarmText, mayManage } from '../../../../state/alarms/alarm-view.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { coreSupports } from '../../../../state/feature-gates.ts'
 import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
+import { english, type Say } from '../pager-languages.ts'
 import type { Items } from './items.ts'
 import type { Item } from './notifications.ts'
 import type { Page } from './pages.ts'
 
 /** An escalation's recipients may have no access to the channel of the all-clear, so they do not get its text. */
-const allClearHint = 'The all-clear in the alarm’s channel may contain instructions.'
+const allClearHint = (say: Say) => say`The all-clear in the alarm’s channel may contain instructions.`
 const helpPrefix = 'help:'
 export const helpItemId = (id: string): string => helpPrefix + id
 
@@ -64,9 +66,10 @@ export class PagerAlarms {
     const current = liveAlarms.open.get(isHelp ? id.slice(helpPrefix.length) : id)
     if (current === undefined || !this.#mayRead(current.alarm, personNo))
       return this.#o.forwardedTo?.(personNo)?.get(id)?.item ?? null
-    if (!isHelp) return alarmFeed.isWaiting(id, personNo) ? this.#items.of(current) : null
+    const say = this.#items.sayTo(personNo)
+    if (!isHelp) return alarmFeed.isWaiting(id, personNo) ? this.#items.of(current, say) : null
     const isOfOthers = current.alarm.help.some((each) => each.personNo !== personNo)
-    return isOfOthers && mayManage(directory, current.alarm, personNo) ? this.#items.help(current) : null
+    return isOfOthers && mayManage(directory, current.alarm, personNo) ? this.#items.help(current, say) : null
   }
 
   notifies(id: string, personNo: number): boolean {
@@ -90,27 +93,35 @@ export class PagerAlarms {
     if (alarm === undefined) return () => null
     const ownText = liveAlarms.open.get(id)?.text ?? alarmText(liveAlarms.overlay.withContent(alarm).content)
     const isClearedCopy = alarm.escalates !== null && alarm.closed?.reason === 'all-clear'
-    const text = isClearedCopy ? `${allClearHint}\n${ownText}` : ownText
+    const textIn = (say: Say) => {
+      const text = this.#items.translate(ownText, alarmRefOf(this.#o.directory, alarm), say)
+      return isClearedCopy ? `${allClearHint(say)}\n${text}` : text
+    }
     const stored = alarm.help.length === 0 ? [] : (this.#rows.get(alarm.id)?.help ?? [])
-    const byOutcome = new Map<string, Item>()
+    const byLanguage = new Map<Say, Map<string, Item>>()
     const subject = isHelp ? { ...alarm, priority: priorities.indexOf('urgent') } : alarm
     return (personNo) => {
+      const say = this.#items.sayTo(personNo)
       if (!this.#mayRead(alarm, personNo))
-        return this.#items.notice(subject, 'You have left its channel.', 'Alarm removed')
+        return this.#items.notice(say, subject, say`You have left its channel.`, say`Alarm removed`)
       const isOwn = (request: { personNo: number }) => request.personNo === personNo
       if (alarm.help.some(isOwn) && !stored.some(isOwn))
         return {
           ...this.#items.notice(
+            say,
             subject,
-            text,
-            'Your request has reached only this site. Also call for help another way',
+            textIn(say),
+            say`Your request has reached only this site. Also call for help another way`,
           ),
           priority: 3,
         }
       const isWithdrawn = isHelp && (alarm.closed === null || alarm.help.length === 0)
-      const outcome = isWithdrawn ? 'Request for help withdrawn' : this.#items.outcome(alarm, personNo)
-      const item = byOutcome.get(outcome) ?? this.#items.notice(subject, text, outcome)
-      byOutcome.set(outcome, item)
+      const outcome = isWithdrawn
+        ? say`Request for help withdrawn`
+        : this.#items.outcome(alarm, personNo, say)
+      const byOutcome = byLanguage.get(say) ?? new Map<string, Item>()
+      const item = byOutcome.get(outcome) ?? this.#items.notice(say, subject, textIn(say), outcome)
+      byLanguage.set(say, byOutcome.set(outcome, item))
       return item
     }
   }
@@ -137,7 +148,8 @@ export class PagerAlarms {
   endedPages(page: Page, alarm: Alarm, personNo = 0): Page[] {
     const { entry } = page
     if (entry.kind === 'edit' || (entry.seq === 0 && !opens(entry, alarm))) return []
-    return [{ ...page, outcome: this.#items.outcome(alarm, personNo) }]
+    const outcomeIn = (say: Say) => this.#items.outcome(alarm, personNo, say)
+    return [{ ...page, outcome: outcomeIn(english), outcomeIn }]
   }
 
   #mayRead(alarm: Alarm, personNo: number): boolean {

@@ -1,4 +1,5 @@
 /** Delivers messages and alarms to the pagers that are connected to this node. */
+
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
@@ -11,11 +12,13 @@ import type { TimeSlices } from '../../../../platform/time-slices.ts'
 import { covers, isReplacedCopy } from '../../../../state/alarms/alarm.ts'
 import type { EntriesEffect, MovedMark, PendingEffect } from '../../../../state/effects.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
+import { keyOf } from '../../../../state/record-key.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import type { ChannelViews } from '../../../messaging/channels/channel-views.ts'
 import type { UnstoredAlarms } from '../../runtime/unstored-alarms.ts'
 import { type CoreAccess, ForwardedPages } from '../forwarding/forwarded-pages.ts'
 import { PageForwarder } from '../forwarding/page-forwarder.ts'
+import { PagerLanguages, type PagerLanguagesOptions } from '../pager-languages.ts'
 import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
 import { AlarmDispatch } from './alarm-dispatch.ts'
 import { alarmTrayLimits } from './alarm-tray.ts'
@@ -36,7 +39,10 @@ import { isSilenceRequest, UnstoredTrays } from './unstored-tray.ts'
 /** A cursor further ahead of this node's time is not one of this facility. */
 const maxCursorLeadMs = 366 * 86_400_000
 
-export interface PagerFeedOptions extends PagerAlarmsOptions, Pick<StateView, 'reader' | 'clock' | 'values'> {
+export interface PagerFeedOptions
+  extends PagerAlarmsOptions,
+    PagerLanguagesOptions,
+    Pick<StateView, 'reader' | 'clock' | 'values'> {
   home: Pick<Home, 'pending' | 'state'> | null
   standing: Pick<Standing, 'isGateway' | 'readOnly' | 'voters'>
   presence: Pick<Presence, 'setIsolated'>
@@ -69,12 +75,16 @@ export class PagerFeed implements Part {
     },
     marks: (all) => this.#read(all.flatMap(({ marks }) => marks)),
     setting: () => this.#context.items.settingsChanged(),
+    preference: (ids) => {
+      for (const id of ids) this.#languages.preferencesChanged(keyOf('preference', id)[0] ?? '')
+    },
   }
   readonly registry: PagerRegistry
   readonly forwarder: PageForwarder
   readonly #forwarded: ForwardedPages | undefined
   readonly #o: PagerFeedOptions
   readonly #context: SubscriptionContext
+  readonly #languages: PagerLanguages
   readonly #sources: CatchUpOptions
   readonly #subscriptions: Subscriptions
   readonly #dispatch: AlarmDispatch
@@ -92,11 +102,16 @@ export class PagerFeed implements Part {
     this.#o = options
     this.registry = options.pagers
     this.outage = new OutageNotice(clock, home && !options.standing.isGateway ? 'link' : 'quorum')
-    const items = new Items(directory, (alarm) => {
-      const remainingMs = options.liveAlarms.remainingMs(alarm)
-      // Overdue alarms go by age.
-      return remainingMs > 0 ? clock.now() + remainingMs : alarm.at
-    })
+    this.#languages = new PagerLanguages(options)
+    const items = new Items(
+      directory,
+      (alarm) => {
+        const remainingMs = options.liveAlarms.remainingMs(alarm)
+        // Overdue alarms go by age.
+        return remainingMs > 0 ? clock.now() + remainingMs : alarm.at
+      },
+      (personNo) => this.#languages.of(personNo),
+    )
     const hearsAll = () => options.standing.voters()?.healthy === options.standing.voters()?.voters
     this.#unstored = new UnstoredTrays({ unstored: options.unstored, items, clock, hearsAll })
     options.unstored.onUpdate(() => this.#unstored.update(() => this.#subscriptions.of()))
@@ -215,12 +230,13 @@ export class PagerFeed implements Part {
     const alarms = groups.map((group) => ({
       pages: group.map(({ page }) => page),
       notification: alarmNotification(
+        writer.say,
         group.map(({ item }) => item),
-        '',
+        'new',
         all.length - groups.flat().length,
       ),
     }))
-    deliver(writer, [...messageDeliveries(messages, this.#context.items), ...alarms], missed)
+    deliver(writer, [...messageDeliveries(writer.say, messages, this.#context.items), ...alarms], missed)
     const cursor = cursorOf(since)
     this.outage.polled(writer, cursor)
     this.#unstored.polled({ pager, writer }, cursor)
@@ -256,7 +272,9 @@ export class PagerFeed implements Part {
   }
 
   #writer(subscriber: Subscriber, since: Since): EventWriter {
-    return new EventWriter(subscriber, this.#o.clock, this.#start(subscriber.pager, since))
+    return new EventWriter(subscriber, this.#o.clock, this.#start(subscriber.pager, since), () =>
+      this.#languages.of(subscriber.pager.personNo),
+    )
   }
 
   /** The cursor of a subscription that has not delivered a message yet. */
@@ -393,6 +411,6 @@ const trayOf = ({ writer, messages }: Subscription) => ({
 /** Gives the app its first cursor. Without one it asks for no missed messages when it reconnects. */
 function sendWelcome(writer: EventWriter, { createdAt, deviceId }: Pager): string {
   const id = eventId(createdAt, deviceId)
-  writer.show(infoSlot, welcome, { id, at: createdAt })
+  writer.show(infoSlot, welcome(writer.say), { id, at: createdAt })
   return id
 }

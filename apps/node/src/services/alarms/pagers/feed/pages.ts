@@ -1,4 +1,5 @@
 /** A page is a message that may ring a pager. This file decides which messages are pages, and for whom. */
+
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { addsMention } from '@holdfast/api/contract/mentions'
@@ -11,6 +12,7 @@ import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
 import type { EntriesEffect, PendingEffect } from '../../../../state/effects.ts'
 import { messageKey } from '../../../../state/keys.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../../state/preferences.ts'
+import type { Say } from '../pager-languages.ts'
 import type { Pager } from '../pager-registry.ts'
 import { eventId } from './event-ids.ts'
 import type { Item } from './notifications.ts'
@@ -26,6 +28,8 @@ export interface Page {
   isAllClear?: true
   /** How its alarm ended before the pager had it. Such a page is silent. */
   outcome?: string
+  /** The same in a user's language. It is not forwarded. */
+  outcomeIn?: (say: Say) => string
   /** Of a channel that this edge node does not replicate: its text, and its alarm if that is open. */
   forwarded?: { item: Item; alarmId: string | undefined }
 }

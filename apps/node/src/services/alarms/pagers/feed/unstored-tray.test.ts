@@ -1,5 +1,6 @@
 import type { UnstoredAlarm } from '@holdfast/api/contract/alarm-state'
 import { expect, test } from 'vitest'
+import { english } from '../pager-languages.ts'
 import { eventId, uniqueId } from './event-ids.ts'
 import type { Notification } from './notifications.ts'
 import { UnstoredTrays } from './unstored-tray.ts'
@@ -10,6 +11,7 @@ function setUp() {
   const visible = new Map<string, Notification>()
   const rung: string[] = []
   const writer = {
+    say: english,
     show(slot: string, notification: Notification) {
       if (!visible.has(slot)) rung.push(notification.message)
       visible.set(slot, notification)

@@ -21,7 +21,7 @@ const unstoredTrayLimits = {
 /** The app is silent when a visible notification is updated, so rings alternate between 2 sets of sequence IDs. */
 const slotOf = (set: number, n: number) => `unstored-${set}-${n}`
 
-type Writer = Pick<EventWriter, 'show' | 'clear'>
+type Writer = Pick<EventWriter, 'say' | 'show' | 'clear'>
 interface Stream {
   pager: Pick<Pager, 'deviceId' | 'personNo'>
   writer: Writer
@@ -86,7 +86,7 @@ export class UnstoredTrays {
     const isDue = clock.now() - lastAt >= unstoredTrayLimits.reminderMs
     const newestFirst = alarms.toSorted((a, b) => b.at - a.at)
     if (isDue || alarms.some(({ id }) => (unstored.listedAt(id) ?? 0) > lastAt))
-      this.#show(stream.writer, 0, this.#group(newestFirst), alarms.length)
+      this.#show(stream.writer, 0, this.#group(stream.writer, newestFirst), alarms.length)
   }
 
   silence({ deviceId }: Stream['pager'], id: string): void {
@@ -126,7 +126,7 @@ export class UnstoredTrays {
       const rest = group.filter(({ id }) => ids.has(id))
       if (rest.length === group.length) return group
       if (rest.length === 0) writer.clear(slotOf(tray.set, n))
-      else writer.show(slotOf(tray.set, n), { ...this.#notification(rest, 0), priority: 2 })
+      else writer.show(slotOf(tray.set, n), { ...this.#notification(writer, rest, 0), priority: 2 })
       return rest
     })
   }
@@ -137,7 +137,10 @@ export class UnstoredTrays {
     const rungAt = ({ id }: UnstoredAlarm) => tray.rungAt.get(id) ?? Number.MIN_SAFE_INTEGER
     for (const [n, group] of tray.groups.entries()) if (group.length > 0) writer.clear(slotOf(tray.set, n))
     tray.set = 1 - tray.set
-    tray.groups = this.#group(alarms.toSorted((a, b) => rungAt(a) - rungAt(b)))
+    tray.groups = this.#group(
+      writer,
+      alarms.toSorted((a, b) => rungAt(a) - rungAt(b)),
+    )
     this.#show(writer, tray.set, tray.groups, alarms.length)
     for (const id of tray.rungAt.keys())
       if (this.#o.unstored.listedAt(id) === undefined) tray.rungAt.delete(id)
@@ -146,24 +149,25 @@ export class UnstoredTrays {
     tray.remindAt = now + unstoredTrayLimits.reminderMs
   }
 
-  #group(alarms: readonly UnstoredAlarm[]): UnstoredAlarm[][] {
-    const withItems = alarms.map((alarm) => ({ alarm, item: this.#o.items.unstored(alarm) }))
+  #group({ say }: Writer, alarms: readonly UnstoredAlarm[]): UnstoredAlarm[][] {
+    const withItems = alarms.map((alarm) => ({ alarm, item: this.#o.items.unstored(alarm, say) }))
     return groupAlarms(withItems, unstoredTrayLimits.visible).map((group) => group.map(({ alarm }) => alarm))
   }
 
   #show(writer: Writer, set: number, groups: readonly UnstoredAlarm[][], total: number): void {
     const more = total - groups.flat().length
-    for (const [n, group] of groups.entries()) writer.show(slotOf(set, n), this.#notification(group, more))
+    for (const [n, group] of groups.entries())
+      writer.show(slotOf(set, n), this.#notification(writer, group, more))
   }
 
-  #notification(alarms: readonly UnstoredAlarm[], more: number): Notification {
-    const items = alarms.map((alarm) => this.#o.items.unstored(alarm))
-    const notification = alarmNotification(items, 'Not yet stored: ', more)
+  #notification({ say }: Writer, alarms: readonly UnstoredAlarm[], more: number): Notification {
+    const items = alarms.map((alarm) => this.#o.items.unstored(alarm, say))
+    const notification = alarmNotification(say, items, 'unstored', more)
     const claim = encodeClaim(alarms.map(({ id }) => ({ channel: '', from: '', id, shown: '' })))
     return {
       ...notification,
-      message: `${notification.message}\n[Cannot be acknowledged until it is stored.]`,
-      buttons: [{ id: 'silence', label: 'Silence on this phone', claim }],
+      message: `${notification.message}\n[${say`Cannot be acknowledged until it is stored.`}]`,
+      buttons: [{ id: 'silence', label: say`Silence on this phone`, claim }],
     }
   }
 

@@ -33,7 +33,7 @@ export function forwardedItem({ path: _, alarm, ...item }: Item): Item {
 }
 
 /** Keeps only the fields that order a page, and the text of its notification. */
-export function forwardedPage(page: Page, item: Item, alarmId?: string): Page {
+export function forwardedPage({ outcomeIn: _, ...page }: Page, item: Item, alarmId?: string): Page {
   const { channel, seq, id, from, at, kind, priority } = page.entry
   return {
     ...page,

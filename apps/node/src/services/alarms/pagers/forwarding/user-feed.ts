@@ -92,7 +92,7 @@ export class UserFeed {
       alarms,
       pages: pages
         .filter((page) => sources.rules.rings(page, pager))
-        .map((page) => forwardedPage(page, context.items.of(page))),
+        .map((page) => forwardedPage(page, context.items.of(page, context.items.sayTo(pager.personNo)))),
       isRepeatDue,
       resumeFrom: this.#resumeFrom(),
     }
@@ -108,7 +108,7 @@ export class UserFeed {
     const unread = chat.filter(({ entry }) => !context.isRead(entry, pager.personNo))
     const pages = [urgent, unread, allClear]
       .flatMap((list) => list.slice(-limits.missed))
-      .map((page) => forwardedPage(page, context.items.of(page)))
+      .map((page) => forwardedPage(page, context.items.of(page, context.items.sayTo(pager.personNo))))
     for (const [id, { page, item }] of [...open].slice(-limits.missed))
       pages.push(forwardedPage(page, item, id))
     return { pages: pages.sort((a, b) => a.entry.at - b.entry.at || a.entry.seq - b.entry.seq), resumeFrom }

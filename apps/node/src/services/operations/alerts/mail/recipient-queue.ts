@@ -46,11 +46,11 @@ export interface RecipientQueueOptions {
 }
 
 export function refusalsText(refusals: readonly Refusal[]): string {
-  const named = refusals.slice(0, 3).map(({ recipient, reply, isPermanent }) => {
-    return `${isPermanent ? 'rejected' : 'deferred'} ${recipient} ("${reply}")`
-  })
-  const more = refusals.length > named.length ? ` and ${refusals.length - named.length} more` : ''
-  return `The mail relay ${named.join(', ')}${more}. Check the rule’s addresses, and that the relay accepts mail for them from this node.`
+  const reasonOf = ({ recipient, reply, isPermanent }: Refusal) =>
+    `${isPermanent ? 'rejected' : 'deferred'} ${recipient} ("${reply}")`
+  const reasons = refusals.slice(0, 3).map(reasonOf)
+  const more = refusals.length > reasons.length ? ` and ${refusals.length - reasons.length} more` : ''
+  return `The mail relay ${reasons.join(', ')}${more}. Check the rule’s addresses, and that the relay accepts mail for them from this node.`
 }
 
 export class RecipientQueue {

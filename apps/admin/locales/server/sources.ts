@@ -1,0 +1,71 @@
+/**
+ * The server's text that is translated, besides alerts and `say` templates, which are found in every file. Paths are globs below
+ * apps/node/src, without `.ts`. `FILE` stands for all its sentences, and `FILE#NAME` for the texts of a function, constant or property.
+ */
+
+const contract = '../../../packages/api/src/contract'
+
+/** Members meet these, so they are translated into every language. */
+export const memberSources = [
+  // Notices and escalations
+  'state/apply/{escalation-notices,lost-edges}#body',
+  'state/apply/members#notice',
+  `${contract}/policy#roleTitles`,
+  'services/alarms/runtime/escalation-text',
+  // Banners
+  'log/etcd/why-read-only',
+  'data/standing',
+  'cluster/membership/own-address',
+  'cluster/cluster-node#unfitBecause',
+  // Errors
+  'state/conversation',
+  'state/alarms/alarm-access',
+  'state/apply/preferences',
+  'state/operations/target',
+]
+
+/** The causes that alerts quote, and further errors. Only languages with a translated console have them. */
+export const staffSources = [
+  'cluster/{member-alerts,recovery/later-generation,raft-safety/raft-check}',
+  'cluster/raft-safety/raft-check#loss',
+  'cluster/raft-safety/raft-start#lossOf',
+  'services/operations/alerts/mail/recipient-queue#reasonOf',
+  `${contract}/ldap-sync#holdReason`,
+  'http/server/scrape-alert#remedy',
+  'log/etcd/etcd-remedy',
+  'platform/listen-problem',
+  'trust/certificate-problem',
+  'services/audit/forwarding/problems',
+  'services/identity/ldap/problems',
+  'services/operations/backup/{backup-disk,create-backup,stick-copy,targets/*}',
+  'services/alarms/intake/{drops,input-alerts,intake,spool/dispatcher}',
+  'services/alarms/runtime/alarm-alerts#problemOf',
+  'services/cluster/copies/copies',
+  'services/cluster/shared-address/*',
+  'services/devices/registry/offline-alerts',
+  'services/operations/alerts/{delivery,edge-report,mail/problems}',
+  'services/operations/alerts/notification#paragraph',
+  'services/operations/alerts/rules#text',
+  'services/{operations/alerts/{tls-peers,mail/smtp},audit/forwarding/deliver,identity/ldap/connection}#noun',
+  'services/operations/backup/protection-alerts',
+  'services/operations/overview/slowness',
+  `${contract}/former-keys`,
+  // Errors
+  'services/alarms/pagers/pagers',
+  'state/{file-rules,built-in-programs}',
+  'state/apply/{channels,members,messages,entries,files,groups,people,devices,pagers}',
+  'services/files/upload/room',
+  'services/messaging/messages/search-{days,scope}',
+  'edge/{link/link-status,outbox/write-router}',
+  'http/proxy/core-requests',
+]
+
+/** Sentences without words of their own. Each sentence of an alert must be known, or all of it stays English. */
+export const wordlessSentences = {
+  'services/alarms/intake/drops.ts': ['syslog', 'snmp', 'smtp', 'mqtt'].map(
+    (name) => `{0}, ${name}: {reason}`,
+  ),
+  'services/cluster/shared-address/reports.ts': ['HTTPS', 'SNMP', 'SMTP', 'MQTT'].map(
+    (name) => `${name}: {0}.`,
+  ),
+}
