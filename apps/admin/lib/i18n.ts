@@ -20,6 +20,11 @@ export const i18n = setupI18n({
 })
 
 let hasConsoleMessages = false
+/** A prefetched module of the console may have run too early, and would keep its English constants. */
+let wasMessageMissed = false
+i18n.on('missing', () => {
+  wasMessageMissed ||= !hasConsoleMessages
+})
 
 /** Does nothing until the console's part of the catalogue has loaded. */
 export function addConsoleMessages(): void {
@@ -32,6 +37,6 @@ export function addConsoleMessages(): void {
 }
 addConsoleMessages()
 
-/** True on a chat page until the console's part has loaded. */
+/** Whether the console would be partly English without a reload. */
 export const lacksConsoleMessages = (): boolean =>
-  catalogue !== undefined && languages[language].scope === 'all' && !hasConsoleMessages
+  catalogue !== undefined && languages[language].scope === 'all' && (!hasConsoleMessages || wasMessageMissed)
