@@ -132,7 +132,7 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
     await rename(ui, 'another-build', build)
     await node.start()
     await openChannel(page, node, pumps)
-    expect(await buildOf(page)).toBe(build)
+    await expect(page.locator('meta[name="holdfast-build"]')).toHaveAttribute('content', build)
     await expect.poll(() => cachedBuilds(page)).toEqual([build])
   })
 
@@ -173,6 +173,20 @@ test('the stored copy follows deletions, membership, policy, expiry and revocati
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
   await asOwner(node, (call) => call('channels.removeMembers', { id: gate.id, members: [ana.id] }))
   await expect.poll(() => stored(page)).not.toMatch(/The code is|The gate is open/)
+
+  await test.step('the stored conversation appears before the node responds', async () => {
+    const { promise: released, resolve: release } = Promise.withResolvers<void>()
+    await page.route('**/trpc/**', (route) => released.then(() => route.continue()))
+    let sockets = 0
+    page.on('websocket', () => sockets++)
+    await page.reload()
+    await expect(message(page, 'Pump 3 is down.')).toBeVisible()
+    await queue(page, pumps, 'Written at once')
+    release()
+    await expect(message(page, 'Written at once')).toHaveCount(1)
+    expect(sockets).toBe(1)
+    await page.unrouteAll({ behavior: 'wait' })
+  })
 
   await test.step('policy', async () => {
     await box(page, pumps).fill('Half a sentence')

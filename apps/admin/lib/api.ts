@@ -4,6 +4,7 @@ import type { AppRouter } from '@holdfast/api/router'
 import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query'
 import { createTRPCClient, createWSClient, httpLink, splitLink, TRPCClientError, wsLink } from '@trpc/client'
 import { createTRPCOptionsProxy } from '@trpc/tanstack-react-query'
+import { signingKey } from './call-proof.ts'
 import { learnNodeTime } from './clock.ts'
 import { failureOf, signedOutCodes } from './errors.ts'
 import { fetchAtNode, loadFailover } from './failover/current-node.ts'
@@ -68,9 +69,8 @@ const socket = createWSClient({
 async function fetchFromNode(input: string, init: RequestInit): Promise<Response> {
   const url = new URL(input, window.location.href)
   const answer = await withinBudget(async () => {
-    // Loaded only here, so that other pages do not carry the code of the keys.
     const key = provenPrefixes.some((prefix) => url.pathname.startsWith(prefix))
-      ? await (await import('./call-proof.ts')).signingKey({ queryClient, trpc })
+      ? await signingKey({ queryClient, trpc })
       : null
     return fetchAtNode(url.pathname + url.search, init, key)
   }, init.signal)

@@ -1,4 +1,4 @@
-/** Proofs (DPoP, RFC 9449) that a call comes from this browser as an enrolled device. Loaded with the first such call. */
+/** Proofs (DPoP, RFC 9449) that a call comes from this browser as an enrolled device. */
 import { loadBrowserKey } from '@holdfast/api/client/browser-key-store'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import type { AppRouter } from '@holdfast/api/router'

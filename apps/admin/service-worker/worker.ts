@@ -3,7 +3,8 @@
  *
  * 1. A worker belongs to one build and has one cache. Any other build, newer or older, changes this script, so the
  *    browser installs it. It deletes the other caches and takes over.
- * 2. Pages come from the network. The cache answers only if the node does not respond within `networkTimeoutMs`.
+ * 2. The chat's page comes from the cache, and is loaded again if the node's copy turns out to differ. Other pages, and reloads,
+ *    come from the network; the cache answers only if the node does not respond within `networkTimeoutMs`.
  * 3. A page of another build deletes the cache, so the previous UI is gone even if its successor fails to install.
  * 4. The browser can delay the takeover while pages use the previous worker. That one then answers from the new cache.
  */
@@ -92,6 +93,28 @@ function fetchPage(event: FetchEvent): Promise<Response> {
   return network
 }
 
+/** Set for the navigation that replaces an outdated page, which must not loop. */
+let isReplacing = false
+
+async function openChat(event: FetchEvent): Promise<Response> {
+  const page = isReplacing || event.request.cache !== 'default' ? undefined : await cached(chatPath)
+  isReplacing = false
+  const network = fetchPage(event)
+  if (page === undefined) return networkFirst(network, () => cached(chatPath))
+  const policyOf = ({ headers }: Response) => headers.get('content-security-policy')
+  const shown = page.clone()
+  const replaceIfOutdated = async (current: Response) => {
+    if (!current.ok) return
+    if (policyOf(current) === policyOf(shown) && (await current.text()) === (await shown.text())) return
+    const client = await self.clients.get(event.resultingClientId)
+    if (!(client instanceof WindowClient)) return
+    isReplacing = true
+    await client.navigate(client.url)
+  }
+  event.waitUntil(network.then(replaceIfOutdated).catch(() => {}))
+  return page
+}
+
 function fetchAsset(event: FetchEvent, path: string): Promise<Response> {
   const network = fetch(event.request)
   const store = async (response: Response) => {
@@ -111,6 +134,7 @@ function respond(event: FetchEvent): Promise<Response> | null {
   const { pathname } = new URL(event.request.url)
   switch (strategyOf(event.request, { origin: self.location.origin, files })) {
     case 'page':
+      if (pageKey(pathname) === chatPath) return openChat(event)
       return networkFirst(fetchPage(event), () => cached(pageKey(pathname)))
     case 'start-page':
       return networkFirst(fetchPage(event), redirectToChat)

@@ -18,10 +18,11 @@ import { unstoredSources } from './alarms/store/unstored-sources.ts'
 import { AlarmsContext } from './alarms/use-alarms.ts'
 import type { LiveState } from './live-state.ts'
 import { Messaging } from './messaging.ts'
+import { afterSessionCheck } from './offline/offline-session.ts'
 import { releaseEvicted } from './offline/retention.ts'
 import { useServiceWorker } from './offline/service-worker.ts'
 import { SignOutQuestion } from './offline/sign-out-question.tsx'
-import { connectStore, useStoredOutbox, useStoreStatus } from './offline/use-offline-store.ts'
+import { connectStore, useStored, useStoreStatus } from './offline/use-offline-store.ts'
 import { followProfiles } from './profile/profiles.ts'
 import { hasUnsent, idsWithFiles } from './sends.ts'
 import { Unsent } from './unsent.ts'
@@ -83,9 +84,9 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
   }, [uploads])
   const [dialled, setDialled] = useState<Dialled | null>(null)
   const failover = useChatFailover(dialled, uploads)
-  const outbox = useStoredOutbox(personId, key)
+  const stored = useStored(personId, key)
   useEffect(() => {
-    if (key === undefined || outbox === null) return
+    if (key === undefined || stored === null) return
     const nodes = new NodeList([window.location.origin], {
       backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
     })
@@ -103,7 +104,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       ...(key === null ? {} : { deviceKey: key }),
     })
     const made = new Messaging(client, {
-      unsent: new Unsent(personId, sessionStorage, outbox),
+      unsent: new Unsent(personId, sessionStorage, stored.outbox),
       uploads,
       isCluster,
     })
@@ -130,7 +131,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       storeAnswers({ person: personId, alarms }),
       storeOpenAlarms({ person: personId, client, alarms }),
       followProfiles(client),
-      connectStore({ person: personId, client, messaging: made, outbox }),
+      connectStore({ person: personId, client, messaging: made, ...stored }),
       // A lost connection means a cut line or an ended session; asking who is signed in tells which.
       client.on('state', ({ state, error }) => {
         if (error !== undefined) void queryClient.invalidateQueries(trpc.auth.me.pathFilter())
@@ -156,16 +157,18 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       }),
       // The shell asks the node every two seconds whether it is back; the answer cuts the wait short.
       onRecovery(() => made.retryNow()),
+      afterSessionCheck(personId, () => {
+        made.start()
+        setDialled({ client, nodes })
+      }),
     ]
-    made.start()
-    setDialled({ client, nodes })
     onChange({ messaging: made, urgent, alarms })
     return () => {
       for (const end of endings) end()
       made.stop()
       onChange(null)
     }
-  }, [key, personId, outbox, uploads, failover, onChange])
+  }, [key, personId, stored, uploads, failover, onChange])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
   useServiceWorker(useLiveOr(false, (state) => state.link.state === 'live'))
   const isStored = useStoreStatus() === 'on'

@@ -27,7 +27,7 @@ export function useBrowserDevice() {
  */
 export function useApprovedKey() {
   const { key, mine, device } = useBrowserDevice()
-  if (key.isError) return null
+  if (key.isError || key.data === null) return null
   if (key.data === undefined) return undefined
   // Where nobody can tell, as at a site whose line is cut, a key that was once enrolled is taken for approved. A later look that fails
   // changes nothing, nor does one under way: else the page would begin again, and look again.

@@ -3,19 +3,21 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useQuery } from '@tanstack/react-query'
-import { useRouter } from 'next/navigation'
-import { type ReactNode, useEffect, useRef, useState } from 'react'
+import { usePathname, useRouter } from 'next/navigation'
+import { type ReactNode, useEffect, useRef, useState, useSyncExternalStore } from 'react'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { LeaveDialog } from '../../components/leave-dialog.tsx'
 import { OtherNodesLinks } from '../../components/other-nodes-links.tsx'
 import { UnreachableBanner } from '../../components/unreachable-banner.tsx'
 import { queryClient, trpc } from '../../lib/api.ts'
+import { browserKeyOptions } from '../../lib/call-proof.ts'
 import { failureOf, signedOutCodes } from '../../lib/errors.ts'
 import { failoverNode } from '../../lib/failover/current-node.ts'
 import { rememberNodes } from '../../lib/other-nodes.ts'
 import { paths } from '../../lib/paths.ts'
-import { watchReachability } from '../../lib/reachability.ts'
+import { reachability, subscribeReachability, watchReachability } from '../../lib/reachability.ts'
 import { onSessionEnd } from '../../lib/session-end.ts'
+import { ChatSkeleton } from '../messages/frame/skeleton.tsx'
 import { MessagingProvider } from '../messages/messaging-provider.tsx'
 import { NewsSignal } from '../messages/unread-signs.tsx'
 import { UrgentAlert } from '../messages/urgent/urgent-alert.tsx'
@@ -43,6 +45,14 @@ export function SignedInShell({ children }: { children: ReactNode }) {
     ...trpc.auth.me.queryOptions(undefined, { refetchInterval: sessionCheckMs }),
     enabled: !leaving,
   })
+  const isChat = usePathname() === paths.messages()
+  const isReachable = useSyncExternalStore(
+    subscribeReachability,
+    () => reachability().reachable,
+    () => true,
+  )
+  // The connection needs the key, which can be read while the node checks the session.
+  useEffect(() => void queryClient.prefetchQuery(browserKeyOptions), [])
   const hadSession = useRef(false)
   useEffect(() => {
     if (me.data === undefined) return
@@ -80,6 +90,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   useEffect(() => (isWaiting ? watchReachability() : undefined), [isWaiting])
 
   if (me.data === undefined || leaving) {
+    if (isChat && me.error === null && isReachable) return <ChatSkeleton />
     const failure = me.error === null ? null : failureOf(me.error)
     return (
       <main className="hf-entry">
@@ -111,7 +122,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
 
   return (
     <SessionContext value={me.data}>
-      <MessagingProvider>
+      <MessagingProvider key={me.data.personId}>
         <UrgentAlert />
         <Attendance />
         <NewsSignal />

@@ -1,4 +1,4 @@
-/** Follows the session on every page: applies retention.ts, and opens the chat from the stored session if the node does not respond. */
+/** Follows the session on every page: applies retention.ts, and opens the chat from the stored session before the node responds. */
 import type { Caller } from '@holdfast/api/contract/calls'
 import { matchQuery, type QueryCacheNotifyEvent } from '@tanstack/react-query'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
@@ -10,15 +10,14 @@ import { forgetUploads } from '../../files/upload-shelf.ts'
 import { forgetUnsent } from '../unsent.ts'
 import { setStoreEnabled } from './message-store.ts'
 import { expireIfDue, onSessionConfirmed, onSessionRefused, removeStoredMessages } from './retention.ts'
+import { readHistory, restoredAt, restoreQueries } from './stored-history.ts'
 import { mayStore, readItem, sessionKey, signOutKey, storedSession, writeItem } from './stored-session.ts'
 
-/** A network that drops packets gives no error, so the stored chat opens after this time. */
-const restoreAfterMs = 3_000
+/** A network that drops packets gives no error, so the chat dials after this time even without a response. */
+const checkTimeoutMs = 3_000
 const expiryCheckMs = 30_000
 /** Limits an attempt to end the session, and is the interval between attempts. */
 const signOutTimeoutMs = 5_000
-/** The `dataUpdatedAt` of restored query results: they are stale, and recognizable. */
-const restoredAt = 1
 
 const meQuery = () => queryClient.getQueryState(trpc.auth.me.queryKey())
 
@@ -30,16 +29,33 @@ async function restoreSession(): Promise<void> {
     (meQuery()?.error == null || failureOf(meQuery()?.error).code === 'unreachable') &&
     mayStore(stored?.person ?? '')
   if (stored === null || !isWanted()) return
-  // Without the service worker's cache, this chunk may be unavailable; the page then waits for the node.
-  const history = await import('./stored-history.ts').then(
-    ({ readHistory }) => readHistory(stored.person),
-    () => null,
-  )
+  const history = await readHistory(stored.person)
   if (history === null || !isWanted()) return
-  for (const { key, data } of [...history.queries, { key: trpc.auth.me.queryKey(), data: stored.me }])
-    if (queryClient.getQueryData(key) === undefined)
-      queryClient.setQueryData<unknown>(key, data, { updatedAt: restoredAt })
+  restoreQueries([...history.queries, { key: trpc.auth.me.queryKey(), data: stored.me }])
   setStoreEnabled(true)
+}
+
+/**
+ * Calls `start` once the node has confirmed that the session is that of `person`, or has failed to respond. Until then the cookie
+ * may be another user's, in whose name the stored outbox must not be sent.
+ * @returns the function that cancels this
+ */
+export function afterSessionCheck(person: string, start: () => void): () => void {
+  const finish = () => {
+    cancel()
+    if (meQuery()?.data?.personId === person) start()
+  }
+  const check = () => {
+    if (meQuery()?.dataUpdatedAt !== restoredAt || meQuery()?.fetchFailureCount) finish()
+  }
+  const timer = setTimeout(finish, checkTimeoutMs)
+  const unsubscribe = queryClient.getQueryCache().subscribe(check)
+  const cancel = () => {
+    clearTimeout(timer)
+    unsubscribe()
+  }
+  check()
+  return cancel
 }
 
 async function forgetTab(): Promise<void> {
@@ -126,13 +142,12 @@ function checkExpiry(): void {
 export function followSession(): () => void {
   expireIfDue()
   void finishSignOut()
-  const restoring = setTimeout(restoreSession, restoreAfterMs)
+  void restoreSession()
   const expiring = setInterval(checkExpiry, expiryCheckMs)
   const signingOut = setInterval(finishSignOut, signOutTimeoutMs)
   window.addEventListener('storage', onOtherTab)
   const endings = [queryClient.getQueryCache().subscribe(onQueryEvent), onSessionEnd(onSessionRefused)]
   return () => {
-    clearTimeout(restoring)
     clearInterval(expiring)
     clearInterval(signingOut)
     window.removeEventListener('storage', onOtherTab)

@@ -7,6 +7,7 @@ import type { Client } from '@holdfast/api/client'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import type { QueryKey } from '@tanstack/react-query'
 import { queryClient, trpc } from '../../../lib/api.ts'
+import { paths } from '../../../lib/paths.ts'
 import { type Conversation, receive, showPage } from '../conversation.ts'
 import type { LiveState } from '../live-state.ts'
 import type { Messaging } from '../messaging.ts'
@@ -30,7 +31,7 @@ interface StoredQuery {
   data: unknown
 }
 
-interface History {
+export interface History {
   me: NonNullable<LiveState['me']>
   channels: ChannelState[]
   conversations: [channel: string, Conversation][]
@@ -53,6 +54,27 @@ export async function readHistory(person: string): Promise<History | null> {
   return mayStore(person) ? ((await readRows<History>(person, 'history'))?.[0] ?? null) : null
 }
 
+/** The `dataUpdatedAt` of restored query results, by which they are recognized. */
+export const restoredAt = 1
+
+/** Fills the queries that have no result yet. Each is still fetched from the node. */
+export function restoreQueries(queries: readonly StoredQuery[]): void {
+  for (const { key, data } of queries) {
+    if (queryClient.getQueryData(key) !== undefined) continue
+    queryClient.setQueryData<unknown>(key, data, { updatedAt: restoredAt })
+    void queryClient.invalidateQueries({ queryKey: key, exact: true, refetchType: 'none' })
+  }
+}
+
+/** Whether the store has all that the address asks for. A link to anything else waits for the node. */
+function coversAddress({ conversations }: History): boolean {
+  const { pathname, search } = window.location
+  return (
+    pathname === paths.messages() &&
+    (search === '' || conversations.some(([id]) => paths.messages(id) === pathname + search))
+  )
+}
+
 export class StoredHistory {
   readonly #person: string
   readonly #client: Client
@@ -71,16 +93,18 @@ export class StoredHistory {
     this.#messaging = messaging
   }
 
-  async start(): Promise<void> {
+  start(history: History | null): void {
     const [client, messaging] = [this.#client, this.#messaging]
-    const history = await readHistory(this.#person)
-    if (this.#isStopped) return
     this.#conversations = new Map(history?.conversations)
     this.#opened = history?.opened ?? []
     this.#queries = history?.queries ?? []
     messaging.storedConversation = (channel) => this.#conversations.get(channel)
     const show = () => {
       if (history !== null) messaging.showStored(history.me, history.channels)
+    }
+    if (history !== null && coversAddress(history)) {
+      restoreQueries(history.queries)
+      show()
     }
     const showing = setTimeout(show, showAfterMs)
     let { channels, conversations } = messaging.state

@@ -5,6 +5,7 @@ import { useEffect, useState, useSyncExternalStore } from 'react'
 import type { Messaging } from '../messaging.ts'
 import { type StoreStatus, storeStatus, subscribeStoreStatus } from './message-store.ts'
 import { loadOutbox } from './retention.ts'
+import { type History, readHistory, StoredHistory } from './stored-history.ts'
 import { StoredOutbox } from './stored-outbox.ts'
 
 /** A connected tab gives another tab this long to send its own message. */
@@ -13,30 +14,35 @@ const takeOverMs = 3_000
 export const useStoreStatus = (): StoreStatus =>
   useSyncExternalStore(subscribeStoreStatus, storeStatus, () => 'off')
 
-/** The stored outbox, read afresh for each connection, which `deviceKey` identifies; null while it is being read. */
-export function useStoredOutbox(person: string, deviceKey: unknown): StoredOutbox | null {
-  const [loaded, setLoaded] = useState<{ person: string; deviceKey: unknown; outbox: StoredOutbox }>()
+interface Stored {
+  outbox: StoredOutbox
+  history: History | null
+}
+
+/** The store's contents, read afresh for each connection, which `deviceKey` identifies; null while it is being read. */
+export function useStored(person: string, deviceKey: unknown): Stored | null {
+  const [loaded, setLoaded] = useState<{ person: string; deviceKey: unknown; stored: Stored }>()
   useEffect(() => {
     let isWanted = true
-    void loadOutbox(person).then((contents) => {
-      if (isWanted) setLoaded({ person, deviceKey, outbox: new StoredOutbox(person, contents) })
+    void Promise.all([loadOutbox(person), readHistory(person)]).then(([contents, history]) => {
+      if (isWanted)
+        setLoaded({ person, deviceKey, stored: { outbox: new StoredOutbox(person, contents), history } })
     })
     return () => {
       isWanted = false
     }
   }, [person, deviceKey])
-  return loaded?.person === person && loaded.deviceKey === deviceKey ? loaded.outbox : null
+  return loaded?.person === person && loaded.deviceKey === deviceKey ? loaded.stored : null
 }
 
-interface Parts {
+interface Parts extends Stored {
   person: string
   client: Client
   messaging: Messaging
-  outbox: StoredOutbox
 }
 
 /** Returns the function that disconnects them. */
-export function connectStore({ person, client, messaging, outbox }: Parts): () => void {
+export function connectStore({ person, client, messaging, outbox, history }: Parts): () => void {
   let isStopped = false
   let timer: ReturnType<typeof setTimeout> | undefined
   const adopt = async () => {
@@ -55,18 +61,11 @@ export function connectStore({ person, client, messaging, outbox }: Parts): () =
       if (storeStatus() === 'on') void outbox.setSends(messaging.state.sends)
     }),
   ]
-  import('./stored-history.ts').then(
-    ({ StoredHistory }) => {
-      if (isStopped) return
-      const history = new StoredHistory({ person, client, messaging })
-      endings.push(() => history.stop())
-      void history.start()
-    },
-    // The node went away or was updated while the page loaded. The next page load stores the history.
-    () => {},
-  )
+  const storedHistory = new StoredHistory({ person, client, messaging })
+  storedHistory.start(history)
   return () => {
     isStopped = true
+    storedHistory.stop()
     for (const end of endings) end()
   }
 }
