@@ -132,3 +132,11 @@ test('regression: an urgent message keeps its format for the banner, also throug
   emit('entry', { ...change('edit', 2, '**smoke**'), data })
   expect(inbox.state.messages.map((message) => message.data)).toEqual([data, data, undefined])
 })
+
+test('an urgent message that is newer than the stored channel list is found', async () => {
+  const { emit, setChannel, answer, bodies } = tab()
+  emit('state', { state: 'syncing' })
+  setChannel({ head: 1 })
+  await answer([urgent(1)])
+  expect(bodies()).toEqual(['fire 1'])
+})

@@ -97,7 +97,8 @@ export class UrgentInbox {
         this.#refresh()
       }),
       client.on('state', ({ state }) => {
-        if (state === 'waiting') this.#askedAbove.clear()
+        // Before the first sync, the channels come from the browser's store and may be outdated.
+        if (state === 'waiting' || state === 'syncing') this.#askedAbove.clear()
       }),
     ]
     return () => {
