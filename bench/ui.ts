@@ -1,4 +1,6 @@
-// `npm run bench -- ui`: the chat in Chromium with a slowed-down CPU, in a long channel.
+// `npm run bench -- ui`: the chat in Chromium with a slowed-down CPU, beside a bare page, and the console's largest tables.
+
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { chromium } from '@playwright/test'
 import { fillChannel } from './fanout/fill-channel.ts'
@@ -9,13 +11,17 @@ import { initHoldfast, missingHoldfast, startHoldfast } from './lib/holdfast.ts'
 import { describeMachine } from './lib/machine.ts'
 import { integer, printMachine, printTable, writeReport } from './lib/report.ts'
 import { Workspace } from './lib/workspace.ts'
-import { type Figures, measureVisit } from './ui/measure.ts'
+import { buildUiWithFloor } from './ui/floor.ts'
+import { type Figures, type Load, measureLoad, measureVisit, quantile } from './ui/measure.ts'
+import { measureTables } from './ui/tables.ts'
 
 const people = 40
+const others = ['cranes', 'gates', 'pilots', 'tides', 'tugs']
 const options = parseArgs({
   options: {
     messages: { type: 'string', default: '100000' },
     slowdown: { type: 'string', default: '4' },
+    people: { type: 'string', default: '10000' },
     rounds: { type: 'string', default: '3' },
   },
 }).values
@@ -26,39 +32,63 @@ using workspace = new Workspace()
 const machine = describeMachine(workspace.root)
 printMachine(machine)
 const data = initHoldfast(workspace.root)
-const { members, channelId } = fillChannel(data.directory, people, Number(options.messages))
-await using node = await startHoldfast(data)
+const { members, channelId } = fillChannel(data.directory, people, Number(options.messages), others)
+const uiFolder = join(workspace.root, 'ui')
+buildUiWithFloor(uiFolder)
+await using node = await startHoldfast(data, { env: { ...process.env, HOLDFAST_UI_DIR: uiFolder } })
 await using browser = await chromium.launch({
   executablePath: '/usr/bin/chromium-headless-shell',
-  args: ['--disable-gpu', '--disable-background-networking'],
+  // The last one stands for an installed CA, without which there is no service worker.
+  args: ['--disable-gpu', '--disable-background-networking', '--ignore-certificate-errors'],
 })
 
-const url = `https://localhost:${node.port}/messages?id=${channelId}`
-const runs: Figures[] = []
-for (const { secret: token } of members.slice(0, Number(options.rounds)))
-  runs.push(await measureVisit(browser, { url, token, slowdown: Number(options.slowdown) }))
+const urlOf = (page: string) => `https://localhost:${node.port}/${page}?id=${channelId}`
+const rounds = Number(options.rounds)
+const runs: (Figures & { floor: Load })[] = []
+for (const { secret: token } of members.slice(0, rounds)) {
+  const visit = { token, others, slowdown: Number(options.slowdown) }
+  const floor = await measureLoad(browser, { ...visit, url: urlOf('floor') })
+  runs.push({ ...(await measureVisit(browser, { ...visit, url: urlOf('messages') })), floor })
+}
 
 printTable(`${integer(Number(options.messages))} messages, CPU ${options.slowdown} times slower`, runs, [
+  { title: 'floor kB', value: (run) => integer(run.floor.loadBytes / 1000) },
+  { title: 'floor paint ms', value: (run) => integer(run.floor.largestPaintMs) },
   { title: 'first load kB', value: (run) => integer(run.loadBytes / 1000) },
   { title: 'requests', value: (run) => integer(run.requests) },
   { title: 'largest paint ms', value: (run) => integer(run.largestPaintMs) },
-  { title: 'slowest input ms', value: (run) => integer(run.inputMs) },
+  { title: 'second visit ms', value: (run) => integer(run.secondPaintMs) },
+  { title: 'switch ms', value: (run) => integer(run.switchMs) },
+  { title: 'input ms', value: (run) => integer(run.inputMs) },
   { title: 'frame p50 ms', value: (run) => integer(run.frameP50Ms) },
   { title: 'frame p95 ms', value: (run) => integer(run.frameP95Ms) },
 ])
 
+const tables = await measureTables(browser, { people: Number(options.people), rounds })
+
 const median = (figure: keyof Figures): number =>
-  runs.map((run) => run[figure]).toSorted((a, b) => a - b)[Math.floor(runs.length / 2)]!
+  quantile(
+    runs.map((run) => run[figure]),
+    0.5,
+  )
+const ofFloor = quantile(
+  runs.map((run) => run.largestPaintMs / run.floor.largestPaintMs),
+  0.5,
+)
 const goal = (name: string, value: number, most: number, unit: string) => ({
   goal: `${name} ≤ ${integer(most)} ${unit}`,
   value: `${integer(value)} ${unit}`,
-  reached: value <= most,
+  reached: Math.round(value) <= most,
 })
 const goals = [
-  goal('first load', median('loadBytes') / 1000, 350, 'kB'),
+  goal('first load', median('loadBytes') / 1000, 250, 'kB'),
   goal('largest paint', median('largestPaintMs'), 1500, 'ms'),
+  goal('largest paint against the floor', 100 * ofFloor, 150, '%'),
+  goal('largest paint on a second visit', median('secondPaintMs'), 1000, 'ms'),
+  goal('channel switch', median('switchMs'), 200, 'ms'),
   goal('input response', median('inputMs'), 200, 'ms'),
-  goal('frame interval while scrolling (p95)', median('frameP95Ms'), 50, 'ms'),
+  goal('frame interval while scrolling (p95)', median('frameP95Ms'), 33, 'ms'),
+  ...Object.entries(tables).map(([name, ms]) => goal(`${name} table`, ms, 1000, 'ms')),
 ]
 printGoals(goals)
-writeReport('ui', { machine, runs, goals })
+writeReport('ui', { machine, runs, tables, goals })

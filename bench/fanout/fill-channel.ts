@@ -6,6 +6,7 @@ import { commandText, withStoppedNode } from '../lib/stopped-node.ts'
 
 const batchPeople = 100
 const batchMessages = 1000
+const otherMessages = 100
 const dayMs = 86_400_000
 const roomAddress = 'everybody'
 
@@ -13,11 +14,13 @@ const roomAddress = 'everybody'
  * Puts people with an open session each into one channel of a stopped node. The commands go straight into the node's own state machine:
  * thousands of passwords would take minutes.
  * @param messages short messages that the people have written in turn
+ * @param others the names of further channels of the same people, each with `otherMessages` messages
  */
 export function fillChannel(
   dataDirectory: string,
   count: number,
   messages = 0,
+  others: readonly string[] = [],
 ): { members: Member[]; roomAddress: string; channelId: string } {
   return withStoppedNode(dataDirectory, (machine, applyTexts) => {
     const owner = [...machine.directory.people.values()].find(({ role }) => role === 'owner')
@@ -42,29 +45,33 @@ export function fillChannel(
           ]
         }),
       )
-    const channel = { id: newId('c'), kind: 'group', name: roomAddress, topic: '', directKey: null }
     const ids = people.map(({ id }) => id)
-    apply([['channel.create', { ...channel, retentionDays: null, groups: [], members: ids }]])
-    const channelNo = machine.directory.channels.get(channel.id)?.no ?? 0
-    const messageText = (n: number) => {
-      const personNo = machine.directory.people.get(ids[n % count] ?? '')?.no ?? 0
-      const body = `Pump ${n} is running at the expected pressure.`
-      return operationText({
-        name: 'send',
-        channelNo,
-        personNo,
-        clientId: `m${n}`,
-        target: null,
-        body,
-        priority: 0,
-      })
+    const addChannel = (name: string, total: number): string => {
+      const channel = { id: newId('c'), kind: 'group', name, topic: '', directKey: null }
+      apply([['channel.create', { ...channel, retentionDays: null, groups: [], members: ids }]])
+      const channelNo = machine.directory.channels.get(channel.id)?.no ?? 0
+      const messageText = (n: number) => {
+        const personNo = machine.directory.people.get(ids[n % count] ?? '')?.no ?? 0
+        const body = `Pump ${n} is running at the expected pressure, ${name}.`
+        return operationText({
+          name: 'send',
+          channelNo,
+          personNo,
+          clientId: `${name}-${n}`,
+          target: null,
+          body,
+          priority: 0,
+        })
+      }
+      for (let from = 0; from < total; from += batchMessages) {
+        const texts = Array.from({ length: Math.min(batchMessages, total - from) }, (_, i) =>
+          messageText(from + i),
+        )
+        applyTexts(texts)
+      }
+      return channel.id
     }
-    for (let from = 0; from < messages; from += batchMessages) {
-      const texts = Array.from({ length: Math.min(batchMessages, messages - from) }, (_, i) =>
-        messageText(from + i),
-      )
-      applyTexts(texts)
-    }
-    return { members, roomAddress, channelId: channel.id }
+    for (const name of others) addChannel(name, otherMessages)
+    return { members, roomAddress, channelId: addChannel(roomAddress, messages) }
   })
 }

@@ -89,7 +89,7 @@ export async function serveHoldfast(
 /** `holdfast serve` on existing data, with the owner signed in. */
 export async function startHoldfast(
   data: HoldfastData,
-  options: Pick<ServeOptions, 'port'> = {},
+  options: Pick<ServeOptions, 'port' | 'env'> = {},
 ): Promise<RunningHoldfast> {
   const { server, port } = await serveHoldfast(data, { ...options, logFile: `${data.directory}.log` })
   const admin = new TrpcClient(port)

@@ -1,4 +1,4 @@
-import type { Browser, Page } from '@playwright/test'
+import type { Browser, BrowserContext, Page } from '@playwright/test'
 
 export interface Visit {
   url: string
@@ -6,12 +6,19 @@ export interface Visit {
   token: string
   /** Factor by which the CPU is slowed down. */
   slowdown: number
+  /** The names of other channels with messages. */
+  others: readonly string[]
 }
 
-export interface Figures {
+export interface Load {
   loadBytes: number
   requests: number
   largestPaintMs: number
+}
+
+export interface Figures extends Load {
+  secondPaintMs: number
+  switchMs: number
   inputMs: number
   frameP50Ms: number
   frameP95Ms: number
@@ -19,31 +26,75 @@ export interface Figures {
 
 const scroll = { frames: 300, pixels: 120 }
 
-/** Opens a channel with an empty cache, writes a message and scrolls back. */
-export async function measureVisit(browser: Browser, { url, token, slowdown }: Visit): Promise<Figures> {
-  await using context = await browser.newContext({
-    ignoreHTTPSErrors: true,
-    serviceWorkers: 'block',
-    viewport: { width: 1280, height: 720 },
-  })
+async function signedIn(browser: Browser, { url, token }: Visit): Promise<BrowserContext> {
+  const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 1280, height: 720 } })
   await context.addCookies([
     { name: '__Host-holdfast', value: token, url: new URL(url).origin, secure: true },
   ])
-  const page = await context.newPage()
-  const devTools = await context.newCDPSession(page)
+  return context
+}
+
+async function open(page: Page, { url, slowdown }: Visit): Promise<Load> {
+  const devTools = await page.context().newCDPSession(page)
   const sizes: number[] = []
   devTools.on('Network.loadingFinished', ({ encodedDataLength }) => sizes.push(encodedDataLength))
   await devTools.send('Network.enable')
   await devTools.send('Emulation.setCPUThrottlingRate', { rate: slowdown })
-  await page.goto(url)
-  await page.locator('article').last().waitFor()
-  await page.waitForLoadState('networkidle')
-  const load = { loadBytes: sizes.reduce((sum, size) => sum + size, 0), requests: sizes.length }
-  const largestPaintMs = await largestPaint(page)
+  // Playwright's locators would load their own script into the page during the measurement.
+  await page.addInitScript(`window.messagesPainted = new Promise((resolve) => new MutationObserver((_, observer) => {
+    if (!document.querySelector('article')) return
+    observer.disconnect()
+    requestAnimationFrame(() => setTimeout(() => resolve(performance.now())))
+  }).observe(document, { childList: true, subtree: true }))`)
+  await page.goto(url, { waitUntil: 'networkidle' })
+  const messagesMs = await page.evaluate<number>('window.messagesPainted')
+  await page.waitForTimeout(1000)
+  return {
+    loadBytes: sizes.reduce((sum, size) => sum + size, 0),
+    requests: sizes.length,
+    // The largest element may be part of the frame, which appears before the messages.
+    largestPaintMs: Math.max(await largestPaint(page), messagesMs),
+  }
+}
+
+export async function measureLoad(browser: Browser, visit: Visit): Promise<Load> {
+  await using context = await signedIn(browser, visit)
+  return await open(await context.newPage(), visit)
+}
+
+/** Opens a channel with an empty cache and again in a new tab, writes a message, scrolls back and switches channels. */
+export async function measureVisit(browser: Browser, visit: Visit): Promise<Figures> {
+  await using context = await signedIn(browser, visit)
+  const first = await context.newPage()
+  const load = await open(first, visit)
+  await first.evaluate('navigator.serviceWorker.ready.then(() => {})')
+  await first.close()
+  const page = await context.newPage()
+  const secondPaintMs = (await open(page, visit)).largestPaintMs
   const inputMs = await slowestInput(page)
-  const frames = (await frameIntervals(page)).toSorted((a, b) => a - b)
-  const at = (share: number): number => frames[Math.floor(frames.length * share)] ?? 0
-  return { ...load, largestPaintMs, inputMs, frameP50Ms: at(0.5), frameP95Ms: at(0.95) }
+  const frames = await frameIntervals(page)
+  const switches: number[] = []
+  for (const name of visit.others) switches.push(await switchChannel(page, name))
+  const [frameP50Ms, frameP95Ms] = [quantile(frames, 0.5), quantile(frames, 0.95)]
+  return { ...load, secondPaintMs, inputMs, frameP50Ms, frameP95Ms, switchMs: quantile(switches, 0.5) }
+}
+
+export const quantile = (values: readonly number[], share: number): number =>
+  values.toSorted((a, b) => a - b)[Math.floor(values.length * share)] ?? Number.NaN
+
+/** From the click in the sidebar to the paint of the channel's messages, each of which contains its name. */
+async function switchChannel(page: Page, name: string): Promise<number> {
+  await page.waitForTimeout(1000)
+  return page.evaluate<number>(`(async () => {
+    const find = (selector) => [...document.querySelectorAll(selector)].find((each) => each.textContent.includes('${name}'))
+    const row = find('nav button')
+    const start = performance.now()
+    row.click()
+    do await new Promise(requestAnimationFrame)
+    while (!find('article'))
+    await new Promise((resolve) => setTimeout(resolve))
+    return performance.now() - start
+  })()`)
 }
 
 function largestPaint(page: Page): Promise<number> {
