@@ -2,12 +2,7 @@
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { t } from '@lingui/core/macro'
 import { i18n, language } from './i18n.ts'
-
-/** Creating a formatter is slow, so each waits for its first use. */
-function once<Value>(create: () => Value): () => Value {
-  let value: Value | undefined
-  return () => (value ??= create())
-}
+import { once } from './once.ts'
 
 const { locale } = i18n
 const integer = once(() => new Intl.NumberFormat(locale, { maximumFractionDigits: 0 }))

@@ -3,14 +3,18 @@
 import { t } from '@lingui/core/macro'
 import { formatDateTime, formatTime } from '../../lib/format.ts'
 import { i18n } from '../../lib/i18n.ts'
+import { once } from '../../lib/once.ts'
 import { dayKey } from './timeline.ts'
 
-const date = new Intl.DateTimeFormat(i18n.locale, {
-  weekday: 'long',
-  day: 'numeric',
-  month: 'long',
-  year: 'numeric',
-})
+const date = once(
+  () =>
+    new Intl.DateTimeFormat(i18n.locale, {
+      weekday: 'long',
+      day: 'numeric',
+      month: 'long',
+      year: 'numeric',
+    }),
+)
 
 export const clockTime = formatTime
 export const fullTime = formatDateTime
@@ -19,7 +23,7 @@ export function dayTitle(at: number, now: number): string {
   if (dayKey(at) === dayKey(now)) return t`Today`
   const yesterday = new Date(now)
   yesterday.setDate(yesterday.getDate() - 1)
-  return dayKey(at) === dayKey(yesterday.getTime()) ? t`Yesterday` : date.format(at)
+  return dayKey(at) === dayKey(yesterday.getTime()) ? t`Yesterday` : date().format(at)
 }
 
 /** `writtenAt` is set if newer messages were in the channel before the import. */

@@ -19,7 +19,7 @@ import { reachability, subscribeReachability, watchReachability } from '../../li
 import { onSessionEnd } from '../../lib/session-end.ts'
 import { ChatSkeleton } from '../messages/frame/skeleton.tsx'
 import { MessagingProvider } from '../messages/messaging-provider.tsx'
-import { NewsSignal } from '../messages/unread-signs.tsx'
+import { NewsSignal } from '../messages/notifications/news-signal.tsx'
 import { UrgentAlert } from '../messages/urgent/urgent-alert.tsx'
 import { ProofDialog } from './proof-dialog.tsx'
 import { useAccountLanguage } from './use-account-language.ts'

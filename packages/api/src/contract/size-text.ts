@@ -1,6 +1,4 @@
 const units = ['bytes', 'KB', 'MB', 'GB', 'TB'] as const
-const decimal = new Intl.NumberFormat('en', { maximumFractionDigits: 1 })
-const integer = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
 
 /** A size as people read it, everywhere: 1.5 KB, 128 MB. 1 KB has 1024 bytes, as in settings and in most file managers. */
 export function sizeText(bytes: number): string {
@@ -10,5 +8,5 @@ export function sizeText(bytes: number): string {
     value /= 1024
     unit += 1
   }
-  return `${value < 10 && unit > 0 ? decimal.format(value) : integer.format(value)} ${units[unit]}`
+  return `${value.toLocaleString('en', { maximumFractionDigits: value < 10 && unit > 0 ? 1 : 0 })} ${units[unit]}`
 }
