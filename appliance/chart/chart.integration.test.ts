@@ -450,7 +450,7 @@ describe('what Helm prints', () => {
     expect(alone).toContain(
       'If the new version does not start:\n\n  kubectl -n sea logs harbour-holdfast-0\n',
     )
-    expect(alone).not.toMatch(/Cluster|voters|set-up code/)
+    expect(alone).not.toMatch(/Nodes page|voters|set-up code/)
   })
 })
 

@@ -9,8 +9,10 @@ import { makeVendor } from './vendor.ts'
 const growTimeoutMs = 120_000
 const testTimeoutMs = 900_000
 
-const members = (page: Page) => page.getByRole('grid', { name: 'Members' })
+const members = (page: Page) => page.getByRole('grid', { name: 'Nodes', exact: true })
 const memberRow = (page: Page, name: string) => members(page).getByRole('row').filter({ hasText: name })
+const addMenu = (page: Page) => page.getByRole('button', { name: 'Add node or site' })
+const openTab = (page: Page, name: string) => page.getByRole('tab', { name }).click()
 
 async function makeCluster(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Create cluster' }).click()
@@ -24,7 +26,8 @@ async function makeCluster(page: Page): Promise<void> {
 }
 
 async function openAddDialog(page: Page) {
-  await page.getByRole('button', { name: 'Add node', exact: true }).click()
+  await addMenu(page).click()
+  await page.getByRole('menuitem', { name: 'Add node' }).click()
   const dialog = page.getByRole('dialog')
   // Nodes of other tests may be found on this machine; this one is named by its address.
   const other = dialog.getByLabel('Another node, by address')
@@ -48,7 +51,8 @@ async function addByCode(page: Page, added: TestNode, name: string): Promise<voi
 }
 
 async function invite(page: Page): Promise<string> {
-  await page.getByRole('button', { name: 'Invite by code' }).click()
+  await addMenu(page).click()
+  await page.getByRole('menuitem', { name: 'Invite by code' }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Valid for').selectOption({ label: '15 minutes' })
   await dialog.getByRole('button', { name: 'Create code' }).click()
@@ -70,16 +74,19 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
   await signIn(context, first)
 
   await test.step('a single node says what a cluster gives, and becomes one', async () => {
-    await page.goto(`${first.url}/cluster`)
+    await page.goto(`${first.url}/nodes`)
+    await openTab(page, 'Failover')
     await expect(page.getByRole('heading', { name: `${nodeName} is a single node` })).toBeVisible()
     await expectAccessible(page)
     await makeCluster(page)
+    await openTab(page, 'All nodes')
     await expect(memberRow(page, nodeName).getByText('leader')).toBeVisible()
   })
 
   await test.step('a node is added by the code on its own screen', async () => {
     await addByCode(page, second, 'server-room-2')
     await expect(members(page).getByText('Online')).toHaveCount(2, { timeout: growTimeoutMs })
+    await openTab(page, 'Failover')
     // It is there a moment before it votes.
     await expect(page.getByText('2 of 2 available')).toBeVisible({ timeout: growTimeoutMs })
   })
@@ -96,7 +103,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await expect(dialog.getByRole('button', { name: 'Install' })).toBeEnabled()
     await expectAccessible(page)
     await dialog.getByRole('button', { name: 'Cancel' }).click()
-    await page.goto(`${first.url}/cluster`)
+    await page.goto(`${first.url}/nodes`)
   })
 
   await test.step('another one joins with an invitation, from its own first page', async () => {
@@ -120,25 +127,27 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await joining.getByRole('textbox', { name: 'Password', exact: true }).fill(owner.password)
     await joining.getByRole('button', { name: 'Sign in', exact: true }).click()
     await expect(joining.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
-    await joining.getByRole('link', { name: 'Cluster' }).click()
+    await joining.getByRole('navigation').getByRole('link', { name: 'Nodes' }).click()
     await expect(joining.getByRole('heading', { name: 'Healthy' })).toBeVisible({ timeout: growTimeoutMs })
     await expect(memberRow(joining, 'server-room-3').getByText('this node')).toBeVisible()
     await joining.close()
     // A browser has one session for all ports of a machine: signing in there ended the one here.
     await signIn(context, first)
-    await page.goto(`${first.url}/cluster`)
+    await page.goto(`${first.url}/nodes`)
   })
 
   await test.step('three healthy members, and what the removal of one would mean', async () => {
     await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible({ timeout: growTimeoutMs })
     await expect(page.getByText('All 3 voters are available')).toBeVisible()
-    await expect(page.getByRole('img', { name: /^Members: .*Leader: server-room-\d\.$/ })).toBeVisible()
+    await expect(page.getByRole('link', { name: /^server-room-\d, leader: Online$/ })).toBeVisible()
+    await openTab(page, 'Failover')
     const used = page
       .getByRole('grid', { name: 'Invitations' })
       .getByRole('row')
       .filter({ hasText: 'Used by' })
     await expect(used.first().getByText('–')).toBeVisible()
     await expectAccessible(page)
+    await openTab(page, 'All nodes')
     await memberRow(page, 'server-room-2').getByRole('button', { name: 'Kebab toggle' }).click()
     await page.getByRole('menuitem', { name: 'Remove…' }).click()
     const dialog = page.getByRole('dialog')
@@ -175,7 +184,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await expectAccessible(page)
     await page.getByRole('button', { name: 'Stop after this node' }).click()
     await expect(page.getByText('The update will stop after the current node')).toBeVisible()
-    await page.goto(`${first.url}/cluster`)
+    await page.goto(`${first.url}/nodes`)
   })
 
   await test.step('without quorum every page says that nothing new is accepted', async () => {
@@ -184,7 +193,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await expect(page.getByRole('heading', { name: 'Read-only: the cluster rejects writes' })).toBeVisible({
       timeout: growTimeoutMs,
     })
-    await expect(page.getByRole('button', { name: 'Add node', exact: true })).toBeHidden()
+    await expect(addMenu(page)).toBeHidden()
     await page.getByRole('link', { name: 'Overview' }).click()
     await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
     await expect(page.getByText(/^Read-only:/)).toBeVisible()
@@ -192,7 +201,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
   })
 
   await test.step('the survivors are compared, and one goes on alone once its name is typed', async () => {
-    await page.getByRole('link', { name: 'View cluster' }).click()
+    await page.getByRole('link', { name: 'View nodes' }).click()
     await page.getByRole('button', { name: 'Recover from loss of quorum…' }).click()
     const dialog = page.getByRole('dialog')
     const survivors = dialog.getByRole('grid', { name: 'Cluster members' })
@@ -219,8 +228,8 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
   await test.step('who may not see the cluster is not shown it', async () => {
     await context.clearCookies()
     await signIn(context, first, member)
-    await page.goto(`${first.url}/cluster`)
+    await page.goto(`${first.url}/nodes`)
     await expect(page.getByRole('heading', { name: 'You do not have access to this page' })).toBeVisible()
-    await expect(page.getByRole('link', { name: 'Cluster' })).toBeHidden()
+    await expect(page.getByRole('link', { name: 'Nodes' })).toBeHidden()
   })
 })

@@ -130,7 +130,7 @@ test('a chat continues at another node, returns, and warns when no node is left'
   await signIn(ownerContext, first)
   const admin = await ownerContext.newPage()
 
-  await test.step('the Cluster page warns about the shared address', async () => {
+  await test.step('the Nodes page warns about the shared address', async () => {
     const data = {
       address: '192.0.2.50/24',
       url: null,
@@ -144,7 +144,7 @@ test('a chat continues at another node, returns, and warns when no node is left'
       (answer) => answer.url().endsWith('auth.failover') && answer.ok(),
       slow,
     )
-    await admin.goto(`${first.url}/cluster`)
+    await admin.goto(`${first.url}/nodes?view=availability`)
     await issued
     await expect(admin.getByRole('heading', { name: 'Problems with the shared address' })).toBeVisible(slow)
     await admin.getByRole('button', { name: 'Change…', exact: true }).click()
@@ -182,7 +182,7 @@ test('a chat continues at another node, returns, and warns when no node is left'
     // An owner's read-only banner has a lazy part.
     const toasts = admin.getByRole('list', { name: 'Notices' })
     await expect(toasts).toContainText('node cannot be reached. Keep this tab open', slow)
-    await expect(toasts.locator(`a[href$=":${last.port}/cluster"]`)).toHaveAttribute('target', '_blank')
+    await expect(toasts.locator(`a[href*=":${last.port}/nodes"]`)).toHaveAttribute('target', '_blank')
     await expect(admin.getByRole('button', { name: 'Reload' })).toHaveCount(0)
   })
 

@@ -60,7 +60,7 @@ test('the Status tab shows a failing job, and the other jobs on request', async 
   mkdirSync(join(node.dataDir, 'ballast'))
   await expect(page.getByText('1 job is failing')).toBeVisible({ timeout: 60_000 })
   const jobs = page.getByRole('list', { name: 'Background jobs' }).getByRole('listitem')
-  await expect(jobs).toHaveText([/^disk-space.*EISDIR/])
+  await expect(jobs).toHaveText([/^Disk space check.*EISDIR/])
   await page.getByRole('button', { name: 'Show all jobs' }).click()
   await expect(jobs.first()).toContainText('disk-space')
   await expect(jobs.filter({ hasText: 'certificate-renewal' })).toContainText('Last success')

@@ -36,7 +36,7 @@ test.describe('navigation', () => {
     const daily = [...status, 'Messages', 'People & groups', 'Presence', 'Devices']
     const providers = ['Directory', 'Single sign-on']
     const messaging = ['Channels', 'Equipment', 'Files']
-    const system = ['Nodes', 'Cluster', 'Topology']
+    const system = ['Nodes']
     const pages: Record<string, string[]> = {
       owner: [
         ...daily,

@@ -3,9 +3,7 @@ import { paths, type SettingsTab } from './paths.ts'
 
 export const pageHelp: Readonly<Record<string, string>> = {
   [paths.overview()]: 'operating/monitoring',
-  [paths.cluster()]: 'operating/cluster',
-  [paths.topology()]: 'operating/edge',
-  [paths.nodes()]: 'operating/monitoring',
+  [paths.nodes()]: 'operating/monitoring#nodes',
   [paths.backups()]: 'operating/backup',
   [paths.updates()]: 'operating/update',
   [paths.messages()]: 'using/messages',

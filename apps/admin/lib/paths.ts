@@ -9,6 +9,8 @@ export const paths = {
   overview: () => '/',
   cluster: () => '/cluster',
   topology: () => '/topology',
+  /** A tab of the Nodes page. */
+  nodesView: (view: 'availability' | 'network') => `/nodes?view=${view}`,
   /** All nodes, or one node's page by its name. */
   nodes: (node?: string, tab?: string) =>
     node === undefined || tab === undefined ? withId('/nodes', node) : `${withId('/nodes', node)}&tab=${tab}`,

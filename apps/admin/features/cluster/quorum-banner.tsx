@@ -41,7 +41,7 @@ export function QuorumBanner() {
       : status.data.writable
         ? null
         : (status.data.reason ?? t`Too few nodes are available for a quorum.`)
-  const isThere = pathname.replace(/\/$/, '') === paths.cluster()
+  const isThere = pathname.replace(/\/$/, '') === paths.nodes()
   // While the node is silent its last answer is old, and the connection notice names the other nodes already.
   if (!reachable || reason === null) return null
   return (
@@ -56,8 +56,8 @@ export function QuorumBanner() {
             </OnDemand>
           )}
           {mayAsk && !isThere && (
-            <NoticeLink href={paths.cluster()}>
-              <Trans>View cluster</Trans>
+            <NoticeLink href={paths.nodes()}>
+              <Trans>View nodes</Trans>
             </NoticeLink>
           )}
         </>

@@ -7,6 +7,7 @@ import { failureOf } from '../../lib/errors.ts'
 export const refreshCluster = () =>
   Promise.all([
     queryClient.invalidateQueries(trpc.cluster.pathFilter()),
+    queryClient.invalidateQueries(trpc.topology.get.pathFilter()),
     queryClient.invalidateQueries(trpc.discovery.peers.pathFilter()),
     queryClient.invalidateQueries(trpc.overview.status.pathFilter()),
   ])

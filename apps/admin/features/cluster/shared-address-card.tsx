@@ -22,6 +22,7 @@ import { StatusLabel } from '../../components/status-label.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { useNow } from '../../components/use-now.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 
 const refreshMs = 2000
@@ -61,10 +62,6 @@ export function SharedAddressCard() {
           ) : (
             <AddressFacts view={view} />
           )}
-          {!isTesting &&
-            view.problems.map((problem) => (
-              <Alert key={problem} variant="warning" isInline component="h3" title={problem} />
-            ))}
           {test !== null && !isTesting && view.address !== null && (
             <TestResult from={test.from} pauseMs={result?.pauseMs ?? null} />
           )}
@@ -78,7 +75,7 @@ export function SharedAddressCard() {
                   <BusyButton variant="secondary" isBusy={isTesting} onClick={() => setDialog('test')}>
                     <Trans>Test handover…</Trans>
                   </BusyButton>
-                  <Button variant="link" isDanger onClick={() => setDialog('clear')}>
+                  <Button variant="link" onClick={() => setDialog('clear')}>
                     <Trans>Remove…</Trans>
                   </Button>
                 </>
@@ -140,7 +137,7 @@ function NodeState({ node: { state, problem } }: { node: SharedAddressNode }) {
   if (state !== 'unavailable') return <StatusLabel status={state} />
   return (
     <>
-      <StatusLabel status="warning">{t`Cannot take over`}</StatusLabel> {problem}
+      <StatusLabel status="warning">{t`Cannot take over`}</StatusLabel> {translateText(problem ?? '')}
     </>
   )
 }

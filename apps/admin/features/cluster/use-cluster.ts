@@ -10,6 +10,8 @@ import { nodeNow } from '../../lib/clock.ts'
 
 /** A node that lives tells once a second how the cluster is; after this the page says that it is stale. */
 const staleMs = 5_000
+/** Without the subscription, as at an edge node, the page polls. */
+const polling = { everyMs: 5_000, staleMs: 15_000 }
 
 interface ClusterState {
   view: ClusterView | undefined
@@ -23,20 +25,26 @@ interface ClusterState {
 /** The cluster as the node sees it: asked for once, then kept fresh by what it sends every second. */
 export function useCluster(): ClusterState {
   const now = useNow()
-  const query = useQuery(trpc.cluster.status.queryOptions())
   const [live, setLive] = useState<{ view: ClusterView; at: number } | null>(null)
+  const isLive = live !== null && now - live.at <= staleMs
+  const query = useQuery(
+    trpc.cluster.status.queryOptions(undefined, { refetchInterval: !isLive && polling.everyMs }),
+  )
   const take = useCallback((view: ClusterView) => setLive({ view, at: nodeNow() }), [])
   useSubscription(trpc.cluster.live.subscriptionOptions(undefined, { onData: take, onError: noteFailure }))
 
-  const askedAt = query.data === undefined ? 0 : query.dataUpdatedAt
+  const askedAt = query.data === undefined ? 0 : query.dataUpdatedAt + nodeNow() - Date.now()
   // An answer after a change, or after the node came back, is newer than the last of the subscription.
   const isAskedNewer = live === null || askedAt > live.at
   const lastAt = live === null && query.data === undefined ? null : Math.max(live?.at ?? 0, askedAt)
   return {
     view: isAskedNewer ? query.data : live.view,
-    error: query.error,
+    error: isLive ? null : query.error,
     refetch: () => void query.refetch(),
     lastAt,
-    isStale: lastAt !== null && now - lastAt > staleMs,
+    isStale:
+      lastAt !== null &&
+      !isLive &&
+      (query.isError || now - lastAt > (isAskedNewer ? polling.staleMs : staleMs)),
   }
 }

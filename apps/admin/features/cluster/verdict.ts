@@ -10,7 +10,7 @@ import { translateText } from '../../lib/translate-text.ts'
 
 type Look = 'success' | 'warning' | 'danger'
 
-interface Verdict {
+export interface Verdict {
   look: Look
   title: string
   /** What it means and what to do, in one or two sentences. */
@@ -54,7 +54,7 @@ export function verdictOf(
     return {
       look: 'danger',
       title: t`Read-only: the cluster rejects writes`,
-      text: `${there} ${view.reason ?? ''}`,
+      text: `${there} ${translateText(view.reason ?? '')}`,
     }
   const leader = nameOf(view, view.leader)
   const led = leader === null ? t`A leader is being elected.` : t`The leader is ${leader}.`
@@ -133,7 +133,8 @@ export function verdictOf(
       title: t`Problems on ${{ names: listed(faults) }}`,
       text: withLeader(t`The problems are listed below.`),
     }
-  if (view.pace?.slow) return { look: 'warning', title: t`High latency`, text: view.pace.slow }
+  if (view.pace?.slow)
+    return { look: 'warning', title: t`High latency`, text: sentence(translateText(view.pace.slow)) }
   return {
     look: 'success',
     title: t`Healthy`,

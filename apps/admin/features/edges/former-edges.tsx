@@ -2,6 +2,7 @@
 
 import type { FormerEdgeView } from '@holdfast/api/contract/edges'
 import { t } from '@lingui/core/macro'
+import { Card, CardBody, CardTitle } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { type Column, DataTable } from '../../components/data-table.tsx'
@@ -11,7 +12,7 @@ import { useAllowed } from '../session/use-session.ts'
 import { FoundDialog, LostDialog } from './remove-dialogs.tsx'
 
 const columns: Column<FormerEdgeView>[] = [
-  { key: 'name', title: t`Removed edge node`, cell: (row) => row.name, modifier: 'breakWord' },
+  { key: 'name', title: t`Name`, cell: (row) => row.name, modifier: 'breakWord' },
   { key: 'removedAt', title: t`Removed`, cell: (row) => <RelativeTime at={row.removedAt} /> },
   {
     key: 'lostAt',
@@ -34,16 +35,19 @@ export function FormerEdges() {
   ]
   const Dialog = dialog?.kind === 'found' ? FoundDialog : LostDialog
   return (
-    <>
-      <DataTable
-        label={t`Removed edge nodes`}
-        columns={columns}
-        rows={former.data}
-        rowKey={(row) => row.id}
-        {...(may('edges.remove') && { actions })}
-        empty={{ title: t`None`, body: '' }}
-      />
-      {dialog !== null && <Dialog edge={dialog.edge} onClose={() => setDialog(null)} />}
-    </>
+    <Card isCompact>
+      <CardTitle component="h2">{t`Removed edge nodes`}</CardTitle>
+      <CardBody>
+        <DataTable
+          label={t`Removed edge nodes`}
+          columns={columns}
+          rows={former.data}
+          rowKey={(row) => row.id}
+          {...(may('edges.remove') && { actions })}
+          empty={{ title: t`None`, body: '' }}
+        />
+        {dialog !== null && <Dialog edge={dialog.edge} onClose={() => setDialog(null)} />}
+      </CardBody>
+    </Card>
   )
 }

@@ -1,5 +1,5 @@
 import { t } from '@lingui/core/macro'
-import type { NodeRow } from './use-nodes.ts'
+import type { NodeRow } from './node-rows.ts'
 
 export const nodeKinds: Record<NodeRow['kind'], string> = {
   single: t`Single node`,

@@ -11,12 +11,13 @@ import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { nodeKinds } from './node-kinds.ts'
 import { nodeTabs } from './node-tabs.tsx'
-import type { NodeRow } from './use-nodes.ts'
+import { useNodes } from './use-nodes.ts'
 
 const contentId = 'node-tab-content'
 
-/** One node of the facility, by subject. `nodes` is undefined while the list is not available. */
-export function NodePage({ name, nodes }: { name: string; nodes: NodeRow[] | undefined }) {
+/** One node of the facility, by subject. */
+export function NodePage({ name }: { name: string }) {
+  const nodes = useNodes().rows
   const may = useAllowed()
   const wanted = usePageQuery().get('tab')
   const node = nodes?.find((each) => each.name === name)
@@ -37,9 +38,7 @@ export function NodePage({ name, nodes }: { name: string; nodes: NodeRow[] | und
         {...(active && { help: active.help })}
         status={node !== undefined && node.state !== 'online' && <StatusLabel status={node.state} />}
         description={node && t`${{ role: nodeKinds[node.kind] }} · version ${{ version: node.version }}`}
-        actions={
-          (node === undefined || nodes?.length !== 1) && <Link href={paths.nodes()}>{t`All nodes`}</Link>
-        }
+        actions={<Link href={paths.nodes()}>{t`All nodes`}</Link>}
       />
       {obstacle !== null && (
         <PageSection hasBodyWrapper={false}>

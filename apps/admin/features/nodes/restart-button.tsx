@@ -9,6 +9,7 @@ import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 
 /** Restarts the Holdfast service of a node, after a confirmation. Hidden from roles that may not. */
@@ -26,7 +27,7 @@ export function RestartButton({ node }: { node: string }) {
   )
 }
 
-function RestartDialog({ node, onClose }: { node: string; onClose: () => void }) {
+export function RestartDialog({ node, onClose }: { node: string; onClose: () => void }) {
   const toasts = useToasts()
   const plan = useQuery(trpc.nodes.restartPlan.queryOptions({ node }, { gcTime: 0, retry: false }))
   const warning = plan.data?.warning ?? null
@@ -49,7 +50,7 @@ function RestartDialog({ node, onClose }: { node: string; onClose: () => void })
             reconnect automatically. The machine keeps running.
           </Trans>
         </p>
-        {warning !== null && <Alert variant="warning" isInline title={warning} />}
+        {warning !== null && <Alert variant="warning" isInline title={translateText(warning)} />}
         <FailureAlert error={plan.error} />
       </Stack>
     </ConfirmDialog>

@@ -2,7 +2,6 @@ import { type Action, allowed, type Role } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { AddressBookIcon } from '@patternfly/react-icons/dist/esm/icons/address-book-icon'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
-import { ClusterIcon } from '@patternfly/react-icons/dist/esm/icons/cluster-icon'
 import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
 import { DatabaseIcon } from '@patternfly/react-icons/dist/esm/icons/database-icon'
@@ -16,7 +15,6 @@ import { PlugIcon } from '@patternfly/react-icons/dist/esm/icons/plug-icon'
 import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
 import { SyncAltIcon } from '@patternfly/react-icons/dist/esm/icons/sync-alt-icon'
 import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachometer-alt-icon'
-import { TopologyIcon } from '@patternfly/react-icons/dist/esm/icons/topology-icon'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import type { ComponentType } from 'react'
@@ -63,8 +61,6 @@ const groups: { title: string | null; entries: Entry[] }[] = [
     title: t`System`,
     entries: [
       { path: paths.nodes(), title: t`Nodes`, icon: ServerIcon, action: 'cluster.status' },
-      { path: paths.cluster(), title: t`Cluster`, icon: ClusterIcon, action: 'cluster.status' },
-      { path: paths.topology(), title: t`Topology`, icon: TopologyIcon, action: 'topology.get' },
       { path: paths.backups(), title: t`Backups`, icon: DatabaseIcon, action: 'backups.list' },
       { path: paths.updates(), title: t`Updates`, icon: SyncAltIcon, action: 'updates.status' },
       { path: paths.audit(), title: t`Audit`, icon: HistoryIcon, action: 'audit.search' },

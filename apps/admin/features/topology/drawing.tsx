@@ -5,20 +5,28 @@ import { t } from '@lingui/core/macro'
 import { ExchangeAltIcon } from '@patternfly/react-icons/dist/esm/icons/exchange-alt-icon'
 import { NetworkWiredIcon } from '@patternfly/react-icons/dist/esm/icons/network-wired-icon'
 import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
+import { StarIcon } from '@patternfly/react-icons/dist/esm/icons/star-icon'
+import Link from 'next/link'
 import { type KeyboardEvent, type PointerEvent, useLayoutEffect, useRef, useState } from 'react'
-import { useNow } from '../../components/use-now.ts'
-import { midSentence } from '../../lib/format.ts'
+import { formatMs, midSentence } from '../../lib/format.ts'
+import { paths } from '../../lib/paths.ts'
 import { layOut, nameMargin, type Point, type Scene } from './layout.ts'
 import { linksOf } from './links.ts'
-import { describeNode, kindTitles } from './node-text.ts'
 import css from './topology.module.css'
+
+export interface Caption {
+  role: string
+  text: string
+  look: 'ok' | 'info' | 'warning' | 'alert' | 'offline'
+  isLeader: boolean
+}
 
 interface DrawingProps {
   view: TopologyView
   /** Data URL of the picture behind it. */
   picture: string | null
-  selected: string | null
-  onSelect: (id: string) => void
+  /** By node ID. */
+  captions: ReadonlyMap<string, Caption>
   /** Given while nodes are put into place: shares of the sheet. */
   onMove?: ((id: string, place: [number, number]) => void) | undefined
 }
@@ -33,10 +41,10 @@ const arrows: Record<string, [number, number]> = {
 }
 const icons = { member: ServerIcon, edge: NetworkWiredIcon, relay: ExchangeAltIcon }
 
-/** The nodes, their networks and the lines between them. Each node is a button, so the drawing works without a mouse. */
-export function Drawing({ view, picture, selected, onSelect, onMove }: DrawingProps) {
+/** The nodes, their networks and the lines between them. Each node links to its page, or is a button while it can be moved. */
+export function Drawing({ view, picture, captions, onMove }: DrawingProps) {
   const { nodes, drawing } = view
-  const loneAddress = nodes.length === 1 ? nodes[0]?.address : undefined
+  const [selected, setSelected] = useState<string | null>(null)
   const holder = useRef<HTMLDivElement>(null)
   const [room, setRoom] = useState(0)
   useLayoutEffect(() => {
@@ -65,8 +73,10 @@ export function Drawing({ view, picture, selected, onSelect, onMove }: DrawingPr
             selected={selected}
             isBlank={onMove !== undefined}
           />
-          {scene.boxes.map(({ network, x, y, nameWidth }) => {
-            const name = drawing.networks[network] ?? (network || loneAddress || t`Unknown network`)
+          {scene.boxes.map(({ network, isCore, x, y, nameWidth }) => {
+            const name =
+              [isCore && t`Core`, drawing.networks[network] ?? network].filter(Boolean).join(' · ') ||
+              t`Remote sites`
             return (
               <span
                 key={`${network} ${x} ${y}`}
@@ -83,10 +93,9 @@ export function Drawing({ view, picture, selected, onSelect, onMove }: DrawingPr
             <Card
               key={node.id}
               node={node}
-              view={view}
+              caption={captions.get(node.id)}
               scene={scene}
-              isSelected={node.id === selected}
-              onSelect={onSelect}
+              onSelect={setSelected}
               onMove={onMove}
             />
           ))}
@@ -96,7 +105,9 @@ export function Drawing({ view, picture, selected, onSelect, onMove }: DrawingPr
   )
 }
 
-interface LinesProps extends Pick<DrawingProps, 'view' | 'picture' | 'selected'> {
+interface LinesProps extends Pick<DrawingProps, 'view' | 'picture'> {
+  /** The node whose links are highlighted. */
+  selected: string | null
   scene: Scene
   isBlank: boolean
 }
@@ -141,19 +152,20 @@ function Lines({ view, scene, picture, selected, isBlank }: LinesProps) {
   )
 }
 
-interface CardProps extends Pick<DrawingProps, 'view' | 'onSelect' | 'onMove'> {
+interface CardProps extends Pick<DrawingProps, 'onMove'> {
   node: TopologyNode
   scene: Scene
-  isSelected: boolean
+  caption: Caption | undefined
+  onSelect: (id: string | null) => void
 }
 
-function Card({ node, view, scene, isSelected, onSelect, onMove }: CardProps) {
-  const now = useNow()
+function Card({ node, caption, scene, onSelect, onMove }: CardProps) {
   const grip = useRef<Point | null>(null)
-  const { text, look } = describeNode(node, view, now)
+  if (caption === undefined) return null
+  const { role, text, look, isLeader } = caption
   const { width, sheetHeight, card, places } = scene
   const { x, y } = places.get(node.id) ?? { x: 0, y: 0 }
-  const Icon = icons[node.kind]
+  const Icon = isLeader ? StarIcon : icons[node.kind]
   const moveTo = (to: Point) => {
     const share = (value: number, size: number) =>
       Math.round(Math.min(1, Math.max(0, value / size)) * 10_000) / 10_000
@@ -181,27 +193,38 @@ function Card({ node, view, scene, isSelected, onSelect, onMove }: CardProps) {
       grip.current = null
     },
   }
-  return (
-    <button
-      type="button"
-      className={css.card}
-      data-look={look}
-      data-movable={onMove !== undefined}
-      aria-pressed={isSelected}
-      aria-label={`${node.name}, ${midSentence(kindTitles[node.kind])}: ${text}`}
-      title={`${node.name}: ${text}`}
-      style={{ left: x - card.width / 2, top: y - card.height / 2, width: card.width, height: card.height }}
-      onClick={() => onSelect(node.id)}
-      onKeyDown={press}
-      {...(onMove !== undefined && drag)}
-    >
-      <Icon className={css.icon} />
-      <span className={css.words}>
-        <span className={css.name} dir="auto">
-          {node.name}
+  const shared = {
+    className: css.card,
+    'data-look': look,
+    'aria-label': `${node.name}, ${midSentence(role)}: ${text}`,
+    title: `${node.name}: ${text}`,
+    style: { left: x - card.width / 2, top: y - card.height / 2, width: card.width, height: card.height },
+    children: (
+      <>
+        <Icon className={css.icon} />
+        <span className={css.words}>
+          <span className={css.name} dir="auto">
+            {node.name}
+          </span>
+          <span className={css.state}>
+            {look === 'ok' ? `${role} · ${node.delayMs === null ? text : formatMs(node.delayMs)}` : text}
+          </span>
         </span>
-        <span className={css.state}>{text}</span>
-      </span>
-    </button>
+      </>
+    ),
+  }
+  if (onMove !== undefined)
+    return <button type="button" data-movable onKeyDown={press} {...shared} {...drag} />
+  const [select, deselect] = [() => onSelect(node.id), () => onSelect(null)]
+  return (
+    <Link
+      prefetch={false}
+      href={paths.nodes(node.name)}
+      onMouseEnter={select}
+      onMouseLeave={deselect}
+      onFocus={select}
+      onBlur={deselect}
+      {...shared}
+    />
   )
 }

@@ -1,6 +1,6 @@
 'use client'
 
-import type { Passage, TopologyView } from '@holdfast/api/contract/topology'
+import type { Passage, PortName, TopologyView } from '@holdfast/api/contract/topology'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -16,6 +16,8 @@ import css from './topology.module.css'
 
 const places = (all: Passage['to']) => all.map(({ name, address }) => `${name} (${address})`).join(', ')
 
+const purposes: Record<PortName, string> = { https: 'HTTPS', peer: t`Peer link`, raft: t`Raft replication` }
+
 const columns: Column<Passage>[] = [
   { key: 'from', title: t`From`, cell: ({ from }) => places(from), modifier: 'breakWord' },
   { key: 'to', title: t`To`, cell: ({ to }) => places(to), modifier: 'breakWord' },
@@ -23,7 +25,15 @@ const columns: Column<Passage>[] = [
 ]
 
 /** For those who look after the firewall: as a table, and ready to be copied. */
-export function FirewallCard({ view: { passages, nftables } }: { view: TopologyView }) {
+export function FirewallCard({ view: { passages, nftables, paths } }: { view: TopologyView }) {
+  const purpose: Column<Passage> = {
+    key: 'purpose',
+    title: t`Purpose`,
+    cell: ({ ports }) =>
+      [
+        ...new Set(paths.filter(({ number }) => ports.includes(number)).map(({ port }) => purposes[port])),
+      ].join(', '),
+  }
   return (
     <Card isCompact>
       <CardTitle component="h2">
@@ -32,7 +42,7 @@ export function FirewallCard({ view: { passages, nftables } }: { view: TopologyV
       <CardBody>
         <DataTable
           label={t`Required firewall rules`}
-          columns={columns}
+          columns={[...columns, purpose]}
           rows={passages}
           rowKey={({ from, to, ports }) => [places(from), places(to), ports].join()}
           empty={{ title: t`No rules needed`, body: t`The facility has only 1 node.` }}

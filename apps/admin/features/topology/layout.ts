@@ -11,6 +11,7 @@ export interface Box extends Point {
   height: number
   /** Key of the network. */
   network: string
+  isCore: boolean
   /** Room for its name, which no line passes. */
   nameWidth: number
 }
@@ -29,9 +30,9 @@ export interface Scene {
   isColumn: boolean
 }
 
-const height = 56
+const height = 52
 /** Cards are so wide that the members fit beside each other, within these bounds. */
-const cardWidths = { least: 140, most: 176 }
+const cardWidths = { least: 140, most: 208 }
 const gap = 16
 const padding = 14
 /** Room for the name of a network. */
@@ -41,7 +42,7 @@ export const nameMargin = 8
 /** In rows, lines meet a card so far from its right edge: the names of networks stand on the left. */
 export const tieRoom = 20
 /** Between the members and the others: the lines have to be told apart. */
-const lineRoom = 64
+const lineRoom = 40
 /** Left of a column, where the lines are. */
 const lanes = 34
 /** Below this everything stands in one column. */
@@ -116,7 +117,15 @@ function inRows(nodes: readonly TopologyNode[], width: number): Scene {
     for (const [i, { network, nodes: inside }] of shelf.entries()) {
       const size = sizes[i] ?? sizeOf(1)
       const nameWidth = padding + card.width - tieRoom - 2 * nameMargin
-      boxes.push({ network, x: left, y: top, width: size.width, height: size.height, nameWidth })
+      boxes.push({
+        network,
+        isCore: inside[0]?.kind === 'member',
+        x: left,
+        y: top,
+        width: size.width,
+        height: size.height,
+        nameWidth,
+      })
       for (const [n, { id }] of inside.entries())
         places.set(id, {
           x: left + padding + (n % size.columns) * (card.width + gap) + card.width / 2,
@@ -150,7 +159,15 @@ function inColumn(nodes: readonly TopologyNode[], width: number): Scene {
   ]) {
     const boxHeight = inside.length * (height + padding) + titleHeight
     const nameWidth = width - lanes - 2 * nameMargin
-    boxes.push({ network, x: lanes, y, width: width - lanes, height: boxHeight, nameWidth })
+    boxes.push({
+      network,
+      isCore: inside[0]?.kind === 'member',
+      x: lanes,
+      y,
+      width: width - lanes,
+      height: boxHeight,
+      nameWidth,
+    })
     for (const [n, { id }] of inside.entries())
       places.set(id, {
         x: lanes + padding + wide.width / 2,

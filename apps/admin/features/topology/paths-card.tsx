@@ -14,6 +14,7 @@ import { type Column, DataTable } from '../../components/data-table.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 import css from './topology.module.css'
 
@@ -73,7 +74,8 @@ export function PathsCard({ view }: { view: TopologyView }) {
                   <strong>
                     {ph({ target: nameOf(to) })}, port {ph({ ports: ports.join(', ') })}
                   </strong>{' '}
-                  from {ph({ sources: from.map(nameOf).join(', ') })}: {problem}
+                  from {ph({ sources: from.map(nameOf).join(', ') })}:{' '}
+                  {ph({ problem: translateText(problem) })}
                 </Trans>
               </ListItem>
             ))}

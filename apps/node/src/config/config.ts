@@ -8,6 +8,7 @@ import { domainToASCII } from 'node:url'
 import '@holdfast/api/contract/issue-text'
 import { limits } from '@holdfast/api/contract/limits'
 import { networkSchema } from '@holdfast/api/contract/networks'
+import { type NodeSettingKey, settingRanges } from '@holdfast/api/contract/node-setting-keys'
 import { ports } from '@holdfast/api/contract/topology'
 import * as z from 'zod'
 import { logLevels } from '../platform/logger.ts'
@@ -44,8 +45,9 @@ export const services = [
   'ui',
 ] as const
 export type Service = (typeof services)[number]
-/** One hour is more than any slow link needs for one request. */
-const timeoutSchema = z.int().min(1000).max(3_600_000)
+
+const integerIn = ({ min, max }: { min: number; max: number }) => z.int().min(min).max(max)
+const timeoutSchema = integerIn(settingRanges.timeoutMs)
 
 export const configSchema = z
   .strictObject({
@@ -143,10 +145,7 @@ export const configSchema = z
       .describe(
         'Socket of clamd. If clamd is available, it scans uploaded files for malware. `null`: files are not scanned.',
       ),
-    fileCacheMb: z
-      .int()
-      .min(0)
-      .max(10_000_000)
+    fileCacheMb: integerIn(settingRanges.fileCacheMb)
       .default(2048)
       .describe(
         'Size of an edge node’s file cache in MB, including files queued during an outage. 0: no files are cached or queued.',
@@ -159,18 +158,12 @@ export const configSchema = z
     snmpPort: portSchema.default(0).describe('UDP port for SNMP traps from devices. 0: disabled.'),
     smtpPort: portSchema.default(0).describe('TCP port for mail (SMTP) from devices. 0: disabled.'),
     mqttPort: portSchema.default(0).describe('TCP port for MQTT messages from devices. 0: disabled.'),
-    raftHeartbeatMs: z
-      .int()
-      .min(10)
-      .max(5000)
+    raftHeartbeatMs: integerIn(settingRanges.raftHeartbeatMs)
       .default(100)
       .describe(
         'Raft heartbeat interval in ms. Must be the same on all nodes. Use 300 to 500 with slow disks.',
       ),
-    raftElectionMs: z
-      .int()
-      .min(50)
-      .max(50_000)
+    raftElectionMs: integerIn(settingRanges.raftElectionMs)
       .default(1000)
       .describe(
         'Raft election timeout in ms: a new leader is elected after this time without a heartbeat. Must be at least 5 heartbeat intervals, and the same on all nodes. Use 3000 to 5000 with slow disks.',
@@ -182,10 +175,7 @@ export const configSchema = z
       .describe(
         'Addresses and networks (`10.0.0.0/8`) of proxies in front of this node. The node trusts the client address that they report by PROXY protocol version 2 or in `X-Forwarded-For`.',
       ),
-    maxConnections: z
-      .int()
-      .min(1)
-      .max(1_000_000)
+    maxConnections: integerIn(settingRanges.connections)
       .default(limits.connections)
       .describe(
         'Maximum number of concurrent TCP connections. Further connections are closed before the TLS handshake.',
@@ -205,10 +195,7 @@ export const configSchema = z
     requestTimeoutMs: timeoutSchema
       .default(60_000)
       .describe('Timeout in ms for a complete request, including its body.'),
-    hstsSeconds: z
-      .int()
-      .min(0)
-      .max(63_072_000)
+    hstsSeconds: integerIn(settingRanges.hstsSeconds)
       .nullable()
       .default(null)
       .describe(
@@ -222,7 +209,7 @@ export const configSchema = z
       .describe(
         'File with the token that Prometheus sends as `Authorization: Bearer` to read `/metrics`. `null`: the file `metrics-token` in `$CREDENTIALS_DIRECTORY`, if it exists.',
       ),
-  })
+  } satisfies Record<NodeSettingKey, z.ZodType>)
   .refine((config) => config.headersTimeoutMs <= config.requestTimeoutMs, {
     path: ['headersTimeoutMs'],
     error: 'it must not exceed requestTimeoutMs',

@@ -1,41 +1,40 @@
 'use client'
 
-import { type NodeSetting, settingText, settingTextSchema } from '@holdfast/api/contract/node-config'
+import { settingText } from '@holdfast/api/contract/node-config'
 import { t } from '@lingui/core/macro'
 import { Content } from '@patternfly/react-core'
 import * as z from 'zod'
 import { ConfirmDialog } from '../../../components/confirm-dialog.tsx'
-import { SelectField } from '../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/toasts.tsx'
 import { useChangeSetting } from './change-setting.ts'
-import { Description, valueText } from './setting-text.tsx'
+import { type LabelledSetting, valueText } from './labelled-settings.ts'
+import { draftOf, draftSchema } from './setting-draft.ts'
+import { SettingField } from './setting-field.tsx'
+import css from './settings.module.css'
 
 interface SettingDialogProps {
   node: string
-  setting: NodeSetting
+  setting: LabelledSetting
   onClose: () => void
 }
 
-const schema = z.object({ value: settingTextSchema })
-
-function useSave(node: string, { key, configured }: NodeSetting) {
+function useSave(node: string, { key, configured, label: { name } }: LabelledSetting) {
   const toasts = useToasts()
   const change = useChangeSetting(node, key, settingText(configured))
   return async (value: string | null): Promise<void> => {
     const { restartPending } = await change(value)
-    toasts.success(t`${key} saved`, restartPending ? t`The change takes effect after a restart.` : undefined)
+    toasts.success(t`${name} saved`, restartPending ? t`The change takes effect after a restart.` : undefined)
   }
 }
 
 export function SettingDialog({ node, setting, onClose }: SettingDialogProps) {
-  const { key, choices } = setting
+  const { key, label } = setting
   const save = useSave(node, setting)
   const form = useSchemaForm({
-    schema,
-    values: { value: settingText(setting.configured) },
+    schema: z.object({ value: draftSchema(setting) }),
+    values: { value: draftOf(setting) },
     refusals: { 'bad-request': 'value' },
     send: async ({ value }) => {
       await save(value)
@@ -43,33 +42,28 @@ export function SettingDialog({ node, setting, onClose }: SettingDialogProps) {
       return undefined
     },
   })
-  const byDefault = valueText(setting.default)
+  const byDefault = valueText(setting.label, setting.default)
   const help = [
-    Array.isArray(setting.default) ? t`Separate items with commas.` : '',
+    Array.isArray(setting.default) ? t`Enter 1 item per line.` : '',
     t`Default: ${byDefault}.`,
     setting.appliesImmediately ? t`Applies immediately.` : t`Applies after a restart.`,
   ].join(' ')
-  const field = { field: form.field('value'), label: t`Value`, help }
   return (
-    <FormDialog form={form} title={t`Edit ${key}`} confirm={t`Save`} onClose={onClose}>
+    <FormDialog form={form} title={label.name} confirm={t`Save`} onClose={onClose}>
       <Content component="p">
-        <Description text={setting.description} />
+        {label.description} <code className={css.note}>{key}</code>
       </Content>
-      {choices === null ? (
-        <TextField {...field} autoFocus />
-      ) : (
-        <SelectField {...field} options={choices.map((value) => ({ value, label: value }))} />
-      )}
+      <SettingField setting={setting} field={form.field('value')} label={t`Value`} help={help} />
     </FormDialog>
   )
 }
 
 export function ResetDialog({ node, setting, onClose }: SettingDialogProps) {
-  const { key } = setting
+  const { name } = setting.label
   const save = useSave(node, setting)
-  const byDefault = valueText(setting.default)
+  const byDefault = valueText(setting.label, setting.default)
   return (
-    <ConfirmDialog title={t`Reset ${key}?`} confirm={t`Reset`} run={() => save(null)} onClose={onClose}>
+    <ConfirmDialog title={t`Reset ${name}?`} confirm={t`Reset`} run={() => save(null)} onClose={onClose}>
       {t`Default: ${byDefault}.`}
     </ConfirmDialog>
   )

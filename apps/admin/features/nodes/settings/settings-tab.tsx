@@ -1,133 +1,105 @@
 'use client'
 
-import type { NodeSetting, SettingSource } from '@holdfast/api/contract/node-config'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, Flex, SearchInput, Stack } from '@patternfly/react-core'
-import LockIcon from '@patternfly/react-icons/dist/esm/icons/lock-icon'
+import { Alert, ExpandableSection, SearchInput, Skeleton, Stack, Switch, Title } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { type Column, DataTable } from '../../../components/data-table.tsx'
-import { StatusLabel } from '../../../components/status-label.tsx'
+import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { translateText } from '../../../lib/translate-text.ts'
 import { useAllowed } from '../../session/use-session.ts'
 import { RestartButton } from '../restart-button.tsx'
+import { groupSettings, type LabelledSetting, withLabels } from './labelled-settings.ts'
 import { MetricsTokenCard } from './metrics-token-card.tsx'
 import { ResetDialog, SettingDialog } from './setting-dialog.tsx'
-import { Description, valueText } from './setting-text.tsx'
+import { SettingRow } from './setting-row.tsx'
+import css from './settings.module.css'
 
 /** Often enough to notice the end of a restart. */
 const refreshMs = 5000
 
-const sources: Record<SettingSource, string> = {
-  default: t`Default`,
-  file: t`File`,
-  variable: t`Variable`,
-  flag: t`Flag`,
-}
-
-const columns: Column<NodeSetting>[] = [
-  {
-    key: 'key',
-    title: t`Setting`,
-    width: 50,
-    cell: ({ key, description }) => (
-      <div>
-        <strong>{key}</strong>
-        <div className="hf-subtle">
-          <Description text={description} />
-        </div>
-      </div>
-    ),
-  },
-  {
-    key: 'value',
-    title: t`Value`,
-    modifier: 'breakWord',
-    width: 20,
-    cell: ({ value, configured, restartPending }) => (
-      <div>
-        <div>{valueText(value)}</div>
-        {restartPending && (
-          <StatusLabel status="warning">{t`After restart: ${{ value: valueText(configured) }}`}</StatusLabel>
-        )}
-      </div>
-    ),
-  },
-  { key: 'source', title: t`Source`, modifier: 'nowrap', width: 10, cell: ({ source }) => sources[source] },
-]
-
-/** Every setting of a node, the changeable ones first. */
 export function SettingsTab({ node }: { node: string }) {
   const mayChange = useAllowed()('nodeConfig.set')
   const config = useQuery(trpc.nodeConfig.get.queryOptions({ node }, { refetchInterval: refreshMs }))
   const [search, setSearch] = useState('')
-  const [editing, setEditing] = useState<NodeSetting | null>(null)
-  const [resetting, setResetting] = useState<NodeSetting | null>(null)
-  const { settings, fileError = null } = config.data ?? {}
-  const wanted = search.trim().toLowerCase()
-  const change = (setting: NodeSetting) => {
-    const { key, lockReason, source } = setting
-    if (lockReason !== null)
-      return (
-        <span className="hf-subtle">
-          <LockIcon /> <Trans>Locked.</Trans> {lockReason}
-        </span>
-      )
-    if (!mayChange || fileError !== null) return null
-    return (
-      <Flex gap={{ default: 'gapMd' }}>
-        <Button variant="link" isInline aria-label={t`Edit ${key}`} onClick={() => setEditing(setting)}>
-          <Trans>Edit</Trans>
-        </Button>
-        {source === 'file' && (
-          <Button variant="link" isInline aria-label={t`Reset ${key}`} onClick={() => setResetting(setting)}>
-            <Trans>Reset</Trans>
-          </Button>
-        )}
-      </Flex>
-    )
-  }
+  const [isChangedOnly, setChangedOnly] = useState(false)
+  const [showsExpert, setShowsExpert] = useState(false)
+  const [dialog, setDialog] = useState<{ kind: 'edit' | 'reset'; setting: LabelledSetting } | null>(null)
+  const failure = <FailureAlert error={config.error} onRetry={() => void config.refetch()} />
+  if (config.data === undefined)
+    return config.isError ? failure : <Skeleton height="16rem" screenreaderText={t`Loading`} />
+  const { fileError } = config.data
+  const settings = withLabels(config.data.settings)
+  const isFiltered = isChangedOnly || search.trim() !== ''
+  const groups = groupSettings(isChangedOnly ? settings.filter(isChanged) : settings, search)
+  const expert = groups.filter(({ isExpert }) => isExpert)
+  const changed = expert.flatMap((group) => group.settings).filter(isChanged).length
+  const section = (group: (typeof groups)[number]) => (
+    <section key={group.key} className={css.group}>
+      <Title headingLevel="h2" size="md">
+        {group.title}
+      </Title>
+      <ul>
+        {group.settings.map((setting) => (
+          <SettingRow
+            key={setting.key}
+            setting={setting}
+            onChange={mayChange && fileError === null ? (kind) => setDialog({ kind, setting }) : undefined}
+          />
+        ))}
+      </ul>
+    </section>
+  )
+  const ChangeDialog = dialog?.kind === 'reset' ? ResetDialog : SettingDialog
   return (
     <Stack hasGutter>
+      {failure}
       {fileError !== null && (
         <Alert variant="danger" isInline component="h2" title={t`The settings file is invalid`}>
-          {fileError} <Trans>Correct it on the machine before the node restarts.</Trans>
+          {translateText(fileError)} <Trans>Correct it on the machine before the node restarts.</Trans>
         </Alert>
       )}
-      <PendingRestart node={node} settings={settings ?? []} />
-      {config.data && <MetricsTokenCard node={node} config={config.data} />}
-      <DataTable
-        label={t`Node settings`}
-        columns={[...columns, { key: 'change', title: t`Change`, width: 20, cell: change }]}
-        rows={settings
-          ?.filter(({ key, description }) => `${key} ${description}`.toLowerCase().includes(wanted))
-          .toSorted((left, right) => Number(left.locked) - Number(right.locked))}
-        rowKey={({ key }) => key}
-        error={config.error}
-        onRetry={() => void config.refetch()}
-        empty={{ title: t`No settings`, body: null }}
-        onClearFilters={wanted === '' ? undefined : () => setSearch('')}
-        toolbar={
-          <SearchInput
-            aria-label={t`Search settings`}
-            placeholder={t`Name or description`}
-            value={search}
-            onChange={(_event, text) => setSearch(text)}
-            onClear={() => setSearch('')}
-          />
-        }
-      />
-      {editing && <SettingDialog node={node} setting={editing} onClose={() => setEditing(null)} />}
-      {resetting && <ResetDialog node={node} setting={resetting} onClose={() => setResetting(null)} />}
+      <PendingRestart node={node} settings={settings} />
+      <div className={css.filters}>
+        <SearchInput
+          aria-label={t`Search settings`}
+          placeholder={t`Name, key or value`}
+          value={search}
+          onChange={(_event, text) => setSearch(text)}
+          onClear={() => setSearch('')}
+        />
+        <Switch
+          label={t`Changed only`}
+          isChecked={isChangedOnly}
+          onChange={(_event, isOn) => setChangedOnly(isOn)}
+        />
+      </div>
+      {groups.length === 0 && <p role="status">{t`No setting matches the filter.`}</p>}
+      {groups.filter(({ isExpert }) => isFiltered || !isExpert).map(section)}
+      {!isFiltered && (
+        <>
+          <MetricsTokenCard node={node} config={config.data} />
+          <ExpandableSection
+            toggleText={changed === 0 ? t`Expert settings` : t`Expert settings (${changed} changed)`}
+            isExpanded={showsExpert}
+            onToggle={(_event, isOpen) => setShowsExpert(isOpen)}
+          >
+            <Stack hasGutter>{expert.map(section)}</Stack>
+          </ExpandableSection>
+        </>
+      )}
+      {dialog && <ChangeDialog node={node} setting={dialog.setting} onClose={() => setDialog(null)} />}
     </Stack>
   )
 }
 
-function PendingRestart({ node, settings }: { node: string; settings: NodeSetting[] }) {
+const isChanged = ({ source, restartPending }: LabelledSetting) => source !== 'default' || restartPending
+
+function PendingRestart({ node, settings }: { node: string; settings: LabelledSetting[] }) {
   const pending = settings.filter(({ restartPending }) => restartPending)
   if (pending.length === 0) return null
-  const keys = pending.map(({ key }) => key).join(', ')
+  const keys = pending.map(({ label }) => label.name).join(', ')
   const port = pending.find(({ key }) => key === 'port')?.configured
   return (
     <Alert variant="warning" isInline component="h2" title={t`Restart required`}>

@@ -11,6 +11,7 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { jobTable } from '../../../lib/help.ts'
+import { jobTitle } from './job-titles.ts'
 import css from './node-jobs.module.css'
 
 /** An edge node's list counts against the quota of its link. */
@@ -54,7 +55,8 @@ function JobItem({ job }: { job: NodeJob }) {
   const state = jobState(job)
   return (
     <li className={state === 'failing' ? css.failing : undefined}>
-      <span className="hf-code">{worker === null ? name : `${name} (${worker})`}</span>
+      <div>{jobTitle(name)}</div>
+      <code className={css.key}>{worker === null ? name : `${name} (${worker})`}</code>
       {error !== null && <div>{error}</div>}
       <div className="hf-subtle">
         {state === 'standby' && t`Runs on the leader`}

@@ -6,7 +6,7 @@ import * as z from 'zod'
 const secretBytes = 24
 /** Each kind begins with its own letters, so that nobody takes one for the other. */
 const kinds = {
-  join: { prefix: 'HF1-', text: 'a join code', where: 'the Cluster page' },
+  join: { prefix: 'HF1-', text: 'a join code', where: 'the Nodes page' },
   edge: { prefix: 'HFE1-', text: 'an edge node code', where: 'the invitation' },
   grant: { prefix: 'HFG1-', text: 'a grant code', where: 'the output of holdfast grant create' },
 } as const

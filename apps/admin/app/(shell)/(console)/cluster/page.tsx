@@ -1,9 +1,9 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { ClusterPage } from '../../../../features/cluster/cluster-page.tsx'
+import { NodesRedirect } from '../../../../features/nodes/nodes-redirect.tsx'
 
-export const metadata: Metadata = { title: t`Cluster` }
+export const metadata: Metadata = { title: t`Nodes` }
 
 export default function Page() {
-  return <ClusterPage />
+  return <NodesRedirect />
 }

@@ -1,9 +1,9 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { TopologyPage } from '../../../../features/topology/topology-page.tsx'
+import { NodesRedirect } from '../../../../features/nodes/nodes-redirect.tsx'
 
-export const metadata: Metadata = { title: t`Topology` }
+export const metadata: Metadata = { title: t`Nodes` }
 
 export default function Page() {
-  return <TopologyPage />
+  return <NodesRedirect />
 }

@@ -71,7 +71,7 @@ export interface MemberClusterOptions extends NewcomerOptions {
   pace: () => Pace
 }
 
-/** What the API, the command line and the Cluster page do with the cluster of this node. */
+/** What the API, the command line and the Nodes page do with the cluster of this node. */
 export class MemberCluster extends Newcomer<MemberClusterOptions> implements ClusterApi {
   readonly #barrier = new ReadBarrier(() => this.o.core.log.readIndex())
 

@@ -9,6 +9,7 @@ import { mostAddresses, type Report } from './reports.ts'
 
 /** How often the ways are tried without being asked: each costs a slow line some KB. */
 const everyMs = 600_000
+const retryMs = 15_000
 
 /** A port that a node has to reach. */
 export interface Way {
@@ -52,6 +53,7 @@ export class PathTests {
     run: () => this.#test(this.#round),
   })
   #round = 0
+  #startedAt = 0
   /** The newest; null: none was made yet. */
   latest: Report | null = null
 
@@ -65,8 +67,15 @@ export class PathTests {
     return this.job.runNow()
   }
 
+  /** A node that was still starting during the last test must not count as blocked until the next scheduled one. */
+  async retryFailed(isOnline: (nodeId: string) => boolean): Promise<void> {
+    if (this.#o.clock.monotonic() - this.#startedAt < retryMs) return
+    if (this.latest?.paths.some(({ to, problem }) => problem !== null && isOnline(to))) await this.test()
+  }
+
   async #test(round: number): Promise<void> {
     const { ways, door, waiting, tell, clock } = this.#o
+    this.#startedAt = clock.monotonic()
     const paths = await Promise.all(
       ways().map(async (way) => {
         const how = door(way)

@@ -95,7 +95,14 @@ export class Topology implements Part, TopologyApi {
     })
     this.jobs = [
       this.#tests.job,
-      new Job({ name: 'link-reports', everyMs: linesMs, run: () => this.#tellLines() }),
+      new Job({
+        name: 'link-reports',
+        everyMs: linesMs,
+        run: () => {
+          this.#tellLines()
+          void this.#tests.retryFailed((id) => options.cluster?.isThere(id) === true)
+        },
+      }),
     ]
   }
 
