@@ -49,6 +49,12 @@ export const staffSources = [
   'services/{operations/alerts/{tls-peers,mail/smtp},audit/forwarding/deliver,identity/ldap/connection}#noun',
   'services/operations/backup/protection-alerts',
   'services/operations/overview/slowness',
+  // Node settings and network paths
+  'services/operations/node-config/{locks,change-checks,local-settings}',
+  'services/cluster/nodes/restart',
+  'services/network/topology/topology#problem',
+  'platform/try-port#problems',
+  'platform/try-port#findings',
   `${contract}/former-keys`,
   // Errors
   'services/alarms/pagers/pagers',

@@ -27,8 +27,14 @@ const problems: Record<string, string> = {
 }
 /** Codes of OpenSSL for a certificate that is sound, and of somebody else. */
 const isForeign = /^(SELF_SIGNED|DEPTH_ZERO|UNABLE_TO_|CERT_)/
-const foreign =
-  'its certificate is not from this facility: another machine has this address, or a proxy intercepts TLS'
+const findings = {
+  foreign:
+    'its certificate is not from this facility: another machine has this address, or a proxy intercepts TLS',
+  noHandshake: `connected, but no TLS handshake within ${patienceMs / 1000} s`,
+  noResponse: `no response within ${patienceMs / 1000} s: a firewall may be dropping packets, or the machine is off`,
+  otherNode: 'a different node of this facility responds at this address',
+  otherServer: 'the server at this address is not a Holdfast node',
+}
 
 /** Tries a port by a TLS handshake. @returns why it cannot be used, in words, or how long it took */
 export function tryPort({ host, port, authorities, own, name }: Door): Promise<{
@@ -52,30 +58,19 @@ export function tryPort({ host, port, authorities, own, name }: Door): Promise<{
       socket.destroy()
       resolve({ problem, delayMs: problem === null ? performance.now() - startedAt : null })
     }
-    const late = setTimeout(() => {
-      const within = `within ${patienceMs / 1000} s`
-      end(
-        isConnected
-          ? `connected, but no TLS handshake ${within}`
-          : `no response ${within}: a firewall may be dropping packets, or the machine is off`,
-      )
-    }, patienceMs)
+    const late = setTimeout(() => end(isConnected ? findings.noHandshake : findings.noResponse), patienceMs)
     socket.once('connect', () => {
       isConnected = true
     })
     socket.once('secureConnect', () => {
       const shown = socket.getPeerCertificate().subject?.CN
-      end(
-        name === undefined || shown === name
-          ? null
-          : 'a different node of this facility responds at this address',
-      )
+      end(name === undefined || shown === name ? null : findings.otherNode)
     })
     socket.once('error', ({ code = '', message }: NodeJS.ErrnoException) => {
       const known = problems[code]
       if (known !== undefined) end(known)
-      else if (isForeign.test(code)) end(foreign)
-      else if (isConnected) end('the server at this address is not a Holdfast node')
+      else if (isForeign.test(code)) end(findings.foreign)
+      else if (isConnected) end(findings.otherServer)
       else end(message.slice(0, 200))
     })
   })

@@ -48,7 +48,7 @@ export function findingsOf(address: string, members: readonly Member[]): Finding
       code: 'shared-address',
       message:
         holders.length === 0
-          ? `No node holds the shared address ${address}, so its clients and equipment cannot connect. See the Cluster page.`
+          ? `No node holds the shared address ${address}, so its clients and equipment cannot connect. See the Nodes page.`
           : `${holders.join(' and ')} hold the shared address ${address} at the same time. Allow VRRP (IP protocol 112) between the nodes.`,
     })
   for (const { name, isCandidate, report } of members)
