@@ -39,12 +39,14 @@ export function Diagram({ view, picture, captions, isStale, isWritable }: Diagra
     )
   // Stale data would show a disconnected site as connected.
   if (isStale) return null
+  const hasFault =
+    nodes.some(({ state }) => state !== 'online') || view.paths.some(({ state }) => state === 'closed')
   const isArranged = drawing.picture !== null || Object.keys(drawing.places).length > 0
   return (
     <div>
       <Drawing view={view} picture={picture} captions={captions} />
       <div className={css.legend}>
-        {nodes.length > 1 &&
+        {hasFault &&
           Object.entries(legend).map(([state, text]) => (
             <span key={state} aria-hidden="true">
               <svg width={20} height={2} aria-hidden="true">

@@ -32,8 +32,10 @@ function worst(paths: readonly PathView[], a: string, b: string): PathView['stat
 export function linksOf(view: Pick<TopologyView, 'nodes' | 'paths'>, scene: Scene): Link[] {
   const members = view.nodes.filter(({ kind }) => kind === 'member')
   const links = [...betweenMembers(members, view.paths, scene), ...toMembers(view, members, scene)]
-  const rank = { open: 0, unknown: 1, closed: 2 }
-  return links.toSorted((a, b) => rank[a.state] - rank[b.state])
+  const ranks = { open: 0, unknown: 1, closed: 2 }
+  // The working part of the bus covers the broken one.
+  const rank = ({ key, state }: Link) => (key === 'bus closed' ? -1 : ranks[state])
+  return links.toSorted((a, b) => rank(a) - rank(b))
 }
 
 /**
@@ -77,16 +79,19 @@ function betweenMembers(members: readonly TopologyNode[], paths: readonly PathVi
     const d = isColumn ? `M${x - card.width / 2} ${y}h${-busRoom}` : `M${x} ${y + card.height / 2}v${busRoom}`
     return { key: `stub ${id}`, d, state: state === 'online' ? 'open' : 'closed', ends: [id, id] }
   })
+  const busOf = (joined: readonly TopologyNode[], state: Link['state']): Link => ({
+    key: `bus ${state}`,
+    d: bus(
+      joined.map(({ id }) => at(id)),
+      scene,
+    ),
+    state,
+    ends: ['', ''],
+  })
+  const online = members.filter(({ state }) => state === 'online')
   return [
-    {
-      key: 'bus',
-      d: bus(
-        members.map(({ id }) => at(id)),
-        scene,
-      ),
-      state: 'open',
-      ends: ['', ''],
-    },
+    ...(online.length < members.length ? [busOf(members, 'closed')] : []),
+    ...(online.length > 1 ? [busOf(online, 'open')] : []),
     ...stubs,
     ...arcs,
   ]

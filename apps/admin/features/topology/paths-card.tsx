@@ -38,7 +38,9 @@ export function PathsCard({ view }: { view: TopologyView }) {
     ),
   ]
   const nameOf = (wanted: string) => nodes.find(({ id }) => id === wanted)?.name ?? wanted
-  const faults = faultsOf(paths)
+  const faults = faultsOf(paths.filter(({ state }) => state === 'closed'))
+  // A silent node has the same problem on all its paths.
+  const untested = [...new Set(paths.flatMap(({ state, problem }) => (state === 'unknown' && problem) || []))]
   return (
     <Card isCompact>
       <CardTitle component="h2">
@@ -51,6 +53,7 @@ export function PathsCard({ view }: { view: TopologyView }) {
         {may('topology.test') && (
           <Button
             variant="secondary"
+            className="hf-gap-below"
             isLoading={test.isPending}
             isDisabled={test.isPending}
             onClick={() => test.mutate()}
@@ -66,7 +69,7 @@ export function PathsCard({ view }: { view: TopologyView }) {
           rowKey={({ id }) => id}
           empty={{ title: t`No network paths`, body: t`No node needs to connect to another.` }}
         />
-        {faults.length > 0 && (
+        {faults.length + untested.length > 0 && (
           <List className={css.faults}>
             {faults.map(({ from, to, ports, problem }) => (
               <ListItem key={[to, ports, problem].join()}>
@@ -78,6 +81,9 @@ export function PathsCard({ view }: { view: TopologyView }) {
                   {ph({ problem: translateText(problem) })}
                 </Trans>
               </ListItem>
+            ))}
+            {untested.map((problem) => (
+              <ListItem key={problem}>{t`Not tested: ${{ problem: translateText(problem) }}`}</ListItem>
             ))}
           </List>
         )}

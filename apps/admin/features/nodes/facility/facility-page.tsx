@@ -6,6 +6,7 @@ import { useCallback, useState } from 'react'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { PageHeader } from '../../../components/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
+import { failureOf } from '../../../lib/errors.ts'
 import { paths } from '../../../lib/paths.ts'
 import { FormerKeysAlert } from '../../cluster/former-keys-alert.tsx'
 import { useNodeName } from '../../session/use-node-name.ts'
@@ -24,7 +25,8 @@ export function FacilityPage() {
   const [task, setTask] = useState<Task | null>(null)
   const [restart, setRestart] = useState<Restart | null>(null)
   const endRestart = useCallback(() => setRestart(null), [])
-  const { cluster, lastAt, isStale } = facility
+  const { cluster, lastAt, isStale, error } = facility
+  const isInVerdict = isStale && error !== null && failureOf(error).code === 'unreachable'
   return (
     <>
       <PageHeader
@@ -39,7 +41,7 @@ export function FacilityPage() {
           <div className={css.sections}>
             <VerdictSummary facility={facility} onRecover={() => setTask({ kind: 'recover' })} />
             <FailureAlert
-              error={facility.error}
+              error={isInVerdict ? null : error}
               onRetry={facility.retry}
               // An edge node serves its own status and log while its link is down.
               otherAction={

@@ -63,7 +63,7 @@ function linkVerdicts(nodes: readonly FacilityNode[]): Verdict[] {
     verdicts.push({
       look: 'danger',
       title: plural({ count: down.length }, { one: '# link is down', other: '# links are down' }),
-      text: t`Messages and alarms do not pass between the core and ${{ names: formatList(down) }}.`,
+      text: t`The core cannot exchange messages or alarms with ${{ names: formatList(down) }}.`,
     })
   if (blocked.length > 0)
     verdicts.push({
