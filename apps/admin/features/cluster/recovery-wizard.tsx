@@ -28,6 +28,7 @@ import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { formatNumber } from '../../lib/format.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 import css from './cluster.module.css'
 import { stepLabel } from './join-steps.ts'
@@ -107,7 +108,12 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
             </Content>
             <TypedText wanted={facility ?? ''} text={typed} onChange={setTyped} />
             {plan.data !== undefined && !isPossible && (
-              <Alert variant="warning" isInline className="hf-gap-above" title={plan.data.reason} />
+              <Alert
+                variant="warning"
+                isInline
+                className="hf-gap-above"
+                title={translateText(plan.data.reason)}
+              />
             )}
             <FailureAlert error={recover.error} />
           </Form>
@@ -216,7 +222,12 @@ function Compare({ plan }: { plan: RecoveryPlan }) {
             />
           ),
       )}
-      <Alert variant={plan.possible ? 'info' : 'warning'} isInline component="h2" title={plan.reason} />
+      <Alert
+        variant={plan.possible ? 'info' : 'warning'}
+        isInline
+        component="h2"
+        title={translateText(plan.reason)}
+      />
       {plan.possible && !may('cluster.recover') && (
         <Alert variant="info" isInline component="h2" title={t`Only an owner can run the recovery.`} />
       )}
@@ -247,7 +258,7 @@ function Loss({ plan }: { plan: RecoveryPlan }) {
           <Trans>This node has stored every entry that the other members reported.</Trans>
         </Alert>
       )}
-      <Content component="p">{plan.warning}</Content>
+      <Content component="p">{translateText(plan.warning)}</Content>
     </div>
   )
 }

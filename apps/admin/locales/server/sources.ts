@@ -51,7 +51,11 @@ export const staffSources = [
   'services/operations/overview/slowness',
   // Node settings and network paths
   'services/operations/node-config/{locks,change-checks,local-settings}',
+  'config/load-config#explain',
+  'config/config#error',
   'services/cluster/nodes/restart',
+  'cluster/recovery/recovery#reason',
+  'cluster/recovery/recovery#warning',
   'services/network/topology/topology#problem',
   'platform/try-port#problems',
   'platform/try-port#findings',

@@ -21,6 +21,7 @@ import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { useNow } from '../../../components/use-now.ts'
 import { api, trpc } from '../../../lib/api.ts'
+import { translateText } from '../../../lib/translate-text.ts'
 import { useAllowed } from '../../session/use-session.ts'
 import { CardDialog, routeText } from './card-dialog.tsx'
 import { type OwnChange, PendingChange } from './pending-change.tsx'
@@ -142,7 +143,7 @@ function ChangeState({ node, change, loadedAt, own }: ChangeStateProps) {
           : t`The last network change was reverted`
       }
     >
-      {change.problem} <Trans>The previous settings are in effect.</Trans>
+      {translateText(change.problem ?? '')} <Trans>The previous settings are in effect.</Trans>
     </Alert>
   )
 }

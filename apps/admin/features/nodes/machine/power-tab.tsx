@@ -10,6 +10,7 @@ import { ConfirmDialog } from '../../../components/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { useToasts } from '../../../components/toasts.tsx'
 import { api, trpc } from '../../../lib/api.ts'
+import { translateText } from '../../../lib/translate-text.ts'
 import { RestartButton } from '../restart-button.tsx'
 import { PlatformNotice } from './platform-notice.tsx'
 
@@ -76,7 +77,9 @@ function PowerDialog({ node, action, onClose }: { node: string; action: PowerAct
           ? t`The node is unavailable until the machine has booted. An encrypted disk needs its key stick.`
           : t`The node is unavailable until someone powers on the machine. You cannot do that from this page.`}
       </p>
-      {plan.data?.warning && <Alert variant="warning" isInline component="p" title={plan.data.warning} />}
+      {plan.data?.warning && (
+        <Alert variant="warning" isInline component="p" title={translateText(plan.data.warning)} />
+      )}
     </ConfirmDialog>
   )
 }

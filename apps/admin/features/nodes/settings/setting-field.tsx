@@ -47,6 +47,7 @@ function ValueInput({
 }: Input<Draft> & { setting: LabelledSetting }) {
   const input = {
     ...control,
+    'aria-label': t`Value`,
     value: value.text,
     onChange: (_event: unknown, text: string) => onChange({ ...value, text }),
   }

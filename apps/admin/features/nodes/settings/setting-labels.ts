@@ -23,6 +23,7 @@ export interface SettingLabel {
   zero?: string
   /** The meaning of null. */
   unset?: string
+  /** Names of text values. */
   choices?: Record<string, string>
 }
 
@@ -43,6 +44,7 @@ export const settingLabels: Record<NodeSettingKey, SettingLabel> = {
     group: 'network',
     name: t`Listen address`,
     description: t`The IP address on which the node accepts connections. “::” means all addresses.`,
+    choices: { '::': t`All addresses` },
   },
   syslogPort: {
     group: 'inputs',
