@@ -118,8 +118,7 @@ async function addUps(page: Page): Promise<void> {
   await click(page, 'Create')
   await expect(page.getByRole('button', { name: 'Close details' })).toBeVisible()
 
-  await openPage(page, 'Settings')
-  await page.getByRole('tab', { name: 'Tokens' }).click()
+  await openPage(page, 'Equipment')
   await click(page, 'Add a program')
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('textbox', { name: 'Name', exact: true }).fill('ups-1')

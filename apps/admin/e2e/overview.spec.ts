@@ -1,4 +1,4 @@
-import { signIn } from './calls.ts'
+import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
 
@@ -18,6 +18,14 @@ test('the status board is not green without a backup, and leads to the remedies'
   await expect(tile('Certificate')).toContainText('Valid')
   await expect(tile('Devices')).toContainText('0 offline')
   await expect(page.getByText(node.caFingerprint.slice(0, 23))).toBeVisible()
+
+  const { id: member } = await addPerson(node)
+  await asOwner(node, async (call) => {
+    await call('channels.create', { name: 'pumps', kind: 'group', members: [member] })
+    await call('messages.post', { channel: 'pumps', text: 'Hot', ack: { withinMs: 1000, from: 'any' } })
+  })
+  await expect(page.getByRole('heading', { name: '1 alarm is overdue' })).toBeVisible()
+  await expect(page.getByRole('link', { name: 'Open the alarm' })).toHaveAttribute('href', /panel=alarm/)
   await expectAccessible(page)
 
   const trust = page.getByRole('link', { name: 'Trust the facility’s CA on this computer' })

@@ -31,6 +31,7 @@ export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
 
 /** The table of all alerts, with the cause and remedy of each. */
 export const alertTable = 'reference/alerts'
+export const pagerHelp = 'using/phone'
 export const jobTable = 'reference/jobs'
 
 /** Alerts whose remedy has a section of its own. */

@@ -39,6 +39,10 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Alarm rule removed`,
     meaning: t`The device’s alarms are posted as ordinary messages.`,
   },
+  'token.networks-set': {
+    title: t`Allowed addresses changed`,
+    meaning: t`The nodes accept the equipment’s alarms from these addresses.`,
+  },
   'token.snmp-user-set': {
     title: t`SNMPv3 user set`,
     meaning: t`The device can send SNMP traps and informs as this user. The passwords are not recorded here.`,

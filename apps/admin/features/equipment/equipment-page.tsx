@@ -1,17 +1,80 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { PageSection } from '@patternfly/react-core'
+import { Alert, Button, Card, CardBody, CardTitle, PageSection, Stack } from '@patternfly/react-core'
+import Link from 'next/link'
+import { useState } from 'react'
+import { Facts } from '../../components/facts.tsx'
+import { FailureAlert } from '../../components/failure-alert.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
-import { TokensTab } from '../tokens/tokens-tab.tsx'
+import { paths } from '../../lib/paths.ts'
+import { inputTitles } from '../nodes/inputs/input-text.ts'
+import { useAllowed } from '../session/use-session.ts'
+import { ConnectFlow } from './connect/connect-flow.tsx'
+import { ProgramList } from './program-list.tsx'
+import { RefusedSenders } from './senders/refused-senders.tsx'
+import { useInputs } from './use-inputs.ts'
 
 export function EquipmentPage() {
+  const may = useAllowed()
+  const [isConnecting, setIsConnecting] = useState(false)
   return (
     <>
-      <PageHeader title={t`Equipment`} />
+      <PageHeader
+        title={t`Equipment`}
+        description={t`Machines and programs that send alarms or read channels.`}
+        actions={
+          may('tokens.create') && (
+            <Button onClick={() => setIsConnecting(true)}>{t`Connect equipment`}</Button>
+          )
+        }
+      />
       <PageSection hasBodyWrapper={false}>
-        <TokensTab />
+        <Stack hasGutter>
+          <ProgramList />
+          {may('nodeConfig.inputs') && <InputSections />}
+        </Stack>
       </PageSection>
+      {isConnecting && <ConnectFlow onClose={() => setIsConnecting(false)} />}
+    </>
+  )
+}
+
+function InputSections() {
+  const { views, missing, error } = useInputs()
+  const facts = views.map(({ node, inputs }) => {
+    const ports = (inputs ?? [])
+      .filter(({ state }) => state !== 'off')
+      .map(({ key, state, port }) => `${inputTitles[key]}: ${state === 'failed' ? t`Not listening` : port}`)
+    return {
+      term: node,
+      value: <Link href={paths.nodes(node, 'inputs')}>{ports.join(' · ') || t`All inputs are off`}</Link>,
+    }
+  })
+  return (
+    <>
+      <Card>
+        <CardTitle component="h2">{t`Refused senders`}</CardTitle>
+        <CardBody>
+          <FailureAlert error={error} />
+          {missing.length > 0 && (
+            <Alert
+              variant="warning"
+              isInline
+              isPlain
+              component="p"
+              title={t`No response from ${{ nodes: missing.join(', ') }}. This list may be incomplete.`}
+            />
+          )}
+          <RefusedSenders views={views} />
+        </CardBody>
+      </Card>
+      <Card>
+        <CardTitle component="h2">{t`Inputs`}</CardTitle>
+        <CardBody>
+          <Facts label={t`Inputs`} facts={facts} />
+        </CardBody>
+      </Card>
     </>
   )
 }

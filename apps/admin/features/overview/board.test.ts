@@ -23,8 +23,16 @@ const status = {
   certificateExpiresAt: now + 2000 * hourMs,
   devices: { approved: 5, pending: 0, offline: 3, offlineWatched: 0 },
 }
+const list = (total: number) => ({ total, rows: [] })
+const alarms: BoardFacts['alarms'] = {
+  open: 1,
+  overdue: list(0),
+  recipients: 9,
+  unreachable: list(6),
+  silentChannels: list(0),
+}
 const tilesOf = (change: object = {}) =>
-  boardTiles({ status, nodes: [node('one', 'single')], backups, now, ...change } as BoardFacts)
+  boardTiles({ status, nodes: [node('one', 'single')], backups, alarms, now, ...change } as BoardFacts)
 const tile = (key: string, change?: object) => tilesOf(change).find((each) => each.key === key)
 
 test('a recent copy off the machine makes the board green, and its location is shown', () => {
@@ -41,6 +49,17 @@ test.each([
     look: 'warning',
     title: 'Your data is not protected',
   })
+})
+
+test('an overdue alarm leads the verdict, and a channel that rings nobody is a warning', () => {
+  const overdue = tilesOf({ alarms: { ...alarms, overdue: list(1) } })
+  expect(verdictOf(overdue, [{ level: 'alert', code: 'disk' }], 1)).toMatchObject({
+    look: 'danger',
+    title: '1 alarm is overdue',
+  })
+  expect(tile('reach')).toMatchObject({ value: '3 of 9', condition: 'ok' })
+  expect(verdictOf(tilesOf({ alarms: { ...alarms, silentChannels: list(1) } }), []).look).toBe('warning')
+  expect(verdictOf(tilesOf({ alarms: undefined }), []).look).toBe('warning')
 })
 
 test('an unanswered question is not green', () => {
@@ -74,6 +93,8 @@ test('a full disk, an expiring certificate and a monitored device need attention
     devices: { ...status.devices, offlineWatched: 1 },
   }
   expect(tilesOf({ status: troubled }).map(({ condition }) => condition)).toEqual([
+    'ok',
+    'ok',
     'ok',
     'ok',
     'ok',

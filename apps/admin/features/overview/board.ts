@@ -1,4 +1,5 @@
 /** The tiles of the status board, derived from what the nodes report. */
+import type { AlarmHealthView } from '@holdfast/api/contract/alarm-health'
 import type { BackupSchedule, BackupStatus } from '@holdfast/api/contract/backups'
 import type { StatusView } from '@holdfast/api/contract/overview'
 import { plural, t } from '@lingui/core/macro'
@@ -30,6 +31,7 @@ export interface BoardFacts {
   >
   nodes: NodeRow[] | undefined
   backups: Backups | undefined
+  alarms: AlarmHealthView | undefined
   now: number
 }
 
@@ -123,7 +125,33 @@ function devicesReading({ approved, offline, offlineWatched = 0 }: StatusView['d
   }
 }
 
-export function boardTiles({ status, nodes, backups, now }: BoardFacts): Tile[] {
+function alarmsReading({ open, overdue }: AlarmHealthView): Reading {
+  return {
+    value: overdue.total === 0 ? t`None overdue` : t`${{ count: formatNumber(overdue.total) }} overdue`,
+    detail: plural(open, { one: '# open alarm', other: '# open alarms' }),
+    condition: overdue.total === 0 ? 'ok' : 'danger',
+  }
+}
+
+/** People off duty are normal. Only an alarm channel that rings nobody counts as trouble. */
+function reachReading({
+  recipients,
+  unreachable,
+  silentChannels: { total: silent },
+}: AlarmHealthView): Reading {
+  if (recipients + silent === 0)
+    return { value: '–', detail: t`No channel is set up for alarms`, condition: 'ok' }
+  return {
+    value: t`${{ count: formatNumber(recipients - unreachable.total) }} of ${{ total: formatNumber(recipients) }}`,
+    detail:
+      silent > 0
+        ? plural(silent, { one: '# alarm channel rings nobody', other: '# alarm channels ring nobody' })
+        : t`Members of alarm channels`,
+    condition: silent > 0 ? 'warning' : 'ok',
+  }
+}
+
+export function boardTiles({ status, alarms, nodes, backups, now }: BoardFacts): Tile[] {
   const core = nodes?.filter(({ kind }) => kind === 'single' || kind === 'member')
   // Gateways come and go with their containers.
   const sites = nodes?.filter(({ kind }) => kind === 'edge' || kind === 'relay')
@@ -135,8 +163,10 @@ export function boardTiles({ status, nodes, backups, now }: BoardFacts): Tile[] 
     ...reading,
   })
   return [
+    tile('alarms', t`Alarms`, paths.alarms(), 'alarms.list', alarms && alarmsReading(alarms)),
+    tile('reach', t`Can be rung`, paths.presence(), 'presence.list', alarms && reachReading(alarms)),
     tile('nodes', t`Nodes`, paths.nodes(), 'cluster.status', core && nodesReading(core)),
-    tile('sites', t`Remote sites`, paths.topology(), 'topology.get', sites && sitesReading(sites)),
+    tile('sites', t`Remote sites`, paths.nodes(), 'topology.get', sites && sitesReading(sites)),
     tile('backup', t`Last backup`, paths.backups(), 'backups.list', backups && backupReading(backups, now)),
     tile('disk', t`Disk`, paths.nodes(status.nodeName), 'cluster.status', diskReading(status)),
     tile(

@@ -8,12 +8,14 @@ import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-ci
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
 import Link from 'next/link'
+import type { ReactNode } from 'react'
 import { HelpLink } from '../../components/help-link.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { formatDuration } from '../../lib/format.ts'
 import { alertHelp, alertTable } from '../../lib/help.ts'
 import { paths } from '../../lib/paths.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import type { Verdict } from './verdict.ts'
 
 interface OverviewHealthProps {
@@ -22,6 +24,8 @@ interface OverviewHealthProps {
   alerts: (NodeAlert & { node?: string })[]
   isStale: boolean
   lastAt: number | null
+  /** Shown between the headline and the alerts. */
+  children: ReactNode
 }
 
 /** A clock further off than this makes times in messages and logs misleading. */
@@ -32,7 +36,7 @@ const icons = { success: CheckCircleIcon, warning: ExclamationTriangleIcon, dang
 const alertsShown = 3
 
 /** The headline of the status board, then the most severe open alerts. */
-export function OverviewHealth({ verdict, alerts, isStale, lastAt }: OverviewHealthProps) {
+export function OverviewHealth({ verdict, alerts, isStale, lastAt, children }: OverviewHealthProps) {
   const offset = clockOffsetMs()
   const difference = formatDuration(Math.abs(offset))
   const isSilent = isStale || lastAt === null
@@ -60,6 +64,7 @@ export function OverviewHealth({ verdict, alerts, isStale, lastAt }: OverviewHea
             </p>
           </FlexItem>
         </Flex>
+        {children}
         {(alerts.length > 0 || Math.abs(offset) > tolerableOffsetMs) && (
           <AlertGroup className="hf-gap-above" aria-label={t`Alerts`}>
             {alerts.slice(0, alertsShown).map((alert) => (
@@ -68,7 +73,7 @@ export function OverviewHealth({ verdict, alerts, isStale, lastAt }: OverviewHea
                 variant={variants[alert.level]}
                 isInline
                 component="h3"
-                title={alert.message}
+                title={translateText(alert.message)}
               >
                 <span className="hf-subtle">
                   <Trans>

@@ -12,6 +12,7 @@ import { trpc } from '../../lib/api.ts'
 import { formatDuration } from '../../lib/format.ts'
 import { useNodes } from '../nodes/use-nodes.ts'
 import { boardTiles } from './board.ts'
+import { OverdueAlarms, UnreachablePeople } from './overview-alarms.tsx'
 import { OverviewFacility } from './overview-facility.tsx'
 import { OverviewHealth } from './overview-health.tsx'
 import { OverviewNextSteps } from './overview-next-steps.tsx'
@@ -20,17 +21,23 @@ import { useOverview } from './use-overview.ts'
 import { verdictOf } from './verdict.ts'
 
 const refreshMs = 10_000
+const alarmRefreshMs = 5000
 const severity = { alert: 0, warning: 1, info: 2 }
 
 /** The status board of the facility: the verdict and open alerts, a tile per subject, and the next steps. */
 export function OverviewPage() {
   const overview = useOverview()
-  const { status, samples, lastAt, isStale } = overview
+  const { status, samples, lastAt, isStale, isResuming } = overview
   const now = useNow()
   const nodes = useNodes()
   const backups = useQuery(trpc.backups.status.queryOptions(undefined, { refetchInterval: refreshMs }))
   const listed = useQuery(trpc.alerts.list.queryOptions(undefined, { refetchInterval: refreshMs }))
-  const isLoading = backups.isPending || (nodes.rows === undefined && nodes.error === null)
+  const health = useQuery(
+    trpc.alarms.health.queryOptions(undefined, { refetchInterval: alarmRefreshMs, gcTime: 0 }),
+  )
+  const overdue = health.data?.overdue
+  const isLoading =
+    !health.isFetched || backups.isPending || (nodes.rows === undefined && nodes.error === null)
 
   // This node's alerts arrive every second, and also without a quorum or a link to the core.
   const own = [...cutLine(status), ...overview.alerts]
@@ -42,30 +49,44 @@ export function OverviewPage() {
   const alerts = [...own, ...facilityWide, ...others].toSorted(
     (a, b) => severity[a.level] - severity[b.level],
   )
-  const tiles = status && boardTiles({ status, nodes: nodes.rows, backups: backups.data, now })
+  const tiles =
+    status &&
+    boardTiles({
+      status,
+      nodes: nodes.rows,
+      backups: backups.data,
+      alarms: health.isError ? undefined : health.data,
+      now,
+    })
   return (
     <>
       <PageHeader
         title={t`Overview`}
         description={status === undefined ? t`Status of the facility` : <Summary status={status} />}
-        status={lastAt !== null && <Freshness lastAt={lastAt} isStale={isStale} />}
+        status={lastAt !== null && !isResuming && <Freshness lastAt={lastAt} isStale={isStale} />}
       />
       <PageSection hasBodyWrapper={false}>
         <Stack hasGutter>
           {overview.error !== null && status === undefined && (
             <FailureAlert error={overview.error} onRetry={overview.refetch} />
           )}
-          {status === undefined || tiles === undefined || (isLoading && own.length === 0 && !isStale) ? (
+          {status === undefined ||
+          tiles === undefined ||
+          isResuming ||
+          (isLoading && own.length === 0 && !overdue?.total && !isStale) ? (
             <Skeleton height="20rem" screenreaderText={t`Loading the status`} />
           ) : (
             <>
               <OverviewHealth
-                verdict={verdictOf(tiles, alerts)}
+                verdict={verdictOf(tiles, alerts, overdue?.total)}
                 alerts={alerts}
                 isStale={isStale}
                 lastAt={lastAt}
-              />
+              >
+                {overdue && <OverdueAlarms overdue={overdue} />}
+              </OverviewHealth>
               <OverviewTiles tiles={tiles} />
+              {health.data && <UnreachablePeople health={health.data} />}
               <OverviewNextSteps status={status} backups={backups.data} />
               <OverviewFacility
                 status={status}

@@ -1,7 +1,7 @@
 import type { LiveSample } from '@holdfast/api/contract/overview'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { mergeSamples } from './use-overview.ts'
+import { freshnessOf, mergeSamples } from './use-overview.ts'
 
 const sample = (at: number): LiveSample => ({
   at,
@@ -16,6 +16,12 @@ const sample = (at: number): LiveSample => ({
   cpuPercent: 1,
   eventLoopP99Ms: 1,
   logIndex: at,
+})
+
+test('cached samples do not count as silence until the node has had time to respond', () => {
+  expect(freshnessOf(0, 25_000, 25_000)).toEqual({ isResuming: true, isStale: false })
+  expect(freshnessOf(25_500, 25_000, 26_000)).toEqual({ isResuming: false, isStale: false })
+  expect(freshnessOf(0, 25_000, 31_000)).toEqual({ isResuming: false, isStale: true })
 })
 
 test('history and live samples become one line, in order, without doubles, bounded', () => {

@@ -24,6 +24,8 @@ interface OverviewState {
   /** Milliseconds since 1970 of the newest sample; null before the first. */
   lastAt: number | null
   isStale: boolean
+  /** The page has just opened and has no current sample yet. */
+  isResuming: boolean
 }
 
 interface Live {
@@ -38,9 +40,17 @@ export function mergeSamples(history: LiveSample[], live: LiveSample[]): LiveSam
   return [...byTime.values()].sort((left, right) => left.at - right.at).slice(-chartSamples)
 }
 
+/** Cached samples age while the page is closed, so the node's time to respond starts at `openedAt`. */
+export function freshnessOf(lastAt: number | null, openedAt: number, now: number) {
+  const isOld = lastAt === null || now - lastAt > staleMs
+  const isResuming = isOld && now - openedAt <= staleMs
+  return { isResuming, isStale: isOld && !isResuming }
+}
+
 /** The node's state: what was asked for, kept fresh by what it sends every second. */
 export function useOverview(): OverviewState {
   const now = useNow()
+  const [openedAt] = useState(now)
   const query = useQuery(trpc.overview.status.queryOptions(undefined, { refetchInterval: statusRefreshMs }))
   const [live, setLive] = useState<Live>({ samples: [], alerts: null })
   const take = useCallback(
@@ -59,6 +69,6 @@ export function useOverview(): OverviewState {
     samples,
     alerts: live.alerts ?? query.data?.alerts ?? [],
     lastAt,
-    isStale: lastAt !== null && now - lastAt > staleMs,
+    ...freshnessOf(lastAt, openedAt, now),
   }
 }

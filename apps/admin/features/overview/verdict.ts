@@ -9,7 +9,7 @@ export interface Verdict {
 }
 
 /** The board's headline. It is green only when no alert is open and every tile, the backup included, is known to be fine. */
-export function verdictOf(tiles: Tile[], alerts: Pick<Alert, 'level' | 'code'>[]): Verdict {
+export function verdictOf(tiles: Tile[], alerts: Pick<Alert, 'level' | 'code'>[], overdue = 0): Verdict {
   const grave = alerts.filter(({ level }) => level === 'alert').length
   const warnings = alerts.filter(({ level }) => level === 'warning')
   const troubled = tiles.filter(({ condition }) => condition !== 'ok')
@@ -17,6 +17,12 @@ export function verdictOf(tiles: Tile[], alerts: Pick<Alert, 'level' | 'code'>[]
     troubled.length > 0
       ? t`Check: ${{ subjects: troubled.map(({ title }) => title).join(', ') }}.`
       : t`Each alert describes the problem and how to fix it.`
+  if (overdue > 0)
+    return {
+      look: 'danger',
+      title: plural(overdue, { one: '# alarm is overdue', other: '# alarms are overdue' }),
+      text: t`Acknowledgements are missing after the deadline.`,
+    }
   if (grave > 0) {
     const title = plural(grave, {
       one: '# alert needs immediate action',

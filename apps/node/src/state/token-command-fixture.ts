@@ -46,6 +46,7 @@ export const tokenPayloads = {
     token,
   }),
   'token.setAlarmRule': fc.record({ program, alarmRule: fc.option(alarmRule) }),
+  'token.setNetworks': fc.record({ program, networks: fc.constant(['10.0.1.7']) }),
   'token.setPushCa': fc.record({ program, pushCa: fc.option(pushCa) }),
   'token.rotate': fc.record({ program, token, overlapMs: fc.constantFrom(0, 5, 1_000_000) }),
   'token.setSnmpUser': fc.record({

@@ -1,5 +1,6 @@
 /** Alarms: inputs, and the service behind the procedures. */
 import * as z from 'zod'
+import type { AlarmHealthApi } from './alarm-health.ts'
 import type { AlarmRecipient, AlarmView, UnstoredFrame } from './alarm-state.ts'
 import { type Caller, reference } from './calls.ts'
 import { limits } from './limits.ts'
@@ -35,7 +36,7 @@ export const unreachableQuery = z.object({
 })
 export type UnreachableQuery = z.infer<typeof unreachableQuery>
 
-export interface AlarmsApi {
+export interface AlarmsApi extends AlarmHealthApi {
   /** Alarms in the caller's channels, newest first. With `seqs`, `forSeq` names the message that was asked for. `total` counts all pages of open alarms. */
   list(
     query: AlarmsQuery,

@@ -85,6 +85,8 @@ export const features = {
   edgeAlertReports: '0.4.0',
   /** A repeated import updates the text of stored messages. */
   importEdits: '0.4.0',
+  /** The allowed addresses of equipment can be changed. */
+  equipmentAddresses: '0.4.0',
   jobListing: '0.4.0',
   /** Devices and outgoing webhooks have assigned channels, and a channel role does not outlast a membership through a group. */
   membershipOrigins: '0.4.0',

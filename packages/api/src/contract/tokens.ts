@@ -98,6 +98,14 @@ export const tokenSetAlarmRule = z.object({
 })
 export type TokenSetAlarmRule = z.output<typeof tokenSetAlarmRule>
 
+export const tokenSetNetworks = z.object({
+  /** A device that cannot read messages. */
+  program: reference,
+  /** Replaces its allowed addresses. */
+  networks: z.array(networkSchema).min(1).max(maxNetworks),
+})
+export type TokenSetNetworks = z.output<typeof tokenSetNetworks>
+
 export interface TokenView {
   id: string
   createdAt: number
@@ -151,5 +159,6 @@ export interface TokensApi {
   setPushCa(value: TokenSetPushCa, caller: Caller): Promise<ProgramView>
   revoke(value: TokenRevoke, caller: Caller): Promise<ProgramView>
   setAlarmRule(value: TokenSetAlarmRule, caller: Caller): Promise<ProgramView>
+  setNetworks(value: TokenSetNetworks, caller: Caller): Promise<ProgramView>
   setSnmpUser(value: TokenSetSnmpUser, caller: Caller): Promise<ProgramView>
 }

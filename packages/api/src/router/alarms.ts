@@ -1,9 +1,14 @@
+import { deliveryQuery } from '../contract/alarm-health.ts'
 import { alarmsQuery, alarmTarget, unreachableQuery } from '../contract/alarms.ts'
 import { procedure, router } from './trpc.ts'
 
 export const alarms = router({
   list: procedure.input(alarmsQuery).query(({ ctx, input }) => ctx.services.alarms.list(input, ctx.caller)),
   unstored: procedure.query(({ ctx }) => ctx.services.alarms.unstored(ctx.caller)),
+  health: procedure.query(({ ctx }) => ctx.services.alarms.health(ctx.caller)),
+  delivery: procedure
+    .input(deliveryQuery)
+    .query(({ ctx, input }) => ctx.services.alarms.delivery(input, ctx.caller)),
   recipients: procedure
     .input(alarmTarget)
     .query(({ ctx, input }) => ctx.services.alarms.recipients(input, ctx.caller)),

@@ -3,6 +3,7 @@ import {
   tokenRevoke,
   tokenRotate,
   tokenSetAlarmRule,
+  tokenSetNetworks,
   tokenSetPushCa,
   tokenSetSnmpUser,
 } from '../contract/tokens.ts'
@@ -25,6 +26,9 @@ export const tokens = router({
   setAlarmRule: procedure
     .input(tokenSetAlarmRule)
     .mutation(({ ctx, input }) => ctx.services.tokens.setAlarmRule(input, ctx.caller)),
+  setNetworks: procedure
+    .input(tokenSetNetworks)
+    .mutation(({ ctx, input }) => ctx.services.tokens.setNetworks(input, ctx.caller)),
   setSnmpUser: procedure
     .input(tokenSetSnmpUser)
     .mutation(({ ctx, input }) => ctx.services.tokens.setSnmpUser(input, ctx.caller)),

@@ -8,6 +8,7 @@ import { useId, useState } from 'react'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { Facts } from '../../../components/facts.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
+import { translateText } from '../../../lib/translate-text.ts'
 import { useAllowed } from '../../session/use-session.ts'
 import { PortDialog, TurnOffDialog } from './input-dialogs.tsx'
 import { endpointOf, inputTitles } from './input-text.ts'
@@ -69,7 +70,13 @@ export function InputCard({ view, input }: InputProps) {
       </CardTitle>
       <CardBody>
         {error !== null && (
-          <Alert variant="danger" isInline component="h3" className="hf-gap-below" title={error} />
+          <Alert
+            variant="danger"
+            isInline
+            component="h3"
+            className="hf-gap-below"
+            title={translateText(error)}
+          />
         )}
         <Facts
           label={title}
@@ -77,7 +84,7 @@ export function InputCard({ view, input }: InputProps) {
             { term: t`Status`, value: states[state] },
             { term: t`Send to`, value: state === 'listening' && <Endpoints view={view} input={input} /> },
             { term: t`Last received`, value: state !== 'off' && <LastReceived last={lastReceived} /> },
-            { term: t`Locked`, value: lockReason },
+            { term: t`Locked`, value: lockReason && translateText(lockReason) },
           ]}
         />
       </CardBody>

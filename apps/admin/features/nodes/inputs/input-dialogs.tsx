@@ -9,7 +9,7 @@ import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useChangeSetting } from '../settings/change-setting.ts'
-import { inputTitles } from './input-text.ts'
+import { inputTitles, isPort } from './input-text.ts'
 
 interface InputDialogProps {
   view: InputsView
@@ -17,7 +17,6 @@ interface InputDialogProps {
   onClose: () => void
 }
 
-const isPort = (text: string): boolean => /^[1-9]\d{0,4}$/.test(text) && Number(text) <= 65_535
 const schema = z.object({ port: z.string().trim().refine(isPort, t`Enter a port from 1 to 65535.`) })
 
 /** Turns an input on, or moves it to another port. */

@@ -1,4 +1,4 @@
-import type { DropReason, InputKey } from '@holdfast/api/contract/node-config'
+import type { DropReason, InputKey, Platform } from '@holdfast/api/contract/node-config'
 import { t } from '@lingui/core/macro'
 
 export const inputTitles: Record<InputKey, string> = {
@@ -9,7 +9,7 @@ export const inputTitles: Record<InputKey, string> = {
 }
 
 export const dropReasons: Record<DropReason, string> = {
-  'unknown-sender': t`No program has this address`,
+  'unknown-sender': t`Unknown address`,
   unauthenticated: t`Wrong SNMPv3 user, password or security level`,
   'too-many-connections': t`Too many connections`,
   'refused-envelope': t`SMTP command refused`,
@@ -23,6 +23,15 @@ export const dropReasons: Record<DropReason, string> = {
   truncated: t`Posted with truncated text`,
   attachment: t`Posted without an attachment`,
 }
+
+export const firewallNotes: Record<Platform, string> = {
+  appliance: t`The appliance opens its firewall for each input that is on.`,
+  container: t`This node runs in a container, so each input’s port must also be published.`,
+  package: t`Allow each input’s port in this machine’s firewall.`,
+  program: t`Allow each input’s port in this machine’s firewall.`,
+}
+
+export const isPort = (text: string): boolean => /^[1-9]\d{0,4}$/.test(text) && Number(text) <= 65_535
 
 export const endpointOf = (address: string, port: number): string =>
   `${address.includes(':') ? `[${address}]` : address}:${port}`

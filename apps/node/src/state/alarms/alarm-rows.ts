@@ -97,6 +97,19 @@ export class AlarmRows implements AlarmSource {
     return this.#rows.all<{ count: number }>(sql, channelNo, senderNo)[0]?.count ?? 0
   }
 
+  hasAny({ channelNo, senderNo }: Origin): boolean {
+    return this.#select('channelNo = ? AND senderNo = ? LIMIT 1', channelNo, senderNo).length > 0
+  }
+
+  /** Sequences of a sender's newest message, and of its newest one that asks for acknowledgement; 0: none after `afterSeq`. */
+  newestSeqs({ channelNo, senderNo }: Origin, afterSeq: number): { messageSeq: number; alarmSeq: number } {
+    const sql = `SELECT max(key) AS message, max(key) FILTER (WHERE data ->> 'ack' IS NOT NULL) AS alarm
+      FROM message WHERE key > ? AND key < ? AND +sender = ? AND kind = 0`
+    const range = [messageKey(channelNo, afterSeq), messageKey(channelNo + 1, 0)]
+    const [row] = this.#rows.all<{ message: number | null; alarm: number | null }>(sql, ...range, senderNo)
+    return { messageSeq: seqOf(row?.message ?? 0), alarmSeq: seqOf(row?.alarm ?? 0) }
+  }
+
   /** The oldest open alarm of the lowest priority, other than the one with `exceptId`. */
   leastUrgent({ channelNo, senderNo }: Origin, exceptId: string): Alarm | undefined {
     return this.#select(

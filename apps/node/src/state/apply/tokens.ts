@@ -224,6 +224,24 @@ const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: D
   setAlarmRule(applying, { program: p.id, alarmRule: p.alarmRule }, actor)
 }
 
+/** Programs that read are excluded, because an open connection would keep reading from a removed address. */
+const setNetworks: Handler<{ program: string; networks: string[] }> = (applying, p, actor) => {
+  demandSpeaker(applying, actor)
+  const { id, name, can, status, networks: previous } = programOf(applying, p.program)
+  if (!can?.includes('device') || can.includes('read') || status === 'erased')
+    refuse(
+      'conflict',
+      `The addresses of ${name} are fixed. Only a device that cannot read messages can change them.`,
+    )
+  applying.run('UPDATE person SET networks = ? WHERE id = ?', p.networks.join(' '), id)
+  applying.changed('person', id)
+  applying.audit(actor, {
+    action: 'token.networks-set',
+    target: id,
+    detail: { name, networks: p.networks, previous },
+  })
+}
+
 export const tokenHandlers = {
   'token.create': { apply: create, by: 'person', feature: 'tokens' },
   'token.rotate': { apply: rotate, by: 'person', feature: 'tokens' },
@@ -233,4 +251,5 @@ export const tokenHandlers = {
   'token.setSnmpUser': { apply: setSnmpUser, by: 'person', feature: 'alarms' },
   'token.createWithAlarmRule': { apply: createWithAlarmRule, by: 'person', feature: 'alarms' },
   'token.setAlarmRule': { apply: setAlarmRule, by: 'person', feature: 'alarms' },
+  'token.setNetworks': { apply: setNetworks, by: 'person', feature: 'equipmentAddresses' },
 } satisfies Handlers

@@ -1,9 +1,11 @@
+import type { DeliveryQuery } from '@holdfast/api/contract/alarm-health'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { AlarmsApi, AlarmsQuery, AlarmTarget, UnreachableQuery } from '@holdfast/api/contract/alarms'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Part } from '../../../data/part.ts'
+import type { Clock } from '../../../platform/clock.ts'
 import { type Alarm, isCurrentCopy } from '../../../state/alarms/alarm.ts'
 import { audienceOf, isAwaited, notAnAlarm, recipientsOf } from '../../../state/alarms/alarm-access.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
@@ -21,9 +23,11 @@ import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../../messaging/channels/channel-views.ts'
 import type { AlarmBoard } from './alarm-board.ts'
 import { AlarmReach, type AlarmReachOptions } from './alarm-reach.ts'
+import { AlarmHealth } from './health/alarm-health.ts'
 import type { UnstoredAlarms } from './unstored-alarms.ts'
 
 interface AlarmQueriesOptions extends AlarmReachOptions {
+  clock: Pick<Clock, 'now' | 'monotonic'>
   unstored: Pick<UnstoredAlarms, 'readableBy'>
   views: Pick<ChannelViews, 'mark'>
   presence: Pick<Presence, 'reachOf' | 'stateOf'>
@@ -38,11 +42,13 @@ export class AlarmQueries implements Part, AlarmsApi {
   readonly #o: AlarmQueriesOptions
   readonly #rows: AlarmRows
   readonly #reach: AlarmReach
+  readonly #health: AlarmHealth
 
   constructor(options: AlarmQueriesOptions) {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
     this.#reach = new AlarmReach(options)
+    this.#health = new AlarmHealth(options)
   }
 
   async list({ channel, state, seqs, limit, waiting, offset = 0 }: AlarmsQuery, caller: Caller) {
@@ -67,6 +73,14 @@ export class AlarmQueries implements Part, AlarmsApi {
       .sort((a, b) => b.at - a.at || b.seq - a.seq)
     const page = alarms.slice(offset, offset + limit).map((alarm) => this.#view(alarm, personNo))
     return { alarms: page, ...(state === 'open' && { total: alarms.length }) }
+  }
+
+  health(caller: Caller) {
+    return this.#health.health(caller)
+  }
+
+  delivery(query: DeliveryQuery, caller: Caller) {
+    return this.#health.delivery(query, caller)
   }
 
   async unstored(caller: Caller) {

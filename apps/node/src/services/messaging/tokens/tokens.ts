@@ -8,6 +8,7 @@ import type {
   TokenRevoke,
   TokenRotate,
   TokenSetAlarmRule,
+  TokenSetNetworks,
   TokenSetPushCa,
   TokenSetSnmpUser,
   TokensApi,
@@ -117,6 +118,12 @@ export class TokensService implements Part, TokensApi {
   async setAlarmRule({ program, alarmRule }: TokenSetAlarmRule, caller: Caller): Promise<ProgramView> {
     const { id } = this.#program(program)
     await this.#proposer.propose('token.setAlarmRule', callerActor(caller), { program: id, alarmRule })
+    return this.#program(id)
+  }
+
+  async setNetworks({ program, networks }: TokenSetNetworks, caller: Caller): Promise<ProgramView> {
+    const { id } = this.#program(program)
+    await this.#proposer.propose('token.setNetworks', callerActor(caller), { program: id, networks })
     return this.#program(id)
   }
 

@@ -4,30 +4,34 @@ import { formatDeadline } from '@holdfast/api/contract/deadline'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, CardTitle, Content, Flex } from '@patternfly/react-core'
+import { Button, Card, CardBody, Flex } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
-import { type Column, DataTable } from '../../components/data-table.tsx'
+import type { Column } from '../../components/data-table.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
+import { SearchedTable } from '../../components/searched-table.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
-import { AlarmRuleDialog } from './alarm-rule-dialog.tsx'
-import { OutgoingDialog } from './outgoing-dialog.tsx'
-import { PreviousTokens } from './previous-tokens.tsx'
-import { PushCaDialog } from './push-ca-dialog.tsx'
-import { refreshTokens } from './refresh.ts'
-import { RotateDialog } from './rotate-dialog.tsx'
-import { SnmpUserDialog } from './snmp-user-dialog.tsx'
-import { TokenDialog } from './token-dialog.tsx'
-import { purposeOf } from './token-form.ts'
+import { AlarmRuleDialog } from '../tokens/alarm-rule-dialog.tsx'
+import { OutgoingDialog } from '../tokens/outgoing-dialog.tsx'
+import { PreviousTokens } from '../tokens/previous-tokens.tsx'
+import { PushCaDialog } from '../tokens/push-ca-dialog.tsx'
+import { refreshTokens } from '../tokens/refresh.ts'
+import { RotateDialog } from '../tokens/rotate-dialog.tsx'
+import { SnmpUserDialog } from '../tokens/snmp-user-dialog.tsx'
+import { TokenDialog } from '../tokens/token-dialog.tsx'
+import { purposeOf } from '../tokens/token-form.ts'
+import { hasEditableAddresses } from './addresses.ts'
+import { AddressesDialog } from './addresses-dialog.tsx'
+import { ConnectFlow } from './connect/connect-flow.tsx'
 
 const columns: Column<ProgramView>[] = [
   {
     key: 'name',
-    title: t`Program`,
+    title: t`Name`,
     cell: ({ name, displayName }) => (
       <>
         {displayName}
@@ -44,6 +48,9 @@ const columns: Column<ProgramView>[] = [
         <Purpose program={program} />
         {program.alarmRule && (
           <div className="hf-subtle">{t`Acknowledgement within ${{ deadline: formatDeadline(program.alarmRule.ack.withinMs) }}`}</div>
+        )}
+        {program.can.includes('device') && !program.alarmRule && (
+          <div className="hf-subtle">{t`Messages only, no alarms`}</div>
         )}
         {program.snmpUser && (
           <div className="hf-subtle">{t`SNMPv3 user ${{ name: program.snmpUser.name }}`}</div>
@@ -106,8 +113,7 @@ function End({ program: { status, tokens, isBuiltIn } }: { program: ProgramView 
   return newest.expiresAt === null ? t`Never` : <RelativeTime at={newest.expiresAt} />
 }
 
-/** Programs that take part, and the tokens by which they come in. */
-export function TokensTab() {
+export function ProgramList() {
   const may = useAllowed()
   const programs = useQuery(trpc.tokens.list.queryOptions())
   const [isAdding, setIsAdding] = useState(false)
@@ -117,7 +123,15 @@ export function TokensTab() {
   const [revoking, setRevoking] = useState<ProgramView | null>(null)
   const [snmpDevice, setSnmpDevice] = useState<ProgramView | null>(null)
   const [ruledDevice, setRuledDevice] = useState<ProgramView | null>(null)
+  const [testing, setTesting] = useState<ProgramView | null>(null)
+  const [addressing, setAddressing] = useState<ProgramView | null>(null)
   const actionsOf = (program: ProgramView) => [
+    ...(may('alarms.delivery') && program.can.includes('device')
+      ? [{ title: t`Settings and test…`, onClick: () => setTesting(program) }]
+      : []),
+    ...(may('tokens.setNetworks') && hasEditableAddresses(program)
+      ? [{ title: t`Allowed addresses…`, onClick: () => setAddressing(program) }]
+      : []),
     ...(may('tokens.rotate') && !program.isBuiltIn
       ? [{ title: t`New token…`, onClick: () => setRotating(program) }]
       : []),
@@ -136,42 +150,44 @@ export function TokensTab() {
   ]
   return (
     <Card>
-      <CardTitle component="h2">
-        <Trans>Tokens for programs</Trans>
-      </CardTitle>
       <CardBody>
-        <Content component="p">
-          <Trans>
-            Alarm systems, displays and scripts authenticate with a token, which gives access only to the
-            channels that you choose. For Node.js, browsers and Python, see the{' '}
-            <a href={paths.sdk()} target="_blank" rel="noreferrer">
-              SDK and its documentation
-            </a>
-            .
-          </Trans>
-        </Content>
-        {may('tokens.create') && (
-          <Flex gap={{ default: 'gapSm' }}>
-            <Button onClick={() => setIsAdding(true)}>
-              <Trans>Add a program</Trans>
-            </Button>
-            <Button variant="secondary" onClick={() => setIsAddingWebhook(true)}>
-              <Trans>Add an outgoing webhook</Trans>
-            </Button>
-          </Flex>
-        )}
         <FailureAlert error={programs.error} onRetry={() => void programs.refetch()} />
         {programs.data && (
-          <DataTable
-            label={t`Programs`}
+          <SearchedTable
+            label={t`Equipment and programs`}
             columns={columns}
             rows={programs.data}
             rowKey={({ id }) => id}
+            textOf={({ name, displayName, networks, channels }) =>
+              [name, displayName, ...networks, ...channels.map((each) => each.name)].join(' ')
+            }
             actions={actionsOf}
-            empty={{ title: t`No programs`, body: t`Programs with tokens are listed here.` }}
+            empty={{
+              title: t`No equipment yet`,
+              body: t`A UPS, a sensor or a monitoring system can ring the people on duty. Owners and security officers connect it here.`,
+            }}
           />
         )}
+        <Flex
+          columnGap={{ default: 'columnGapLg' }}
+          rowGap={{ default: 'rowGapSm' }}
+          className="hf-gap-above"
+        >
+          {may('tokens.create') && (
+            <>
+              <Button variant="link" isInline onClick={() => setIsAdding(true)}>{t`Add a program`}</Button>
+              <Button
+                variant="link"
+                isInline
+                onClick={() => setIsAddingWebhook(true)}
+              >{t`Add an outgoing webhook`}</Button>
+            </>
+          )}
+          <a href={paths.sdk()} target="_blank" rel="noreferrer">{t`SDK documentation`}</a>
+        </Flex>
       </CardBody>
+      {testing !== null && <ConnectFlow program={testing} onClose={() => setTesting(null)} />}
+      {addressing !== null && <AddressesDialog program={addressing} onClose={() => setAddressing(null)} />}
       {isAdding && <TokenDialog onClose={() => setIsAdding(false)} />}
       {isAddingWebhook && <OutgoingDialog onClose={() => setIsAddingWebhook(false)} />}
       {trusting !== null && <PushCaDialog program={trusting} onClose={() => setTrusting(null)} />}

@@ -1,0 +1,56 @@
+import { networkSchema } from '@holdfast/api/contract/networks'
+import { maxNetworks, type ProgramView } from '@holdfast/api/contract/tokens'
+import { t } from '@lingui/core/macro'
+
+type Equipment = Pick<ProgramView, 'displayName' | 'status' | 'can' | 'networks' | 'tokens'>
+
+/** The address family, followed by the bits of the network prefix. */
+function prefixOf(network: string): string {
+  const [address = '', length = '128'] = network.replace(/%.*/, '').split('/')
+  const bits = (groups: string[], radix: number, width: number) =>
+    groups
+      .map((group) => Number.parseInt(group, radix).toString(2).padStart(width, '0'))
+      .join('')
+      .slice(0, Number(length))
+  if (!address.includes(':')) return `4${bits(address.split('.'), 10, 8)}`
+  const [head = [], tail = []] = address.split('::').map((half) => half.split(':').filter(Boolean))
+  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => '0')
+  return `6${bits([...head, ...zeros, ...tail], 16, 16)}`
+}
+
+export function overlaps(left: string, right: string): boolean {
+  const [a, b] = [prefixOf(left), prefixOf(right)]
+  return a.startsWith(b) || b.startsWith(a)
+}
+
+/** The equipment in service that has this address, or a part of this network. */
+export const equipmentAt = <Row extends Equipment>(
+  programs: readonly Row[],
+  network: string,
+): Row | undefined =>
+  programs.find(
+    ({ can, status, tokens, networks }) =>
+      can.includes('device') &&
+      status === 'active' &&
+      tokens.length > 0 &&
+      networks.some((each) => overlaps(each, network)),
+  )
+
+export const hasEditableAddresses = ({ can }: Pick<ProgramView, 'can'>): boolean =>
+  can.includes('device') && !can.includes('read')
+
+export const splitAddresses = (text: string): string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))]
+
+/** A node attributes an address to 1 program, so a second one would never receive an alarm. */
+export function addressError(text: string, others: readonly Equipment[]): string | null {
+  const networks = splitAddresses(text)
+  if (networks.length === 0 || networks.some((each) => !networkSchema.safeParse(each).success))
+    return t`Enter an IP address such as 10.0.1.7, or a network such as 10.0.1.0/24.`
+  if (networks.length > maxNetworks) return t`Enter at most ${maxNetworks} addresses.`
+  for (const address of networks) {
+    const name = equipmentAt(others, address)?.displayName
+    if (name !== undefined)
+      return t`${name} already uses ${address}. Each address can belong to only 1 entry.`
+  }
+  return null
+}

@@ -1,0 +1,70 @@
+import { formatDeadline } from '@holdfast/api/contract/deadline'
+import type { InputKey, InputsView } from '@holdfast/api/contract/node-config'
+import { hookAddress, type ProgramView } from '@holdfast/api/contract/tokens'
+import { api } from '../../../lib/api.ts'
+import { endpointOf } from '../../nodes/inputs/input-text.ts'
+import { refreshNodeConfig } from '../../nodes/settings/change-setting.ts'
+import { refreshTokens } from '../../tokens/refresh.ts'
+import { splitAddresses } from '../addresses.ts'
+import { type Details, slugOf } from './details-form.ts'
+import { inputOf, isListening, type Route } from './route.ts'
+
+export interface Created {
+  program: ProgramView
+  rings: boolean
+  /** Of a webhook. It contains the token, which is shown only once. */
+  url: string | null
+}
+
+/** The nodes at which the input is closed and the API can open it. */
+export const closedInputs = (views: readonly InputsView[], key: InputKey): InputsView[] =>
+  views.filter((view) => !isListening(view, key) && inputOf(view, key)?.lockReason === null)
+
+/** Never moves an open port, which other equipment may use. @returns the errors of the nodes that failed */
+export async function turnOn(views: readonly InputsView[], key: InputKey, port: number): Promise<unknown[]> {
+  const results = await Promise.allSettled(
+    closedInputs(views, key).map((view) =>
+      api.nodeConfig.set.mutate({
+        node: view.node,
+        key,
+        value: String(port),
+        expected: String(inputOf(view, key)?.configuredPort),
+      }),
+    ),
+  )
+  await refreshNodeConfig()
+  return results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []))
+}
+
+async function webhookOrigin(site: string): Promise<string> {
+  if (site === '') {
+    const { sharedAddress } = await api.setup.state.query()
+    return sharedAddress
+      ? `https://${endpointOf(sharedAddress, Number(location.port || 443))}`
+      : location.origin
+  }
+  const { addresses, sharedAddress } = await api.nodeConfig.inputs.query({ node: site })
+  const { settings } = await api.nodeConfig.get.query({ node: site })
+  const port = Number(settings.find(({ key }) => key === 'port')?.value)
+  return `https://${endpointOf(addresses.find((each) => each !== sharedAddress) ?? site, port)}`
+}
+
+export async function createEquipment({ protocol, site }: Route, details: Details): Promise<Created> {
+  const { title, channel, withinMs } = details
+  const rings = details.rings === 'yes'
+  const origin = protocol === 'webhook' ? await webhookOrigin(site) : null
+  const { program, token } = await api.tokens.create.mutate({
+    name: slugOf(title),
+    displayName: title,
+    channels: [channel],
+    can: ['post'],
+    ...(origin === null && {
+      can: ['post', 'device'],
+      networks: splitAddresses(details.address),
+      ...(rings && { alarmRule: { ack: { withinMs, from: 'any' } } }),
+    }),
+  })
+  void refreshTokens()
+  const query = rings ? `?ack=${formatDeadline(withinMs)}` : ''
+  return { program, rings, url: origin && hookAddress(origin, channel, token) + query }
+}

@@ -1,0 +1,125 @@
+import {
+  type AlarmHealthApi,
+  type AlarmHealthView,
+  alarmHealthRows,
+  type ChannelDelivery,
+  type DeliveryQuery,
+  type OverdueAlarm,
+} from '@holdfast/api/contract/alarm-health'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { allowed } from '@holdfast/api/contract/policy'
+import type Database from 'better-sqlite3'
+import type { Clock } from '../../../../platform/clock.ts'
+import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
+import { accessTo, mayManage } from '../../../../state/alarms/alarm-view.ts'
+import { may, mayRead } from '../../../../state/conversation.ts'
+import { isServedAt, sitesOf } from '../../../../state/edge-scope.ts'
+import { assignedChannels } from '../../../../state/program-channels.ts'
+import type { AlarmBoard, BoardAlarm } from '../alarm-board.ts'
+import { type Coverage, type CoverageOptions, firstByName, reachIn, readCoverage } from './coverage.ts'
+
+const healthLimits = {
+  /** All callers share 1 pass over the memberships for this long. */
+  coverageMs: 3000,
+  /** The newest entries of a channel that are searched for a program's message. */
+  recentEntries: 1000,
+} as const
+
+interface AlarmHealthOptions extends CoverageOptions {
+  db: Database.Database
+  clock: Pick<Clock, 'monotonic'>
+  liveAlarms: Pick<AlarmBoard, 'open' | 'update' | 'remainingMs'>
+}
+
+/** The console's view of alarms: counts and names, never a message's text. */
+export class AlarmHealth implements AlarmHealthApi {
+  readonly #o: AlarmHealthOptions
+  readonly #rows: AlarmRows
+  #cached: { at: number; coverage: Promise<Coverage> } | null = null
+
+  constructor(options: AlarmHealthOptions) {
+    this.#o = options
+    this.#rows = AlarmRows.of(options.db)
+  }
+
+  async health(caller: Caller): Promise<AlarmHealthView> {
+    const { directory, liveAlarms } = this.#o
+    const { channels, silent, recipients, unreachable, pagerOwners } = await this.#coverage()
+    const personNo = directory.people.get(caller.personId)?.no ?? 0
+    liveAlarms.update()
+    const open = [...liveAlarms.open.values()].filter(({ alarm }) => alarm.escalates === null)
+    const overdue = open
+      .filter(({ alarm }) => liveAlarms.remainingMs(alarm) === 0)
+      .sort((a, b) => a.alarm.at - b.alarm.at)
+    const joined = allowed('channels.get', caller.role)
+      ? channels.filter(({ id }) => mayRead(directory.channels.get(id), personNo))
+      : []
+    const listed = allowed('channels.listAll', caller.role)
+      ? unreachable
+      : unreachable.filter(({ no }) => joined.some(({ members }) => members.has(no)))
+    return {
+      open: open.length,
+      overdue: {
+        total: overdue.length,
+        rows: overdue.slice(0, alarmHealthRows).map((each) => this.#overdue(each, personNo)),
+      },
+      recipients,
+      unreachable: {
+        total: unreachable.length,
+        rows: firstByName(listed, alarmHealthRows).map(({ id, displayName }) => ({
+          id,
+          displayName,
+          hasPager: pagerOwners.has(id),
+        })),
+      },
+      silentChannels: { total: silent.length, rows: silent.slice(0, alarmHealthRows) },
+    }
+  }
+
+  async delivery(query: DeliveryQuery, caller: Caller): Promise<ChannelDelivery[]> {
+    const { directory } = this.#o
+    const program = directory.findPerson(query.program)
+    if (!program?.can) throw new HoldfastError('not-found', 'There is no such program.')
+    const callerNo = directory.people.get(caller.personId)?.no ?? 0
+    return assignedChannels(directory, program)
+      .filter((channel) => channel.kind !== 'direct' && may('send', channel, program))
+      .map((channel) => {
+        const { members, unreachable, view } = reachIn(this.#o, channel)
+        const { no: channelNo, head } = channel
+        const afterSeq = Math.max(0, head - healthLimits.recentEntries)
+        return {
+          ...view,
+          head,
+          ...this.#rows.newestSeqs({ channelNo, senderNo: program.no }, afterSeq),
+          ringsCaller: members.includes(callerNo) && !unreachable.includes(callerNo),
+          sites: sitesOf(directory).flatMap((edge) =>
+            isServedAt(directory, edge, channel) ? edge.name : [],
+          ),
+        }
+      })
+  }
+
+  #coverage(): Promise<Coverage> {
+    const now = this.#o.clock.monotonic()
+    if (this.#cached === null || now - this.#cached.at >= healthLimits.coverageMs)
+      this.#cached = { at: now, coverage: readCoverage(this.#o, this.#rows) }
+    return this.#cached.coverage
+  }
+
+  #overdue({ alarm, ref, recipients, acknowledged }: BoardAlarm, personNo: number): OverdueAlarm {
+    const { directory } = this.#o
+    const channel = directory.channelsByNo.get(alarm.channelNo)
+    const isReadable = accessTo(directory, alarm, personNo, () => recipients.has(personNo)) !== null
+    return {
+      channel: channel && channel.kind !== 'direct' ? { id: channel.id, name: channel.name ?? '' } : null,
+      senderName: directory.peopleByNo.get(alarm.senderNo)?.displayName ?? '',
+      at: alarm.at,
+      recipients: recipients.size,
+      acknowledged: acknowledged.size,
+      message: isReadable
+        ? { ...ref, seq: alarm.seq, canManage: mayManage(directory, alarm, personNo) }
+        : null,
+    }
+  }
+}
