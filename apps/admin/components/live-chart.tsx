@@ -10,7 +10,7 @@ import { useIsDark } from './use-is-dark.ts'
 interface ChartSeries {
   label: string
   /** Place in the chart palette. */
-  color: 'blue' | 'teal' | 'orange' | 'purple'
+  color: keyof typeof palette.light
   /** One value per moment; null where nothing was measured. */
   values: (number | null)[]
   isFilled?: boolean
@@ -29,14 +29,14 @@ export interface LiveChartProps {
   steps?: number[]
 }
 
-/** PatternFly's chart palette, in the shades that keep a contrast of 3:1 on a card of either theme (WCAG 1.4.11). */
+/** A canvas cannot use the variables of palette.css. Each shade has a contrast of 3:1 on the page (WCAG 1.4.11). */
 const palette = {
-  light: { blue: '#0066cc', teal: '#147878', orange: '#b8500b', purple: '#5e40be' },
-  dark: { blue: '#92c5f9', teal: '#63bdbd', orange: '#f8ae54', purple: '#b6a6e9' },
+  light: { teal: '#147878', amber: '#a86e00' },
+  dark: { teal: '#7fcdd0', amber: '#f4c25b' },
 }
-const ink = { light: { text: '#4d4d4d', grid: '#e0e0e0' }, dark: { text: '#c7c7c7', grid: '#4d4d4d' } }
+const ink = { light: { text: '#566463', grid: '#dde2df' }, dark: { text: '#a3b1af', grid: '#323d3e' } }
 const fillAlpha = '22'
-const axisFont = '11px RedHatText, sans-serif'
+const axisFont = '11px sans-serif'
 /** Width of the longest time label, which is centred on its moment: half of it stands beside the plot at its end. */
 const timeLabelPx = 80
 const daySeconds = 86_400

@@ -40,8 +40,8 @@ const chartsOf = ({ series }: ChartsView): Omit<LiveChartProps, 'times'>[] => [
     format: formatRate,
     ...small,
     series: [
-      { label: t`stored`, color: 'blue', isFilled: true, values: series.messagesPerSecond },
-      { label: t`delivered`, color: 'teal', values: series.deliveriesPerSecond },
+      { label: t`stored`, color: 'teal', isFilled: true, values: series.messagesPerSecond },
+      { label: t`delivered`, color: 'amber', values: series.deliveriesPerSecond },
     ],
   },
   {
@@ -49,8 +49,8 @@ const chartsOf = ({ series }: ChartsView): Omit<LiveChartProps, 'times'>[] => [
     format: formatMs,
     ...small,
     series: [
-      { label: t`median`, color: 'blue', values: series.ackP50Ms },
-      { label: t`99th percentile`, color: 'orange', values: series.ackP99Ms },
+      { label: t`median`, color: 'teal', values: series.ackP50Ms },
+      { label: t`99th percentile`, color: 'amber', values: series.ackP99Ms },
     ],
   },
   {
@@ -58,15 +58,15 @@ const chartsOf = ({ series }: ChartsView): Omit<LiveChartProps, 'times'>[] => [
     format: formatNumber,
     ...small,
     series: [
-      { label: t`connections`, color: 'blue', isFilled: true, values: series.connections },
-      { label: t`people`, color: 'purple', values: series.peopleOnline },
+      { label: t`connections`, color: 'teal', isFilled: true, values: series.connections },
+      { label: t`people`, color: 'amber', values: series.peopleOnline },
     ],
   },
   {
     title: t`CPU use`,
     format: formatPercent,
     atLeast: 100,
-    series: [{ label: t`of 1 core`, color: 'blue', isFilled: true, values: series.cpuPercent }],
+    series: [{ label: t`of 1 core`, color: 'teal', isFilled: true, values: series.cpuPercent }],
   },
   {
     title: t`Memory use`,
@@ -76,7 +76,7 @@ const chartsOf = ({ series }: ChartsView): Omit<LiveChartProps, 'times'>[] => [
   {
     title: t`Disk use`,
     ...bytes,
-    series: [{ label: t`used`, color: 'purple', isFilled: true, values: series.diskUsedBytes }],
+    series: [{ label: t`used`, color: 'teal', isFilled: true, values: series.diskUsedBytes }],
   },
 ]
 
