@@ -84,8 +84,11 @@ function populate(dataDirectory: string, people: number): string {
         ...Array.from({ length: devicesPerPerson }, (_, n) => enrol(id, `${name} phone ${n + 1}`)),
       ]
     }
-    for (let from = 0; from < people; from += batchPeople)
+    for (let from = 0; from < people; from += batchPeople) {
       apply(Array.from({ length: Math.min(batchPeople, people - from) }, addPerson).flat())
+      // Each enrolment scans the devices in memory. The node loads them from the database when it starts.
+      machine.directory.devices.clear()
+    }
     const { token, hash } = newSessionToken()
     const session = {
       id: newId('s'),

@@ -162,8 +162,10 @@ test('a chat continues at another node, returns, and warns when no node is left'
     await expect(message(page, 'Work resumes at noon')).toBeVisible(slow)
     await write(page, quay.name, 'Understood')
 
+    await page.getByRole('button', { name: /^Account menu for/ }).click()
+    await expect(page.getByRole('menu')).toContainText(`server-room-${port() === second.port ? 2 : 3}`)
     const opening = context.waitForEvent('page')
-    await chooseAccountItem(page, 'My account')
+    await page.getByRole('menuitem', { name: 'My account' }).click()
     const tab = await opening
     await tab.waitForURL((url) => url.port === String(port()))
     await tab.close()

@@ -23,6 +23,7 @@ test('a person is added with a password that is shown once, and can sign in with
   await page.getByRole('button', { name: 'Add', exact: true }).click()
   const shown = page.getByRole('dialog', { name: `Password for ${name}` })
   const password = (await shown.locator('.hf-code', { hasText: /^\w{5}(-\w{5}){3}$/ }).textContent()) ?? ''
+  await expect(shown.getByText(new RegExp(`^https://.+:${node.port}$`))).toBeVisible()
   // Regression: Escape closed it, and the password was gone.
   await page.keyboard.press('Escape')
   await expect(shown.getByRole('button', { name: 'Close' })).toHaveCount(0)

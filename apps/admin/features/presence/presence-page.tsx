@@ -15,11 +15,11 @@ import { usePaging } from '../../components/table-pagination.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { formatNumber } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
-import { useDirectory } from '../people/use-directory.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { PresenceDevices } from './presence-devices.tsx'
 import { countPresence, type PresenceFilter, type PresentPerson, selectPresence, sitesOf } from './summary.ts'
 import { useLivePresence } from './use-live-presence.ts'
+import { useNames } from './use-names.ts'
 
 const filters: { filter: PresenceFilter; word: string }[] = [
   { filter: 'all', word: t`All` },
@@ -90,7 +90,7 @@ function columnsFor(mayWrite: boolean, maySeePeople: boolean, isPrograms: boolea
 /** Who is here right now, from which device and site, and how long ago everybody else was. */
 export function PresencePage() {
   const may = useAllowed()
-  const directory = useDirectory()
+  const { names, error } = useNames()
   const live = useLivePresence()
   const [filter, setFilter] = useState<PresenceFilter>('all')
   const [text, setText] = useState('')
@@ -98,18 +98,17 @@ export function PresencePage() {
   const [showsPrograms, setShowsPrograms] = useState(false)
 
   const accounts = useMemo(() => {
-    if (live.people === null || !directory.isLoaded) return undefined
+    if (live.people === null || names === undefined) return undefined
     const people: PresentPerson[] = []
     const programs: PresentPerson[] = []
-    for (const state of live.people.values()) {
-      const person = directory.byId.get(state.person)
-      // A person who was erased, or is newer than the list of names, has no row.
-      if (person === undefined || person.status === 'erased') continue
+    for (const person of names) {
+      const state = live.people.get(person.id)
+      if (state === undefined) continue
       const list = person.kind === 'person' ? people : programs
       list.push({ ...state, name: person.name, displayName: person.displayName })
     }
     return { people, programs }
-  }, [live.people, directory])
+  }, [live.people, names])
   const listed = showsPrograms ? accounts?.programs : accounts?.people
   const counts = countPresence(listed ?? [])
   const peopleCounts = countPresence(accounts?.people ?? [])
@@ -146,7 +145,7 @@ export function PresencePage() {
           columns={columnsFor(may('channels.direct'), may('people.get'), showsPrograms)}
           rows={selected?.slice(offset, offset + paging.limit)}
           rowKey={(row) => row.person}
-          error={live.people === null ? (directory.error ?? live.error) : null}
+          error={accounts === undefined ? (error ?? live.error) : null}
           onRetry={live.retry}
           paging={{ ...paging, offset, total: selected?.length ?? 0 }}
           onClearFilters={isFiltered ? clear : undefined}

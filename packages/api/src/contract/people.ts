@@ -117,7 +117,10 @@ export interface PersonDetail extends PersonView {
   sessions: SessionView[]
 }
 
+export type PersonName = Pick<PersonView, 'id' | 'name' | 'displayName' | 'kind'>
+
 export interface PeopleApi {
+  names(): Promise<PersonName[]>
   list(query: PeopleQuery, caller: Caller): Promise<Page<PersonView>>
   get(value: { id: string }, caller: Caller): Promise<PersonDetail>
   add(value: PersonAdd, caller: Caller): Promise<PersonView>

@@ -78,6 +78,7 @@ export const policy = {
   'presence.live': { who: talkers, result: 'shows' },
   'presence.here': { who: 'session', result: 'own' },
   'people.list': { who: talkers, result: 'shows' },
+  'people.names': { who: talkers, result: 'shows' },
   'people.get': { who: staff, result: 'shows' },
   // A member whom somebody adds has no past that the first password would open.
   'people.add': {
@@ -355,6 +356,7 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'auth.logout',
   'auth.me',
   'people.list',
+  'people.names',
   'groups.list',
   'presence.list',
   'channels.list',

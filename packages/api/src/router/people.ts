@@ -14,6 +14,8 @@ import { procedure, router } from './trpc.ts'
 
 export const people = router({
   list: procedure.input(peopleQuery).query(({ ctx, input }) => ctx.services.people.list(input, ctx.caller)),
+  /** The names of everybody in `presence.list`, unsorted. */
+  names: procedure.query(({ ctx }) => ctx.services.people.names()),
   get: procedure.input(idInput).query(({ ctx, input }) => ctx.services.people.get(input, ctx.caller)),
   add: procedure.input(personAdd).mutation(({ ctx, input }) => ctx.services.people.add(input, ctx.caller)),
   update: procedure

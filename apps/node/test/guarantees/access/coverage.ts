@@ -58,7 +58,7 @@ export const actions: Coverage = {
       ldap.set ldap.remove ldap.test ldap.groups ldapSync.status ldapSync.preview ldapSync.run identities.list identities.link
       identities.unlink offlineSignIn.sites grants.list grants.create grants.revoke grants.use`),
     'returns accounts, devices or tokens': words(`
-      people.list people.get people.add people.update people.setRole people.setPassword people.resetFactors people.confirm
+      people.list people.names people.get people.add people.update people.setRole people.setPassword people.resetFactors people.confirm
       people.suspend people.resume people.erase people.unlock people.endSessions people.addMany people.checkMany people.importCsv
       profiles.list profiles.update profiles.clear profiles.picture notices.list notices.seen tokens.list tokens.create
       tokens.rotate tokens.setPushCa tokens.setAlarmRule tokens.setNetworks tokens.setSnmpUser tokens.revoke devices.challenge devices.enrol

@@ -11,6 +11,7 @@ import type {
   PersonConfirm,
   PersonDetail,
   PersonImport,
+  PersonName,
   PersonUpdate,
   PersonView,
   SetPassword,
@@ -67,6 +68,12 @@ export class PeopleService {
       rows: found.slice(query.offset, query.offset + query.limit).map((p) => this.view(p, caller)),
       total: found.length,
     }
+  }
+
+  async names(): Promise<PersonName[]> {
+    return [...this.o.directory.people.values()]
+      .filter(({ status }) => status !== 'erased')
+      .map(({ id, name, displayName, kind }) => ({ id, name, displayName, kind }))
   }
 
   async get({ id }: { id: string }, caller: Caller): Promise<PersonDetail> {
