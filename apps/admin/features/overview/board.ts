@@ -145,7 +145,7 @@ function reachReading({
     value: t`${{ count: formatNumber(recipients - unreachable.total) }} of ${{ total: formatNumber(recipients) }}`,
     detail:
       silent > 0
-        ? plural(silent, { one: '# alarm channel rings nobody', other: '# alarm channels ring nobody' })
+        ? plural(silent, { one: '# alarm channel is not covered', other: '# alarm channels are not covered' })
         : t`Members of alarm channels`,
     condition: silent > 0 ? 'warning' : 'ok',
   }

@@ -83,9 +83,13 @@ export function UnreachablePeople({ health: { unreachable, silentChannels } }: {
           <HelpLink section={pagerHelp}>{t`Set up a pager`}</HelpLink>
         </p>
         <Rows label={t`Channels`} total={silentChannels.total}>
-          {silentChannels.rows.map(({ id, name }) => (
+          {silentChannels.rows.map(({ id, name, reachable }) => (
             <li key={id}>
-              <strong>{t`Nobody in #${name} can be rung now.`}</strong>
+              <strong>
+                {reachable === 0
+                  ? t`Nobody in #${name} can be rung now.`
+                  : t`Only you can be rung in #${name} now.`}
+              </strong>
               {may('channels.listAll') && <Link href={paths.channels(id)}>{t`Add people`}</Link>}
             </li>
           ))}

@@ -51,6 +51,9 @@ export function NewTokenDialog({ made: { token, program }, onClose }: NewTokenDi
           />
         </StackItem>
       ))}
+      {channels.length > 0 && (
+        <StackItem>{t`To ring until someone acknowledges, add a deadline to the URL, such as ?ack=5m.`}</StackItem>
+      )}
     </SecretDialog>
   )
 }

@@ -35,7 +35,7 @@ export interface AlarmHealthView {
   recipients: number
   /** The recipients who cannot be rung, by name. `rows` covers the channels whose members the caller may list. */
   unreachable: { total: number; rows: { id: string; displayName: string; hasPager: boolean }[] }
-  /** Alarm channels in which nobody can be rung. */
+  /** Alarm channels that ring nobody, or only the caller's open chat. */
   silentChannels: { total: number; rows: ChannelReach[] }
 }
 

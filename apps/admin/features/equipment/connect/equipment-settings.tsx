@@ -168,10 +168,14 @@ export function InputProblems({
 }
 
 export function WebhookSettings({ url }: { url: string }) {
+  const { hostname } = new URL(url)
   const ca = <a href={paths.caCertificate()} target="_blank" rel="noreferrer" download>{t`Download`}</a>
   return (
     <>
       <CopyableText text={url} label={t`URL`} isWrapped />
+      {/^(localhost$|127\.|\[::1)/.test(hostname) && (
+        <p>{t`On another machine, replace ${hostname} with the node’s name or address.`}</p>
+      )}
       <p>
         <strong>{t`Copy this URL now: it is shown only once. Anyone who has it can post in the channel.`}</strong>
       </p>

@@ -32,9 +32,15 @@ test('staff see overdue alarms and unreachable people, but no text and no hidden
   })
   expect(JSON.stringify([inside, outside])).not.toContain('Ammonia')
 
-  await node.connect(anna)
+  await node.connect(node.owner)
+  await eventually(
+    'the owner is reachable',
+    async () => (await api.alarms.health.query()).unreachable.total === 1,
+  )
+  expect((await api.alarms.health.query()).silentChannels.rows).toMatchObject([{ reachable: 1 }])
+  expect((await helpdesk.api.alarms.health.query()).silentChannels.total).toBe(0)
   expect(await api.alarms.delivery.query({ program: program.id })).toMatchObject([
-    { id: channel, messageSeq: 0, alarmSeq: 0, reachable: 1, ringsCaller: false },
+    { id: channel, messageSeq: 0, alarmSeq: 0, reachable: 1, ringsCaller: true },
   ])
 
   const networks = ['127.0.0.3']

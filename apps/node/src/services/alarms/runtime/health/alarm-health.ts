@@ -44,8 +44,8 @@ export class AlarmHealth implements AlarmHealthApi {
   }
 
   async health(caller: Caller): Promise<AlarmHealthView> {
-    const { directory, liveAlarms } = this.#o
-    const { channels, silent, recipients, unreachable, pagerOwners } = await this.#coverage()
+    const { directory, liveAlarms, presence } = this.#o
+    const { channels, sparse, recipients, unreachable, pagerOwners } = await this.#coverage()
     const personNo = directory.people.get(caller.personId)?.no ?? 0
     liveAlarms.update()
     const open = [...liveAlarms.open.values()].filter(({ alarm }) => alarm.escalates === null)
@@ -58,6 +58,10 @@ export class AlarmHealth implements AlarmHealthApi {
     const listed = allowed('channels.listAll', caller.role)
       ? unreachable
       : unreachable.filter(({ no }) => joined.some(({ members }) => members.has(no)))
+    // Opening the console makes the caller reachable, which must not hide the gap.
+    const ringsOwnChat = (id: string) =>
+      joined.some((each) => each.id === id && presence.reachOf(caller.personId, each) === 'chat')
+    const silent = sparse.filter(({ id, reachable }) => reachable === 0 || ringsOwnChat(id))
     return {
       open: open.length,
       overdue: {

@@ -16,7 +16,8 @@ export interface CoverageOptions {
 
 export interface Coverage {
   channels: ChannelRecord[]
-  silent: ChannelReach[]
+  /** Named channels that ring at most 1 person. */
+  sparse: ChannelReach[]
   recipients: number
   unreachable: PersonRecord[]
   /** IDs of the people with an approved pager. */
@@ -82,12 +83,12 @@ export async function readCoverage(
   const { directory } = options
   const channels = alarmChannels(directory, rows)
   const [recipients, unreachable] = [new Set<number>(), new Set<number>()]
-  const silent: ChannelReach[] = []
+  const sparse: ChannelReach[] = []
   for (const channel of channels) {
     const reach = reachIn(options, channel)
     for (const no of reach.members) recipients.add(no)
     for (const no of reach.unreachable) unreachable.add(no)
-    if (reach.view.reachable === 0 && channel.kind !== 'direct') silent.push(reach.view)
+    if (reach.view.reachable <= 1 && channel.kind !== 'direct') sparse.push(reach.view)
     await nextTurn()
   }
   const pagerOwners = new Set<string>()
@@ -95,7 +96,7 @@ export async function readCoverage(
     if (device.status === 'approved' && isPager(device)) pagerOwners.add(device.personId)
   return {
     channels,
-    silent,
+    sparse,
     pagerOwners,
     recipients: recipients.size,
     unreachable: [...unreachable].flatMap((no) => directory.peopleByNo.get(no) ?? []),
