@@ -67,7 +67,7 @@ export function nextSteps(known: Known): NextStep[] {
       action: 'sharedAddress.set',
       title: t`Give the cluster a shared address`,
       text: t`Pagers and equipment then keep working when a node fails. A load balancer does the same.`,
-      path: paths.nodes(),
+      path: paths.nodesView('availability'),
       markAs: 'shared-address',
     },
     {
