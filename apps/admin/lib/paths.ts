@@ -7,8 +7,6 @@ export type SettingsTab = (typeof settingsTabs)[number]
 
 export const paths = {
   overview: () => '/',
-  cluster: () => '/cluster',
-  topology: () => '/topology',
   /** A tab of the Nodes page. */
   nodesView: (view: 'availability' | 'network') => `/nodes?view=${view}`,
   /** All nodes, or one node's page by its name. */
