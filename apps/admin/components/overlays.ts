@@ -3,36 +3,42 @@
 /** Dialogs and panels that cover the page. An urgent message below one has not been seen. */
 import { useEffect, useEffectEvent, useSyncExternalStore } from 'react'
 
-const closers = new Set<() => void>()
+const overlays = new Set<{ close: () => void; isClosable: boolean }>()
 const listeners = new Set<() => void>()
 
-function subscribe(listener: () => void): () => void {
+export function subscribeOverlays(listener: () => void): () => void {
   listeners.add(listener)
   return () => listeners.delete(listener)
 }
 
-/** Registers an overlay while it is open. */
-export function useOverlay(isOpen: boolean, onClose: () => void): void {
-  const close = useEffectEvent(onClose)
+/** Registers an overlay while it is open. Without `onClose`, the back gesture ignores it. */
+export function useOverlay(isOpen: boolean, onClose?: () => void): void {
+  const close = useEffectEvent(() => onClose?.())
+  const isClosable = onClose !== undefined
   useEffect(() => {
     if (!isOpen) return
-    const closer = () => close()
-    closers.add(closer)
+    const overlay = { close: () => close(), isClosable }
+    overlays.add(overlay)
     for (const listener of listeners) listener()
     return () => {
-      closers.delete(closer)
+      overlays.delete(overlay)
       for (const listener of listeners) listener()
     }
-  }, [isOpen])
+  }, [isOpen, isClosable])
 }
 
 export const useHasOverlay = (): boolean =>
   useSyncExternalStore(
-    subscribe,
-    () => closers.size > 0,
+    subscribeOverlays,
+    () => overlays.size > 0,
     () => false,
   )
 
-export function closeOverlays(): void {
-  for (const close of [...closers]) close()
+const closable = () => [...overlays].filter(({ isClosable }) => isClosable)
+
+export const closableOverlayCount = (): number => closable().length
+
+/** Closes all overlays except the `keep` oldest. */
+export function closeOverlays(keep = 0): void {
+  for (const { close } of closable().slice(keep)) close()
 }

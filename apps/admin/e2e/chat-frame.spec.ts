@@ -20,7 +20,7 @@ const smallTargets = (area: Locator) =>
     controls
       .filter((control) => {
         const { width, height } = control.getBoundingClientRect()
-        return Math.min(width, height) < 44
+        return Math.round(Math.min(width, height)) < 44
       })
       .map((control) => control.ariaLabel ?? control.textContent),
   )
@@ -53,7 +53,8 @@ test('12 messages fit a laptop screen, and the sidebar shows unread channels wit
   await expect(unread).toHaveAccessibleDescription(/Message deleted/)
   await row(page, watch.name).click()
   await expect(unread).toHaveCount(0)
-  await page.reload()
+  await page.goto(`${node.url}/messages`)
+  await expect(row(page, watch.name)).toHaveAttribute('aria-current', 'true')
   await expect(row(page, tides.name)).toHaveAccessibleDescription(/Message deleted/)
   expect(ana.faults).toEqual([])
 })
@@ -84,18 +85,40 @@ test('a phone has one header of at most 56 px and 44 px targets, also with the k
   expect(box?.height).toBeLessThanOrEqual(56)
   expect(await smallTargets(page.getByRole('main'))).toEqual([])
 
-  await write(page, channel.name, 'Moored.')
   await page.setViewportSize({ ...viewport, height: 420 })
   const field = page.getByRole('textbox', { name: `Message ${channel.name}` })
   await expect(field).toHaveCSS('font-size', '16px')
+  await field.pressSequentially('Moored.\n2\n3\n4')
+  await expect(field).toHaveValue('Moored.\n2\n3\n4')
+  expect(await field.evaluate((each) => each.scrollHeight - each.clientHeight)).toBe(0)
+  await page.getByRole('button', { name: 'Send', exact: true }).tap()
   for (const part of [header.first(), field, message(page, 'Moored.')])
     await expect(part).toBeInViewport({ ratio: 1 })
-  await page.getByText('Moored.').tap()
-  const more = page.getByRole('button', { name: 'More actions' })
-  await more.tap()
-  await expect(page.getByRole('menu')).toBeInViewport({ ratio: 1 })
-  expect(await smallTargets(more.locator('..'))).toEqual([])
+
+  await page.setViewportSize(viewport)
+  const sheet = page.getByRole('dialog', { name: 'More actions' })
+  const touch = await phone.newCDPSession(page)
+  const longPress = async () => {
+    const { x = 0, y = 0 } = (await message(page, 'Moored.').boundingBox()) ?? {}
+    await touch.send('Input.dispatchTouchEvent', {
+      type: 'touchStart',
+      touchPoints: [{ x: x + 200, y: y + 60 }],
+    })
+    await expect(sheet).toBeInViewport({ ratio: 1 })
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] })
+  }
+  await longPress()
+  expect(await smallTargets(sheet)).toEqual([])
   await expectAccessible(page)
+  await page.goBack()
+  await expect(sheet).toBeHidden()
+  await longPress()
+  await sheet.getByRole('menuitem', { name: 'Reply in thread' }).tap()
+  await expect(field).toBeHidden()
+  await page.goBack()
+  await page.getByRole('button', { name: 'Back to channels' }).tap()
+  await expect(page.getByRole('button', { name: 'Chats' })).toHaveAttribute('aria-current', 'page')
+  expect(await page.evaluate(() => navigation.canGoBack)).toBe(false)
 })
 
 test('members never see the console’s navigation, and staff switch without reconnecting', async ({

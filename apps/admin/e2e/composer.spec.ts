@@ -35,6 +35,7 @@ test('an alarm keeps its terms, and its text does not wait for its files', async
     await page.reload()
     await expect(page.getByRole('button', { name: 'Alarm: Roll call' })).toBeVisible()
     await expect(deadline).toHaveValue('3600000')
+    expect((await box.boundingBox())?.width).toBeGreaterThan(500)
     await expectAccessible(page)
   })
 

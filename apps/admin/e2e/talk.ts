@@ -71,12 +71,12 @@ export const message = (page: Page, text: string | RegExp) => page.locator('arti
 export async function chooseAction(target: Locator, name: string): Promise<void> {
   await target.hover()
   await target.getByRole('button', { name: 'More actions' }).click()
-  await target.getByRole('menuitem', { name, exact: true }).click()
+  await target.page().getByRole('menuitem', { name, exact: true }).click()
 }
 
 /** Chooses an item of the composer's Alarm control. */
 export async function chooseAlarm(page: Page, name: string): Promise<void> {
-  await page.getByRole('button', { name: /^Alarm(:|$)/ }).click()
+  await page.getByRole('button', { name: /^Alarm(:|$)|^Add a file or alarm$/ }).click()
   await page.getByRole('menuitemradio', { name: new RegExp(`^${name}`) }).click()
 }
 

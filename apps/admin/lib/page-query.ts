@@ -14,10 +14,22 @@ function subscribe(listener: () => void): () => void {
   }
 }
 
+let interceptor: ((search: string, replace: boolean) => void) | null = null
+
+/** Lets the open page arrange the history entries of `changeQuery`; null ends that. */
+export function interceptQueryChanges(next: typeof interceptor): void {
+  interceptor = next
+}
+
+export function writeHistory(mode: 'push' | 'replace', address: string | URL, state: object | null): void {
+  window.history[`${mode}State`](state, '', address)
+  for (const listener of listeners) listener()
+}
+
 /** Moves to another address of the open page. Nothing is loaded, so it also works while the node is unreachable. */
 export function changeQuery(address: string | URL, { replace = false } = {}): void {
-  window.history[replace ? 'replaceState' : 'pushState'](null, '', address)
-  for (const listener of listeners) listener()
+  if (interceptor) interceptor(new URL(address, window.location.href).search, replace)
+  else writeHistory(replace ? 'replace' : 'push', address, null)
 }
 
 /**

@@ -35,6 +35,8 @@ interface AppShellProps {
   /** Follows a link without reloading the application. */
   onNavigate: (path: string) => void
   banner: ReactNode
+  /** A phone's bottom tabs. */
+  tabs: ReactNode
   children: ReactNode
 }
 
@@ -152,6 +154,7 @@ export function AppShell(props: AppShellProps) {
         {props.banner}
         {props.children}
       </main>
+      {props.tabs}
     </div>
   )
 }

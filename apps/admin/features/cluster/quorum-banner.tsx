@@ -12,6 +12,7 @@ import { trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
 import { reachability, subscribeReachability } from '../../lib/reachability.ts'
 import { readOnlyReason, subscribeReadOnly } from '../../lib/read-only.ts'
+import { useServerText } from '../../lib/use-server-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 
 const CopyDecision = lazy(async () => ({ default: (await import('./copy-decision.tsx')).CopyDecision }))
@@ -35,12 +36,13 @@ export function QuorumBanner() {
   const { reachable } = useSyncExternalStore(subscribeReachability, reachability, reachability)
   const heard = useSyncExternalStore(subscribeReadOnly, readOnlyReason, () => null)
   // Where the node can be asked its answer decides; a notice may be older. At a site that is cut off it cannot.
-  const reason =
+  const reason = useServerText(
     status.data === undefined || status.isError
       ? heard
       : status.data.writable
         ? null
-        : (status.data.reason ?? t`Too few nodes are available for a quorum.`)
+        : (status.data.reason ?? t`Too few nodes are available for a quorum.`),
+  )
   const isThere = pathname.replace(/\/$/, '') === paths.nodes()
   // While the node is silent its last answer is old, and the connection notice names the other nodes already.
   if (!reachable || reason === null) return null

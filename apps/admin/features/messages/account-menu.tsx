@@ -1,14 +1,87 @@
 'use client'
-import type { ComponentType } from 'react'
+import { t } from '@lingui/core/macro'
+import { BookIcon } from '@patternfly/react-icons/dist/esm/icons/book-icon'
+import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
+import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
+import { SignOutAltIcon } from '@patternfly/react-icons/dist/esm/icons/sign-out-alt-icon'
+import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachometer-alt-icon'
+import { lazy, useSyncExternalStore } from 'react'
+import { useIsPhone } from '../../components/use-media.ts'
+import { useRouter } from '../../lib/failover/use-router.ts'
+import { paths } from '../../lib/paths.ts'
+import { roleTitles } from '../../lib/role-titles.ts'
+import { currentTheme, setTheme, subscribeTheme, themes } from '../../lib/theme.ts'
+import { useNodeName } from '../session/use-node-name.ts'
+import { useAllowed, useSession } from '../session/use-session.ts'
+import { useSignOut } from '../session/use-sign-out.ts'
 import { LanguageItem } from './language-item.tsx'
 import { NotificationsItem } from './notifications/notifications-item.tsx'
 import { ProfileItem } from './profile/profile-item.tsx'
+import { showDialog } from './ui/dialogs.tsx'
+import { MenuGroup, MenuItem } from './ui/menu.tsx'
+import { useBrowserDevice } from './use-browser-device.ts'
+import { useLive } from './use-messaging.tsx'
 
-/** The chat's items of the account menu, in their order. Each renders a `MenuItem` or nothing. */
-const items: Record<string, ComponentType> = {
-  profile: ProfileItem,
-  notifications: NotificationsItem,
-  language: LanguageItem,
+const BrowserDeviceDialog = lazy(async () => ({
+  default: (await import('./browser-device.tsx')).BrowserDeviceDialog,
+}))
+
+export function AccountMenuItems() {
+  const router = useRouter()
+  const signOut = useSignOut()
+  const nodeName = useNodeName()
+  const { name: login, role } = useSession()
+  const chosen = useSyncExternalStore(subscribeTheme, currentTheme, () => 'system')
+  const themeWords = { system: t`System theme`, light: t`Light theme`, dark: t`Dark theme` }
+  const isStaff = useAllowed()('overview.status')
+  const isPhone = useIsPhone()
+  return (
+    <>
+      <MenuGroup label={[login, roleTitles[role], nodeName].filter(Boolean).join(' · ')}>
+        {isPhone && isStaff && (
+          <MenuItem
+            icon={<TachometerAltIcon />}
+            onSelect={() => router.push(paths.overview())}
+          >{t`Admin console`}</MenuItem>
+        )}
+        <ProfileItem />
+        <NotificationsItem />
+        <LanguageItem />
+        <MenuItem icon={<CogIcon />} onSelect={() => router.push(paths.account())}>
+          {t`My account`}
+        </MenuItem>
+        <BrowserDeviceItem />
+        <MenuItem icon={<BookIcon />} onSelect={() => window.open(paths.manual(), '_blank', 'noopener')}>
+          {t`Manual`}
+        </MenuItem>
+      </MenuGroup>
+      <MenuGroup label={t`Theme`}>
+        {themes.map((theme) => (
+          <MenuItem key={theme} isChecked={theme === chosen} onSelect={() => setTheme(theme)}>
+            {themeWords[theme]}
+          </MenuItem>
+        ))}
+      </MenuGroup>
+      <MenuItem icon={<SignOutAltIcon />} onSelect={signOut}>
+        {t`Sign out`}
+      </MenuItem>
+    </>
+  )
 }
 
-export const AccountMenuItems = () => Object.entries(items).map(([name, Item]) => <Item key={name} />)
+function BrowserDeviceItem() {
+  const { device, isLoaded } = useBrowserDevice()
+  // Members cannot read the device policy, but the node rejects the connection when it requires enrolment.
+  const isRequired = useLive((state) => state.link.reason?.code === 'device-required')
+  const statusWords = { pending: t`Waiting for approval`, approved: t`Approved`, revoked: t`Revoked` }
+  const description = device ? statusWords[device.status] : isLoaded && isRequired && t`not enrolled`
+  return (
+    <MenuItem
+      icon={<LaptopIcon />}
+      {...(description && { description })}
+      onSelect={() => showDialog((close) => <BrowserDeviceDialog onClose={close} />)}
+    >
+      {t`This browser`}
+    </MenuItem>
+  )
+}

@@ -20,6 +20,7 @@ export function BackButton({ channel, onClick }: { channel: string; onClick: () 
   return (
     <IconButton
       className={css.back}
+      data-back
       icon={<ArrowLeftIcon className="pf-v6-m-mirror-inline-rtl" />}
       label={label.filter(Boolean).join(', ')}
       onClick={onClick}

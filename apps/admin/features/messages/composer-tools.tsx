@@ -1,7 +1,15 @@
 'use client'
 import type { ChannelState } from '@holdfast/api/contract/frames'
-import { AttachButtons } from '../files/attach-buttons.tsx'
+import { t } from '@lingui/core/macro'
+import { CameraIcon } from '@patternfly/react-icons/dist/esm/icons/camera-icon'
+import { PaperclipIcon } from '@patternfly/react-icons/dist/esm/icons/paperclip-icon'
+import { PlusIcon } from '@patternfly/react-icons/dist/esm/icons/plus-icon'
+import { createContext, type ReactNode, useContext } from 'react'
+import { useIsPhone, useIsTouch } from '../../components/use-media.ts'
+import { useFilePicker } from '../files/use-file-picker.tsx'
 import { EmojiButton } from './emoji/emoji-button.tsx'
+import { IconButton } from './ui/icon-button.tsx'
+import { Menu, MenuGroup, MenuItem } from './ui/menu.tsx'
 import { VoiceButton } from './voice/voice-button.tsx'
 
 interface ComposerToolsProps {
@@ -13,12 +21,38 @@ interface ComposerToolsProps {
   sendFile: (file: File) => void
 }
 
-/** The buttons in the composer's line, in their order. Each renders an `IconButton` or nothing. */
+/** The composer's own items of the "+" menu. */
+export const ComposerItems = createContext<ReactNode>(null)
+
+/** The buttons in the composer's line. A phone has one "+" menu and the microphone; its keyboard has emoji. */
 export function ComposerTools(props: ComposerToolsProps) {
+  const [isPhone, isTouch] = [useIsPhone(), useIsTouch()]
+  const items = useContext(ComposerItems)
+  const files = useFilePicker(props.attach, { multiple: true })
+  const camera = useFilePicker(props.attach, { accept: 'image/*', capture: 'environment' })
+  const label = t`Add a file or alarm`
   return (
     <>
-      <EmojiButton insert={props.insert} />
-      <AttachButtons onFiles={props.attach} />
+      {!(isPhone && isTouch) && <EmojiButton insert={props.insert} />}
+      {isPhone ? (
+        <Menu
+          label={label}
+          trigger={(button) => <IconButton label={label} icon={<PlusIcon />} {...button} />}
+        >
+          <MenuGroup label={t`Files`}>
+            <MenuItem icon={<PaperclipIcon />} onSelect={files.open}>{t`Attach files`}</MenuItem>
+            {isTouch && <MenuItem icon={<CameraIcon />} onSelect={camera.open}>{t`Take a photo`}</MenuItem>}
+          </MenuGroup>
+          {items}
+        </Menu>
+      ) : (
+        <>
+          <IconButton label={t`Attach files`} icon={<PaperclipIcon />} onClick={files.open} />
+          {isTouch && <IconButton label={t`Take a photo`} icon={<CameraIcon />} onClick={camera.open} />}
+        </>
+      )}
+      {files.input}
+      {camera.input}
       <VoiceButton onSend={props.sendFile} />
     </>
   )

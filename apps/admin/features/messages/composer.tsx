@@ -7,14 +7,16 @@ import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
 import { PaperPlaneIcon } from '@patternfly/react-icons/dist/esm/icons/paper-plane-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { type KeyboardEvent, type ReactNode, type RefObject, useEffect, useRef } from 'react'
+import { useIsPhone, useIsTouch } from '../../components/use-media.ts'
 import { SendOptions } from './alarms/send-options.tsx'
 import css from './composer.module.css'
+import { ComposerItems } from './composer-tools.tsx'
 import type { Urgency } from './draft.ts'
 import { isInputMethodKey } from './input-method.ts'
 import { typingMs } from './live-state.ts'
 import { Quote } from './quote.tsx'
 import { IconButton } from './ui/icon-button.tsx'
-import { AlarmControl } from './writing/alarm-control.tsx'
+import { AlarmControl, AlarmItems, toneOf } from './writing/alarm-control.tsx'
 import { WritingAids } from './writing/writing-aids.tsx'
 
 export type ComposerMode =
@@ -66,9 +68,10 @@ function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void 
   )
 }
 
-/** Where a message is written. Enter sends, Shift+Enter begins a line, Escape leaves a reply or an edit. */
+/** The message field. Enter sends, except on a touch keyboard, which has no Shift+Enter. Escape leaves a reply or an edit. */
 export function Composer(props: ComposerProps) {
   const { text, urgency, mode, inputRef } = props
+  const [isPhone, isTouch] = [useIsPhone(), useIsTouch()]
   const lastTyping = useRef(0)
   const bytes = bytesOf(text)
   const excessBytes = bytes - limits.bodyBytes
@@ -88,7 +91,7 @@ export function Composer(props: ComposerProps) {
   const onKeyDown = (event: KeyboardEvent<HTMLTextAreaElement>) => {
     // While an input method composes a character, Enter and the arrows belong to it.
     if (isInputMethodKey(event.nativeEvent)) return
-    if (event.key === 'Enter' && !event.shiftKey) {
+    if (event.key === 'Enter' && !event.shiftKey && (!isTouch || event.ctrlKey || event.metaKey)) {
       event.preventDefault()
       send()
     } else if (event.key === 'Escape' && mode.kind !== 'new') {
@@ -117,7 +120,11 @@ export function Composer(props: ComposerProps) {
 
   return (
     <div className={css.composer}>
-      <div className={css.composerBox}>
+      <div
+        className={css.composerBox}
+        data-blank={text === '' && !hasFiles && mode.kind !== 'edit'}
+        data-tone={urgency && mode.kind !== 'edit' ? toneOf(urgency) : undefined}
+      >
         {mode.kind !== 'edit' && urgency && (
           <SendOptions
             channel={props.channel}
@@ -136,24 +143,29 @@ export function Composer(props: ComposerProps) {
           </p>
         )}
         {hasFiles && <div className={css.attached}>{props.attached}</div>}
-        <textarea
-          enterKeyHint="send"
-          ref={inputRef}
-          // biome-ignore lint/a11y/noAutofocus: asked for by who opened the channel with the keyboard
-          autoFocus={props.autoFocus}
-          dir="auto"
-          rows={1}
-          value={text}
-          placeholder={props.label}
-          aria-label={props.label}
-          aria-invalid={isTooLong}
-          onChange={(event) => onChange(event.target.value)}
-          onKeyDown={onKeyDown}
-        />
+        <div className={css.field} data-text={text || props.label} data-empty={text === ''}>
+          <textarea
+            enterKeyHint={isTouch ? 'enter' : 'send'}
+            ref={inputRef}
+            // biome-ignore lint/a11y/noAutofocus: asked for by who opened the channel with the keyboard
+            autoFocus={props.autoFocus}
+            dir={text === '' ? undefined : 'auto'}
+            rows={1}
+            value={text}
+            aria-label={props.label}
+            aria-invalid={isTooLong}
+            onChange={(event) => onChange(event.target.value)}
+            onKeyDown={onKeyDown}
+          />
+        </div>
         <WritingAids channel={props.channel} text={text} inputRef={inputRef} />
         <div className={css.composerBar}>
-          {mode.kind !== 'edit' && props.tools(insert)}
-          {mode.kind !== 'edit' && <AlarmControl urgency={urgency} onChange={props.onUrgency} />}
+          {mode.kind !== 'edit' && (
+            <ComposerItems value={<AlarmItems urgency={urgency} onChange={props.onUrgency} />}>
+              {props.tools(insert)}
+            </ComposerItems>
+          )}
+          {mode.kind !== 'edit' && !isPhone && <AlarmControl urgency={urgency} onChange={props.onUrgency} />}
           <IconButton
             className={css.send}
             label={mode.kind === 'edit' ? t`Save` : t`Send`}
@@ -161,6 +173,8 @@ export function Composer(props: ComposerProps) {
               mode.kind === 'edit' ? <CheckIcon /> : <PaperPlaneIcon className="pf-v6-m-mirror-inline-rtl" />
             }
             disabled={!maySend}
+            // Keeps the focus in the field, and with it the on-screen keyboard.
+            onMouseDown={(event) => event.preventDefault()}
             onClick={send}
           />
         </div>

@@ -8,6 +8,7 @@ import { clockOffsetMs } from '../../lib/clock.ts'
 import { errorTitles } from '../../lib/errors.ts'
 import { formatDateTime, formatTime } from '../../lib/format.ts'
 import { reachability } from '../../lib/reachability.ts'
+import { useServerText } from '../../lib/use-server-text.ts'
 import { quietMs } from './offline/not-connected-banner.tsx'
 import { useLive } from './use-messaging.tsx'
 
@@ -56,13 +57,11 @@ function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: Home
   )
 }
 
-/** @deprecated The frame shows `LinkNotice`. */
-export const ConnectionBanner = () => null
-
 /** Says why messages do not arrive live. `NotConnectedBanner` covers a node that does not respond. */
 export function LinkNotice() {
   const link = useLive((state) => state.link)
   const home = useLive((state) => state.home)
+  const reason = useServerText((link.state === 'stopped' && link.reason?.message) || null)
   const now = useNow() - clockOffsetMs()
   if (link.state === 'live' && home?.isConnected === false) return <CutOff home={home} />
   if (link.state === 'live') return null
@@ -71,7 +70,7 @@ export function LinkNotice() {
     const title = Object.entries(errorTitles).find(([known]) => known === code)?.[1]
     return (
       <Notice kind="disconnected" title={title ?? t`Connection closed`}>
-        {link.reason?.message}
+        {reason}
       </Notice>
     )
   }

@@ -31,6 +31,3 @@ export function LostNotice() {
     </Notice>
   )
 }
-
-/** @deprecated The frame shows `LostNotice`. */
-export const LostBanner = () => null

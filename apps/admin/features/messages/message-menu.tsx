@@ -20,7 +20,7 @@ export function MessageMenuItems({ entry, mayChange, actions }: MessageMenuProps
           <MenuItem icon={<PencilAltIcon />} onSelect={() => actions.edit(entry)}>
             {t`Edit`}
           </MenuItem>
-          <MenuItem isDanger icon={<TrashIcon />} onSelect={() => actions.remove(entry)}>
+          <MenuItem icon={<TrashIcon />} onSelect={() => actions.remove(entry)}>
             {entry.seq === undefined ? t`Withdraw` : t`Delete`}
           </MenuItem>
         </>

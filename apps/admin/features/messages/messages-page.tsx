@@ -12,23 +12,27 @@ import { paths } from '../../lib/paths.ts'
 import { channelTitle } from './channel-looks.tsx'
 import { ConversationView } from './conversation-view.tsx'
 import { useMessageLinks } from './forward/use-message-links.ts'
+import css from './frame/layout.module.css'
+import { usePreloadedPopups } from './frame/lazy-popups.tsx'
 import { Loading, NothingOpen } from './frame/nothing-open.tsx'
 import { Sidebar } from './frame/sidebar.tsx'
-import css from './messages.module.css'
+import { useLastChannel } from './frame/use-last-channel.ts'
 import { NewsAnnouncer } from './news-announcer.tsx'
 import { isPanel, Panel } from './panels.tsx'
+import { screenOf } from './phone/screens.ts'
+import { TabBar } from './phone/tab-bar.tsx'
+import { useBackStack } from './phone/use-back-stack.ts'
 import { DialogHost } from './ui/dialogs.tsx'
 import { showMessage } from './ui/panel-address.ts'
 import { MessagingContext, useLive } from './use-messaging.tsx'
 
 const AlarmsPage = lazy(async () => ({ default: (await import('./alarms/alarms-page.tsx')).AlarmsPage }))
 
-/** At this width and below, either the sidebar or the conversation is shown. The same width is in the style sheets. */
-const phoneQuery = '(max-width: 48rem)'
-
 /** The sidebar, the open conversation and a side panel. */
 export function MessagesPage() {
   const messaging = useContext(MessagingContext)
+  useBackStack()
+  usePreloadedPopups()
   useEffect(() => {
     messaging?.watchPresence(true)
     return () => messaging?.watchPresence(false)
@@ -47,6 +51,7 @@ function useAddress() {
   const query = usePageQuery()
   const seq = Number(query.get('seq') ?? Number.NaN)
   return {
+    screen: screenOf(query.toString()),
     id: query.get('id'),
     isAlarms: query.get('view') === 'alarms',
     panel: query.get('panel'),
@@ -70,30 +75,17 @@ function useDirectFromAddress(person: string | null): void {
   }, [person, mutate])
 }
 
-/** On a wide screen, the chat opens with the user's only channel unless the address asks for something else. */
-function useOnlyChannel(): void {
-  const channels = useLive((state) => (state.me === null ? null : state.channels))
-  const isDecided = useRef(false)
-  useEffect(() => {
-    if (channels === null || isDecided.current) return
-    isDecided.current = true
-    const [only] = channels.size === 1 ? channels.keys() : []
-    if (only !== undefined && window.location.search === '' && !matchMedia(phoneQuery).matches)
-      changeQuery(paths.messages(only), { replace: true })
-  }, [channels])
-}
-
 const open = (channel: string) => changeQuery(paths.messages(channel))
 const showList = () => changeQuery(paths.messages())
 
 function Chat() {
-  const { id, isAlarms, panel, person, seq } = useAddress()
+  const { id, isAlarms, panel, person, screen, seq } = useAddress()
   const channel = useLive((state) => (id === null ? undefined : state.channels.get(id)))
   /** Opened by the keyboard, which then writes there. */
   const [entered, setEntered] = useState<string | null>(null)
   const conversation = useRef<HTMLElement>(null)
   useDirectFromAddress(person)
-  useOnlyChannel()
+  useLastChannel(channel?.id)
   useMessageLinks()
   const onJump = useCallback(
     (next: number | null) => {
@@ -109,35 +101,43 @@ function Chat() {
   }
 
   return (
-    <div className={css.layout} data-open={id !== null || isAlarms} data-panel={isPanel(panel)}>
-      <h1 className="pf-v6-screen-reader">
-        <Trans>Messages</Trans>
-      </h1>
-      <Sidebar className={css.sidebar} selectedId={id} onOpen={open} onEnter={enter} />
-      <section
-        ref={conversation}
-        className={css.conversation}
-        aria-label={channel ? channelTitle(channel) : isAlarms ? t`Alarms` : t`Conversation`}
+    <>
+      <div
+        className={css.layout}
+        data-screen={screen}
+        data-open={id !== null || isAlarms}
+        data-panel={isPanel(panel)}
       >
-        {channel !== undefined ? (
-          <ConversationView
-            key={channel.id}
-            channel={channel}
-            beginsToWrite={entered === channel.id}
-            jumpTo={seq}
-            onJump={onJump}
-            onBack={showList}
-          />
-        ) : isAlarms ? (
-          <OnDemand onFailure={showList}>
-            <AlarmsPage onBack={showList} />
-          </OnDemand>
-        ) : (
-          <NothingOpen isMissing={id !== null} onOpen={open} onBack={showList} />
-        )}
-      </section>
-      {isPanel(panel) && <Panel name={panel} channel={channel} />}
-      <NewsAnnouncer openChannel={id} />
-    </div>
+        <h1 className="pf-v6-screen-reader">
+          <Trans>Messages</Trans>
+        </h1>
+        <Sidebar className={css.sidebar} selectedId={id} onOpen={open} onEnter={enter} />
+        <section
+          ref={conversation}
+          className={css.conversation}
+          aria-label={channel ? channelTitle(channel) : isAlarms ? t`Alarms` : t`Conversation`}
+        >
+          {channel !== undefined ? (
+            <ConversationView
+              key={channel.id}
+              channel={channel}
+              beginsToWrite={entered === channel.id}
+              jumpTo={seq}
+              onJump={onJump}
+              onBack={showList}
+            />
+          ) : isAlarms ? (
+            <OnDemand onFailure={showList}>
+              <AlarmsPage onBack={showList} />
+            </OnDemand>
+          ) : (
+            <NothingOpen isMissing={id !== null} onOpen={open} onBack={showList} />
+          )}
+        </section>
+        {isPanel(panel) && <Panel name={panel} channel={channel} />}
+        <NewsAnnouncer openChannel={id} />
+      </div>
+      {(screen === 'list' || screen === 'tab') && <TabBar />}
+    </>
   )
 }

@@ -3,25 +3,22 @@ import { actsOn, refOf, targetFields } from '@holdfast/api/client/queued'
 import { type Reaction, withReaction } from '@holdfast/api/contract/reactions'
 import { plural, t } from '@lingui/core/macro'
 import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
-import { type ComponentProps, lazy, useRef } from 'react'
-import { OnDemand } from '../../components/on-demand.tsx'
+import { type ComponentProps, useId, useState } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
 import { formatList } from '../../lib/format.ts'
-import { EmojiPicker } from './emoji/emoji-picker.tsx'
+import { LazyPopup } from './frame/lazy-popups.tsx'
 import type { AnyMessage } from './queued.tsx'
 import css from './reactions.module.css'
 import { IconButton } from './ui/icon-button.tsx'
 import { Popup } from './ui/popup.tsx'
+import { Tooltip } from './ui/tooltip.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
-/** Loaded with the first reaction shown. If that fails, the reactions work without tooltips. */
-const Tooltip = lazy(() => import('./ui/tooltip.ts').catch(() => ({ default: () => null })))
-
 /** People named in a reaction's tooltip. */
 const namedPeople = 20
-const commonReactions = ['👍', '👎', '✅', '👀', '❤️', '😂', '🙏', '⚠️']
+export const commonReactions = ['👍', '👎', '✅', '👀', '❤️', '😂', '🙏', '⚠️']
 
 interface ReactionsProps {
   entry: AnyMessage & { reactions?: Reaction[] | undefined }
@@ -29,7 +26,7 @@ interface ReactionsProps {
 }
 
 /** A message's stored and queued reactions, and the function that adds or removes the user's own; null where nobody may react. */
-function useReactions(message: ReactionsProps['entry']) {
+export function useReactions(message: ReactionsProps['entry']) {
   const { channel } = message
   const queue = useLive((state) => state.waiting.get(channel)) ?? []
   const reactions = queue
@@ -69,14 +66,18 @@ export function ReactTool({ entry, tabIndex }: ReactionsProps) {
       )}
     >
       {(close) => (
-        <EmojiPicker
-          common={commonReactions}
-          isChosen={isMine}
-          onPick={(emoji) => {
-            toggle(emoji)
-            close()
-          }}
-        />
+        <LazyPopup>
+          {(popups) => (
+            <popups.EmojiPicker
+              common={commonReactions}
+              isChosen={isMine}
+              onPick={(emoji) => {
+                toggle(emoji)
+                close()
+              }}
+            />
+          )}
+        </LazyPopup>
       )}
     </Popup>
   )
@@ -104,20 +105,35 @@ export function ReactionBar({ entry, tabIndex }: ReactionsProps) {
 }
 
 function ReactionButton({ reaction, ...rest }: { reaction: Reaction } & ComponentProps<'button'>) {
-  const button = useRef<HTMLButtonElement>(null)
+  const id = useId()
+  const [anchor, setAnchor] = useState<HTMLElement | null>(null)
+  const hide = () => setAnchor(null)
   return (
     <>
-      <button ref={button} type="button" {...rest}>
+      <button
+        type="button"
+        aria-describedby={anchor ? id : undefined}
+        onPointerEnter={({ pointerType, currentTarget }) =>
+          pointerType !== 'touch' && setAnchor(currentTarget)
+        }
+        onPointerLeave={hide}
+        onFocus={({ currentTarget }) => currentTarget.matches(':focus-visible') && setAnchor(currentTarget)}
+        onBlur={hide}
+        onKeyDown={({ key }) => key === 'Escape' && hide()}
+        {...rest}
+      >
         <span className={css.emoji}>{reaction.emoji}</span> {reaction.people.length}
       </button>
-      <OnDemand>
-        <Tooltip triggerRef={button} content={<People {...reaction} />} />
-      </OnDemand>
+      {anchor && (
+        <Tooltip id={id} anchor={anchor}>
+          <People {...reaction} />
+        </Tooltip>
+      )}
     </>
   )
 }
 
-function People({ people }: Reaction) {
+export function People({ people }: Reaction) {
   const authorOf = useAuthorOf()
   const names = people.slice(0, namedPeople).map((id) => authorOf(id).displayName)
   const more = people.length - names.length

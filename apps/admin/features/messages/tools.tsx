@@ -5,16 +5,17 @@ import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { EllipsisVIcon } from '@patternfly/react-icons/dist/esm/icons/ellipsis-v-icon'
 import { ReplyIcon } from '@patternfly/react-icons/dist/esm/icons/reply-icon'
-import { ChannelMenuItems } from './channel-menu.tsx'
+import { useIsTouch } from '../../components/use-media.ts'
+import { LazyPopup } from './frame/lazy-popups.tsx'
 import { MembersButton } from './members-button.tsx'
 import type { MessageMenuProps } from './message-actions.ts'
-import { MessageMenuItems } from './message-menu.tsx'
 import css from './messages.module.css'
 import { PinsButton } from './pins.tsx'
 import { ReactTool } from './reactions.tsx'
 import { ThreadTool } from './threads/thread-links.tsx'
 import { IconButton } from './ui/icon-button.tsx'
 import { Menu } from './ui/menu.tsx'
+import { Popup, type TriggerProps } from './ui/popup.tsx'
 
 export interface MessageToolsProps extends MessageMenuProps {
   entry: Entry
@@ -25,6 +26,25 @@ export interface MessageToolsProps extends MessageMenuProps {
 export function MessageTools(props: MessageMenuProps & { active: boolean }) {
   const { entry, active, mayReply, actions } = props
   const tabIndex = active ? 0 : -1
+  const isTouch = useIsTouch()
+  // A long press clicks this button.
+  const more = (button: TriggerProps) => (
+    <IconButton
+      data-message-actions
+      label={t`More actions`}
+      icon={<EllipsisVIcon />}
+      tabIndex={tabIndex}
+      {...button}
+    />
+  )
+  if (isTouch)
+    return (
+      <div className={css.tools}>
+        <Popup label={t`More actions`} trigger={more}>
+          {(close) => <LazyPopup>{(popups) => <popups.MessageSheet {...props} onClose={close} />}</LazyPopup>}
+        </Popup>
+      </div>
+    )
   return (
     <div className={css.tools}>
       <ReactTool entry={entry} tabIndex={tabIndex} />
@@ -37,13 +57,8 @@ export function MessageTools(props: MessageMenuProps & { active: boolean }) {
         />
       )}
       <ThreadTool entry={entry} mayReply={mayReply} tabIndex={tabIndex} />
-      <Menu
-        label={t`More actions`}
-        trigger={(button) => (
-          <IconButton label={t`More actions`} icon={<EllipsisVIcon />} tabIndex={tabIndex} {...button} />
-        )}
-      >
-        <MessageMenuItems {...props} />
+      <Menu label={t`More actions`} trigger={more}>
+        <LazyPopup>{(popups) => <popups.MessageMenuItems {...props} />}</LazyPopup>
       </Menu>
     </div>
   )
@@ -66,7 +81,9 @@ export function ChannelTools({ channel, detail, onJump, onLeft }: ChannelToolsPr
         label={t`Channel menu`}
         trigger={(button) => <IconButton label={t`Channel menu`} icon={<EllipsisVIcon />} {...button} />}
       >
-        <ChannelMenuItems channel={channel} detail={detail} onLeft={onLeft} />
+        <LazyPopup>
+          {(popups) => <popups.ChannelMenuItems channel={channel} detail={detail} onLeft={onLeft} />}
+        </LazyPopup>
       </Menu>
     </>
   )

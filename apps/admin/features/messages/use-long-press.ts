@@ -1,19 +1,60 @@
 'use client'
-import { type PointerEvent, useRef } from 'react'
+import { type PointerEvent, type SyntheticEvent, useRef } from 'react'
+import { flushSync } from 'react-dom'
 
 const holdMs = 400
+const slopPx = 10
 
-/** Handlers that focus an element when a finger rests on it, as a tap does. Scrolling cancels the press. */
+interface Press {
+  x: number
+  y: number
+  timer: ReturnType<typeof setTimeout>
+  hasFired: boolean
+}
+
+/** Properties for a message: a resting finger focuses it and opens its actions. Links keep the browser's own menu. */
 export function useLongPressFocus() {
-  const timer = useRef<ReturnType<typeof setTimeout>>(undefined)
-  const cancel = () => clearTimeout(timer.current)
+  const press = useRef<Press | null>(null)
+  const cancel = () => {
+    clearTimeout(press.current?.timer)
+    if (!press.current?.hasFired) press.current = null
+  }
+  const fire = (message: HTMLElement) => {
+    if (press.current === null || press.current.hasFired) return
+    press.current.hasFired = true
+    // Only the focused message renders its tools.
+    flushSync(() => message.focus({ preventScroll: true }))
+    message.querySelector<HTMLElement>('[data-message-actions]')?.click()
+  }
   return {
-    onPointerDown: ({ pointerType, currentTarget }: PointerEvent<HTMLElement>) => {
+    'data-long-press': true,
+    onPointerDown: ({ pointerType, currentTarget, target, clientX, clientY }: PointerEvent<HTMLElement>) => {
       cancel()
-      if (pointerType === 'mouse' || currentTarget.contains(document.activeElement)) return
-      timer.current = setTimeout(() => currentTarget.focus({ preventScroll: true }), holdMs)
+      press.current = null
+      // Events of a sheet arrive through React's portal.
+      if (pointerType === 'mouse' || !(target instanceof Element) || !currentTarget.contains(target)) return
+      if (target.closest('a, input, video, audio, [popover]')) return
+      press.current = {
+        x: clientX,
+        y: clientY,
+        timer: setTimeout(() => fire(currentTarget), holdMs),
+        hasFired: false,
+      }
+    },
+    onPointerMove: ({ clientX, clientY }: PointerEvent) => {
+      if (press.current && Math.hypot(clientX - press.current.x, clientY - press.current.y) > slopPx) cancel()
     },
     onPointerUp: cancel,
     onPointerCancel: cancel,
+    // Android's own long-press delay may be shorter.
+    onContextMenu: (event: SyntheticEvent<HTMLElement>) => {
+      if (press.current === null) return
+      event.preventDefault()
+      fire(event.currentTarget)
+    },
+    // Lifting the finger would click the item that has appeared below it.
+    onTouchEnd: (event: SyntheticEvent) => {
+      if (press.current?.hasFired && event.cancelable) event.preventDefault()
+    },
   }
 }

@@ -15,6 +15,7 @@ import { useRouter } from '../../lib/failover/use-router.ts'
 import { paths } from '../../lib/paths.ts'
 import { roleTitles } from '../../lib/role-titles.ts'
 import { AuthorDisc } from '../messages/author.tsx'
+import { TabBar } from '../messages/phone/tab-bar.tsx'
 import { UnreadBadge, UnreadButton } from '../messages/unread-signs.tsx'
 import { InboxDrawer } from '../notices/inbox-drawer.tsx'
 import { useInbox } from '../notices/use-inbox.ts'
@@ -39,6 +40,8 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
   const inbox = useInbox()
   const { personId, role, accountRole, displayName, name, deviceMissing, factorDue } = useSession()
   const page = pathname === '/' ? '/' : pathname.replace(/\/$/, '')
+  const mayChat = allowed('frame.send', role) && !deviceMissing && !factorDue?.isOver
+  const hasTabs = mayChat && (page === paths.presence() || page === paths.account())
   const parts = {
     facility: useFacilityName(),
     node: useNodeName(),
@@ -82,6 +85,7 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
       {...parts}
       groups={(accountRole ?? role) === 'member' ? null : navigationFor(role, accountRole)}
       page={page}
+      tabs={hasTabs && <TabBar />}
       unread={<UnreadBadge />}
       unreadButton={<UnreadButton />}
       onNavigate={(path) => router.push(path)}

@@ -1,9 +1,9 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
+import { LazyPopup } from '../frame/lazy-popups.tsx'
 import { IconButton } from '../ui/icon-button.tsx'
 import { Popup } from '../ui/popup.tsx'
-import { EmojiPicker } from './emoji-picker.tsx'
 
 /** The composer's emoji picker. */
 export function EmojiButton({ insert }: { insert: (text: string) => void }) {
@@ -13,12 +13,16 @@ export function EmojiButton({ insert }: { insert: (text: string) => void }) {
       trigger={(button) => <IconButton label={t`Insert an emoji`} icon={<OutlinedSmileIcon />} {...button} />}
     >
       {(close) => (
-        <EmojiPicker
-          onPick={(emoji) => {
-            close()
-            insert(emoji)
-          }}
-        />
+        <LazyPopup>
+          {(popups) => (
+            <popups.EmojiPicker
+              onPick={(emoji) => {
+                close()
+                insert(emoji)
+              }}
+            />
+          )}
+        </LazyPopup>
       )}
     </Popup>
   )

@@ -10,7 +10,7 @@ import css from './frame.module.css'
 export function Loading({ label }: { label: string }) {
   return (
     <div className={css.empty}>
-      <div role="progressbar" className={css.spinner} aria-label={label} />
+      <div role="progressbar" className="hf-spinner" aria-label={label} />
     </div>
   )
 }

@@ -7,6 +7,7 @@ import { useRouter } from '../../../lib/failover/use-router.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useFacilityName } from '../../session/use-facility-name.ts'
 import { useAllowed } from '../../session/use-session.ts'
+import { RaiseAlarmButton } from '../alarm-policy/entry-points.tsx'
 import { ChannelList } from '../channel-list.tsx'
 import { SwitcherButton } from '../find/switcher-button.tsx'
 import { BlockedHint } from '../notifications/blocked-hint.tsx'
@@ -15,7 +16,7 @@ import { StartMenu } from '../start-menu.tsx'
 import { SidebarLink } from '../ui/sidebar-link.tsx'
 import { useLive } from '../use-messaging.tsx'
 import css from './sidebar.module.css'
-import { SidebarFooter } from './sidebar-footer.tsx'
+import { AccountMenu, InboxButton, SidebarFooter } from './sidebar-footer.tsx'
 
 interface SidebarProps {
   className: string | undefined
@@ -34,17 +35,19 @@ export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps
   return (
     <div className={`${css.sidebar} ${className}`}>
       <header className={css.top}>
+        {isPhone && <AccountMenu />}
         <strong title={facility}>
           <bdi>{facility}</bdi>
         </strong>
+        {isPhone && <InboxButton />}
         <StartMenu onOpen={onOpen} />
       </header>
       <div className={css.search}>
         <SwitcherButton openChannel={selectedId} onOpen={onEnter} />
       </div>
       <nav className={css.list} aria-label={t`Channels`}>
-        <SidebarLinks />
-        {may('presence.list') && (
+        {isPhone ? <RaiseAlarmButton /> : <SidebarLinks />}
+        {!isPhone && may('presence.list') && (
           <SidebarLink icon={<UserCheckIcon />} onClick={() => router.push(paths.presence())}>
             {t`Presence`}
           </SidebarLink>
@@ -57,7 +60,7 @@ export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps
         )}
       </nav>
       {!isPhone && <BlockedHint />}
-      <SidebarFooter />
+      {!isPhone && <SidebarFooter />}
     </div>
   )
 }

@@ -21,17 +21,33 @@ export function Menu({ children, ...popup }: MenuProps) {
   )
 }
 
+/** A menu inside a `Popup` that has other content too. */
+export function MenuList({
+  label,
+  onClose,
+  children,
+}: {
+  label: string
+  onClose: () => void
+  children: ReactNode
+}) {
+  return (
+    <div role="menu" aria-label={label}>
+      <CloseMenu value={onClose}>{children}</CloseMenu>
+    </div>
+  )
+}
+
 interface MenuItemProps {
   icon?: ReactNode
   children: ReactNode
   description?: string
   /** Makes the item one of several choices. */
   isChecked?: boolean
-  isDanger?: boolean
   onSelect: () => void
 }
 
-export function MenuItem({ icon, children, description, isChecked, isDanger, onSelect }: MenuItemProps) {
+export function MenuItem({ icon, children, description, isChecked, onSelect }: MenuItemProps) {
   const close = useContext(CloseMenu)
   const role =
     isChecked === undefined ? { role: 'menuitem' } : { role: 'menuitemradio', 'aria-checked': isChecked }
@@ -41,7 +57,6 @@ export function MenuItem({ icon, children, description, isChecked, isDanger, onS
       {...role}
       tabIndex={-1}
       className={css.item}
-      data-danger={isDanger}
       onClick={() => {
         close()
         onSelect()

@@ -8,7 +8,10 @@ import {
   useRef,
   useState,
 } from 'react'
+import { createPortal } from 'react-dom'
+import { useIsPhone, useIsTouch } from '../../../components/use-media.ts'
 import { placePopup } from './place-popup.ts'
+import { Sheet } from './sheet.tsx'
 import css from './ui.module.css'
 
 /** The properties that the button of a popup must take. */
@@ -29,7 +32,7 @@ interface PopupProps {
   children: (close: () => void) => ReactNode
 }
 
-/** A button with a menu or a small dialog in the browser's top layer. */
+/** A button with a menu or a small dialog: beside the button, or in a bottom sheet on phones and touch screens. */
 export function Popup({ trigger, children, role = 'dialog', ...props }: PopupProps) {
   const [anchor, setAnchor] = useState<HTMLElement | null>(null)
   const button = useRef<HTMLButtonElement>(null)
@@ -69,6 +72,9 @@ const menuItems = (menu: HTMLElement) => [
 
 function Surface({ label, role, align = 'end', anchor, children, onClose, onLeave }: SurfaceProps) {
   const surface = useRef<HTMLDivElement>(null)
+  const [isPhone, isTouch] = [useIsPhone(), useIsTouch()]
+  const isSheet = isPhone || isTouch
+  const isPopover = !isSheet && 'showPopover' in anchor
   useLayoutEffect(() => {
     const element = surface.current
     if (element === null) return
@@ -82,21 +88,30 @@ function Surface({ label, role, align = 'end', anchor, children, onClose, onLeav
       })
       Object.assign(element.style, { left: `${left}px`, top: `${top}px` })
     }
-    element.showPopover()
-    place()
-    if (!element.contains(document.activeElement)) {
+    // Lazy content arrives later, and changes the size.
+    const update = () => {
+      if (!isSheet) place()
+      if (document.activeElement !== element && element.contains(document.activeElement)) return
+      // In a sheet, a focused field would raise the keyboard.
       const first =
-        role === 'menu' ? menuItems(element)[0] : element.querySelector<HTMLElement>('input, button')
+        role === 'menu'
+          ? menuItems(element)[0]
+          : isSheet
+            ? null
+            : element.querySelector<HTMLElement>('input, button')
       ;(first ?? element).focus({ preventScroll: true })
     }
-    const observer = new ResizeObserver(place)
+    if (isPopover) element.showPopover()
+    update()
+    const observer = new ResizeObserver(update)
     observer.observe(element)
     observer.observe(document.documentElement)
     return () => observer.disconnect()
-  }, [anchor, align, role])
+  }, [anchor, align, role, isSheet, isPopover])
   useEffect(() => {
     const leave = ({ target }: Event) => {
-      if (target instanceof Node && !surface.current?.contains(target) && !anchor.contains(target)) onLeave()
+      const area = surface.current?.closest('[data-sheet]') ?? surface.current
+      if (target instanceof Node && !area?.contains(target) && !anchor.contains(target)) onLeave()
     }
     document.addEventListener('pointerdown', leave)
     document.addEventListener('focusin', leave)
@@ -111,8 +126,8 @@ function Surface({ label, role, align = 'end', anchor, children, onClose, onLeav
       event.stopPropagation()
       onClose()
     }
-    if (role !== 'menu') return
     const items = menuItems(event.currentTarget)
+    if (items.length === 0) return
     const at = items.indexOf(document.activeElement as HTMLElement)
     const next = { ArrowDown: (at + 1) % items.length, ArrowUp: Math.max(at, 0) - 1, Home: 0, End: -1 }[
       event.key
@@ -127,9 +142,21 @@ function Surface({ label, role, align = 'end', anchor, children, onClose, onLeav
     if (event.key === 'Escape' && anchor.closest('[aria-modal="true"]')) onKeyDown(event)
   }
   const attributes = { role, 'aria-label': label, onKeyDown, onKeyDownCapture }
-  return (
-    <div ref={surface} popover="manual" tabIndex={-1} className={css.popup} {...attributes}>
+  const content = (
+    <div
+      ref={surface}
+      popover={isPopover ? 'manual' : undefined}
+      tabIndex={-1}
+      className={isSheet ? css.inSheet : css.popup}
+      {...attributes}
+    >
       {children}
     </div>
+  )
+  if (isPopover) return content
+  // Outside the top layer, an ancestor could clip or cover the popup.
+  return createPortal(
+    isSheet ? <Sheet onClose={onClose}>{content}</Sheet> : content,
+    anchor.closest('dialog, [aria-modal="true"], main') ?? document.body,
   )
 }

@@ -59,7 +59,7 @@ export function VoiceButton({ onSend }: { onSend: (file: File) => void }) {
       <IconButton
         ref={button}
         className={css.microphone}
-        data-recording={state.phase === 'recording'}
+        data-recorder={state.phase}
         aria-disabled={state.phase === 'stopped'}
         label={isStoppable ? t`Stop recording` : t`Record a voice note`}
         icon={isStoppable ? <StopIcon /> : <MicrophoneIcon />}

@@ -42,8 +42,7 @@ interface AlarmControlProps {
   onChange: (urgency: Urgency | undefined) => void
 }
 
-/** The composer's menu for priority and acknowledgement. */
-export function AlarmControl({ urgency, onChange }: AlarmControlProps) {
+export function AlarmItems({ urgency, onChange }: AlarmControlProps) {
   const item = (choice: Choice) => (
     <MenuItem
       isChecked={choice === choiceOf(urgency)}
@@ -53,6 +52,24 @@ export function AlarmControl({ urgency, onChange }: AlarmControlProps) {
       {choices[choice].label}
     </MenuItem>
   )
+  return (
+    <>
+      {item('normal')}
+      <MenuGroup label={t`Priority only`}>
+        {item('high')}
+        {item('urgent')}
+      </MenuGroup>
+      <MenuGroup label={t`Ask for acknowledgement`}>
+        {item('any')}
+        {item('all')}
+        {item('rollCall')}
+      </MenuGroup>
+    </>
+  )
+}
+
+/** The composer's menu for priority and acknowledgement. */
+export function AlarmControl({ urgency, onChange }: AlarmControlProps) {
   return (
     <Menu
       label={t`Alarm`}
@@ -68,16 +85,7 @@ export function AlarmControl({ urgency, onChange }: AlarmControlProps) {
         </IconButton>
       )}
     >
-      {item('normal')}
-      <MenuGroup label={t`Priority only`}>
-        {item('high')}
-        {item('urgent')}
-      </MenuGroup>
-      <MenuGroup label={t`Ask for acknowledgement`}>
-        {item('any')}
-        {item('all')}
-        {item('rollCall')}
-      </MenuGroup>
+      <AlarmItems urgency={urgency} onChange={onChange} />
     </Menu>
   )
 }

@@ -7,17 +7,20 @@ import { usePageQuery } from '../../../lib/page-query.ts'
 import { unreadText } from '../live-state.ts'
 import { closePanel, openPanel } from '../ui/panel-address.ts'
 import { SidebarLink } from '../ui/sidebar-link.tsx'
-import { useLive } from '../use-messaging.tsx'
+import { useLiveOr } from '../use-messaging.tsx'
 
-/** Opens the inbox of mentions. */
-export function MentionsLink() {
-  const isOpen = usePageQuery().get('panel') === 'mentions'
-  const count = useLive(({ channels }) =>
+export const useMentionCount = (): number =>
+  useLiveOr(0, ({ channels }) =>
     [...channels.values()].reduce(
       (sum, channel) => sum + (channel.archived ? 0 : unreadMentions(channel)),
       0,
     ),
   )
+
+/** Opens the inbox of mentions. */
+export function MentionsLink() {
+  const isOpen = usePageQuery().get('panel') === 'mentions'
+  const count = useMentionCount()
   return (
     <SidebarLink
       icon={<AtIcon />}

@@ -4,6 +4,7 @@ import { channelMention, type Mentions } from '@holdfast/api/contract/mentions'
 import { createElement, Fragment, type ReactNode } from 'react'
 import { useDirectory } from '../../people/use-directory.ts'
 import { useLive } from '../use-messaging.tsx'
+import { ChannelLink, channelReference } from './channel-link.tsx'
 import css from './text.module.css'
 
 const external = { target: '_blank', rel: 'noopener noreferrer nofollow' }
@@ -32,9 +33,11 @@ function renderedText(text: string, { mentions, isLabel }: Context): ReactNode {
   return joined(textParts(text, mentions).map(renderedPart))
 }
 
+const renderedReference = (text: string, index: number) => (index % 2 ? <ChannelLink text={text} /> : text)
+
 function renderedPart(part: ReturnType<typeof textParts>[number]): ReactNode {
   if (part.kind === 'mention') return <Mention text={part.text} target={part.target} />
-  if (part.kind === 'text') return part.text
+  if (part.kind === 'text') return joined(part.text.split(channelReference).map(renderedReference))
   return (
     <a href={part.text} dir="ltr" {...external}>
       {part.text}

@@ -58,6 +58,7 @@ function Recipients({ target }: { target: AlarmRef }) {
   }
   return (
     <SidePanel
+      isWide={isForEveryone}
       title={t`Recipients`}
       actions={
         data && (
@@ -71,7 +72,7 @@ function Recipients({ target }: { target: AlarmRef }) {
       }
     >
       {error !== null && <FailureAlert error={error} onRetry={() => void refetch()} />}
-      <div className={css.board} data-wide-panel={isForEveryone || undefined}>
+      <div className={css.board}>
         {alarm && <ListedAlarm alarm={alarm} />}
         {data && (
           <Board recipients={data.recipients} isRollCall={isRollCall(data.alarm)} hasCounts={isForEveryone} />

@@ -15,6 +15,8 @@ import { useLive } from '../use-messaging.tsx'
 import { type Audience, type Candidate, candidatesFor, type Unreached, unreachedBy } from './candidates.ts'
 import { applyEdit, mentionAt } from './editing.ts'
 import css from './mentions.module.css'
+import { shortcutAt } from './shortcuts.ts'
+import { type Suggestion, useShortcuts } from './use-shortcuts.tsx'
 
 type FieldRef = RefObject<HTMLTextAreaElement | null>
 
@@ -56,10 +58,10 @@ function useCaret(inputRef: FieldRef, text: string): number | null {
 }
 
 /**
- * Suggests names after an `@`, and warns of mentioned people who are not in the channel. It follows the ARIA combobox pattern,
- * except for the role, which a multi-line field may not have.
+ * Suggests people after `@`, channels after `#` and emoji after `:`, and warns of mentioned people who are not in the channel.
+ * It follows the ARIA combobox pattern, except for the role, which a multi-line field may not have.
  */
-export function MentionCompletion({
+export function Completion({
   channel,
   text,
   inputRef,
@@ -71,9 +73,12 @@ export function MentionCompletion({
   const listId = useId()
   const audience = useAudience(channel)
   const caret = useCaret(inputRef, text)
-  const typed = caret === null ? null : mentionAt(text, caret)
-  const query = typed?.query
-  const place = typed && `${typed.start} ${query}`
+  const mention = caret === null ? null : mentionAt(text, caret)
+  const shortcut = caret === null ? null : shortcutAt(text, caret)
+  const { suggestions, leftover } = useShortcuts(text, shortcut)
+  const typed = mention ?? shortcut
+  const query = mention?.query
+  const place = typed && `${typed.start} ${typed.query}`
   /** The active option; null: the list was closed with Escape. It holds until the typed name changes. */
   const [choice, setChoice] = useState<{ place: string | null; index: number | null }>({ place, index: 0 })
   if (choice.place !== place) setChoice({ place, index: 0 })
@@ -82,14 +87,19 @@ export function MentionCompletion({
     [audience, query],
   )
   const unreached = useMemo(() => (audience === null ? [] : unreachedBy(text, audience)), [audience, text])
-  const candidates = choice.index === null ? [] : found
+  const people = found.map((each) => ({
+    key: `${each.kind} ${each.name}`,
+    text: `@${each.name}`,
+    content: <Option candidate={each} />,
+  }))
+  const candidates = choice.index === null ? [] : [...people, ...suggestions]
   const active = Math.min(choice.index ?? 0, candidates.length - 1)
   const activeId = active < 0 ? null : `${listId}-${active}`
 
-  const accept = ({ name }: Candidate) => {
+  const accept = (suggestion: Suggestion) => {
     if (inputRef.current === null || typed === null) return
     const end = text[typed.end] === ' ' ? typed.end + 1 : typed.end
-    applyEdit(inputRef.current, { start: typed.start, end, text: `@${name} ` })
+    applyEdit(inputRef.current, { start: typed.start, end, text: `${suggestion.text} ` })
   }
 
   // A listener on the field runs before React's handlers, so Enter does not also send.
@@ -139,14 +149,14 @@ export function MentionCompletion({
         <div
           id={listId}
           role="listbox"
-          aria-label={t`People and groups to mention`}
+          aria-label={mention ? t`People and groups to mention` : t`Suggestions`}
           className={css.options}
           tabIndex={-1}
         >
           {candidates.map((candidate, index) => (
             // biome-ignore lint/a11y/useKeyWithClickEvents: the focus stays in the field, which handles the keys
             <div
-              key={`${candidate.kind} ${candidate.name}`}
+              key={candidate.key}
               id={`${listId}-${index}`}
               role="option"
               tabIndex={-1}
@@ -154,12 +164,22 @@ export function MentionCompletion({
               onMouseDown={(event) => event.preventDefault()}
               onClick={() => accept(candidate)}
             >
-              <Option candidate={candidate} />
+              {candidate.content}
             </div>
           ))}
         </div>
       )}
       <div aria-live="polite" className={css.warnings}>
+        {candidates.length === 0 && leftover && (
+          <p>
+            <button
+              type="button"
+              onClick={() =>
+                inputRef.current && applyEdit(inputRef.current, { ...leftover, text: leftover.emoji })
+              }
+            >{t`Replace ${{ code: leftover.code }} with ${{ emoji: leftover.emoji }}`}</button>
+          </p>
+        )}
         {candidates.length === 0 &&
           unreached.slice(0, shownWarnings).map((each) => <Warning key={each.name} unreached={each} />)}
       </div>
