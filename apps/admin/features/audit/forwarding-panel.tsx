@@ -16,6 +16,7 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { HelpLink } from '../../components/help-link.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { formatDateTime, formatNumber } from '../../lib/format.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { ForwardingDialog } from './forwarding-dialog.tsx'
 
@@ -42,7 +43,7 @@ export function ForwardingSection() {
           component="p"
           title={t`Audit forwarding has been failing since ${{ time: formatDateTime(status.failure.since) }}`}
         >
-          {status.failure.message}
+          {translateText(status.failure.message)}
         </Alert>
       )}
       <ExpandableSection
@@ -97,7 +98,7 @@ function ForwardingPanel({ status }: { status: AuditForwardingStatus }) {
           component="p"
           title={test.data.problem === null ? t`Connection test passed` : t`Connection test failed`}
         >
-          {test.data.problem?.message}
+          {test.data.problem && translateText(test.data.problem.message)}
         </Alert>
       )}
       {mayConfigure && (

@@ -98,7 +98,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
       {failure !== null && !isRunning && (
         <StackItem>
           <Alert variant="danger" isInline title={t`The last backup failed`}>
-            {failure.message} (<RelativeTime at={failure.at} />)
+            {translateText(failure.message)} (<RelativeTime at={failure.at} />)
           </Alert>
         </StackItem>
       )}

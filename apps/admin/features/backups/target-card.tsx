@@ -19,6 +19,7 @@ import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { formatDateTime } from '../../lib/format.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { SshKey } from './ssh-key.tsx'
 import { TargetDialog } from './target-dialog.tsx'
@@ -78,7 +79,7 @@ function TargetDetails({ status, isPaused }: { status: BackupTargetStatus; isPau
             mayChange && <AlertActionLink onClick={() => retry.mutate()}>{t`Retry now`}</AlertActionLink>
           }
         >
-          {failure.message} {t`Next attempt: ${{ time: formatDateTime(failure.retryAt) }}.`}
+          {translateText(failure.message)} {t`Next attempt: ${{ time: formatDateTime(failure.retryAt) }}.`}
         </Alert>
       )}
       {mayChange && (

@@ -19,6 +19,7 @@ import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
+import { translateText } from '../../lib/translate-text.ts'
 
 type Values = Record<
   'host' | 'port' | 'share' | 'folder' | 'user' | 'password' | 'hostKey' | 'node',
@@ -190,7 +191,7 @@ export function TargetDialog({ status, onSaved, onClose }: TargetDialogProps) {
             </Alert>
           ) : (
             <Alert variant="danger" isInline title={t`The connection test failed`}>
-              {test.data.problem}
+              {test.data.problem && translateText(test.data.problem)}
             </Alert>
           )}
         </div>

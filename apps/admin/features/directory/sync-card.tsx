@@ -12,6 +12,7 @@ import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { formatDateTime, formatNumber } from '../../lib/format.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { LinkAllDialog } from '../people/identities/link-all-dialog.tsx'
 import { useAllowed } from '../session/use-session.ts'
 import { refreshSync } from './refresh.ts'
@@ -73,7 +74,7 @@ export function SyncCard() {
               component="p"
               title={t`The sync has been failing since ${{ time: formatDateTime(status.failure.since) }}`}
             >
-              {status.failure.message}
+              {translateText(status.failure.message)}
             </Alert>
           )}
           {status && <Facts label={t`Sync status`} facts={factsOf(status)} />}
