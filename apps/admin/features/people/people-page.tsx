@@ -1,6 +1,5 @@
 'use client'
 
-import type { PersonView } from '@holdfast/api/contract/people'
 import { t } from '@lingui/core/macro'
 import {
   Button,
@@ -32,11 +31,6 @@ const personPrefix = 'p_'
 const tabs = { people: t`People`, groups: t`Groups`, programs: t`Programs` }
 type TabKey = keyof typeof tabs
 
-/** Subscribes only while a detail is open, because the first batch holds everybody. */
-function LivePresence({ person }: { person: PersonView }) {
-  return <StatusLabel status={usePresenceNow()(person)} />
-}
-
 /** People and groups, each with its detail at the side. An id in the address says by its prefix which it is. */
 export function PeoplePage() {
   const [selectedId, select] = useSelectedId()
@@ -44,6 +38,7 @@ export function PeoplePage() {
   const isGroup = selectedId !== null && !isPerson
   const [tab, setTab] = useState<TabKey>(isGroup ? 'groups' : 'people')
   const { actionsOf, dialog, showPassword } = usePersonActions()
+  const presenceNow = usePresenceNow()
   const detail = useQuery(
     trpc.people.get.queryOptions({ id: selectedId ?? '' }, { enabled: selectedId !== null && isPerson }),
   )
@@ -58,7 +53,7 @@ export function PeoplePage() {
         person && (
           <>
             <StatusLabel status={person.lockedUntil === null ? person.status : 'locked'} />{' '}
-            {person.status !== 'erased' && !person.isProgram && <LivePresence person={person} />}
+            {person.status !== 'erased' && !person.isProgram && <StatusLabel status={presenceNow(person)} />}
           </>
         )
       }
