@@ -67,6 +67,7 @@ export function AppShell(props: AppShellProps) {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return
     event.preventDefault()
     setIsOpen(false)
+    if (inbox.isOpen) inbox.toggle()
     props.onNavigate(event.currentTarget.pathname)
   }
   return (
