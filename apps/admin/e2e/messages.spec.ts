@@ -126,6 +126,7 @@ test('a person who was away finds the unread line, reads upwards page by page, a
   await expect(row).toContainText('99+')
   await row.click()
   await expect(message(ben.page, 'Reading 150 of the gauge')).toBeVisible()
+  await expect(row).not.toContainText('unread')
   const first = message(ben.page, /Reading 1 of the gauge/)
   await expect(async () => {
     await ben.page.locator('article').first().scrollIntoViewIfNeeded()
@@ -133,7 +134,7 @@ test('a person who was away finds the unread line, reads upwards page by page, a
   }).toPass()
   await expect(ben.page.getByText('This is the start of the conversation.')).toBeVisible()
   // The button stands below what is read, never on it.
-  const newest = ben.page.getByRole('button', { name: /^\d+\+? new messages$/ })
+  const newest = ben.page.getByRole('button', { name: 'Jump to latest' })
   await ben.page.setViewportSize({ width: 400, height: 800 })
   const talkBox = await ben.page.locator('[class*="scroller"]').boundingBox()
   const buttonBox = await newest.boundingBox()
@@ -141,8 +142,6 @@ test('a person who was away finds the unread line, reads upwards page by page, a
   await ben.page.setViewportSize({ width: 1280, height: 720 })
   await newest.click()
   await expect(message(ben.page, 'Reading 150 of the gauge')).toBeInViewport()
-  await ben.page.getByRole('button', { name: 'Mark as read' }).click()
-  await expect(row).not.toContainText('unread')
 })
 
 test('search finds words in all channels and leads to the message', async ({ browser, node }) => {

@@ -1,5 +1,6 @@
 /** What the specs of the message pages share: people with browsers of their own, and a channel that they are in. */
 
+import type { SendOptions } from '@holdfast/api/client'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch } from '@holdfast/api/client/node'
 import { type Browser, expect, type Locator, type Page, request } from '@playwright/test'
@@ -89,7 +90,12 @@ export async function chooseAccountItem(page: Page, name: string): Promise<void>
 /** Sends many messages as `person` through the SDK, as fast as the node takes them. */
 export async function sendAll(
   node: TestNode,
-  { person, channel, texts }: { person: Credentials; channel: string; texts: string[] },
+  {
+    person,
+    channel,
+    texts,
+    options,
+  }: { person: Credentials; channel: string; texts: string[]; options?: SendOptions },
 ): Promise<void> {
   const calls = await request.newContext({ ignoreHTTPSErrors: true })
   const ca = await (await calls.get(`${node.url}/ca.pem`)).text()
@@ -98,7 +104,7 @@ export async function sendAll(
   const { token } = await login({ urls: [node.url], ...person, fetch })
   const client = connectNode({ urls: [node.url], token, ca })
   try {
-    await Promise.all(texts.map((text) => client.send(channel, text)))
+    await Promise.all(texts.map((text) => client.send(channel, text, options)))
   } finally {
     client.close()
   }

@@ -2,7 +2,7 @@ import type { Locator, Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { runHoldfast, startNode } from './node.ts'
-import { addChannel, addTalker, chooseAction, openChannel, write } from './talk.ts'
+import { addChannel, addTalker, chooseAction, openChannel, sendAll, write } from './talk.ts'
 
 const panel = (page: Page) => page.getByRole('region', { name: 'Thread', exact: true })
 const inChannel = (page: Page, text: string) =>
@@ -36,11 +36,18 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
   await test.step('a thread is live in the panel and in the count', async () => {
     await use(inChannel(ben.page, 'Pump 3'), 'Reply in thread')
     await reply(ben.page, 'How hot?')
-    await inChannel(page, 'Pump 3').getByRole('button', { name: '1 reply' }).click()
+    const badge = page.getByRole('img', { name: '1 unread thread' })
+    await expect(badge).toBeVisible()
+    await expect(inChannel(page, 'How hot?')).toBeHidden()
+    await inChannel(page, 'Pump 3').getByRole('button', { name: '1 reply Unread' }).click()
+    await expect(badge).toBeHidden()
+    await panel(page).getByRole('checkbox', { name: 'Also send to channel' }).check()
+    await page.reload()
     await use(inThread(page, 'How hot?'), 'Reply')
     await reply(page, '91 degrees')
     await reply(page, 'Wrong thread')
     await expect(inChannel(ben.page, 'Pump 3')).toContainText('3 replies')
+    await expect(inChannel(ben.page, 'Wrong thread')).toBeHidden()
     await chooseAction(inThread(page, 'Wrong thread'), 'Delete')
     await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
     await expect(inChannel(ben.page, 'Pump 3')).toContainText('2 replies')
@@ -130,6 +137,28 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     await expect(cy.page.locator('body')).not.toContainText(channel.name)
   })
   expect([...ana.faults, ...ben.faults, ...cy.faults]).toEqual([])
+})
+
+test('200 thread-only replies hide neither the channel nor an urgent reply, and a link opens the thread', async ({
+  browser,
+  node,
+}) => {
+  const ana = await addTalker(browser, node, 'Ana Keller')
+  const { page } = ana
+  const channel = await addChannel(node, { members: [ana.id] })
+  const options = { reply: 1, threadOnly: true }
+  const sender = { person: ana, channel: channel.id }
+  await sendAll(node, { ...sender, texts: ['Count the crates'] })
+  await sendAll(node, { ...sender, options, texts: Array.from({ length: 200 }, (_, i) => `Crate ${i + 2}.`) })
+  await openChannel(page, node, channel)
+  await expect(inChannel(page, 'Count the crates')).toContainText('200 replies')
+  await expect(page.locator('article')).toHaveCount(1)
+  await sendAll(node, { ...sender, options: { ...options, priority: 'urgent' }, texts: ['One is leaking'] })
+  await expect(inChannel(page, 'One is leaking')).toBeVisible()
+  await page.goto(`${node.url}/messages?id=${channel.id}&seq=120`)
+  await expect(inThread(page, 'Crate 120.')).toBeInViewport()
+  await asOwner(node, (call) => call('channels.archive', { id: channel.id }))
+  expect(ana.faults).toEqual([])
 })
 
 test('a thread pages, and takes queued replies and voice notes during an outage @full', async ({

@@ -36,13 +36,13 @@ export function ChannelList({ selectedId, onOpen }: ChannelListProps) {
   const channels = useLive((state) => state.channels)
   const flagsOf = useChannelFlags()
   const flagged = [...channels.values()].map((channel) => ({ channel, ...flagsOf(channel.id) }))
-  const rows = flagged.map(({ channel, isFavourite, isMuted, isMarkedUnread }) => ({
+  const rows = flagged.map(({ channel, isFavourite, isMuted, isMarkedUnread, unreadThreads }) => ({
     channel,
     id: channel.id,
     title: channelTitle(channel),
     isDirect: channel.kind === 'direct',
     isArchived: channel.archived,
-    isUnread: isMarkedUnread || (channel.unread > 0 && !isMuted),
+    isUnread: isMarkedUnread || (channel.unread + unreadThreads > 0 && !isMuted),
     isFavourite,
     lastAt: channel.last?.at ?? 0,
   }))

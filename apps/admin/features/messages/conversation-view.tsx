@@ -1,5 +1,6 @@
 'use client'
 import type { ChannelState } from '@holdfast/api/contract/frames'
+import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { FailureAlert } from '../../components/failure-alert.tsx'
@@ -8,6 +9,7 @@ import { failureOf } from '../../lib/errors.ts'
 import { useDirectory } from '../people/use-directory.ts'
 import { BackButton } from './back-button.tsx'
 import { ChannelMark, channelTitle, kindTexts, stateWords } from './channel-looks.tsx'
+import { hasRow } from './conversation.ts'
 import { Loading } from './frame/nothing-open.tsx'
 import { lastRead, noneWaiting } from './live-state.ts'
 import css from './messages.module.css'
@@ -15,9 +17,12 @@ import { unreadLineOf } from './preferences/preferences.ts'
 import { useUnreadMark } from './preferences/use-preferences.ts'
 import { StatusMark } from './profile/status-mark.tsx'
 import { noSends } from './sends.ts'
+import { UnreadThreadsBar } from './threads/unread-threads.tsx'
+import { useThreadRedirect } from './threads/use-thread-redirect.ts'
 import { type TimelineHandlers, TimelineView } from './timeline-view.tsx'
 import { ChannelTools } from './tools.tsx'
 import { TypingLine } from './typing-line.tsx'
+import { openPanel } from './ui/panel-address.ts'
 import { Tag } from './ui/tag.tsx'
 import { useUrgent, useUrgentCount } from './urgent/use-urgent.ts'
 import { useIsAttended } from './urgent/use-urgent-opening.ts'
@@ -57,6 +62,19 @@ export function ConversationView(props: ConversationViewProps) {
   const hasUrgent = useUrgentCount((other) => other === id) > 0
   const requestedSeq = useUrgent(({ requested }) => (requested?.channel === id ? requested.seq : null))
   const isLoaded = conversation !== undefined
+  const isStored = conversation?.isOffline === true
+  const isDisconnected = useLive(({ link }) => link.state === 'waiting' || link.state === 'stopped')
+  const isAwaited = isStored && !isDisconnected && conversation.entries.length + sends.length === 0
+  /** New messages above the viewport that the user passed unseen. */
+  const [skipped, setSkipped] = useState<{ after: number; count: number } | null>(null)
+  // When the node's page replaces the stored one, the timeline begins again at the node's unread line, if there is one.
+  const [opening, setOpening] = useState({ isStored, key: 0 })
+  if (opening.isStored !== isStored) {
+    const line = unreadLineOf(messaging.state, channel)
+    setUnreadAfter(line)
+    setOpening({ isStored, key: opening.key + (line === null && unreadAfter === null ? 0 : 1) })
+  }
+  useThreadRedirect(conversation, jumpTo)
 
   const load = useCallback(async () => {
     setFailure(null)
@@ -69,7 +87,7 @@ export function ConversationView(props: ConversationViewProps) {
   }, [messaging, id, jumpTo])
   // A window that was dropped, because retention overtook it, is loaded again as well.
   // biome-ignore lint/correctness/useExhaustiveDependencies: see above
-  useEffect(() => void load(), [load, isLoaded])
+  useEffect(() => void load(), [load, isLoaded, isStored])
 
   // People who come back to the page find a line above what arrived meanwhile.
   const wasWatched = useRef(isWatched)
@@ -79,16 +97,23 @@ export function ConversationView(props: ConversationViewProps) {
     wasWatched.current = isWatched
   }, [isWatched, channel])
   useUnreadMark(id, setUnreadAfter)
-  // Only what is shown to somebody is read: not what stands above or below, nor what a page shows that nobody looks at.
-  const onScreen = useRef<number[]>([])
-  const shown = useRef(new Set<number>())
+  // Messages count as read only while the user is looking at the page.
+  const view = useRef({ shown: [] as number[], isAtEnd: false })
   const noteShown = useCallback(() => {
     if (!isWatched) return
     // A read receipt would end the alert on all of the person's devices.
     if (hasUrgent && !isAttended) return
-    for (const seq of onScreen.current) shown.current.add(seq)
-    messaging.markShown(id, shown.current)
-  }, [isWatched, hasUrgent, isAttended, messaging, id])
+    const { shown, isAtEnd } = view.current
+    const [first, last] = [shown[0], shown.at(-1)]
+    messaging.markShown(id, shown)
+    const now = messaging.state.channels.get(id)
+    if (!isAtEnd || isStored || now === undefined || first === undefined || last === undefined) return
+    if (lastRead(now) >= first - 1) return
+    const count =
+      now.unread < limits.unreadMessages ? Math.min(now.unread, first - 1 - lastRead(now)) : now.unread
+    if (count > 0) setSkipped((known) => known ?? { after: lastRead(now), count })
+    void messaging.markSkipped(id, last)
+  }, [isWatched, hasUrgent, isAttended, isStored, messaging, id])
   useEffect(noteShown, [noteShown])
 
   const tried = useCallback(
@@ -109,14 +134,21 @@ export function ConversationView(props: ConversationViewProps) {
   const jump = useCallback(
     (seq: number) => {
       // The address names it already: it is here, perhaps scrolled away.
-      if (seq === jumpTo) document.getElementById(`message-${seq}`)?.focus()
-      else onJump(seq)
+      if (seq !== jumpTo) return onJump(seq)
+      const element = document.getElementById(`message-${seq}`)
+      if (element !== null) return element.focus()
+      void tried(messaging.showAround(id, seq)).then(() =>
+        setOpening((now) => ({ ...now, key: now.key + 1 })),
+      )
     },
-    [jumpTo, onJump],
+    [jumpTo, onJump, messaging, id, tried],
   )
   const { actions, composer, mayWrite } = useWriting({
     channel,
-    messages: () => [...(conversation?.entries ?? []), ...waiting],
+    messages: () => [
+      ...(conversation?.entries.filter(hasRow) ?? []),
+      ...waiting.filter(({ data }) => !data?.threadOnly),
+    ],
     autoFocus: props.beginsToWrite,
     jump,
     onSent: () => {
@@ -134,20 +166,29 @@ export function ConversationView(props: ConversationViewProps) {
         onJump(null)
         void tried(messaging.showEnd(id))
       },
-      onShown: (sequences) => {
-        onScreen.current = sequences
+      onShown: (shown, isAtEnd) => {
+        view.current = { shown, isAtEnd }
+        if (skipped !== null && shown.some((seq) => seq <= skipped.after + 1)) setSkipped(null)
         noteShown()
       },
       onFirstUnread: () => {
+        if (skipped === null) return
+        view.current = { shown: [], isAtEnd: false }
         onJump(null)
         setIsGoingBack(true)
-        void tried(messaging.showFirstUnread(id).then(setUnreadAfter)).then(() => setIsGoingBack(false))
+        setOpening((now) => ({ ...now, key: now.key + 1 }))
+        setSkipped(null)
+        setUnreadAfter(skipped.after)
+        void tried(messaging.showAround(id, skipped.after + 1)).then(() => setIsGoingBack(false))
       },
-      onAllRead: () => messaging.markAllRead(id),
+      onAllRead: () => {
+        messaging.markAllRead(id)
+        setSkipped(null)
+      },
       onRetry: (pending) => messaging.retry(id, pending),
       onDiscard: (pendingId) => messaging.cancel(id, pendingId),
     }),
-    [messaging, id, onJump, tried, noteShown],
+    [messaging, id, onJump, tried, noteShown, skipped],
   )
 
   return (
@@ -157,7 +198,10 @@ export function ConversationView(props: ConversationViewProps) {
         <div className={css.topText}>
           <h2>
             <ChannelMark channel={channel} presence={presence} />
-            <bdi title={title}>{title}</bdi>
+            {/* biome-ignore lint/a11y: a shortcut for the pointer; the channel menu has the same action */}
+            <span className={css.title} onClick={() => openPanel('channel')}>
+              <bdi title={title}>{title}</bdi>
+            </span>
             {channel.archived && <Tag>{t`Archived`}</Tag>}
             {isSuspended && <Tag>{t`Suspended`}</Tag>}
           </h2>
@@ -174,10 +218,12 @@ export function ConversationView(props: ConversationViewProps) {
         <ChannelTools channel={channel} detail={detail} onJump={jump} onLeft={onBack} />
       </header>
       {failure !== null && <FailureAlert error={failure} onRetry={() => void load()} />}
-      {conversation === undefined || isGoingBack ? (
+      <UnreadThreadsBar channel={id} />
+      {conversation === undefined || isGoingBack || isAwaited ? (
         <div className={css.area}>{failure === null && <Loading label={t`Loading the messages`} />}</div>
       ) : (
         <TimelineView
+          key={opening.key}
           channel={id}
           isAttended={isAttended}
           conversation={conversation}
@@ -187,7 +233,8 @@ export function ConversationView(props: ConversationViewProps) {
           marks={marks}
           unreadAfter={unreadAfter}
           unread={channel.unread}
-          read={lastRead(channel)}
+          skipped={skipped?.count ?? 0}
+          isDisconnected={isDisconnected}
           jumpTo={jumpTo}
           mayPost={mayWrite}
           actions={actions}

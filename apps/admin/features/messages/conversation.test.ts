@@ -10,6 +10,7 @@ import {
   receive,
   showPage,
   windowEntriesMax,
+  windowRowsMax,
 } from './conversation.ts'
 
 const text = (seq: number, more: Partial<Entry> = {}): Entry => ({
@@ -69,9 +70,17 @@ describe('a conversation', () => {
     expect(sequences(older)).toEqual(range(51, 150).map((entry) => entry.seq))
     expect(hasOlder(older)).toBe(false)
     const long = extend(shown(1001, 1500), { entries: range(800, 1000), floor: 1, head: 1500 }, 'older')
-    expect(long.entries).toHaveLength(windowEntriesMax)
+    expect(long.entries).toHaveLength(windowRowsMax)
     expect(long.entries[0]?.seq).toBe(800)
     expect(reachesHead(long)).toBe(false)
+  })
+
+  test('thread-only replies do not displace the channel’s messages', () => {
+    const replies = range(11, 2000).map(({ seq }) => text(seq, { target: 1, data: { threadOnly: true } }))
+    const state = extend(shown(1, 10), { entries: replies, floor: 1, head: 2000 }, 'newer')
+    expect(state.entries.slice(0, 10)).toEqual(range(1, 10))
+    expect(state.entries).toHaveLength(windowEntriesMax)
+    expect(reachesHead(state)).toBe(true)
   })
 
   test('stays sorted and without gap or double under any order of pages and live entries', () => {

@@ -8,14 +8,34 @@ import { isChange } from '@holdfast/api/contract/protocol'
 import { withReaction } from '@holdfast/api/contract/reactions'
 import { withDistantReply } from './threads/reply-counts.ts'
 
-/**
- * Entries kept in the window; beyond it the far end is dropped and fetched again when somebody scrolls there.
- * All of them are rendered, so the cost of each frame grows with this limit.
- */
-export const windowEntriesMax = 300
+/** Timeline rows kept in the window. Beyond it, the far end is dropped, and fetched again when the user scrolls there. */
+export const windowRowsMax = 300
+/** Including the entries without a row: changes and thread-only replies. */
+export const windowEntriesMax = 1500
+
+/** Deletion removes a message's data, so the placeholder of any ordinary reply stays in its thread. */
+export const isThreadOnly = ({ kind, target, data, deleted, priority }: Entry): boolean =>
+  kind === 'text' && target !== undefined && priority !== 'urgent' && (data?.threadOnly ?? deleted ?? false)
+
+/** Whether the channel's timeline shows the entry. */
+export const hasRow = (entry: Entry): boolean => !isChange(entry.kind) && !isThreadOnly(entry)
+
+/** Cuts a window to its limits. Entries without a row never displace rows: the oldest of them are dropped, leaving gaps. */
+export function limited(
+  entries: readonly Entry[],
+  keep: 'older' | 'newer',
+  max = { rows: windowRowsMax, entries: windowEntriesMax },
+): readonly Entry[] {
+  const rows = entries.filter(hasRow)
+  const cut = rows.at(keep === 'older' ? max.rows : -max.rows - 1)?.seq
+  const kept =
+    cut === undefined ? entries : entries.filter(({ seq }) => (keep === 'older' ? seq < cut : seq > cut))
+  let excess = kept.length - max.entries
+  return excess <= 0 ? kept : kept.filter((entry, index) => index === 0 || hasRow(entry) || excess-- <= 0)
+}
 
 export interface Conversation {
-  /** Sorted by sequence, without a gap between the first and the last. */
+  /** Sorted by sequence. No row is missing between the first and the last. */
   entries: readonly Entry[]
   /** Oldest sequence that retention has left. */
   floor: number
@@ -85,7 +105,7 @@ export function extend(state: Conversation, page: EntryPage, side: 'older' | 'ne
     if (known === undefined || (known.revision ?? 0) <= (entry.revision ?? 0)) bySeq.set(entry.seq, entry)
   }
   const merged = [...bySeq.values()].sort((a, b) => a.seq - b.seq)
-  const entries = side === 'older' ? merged.slice(0, windowEntriesMax) : merged.slice(-windowEntriesMax)
+  const entries = limited(merged, side)
   return {
     entries,
     floor: page.floor,
@@ -101,7 +121,7 @@ export function receive(state: Conversation, entry: Entry): Conversation {
   const last = state.entries.at(-1)
   const contiguous = last === undefined ? state.head + 1 >= entry.seq : entry.seq === last.seq + 1
   const revised = isChange(entry.kind) ? state.entries.map((known) => revise(known, entry)) : state.entries
-  const entries = contiguous ? [...revised, entry].slice(-windowEntriesMax) : withDistantReply(revised, entry)
+  const entries = contiguous ? limited([...revised, entry], 'newer') : withDistantReply(revised, entry)
   return {
     entries,
     floor: state.floor,
@@ -110,9 +130,7 @@ export function receive(state: Conversation, entry: Entry): Conversation {
 }
 
 /**
- * How far somebody has read who had read up to `read` and has had the messages `shown` on the screen since. What was never
- * there is not read, so nothing is passed over but their own messages, and changes, which show on the message that they
- * change.
+ * The read receipt after the messages `shown` were on the screen. It passes only those, the user's own, and entries without a row.
  */
 export function readThrough(
   { entries, floor }: Conversation,
@@ -121,7 +139,7 @@ export function readThrough(
   let upTo = Math.max(read, floor - 1)
   for (const entry of entries) {
     if (entry.seq <= upTo) continue
-    if (entry.seq > upTo + 1 || !(shown.has(entry.seq) || isChange(entry.kind) || entry.from === me)) break
+    if (entry.seq > upTo + 1 || !(shown.has(entry.seq) || !hasRow(entry) || entry.from === me)) break
     upTo = entry.seq
   }
   return upTo

@@ -20,13 +20,17 @@ export interface Urgency {
 export interface SavedDraft {
   text: string
   urgency?: Urgency | undefined
+  /** In a thread: "Also send to channel". */
+  alsoToChannel?: true | undefined
 }
 
-export const isEmptyDraft = ({ text, urgency }: SavedDraft): boolean => text === '' && urgency === undefined
+export const isEmptyDraft = ({ text, urgency, alsoToChannel }: SavedDraft): boolean =>
+  text === '' && urgency === undefined && !alsoToChannel
 
 export interface Draft extends Urgency {
   body: string
   reply: MessageRef | null
+  threadOnly?: boolean
   format?: 'markdown' | undefined
   /** The place of its uploads, by default the channel. */
   place?: string

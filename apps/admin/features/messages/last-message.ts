@@ -12,6 +12,7 @@ const previewOf = (entry: Entry): Pick<LastMessage, 'text' | 'format'> =>
 
 function after(last: LastMessage | undefined, entry: Entry): LastMessage | undefined {
   const { seq, from, at, kind, target } = entry
+  if (kind === 'text' && entry.data?.threadOnly) return last
   if (kind === 'text') return seq >= (last?.seq ?? 0) ? { seq, from, at, ...previewOf(entry) } : last
   if (last === undefined || target !== last.seq) return last
   if (kind === 'delete') return { ...last, text: '' }

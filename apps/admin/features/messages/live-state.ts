@@ -96,9 +96,12 @@ export function onChannels(
   return { ...state, me, channels: new Map(merged.map((channel) => [channel.id, channel])) }
 }
 
-/** Drops what was shown from the browser's store, which must not count as newer than the node's data. */
-export function withoutStored(state: LiveState, hasStoredChannels: boolean): LiveState {
-  const current = [...state.conversations].filter(([, { isOffline }]) => !isOffline)
+/**
+ * Drops the data from the browser's store, which must not count as newer than the node's.
+ * @param open the conversation that stays on the screen until the node's page replaces it
+ */
+export function withoutStored(state: LiveState, hasStoredChannels: boolean, open?: string): LiveState {
+  const current = [...state.conversations].filter(([id, { isOffline }]) => !isOffline || id === open)
   return {
     ...state,
     channels: hasStoredChannels ? new Map() : state.channels,
@@ -131,7 +134,7 @@ function readUpTo(state: LiveState, channel: ChannelState, read: number): Channe
   const entries = state.conversations.get(channel.id)?.entries ?? []
   const isLoaded = (entries[0]?.seq ?? read + 2) <= read + 1 && (entries.at(-1)?.seq ?? 0) >= channel.head
   const unread = isLoaded
-    ? entries.filter((entry) => entry.seq > read && isMessageOfOthers(entry, state.me?.id)).length
+    ? entries.filter((entry) => entry.seq > read && countsAsUnread(entry, state.me?.id)).length
     : Math.min(channel.unread, Math.max(0, channel.head - read))
   return { ...channel, read, unread }
 }
@@ -139,6 +142,9 @@ function readUpTo(state: LiveState, channel: ChannelState, read: number): Channe
 function isMessageOfOthers(entry: Entry, me: string | undefined): boolean {
   return !isChange(entry.kind) && entry.from !== me && !entry.data?.imported
 }
+
+const countsAsUnread = (entry: Entry, me: string | undefined): boolean =>
+  isMessageOfOthers(entry, me) && !entry.data?.threadOnly
 
 /** A new state of the connection; `since` moves only when the state does. */
 export function onLink(
@@ -176,7 +182,7 @@ function withEntry(channel: ChannelState, entry: Entry, user: LiveState['me']): 
   const head = Math.max(channel.head, entry.seq)
   const read = readsItself(channel, entry, me) ? Math.max(channel.read, entry.seq) : channel.read
   // What the node has named as its newest it has counted.
-  const isUnread = entry.seq > Math.max(channel.head, read) && isMessageOfOthers(entry, me)
+  const isUnread = entry.seq > Math.max(channel.head, read) && countsAsUnread(entry, me)
   return {
     ...withLast(channel, [entry]),
     ...mentionsAfter(channel, entry, user),

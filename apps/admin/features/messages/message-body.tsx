@@ -6,7 +6,6 @@ import { plural, t } from '@lingui/core/macro'
 import { useState } from 'react'
 import { ForwardedQuote } from './forward/forwarded-quote.tsx'
 import css from './messages.module.css'
-import { TextButton } from './ui/text-button.tsx'
 import { TextNodes } from './writing/text-nodes.tsx'
 import { useTree } from './writing/use-tree.ts'
 
@@ -63,11 +62,11 @@ function FoldedText({ text, data }: BodyProps) {
         <TextNodes nodes={nodes} mentions={data?.mentions} />
       </div>
       {isLong && (
-        <TextButton aria-expanded={open} onClick={() => setOpen(!open)}>
+        <button type="button" className="hf-link" aria-expanded={open} onClick={() => setOpen(!open)}>
           {open
             ? t`Show less`
             : plural(text.length, { one: 'Show all (# character)', other: 'Show all (# characters)' })}
-        </TextButton>
+        </button>
       )}
     </>
   )

@@ -114,7 +114,7 @@ export const Message = memo(function Message(stored: MessageProps) {
   // A toolbar has more elements than its message. Focus, also in an open menu, makes a message the active one.
   const hasTools = (active || isHovered) && entry.deleted !== true
   const receipt = marks !== null && entry.deleted !== true && (
-    <ReceiptMark receipts={receipts(marks, entry.seq, entry.from)} tabIndex={active ? 0 : -1} />
+    <ReceiptMark receipts={receipts(marks, entry)} tabIndex={active ? 0 : -1} />
   )
   const time = clockTime(entry.at)
   const title = active || isHovered ? fullTime(entry.at) : undefined

@@ -110,3 +110,57 @@ test.each([
   expect(receipts).toEqual([4])
   expect(messaging.state.channels.get(channel)?.unread).toBe(0)
 })
+
+/** A channel of 500 unread messages, of which the node returns `entries`. */
+function unreadChannel(entries: Entry[]) {
+  const listeners = new Map<string, (value: unknown) => void>()
+  const receipts: number[] = []
+  const client = {
+    state: 'connecting',
+    person: { id: 'me' },
+    channels: new Map([[channel, { id: channel, head: 500, read: 0, floor: 1, unread: 100 }]]),
+    on: (name: string, listener: (value: unknown) => void) => {
+      listeners.set(name, listener)
+      return () => {}
+    },
+    start: () => {},
+    close: () => {},
+    markDelivered: () => {},
+    markRead: (_channel: string, seq: number) => receipts.push(seq),
+    history: async () => ({ entries, head: 500, floor: 1 }),
+  }
+  const messaging = new Messaging(client as unknown as Client, {
+    unsent: { sends: new Map(), setSends: () => {} } as unknown as Unsent,
+    uploads: {} as Uploads,
+  })
+  messaging.start()
+  onTestFinished(() => messaging.stop())
+  const connect = () => {
+    client.state = 'live'
+    listeners.get('state')?.({ state: 'live' })
+  }
+  return { messaging, receipts, connect }
+}
+
+test('reaching the end marks skipped messages as read, but not an unseen urgent one', async () => {
+  const { messaging, receipts, connect } = unreadChannel([{ ...entry, seq: 40, priority: 'urgent' }])
+  connect()
+  await messaging.markSkipped(channel, 500)
+  expect(receipts).toEqual([39])
+  messaging.markShown(channel, [40])
+  await messaging.markSkipped(channel, 500)
+  expect(messaging.state.channels.get(channel)).toMatchObject({ read: 500, unread: 0 })
+})
+
+test('a stored conversation stays, without receipts, until the node’s page replaces it', async () => {
+  const entries = [{ ...entry, seq: 500 }]
+  const { messaging, receipts, connect } = unreadChannel(entries)
+  messaging.storedConversation = () => ({ entries: [entry], floor: 1, head: 1 })
+  await messaging.open(channel)
+  connect()
+  messaging.markShown(channel, [1])
+  expect([messaging.state.conversations.get(channel)?.entries, receipts]).toEqual([[entry], []])
+  await expect
+    .poll(() => messaging.state.conversations.get(channel))
+    .toEqual({ entries, floor: 1, head: 500 })
+})

@@ -11,6 +11,7 @@ import { type PinOptions, setPinned } from '@holdfast/api/client/pin'
 import type { MessageRef } from '@holdfast/api/client/queued'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
+import { limits } from '@holdfast/api/contract/limits'
 import { messageOf } from '../../lib/error-text.ts'
 import { noteReadOnly } from '../../lib/read-only.ts'
 import { ReuploadWatch } from '../files/reupload-watch.ts'
@@ -20,6 +21,7 @@ import {
   emptyConversation,
   extend,
   hasOlder,
+  hasRow,
   reachesHead,
   readThrough,
   showPage,
@@ -31,7 +33,6 @@ import {
   initialState,
   type Link,
   type LiveState,
-  lastRead,
   onBranch,
   onChannel,
   onChannels,
@@ -53,6 +54,9 @@ import type { Unsent } from './unsent.ts'
 
 /** Entries fetched at once: about two screens. */
 const pageEntries = 60
+/** A page that is mostly thread-only replies or changes is followed by the largest that the node allows. */
+const nextPageEntries = (previous: readonly Entry[]): number =>
+  previous.filter(hasRow).length < previous.length / 4 ? limits.pageEntries : pageEntries
 /** Conversations kept in memory; the least recently opened one is dropped and loaded again when needed. */
 const conversationsMax = 12
 const typingTickMs = 1_000
@@ -90,6 +94,8 @@ export class Messaging {
   readonly #cancels = new Map<string, AbortController>()
   /** By channel id: the unread entries that the timeline or the thread panel has shown. */
   readonly #shown = new Map<string, ReadonlySet<number>>()
+  /** By channel id: the range of the last `markSkipped`, so that scrolling does not repeat its query. */
+  readonly #skipped = new Map<string, string>()
   #state: LiveState
   #endings: (() => void)[] = []
   #isStopped = false
@@ -153,11 +159,15 @@ export class Messaging {
         if (state === 'live') noteReadOnly(null)
         if (isAuthenticated(state)) {
           const { person, channels } = client
+          const [open = ''] = this.recentlyOpened
           if (person !== null)
             this.#update((now) =>
-              onChannels(withoutStored(now, this.#showsStored), person, channels.values()),
+              onChannels(withoutStored(now, this.#showsStored, open), person, channels.values()),
             )
           this.#showsStored = false
+          if (this.#state.conversations.get(open)?.isOffline)
+            // Without a window, the view loads it again and reports the error.
+            this.open(open).catch(() => this.#update((now) => dropConversation(now, open)))
           this.#update((now) => onHome(now, client.home))
         }
         this.#update((now) => onLink(now, { state: linkOf(state), reason, now: Date.now() }))
@@ -240,8 +250,8 @@ export class Messaging {
       this.#opened.delete(oldest)
       this.#update((state) => dropConversation(state, oldest))
     }
-    const { read, head } = this.#state.channels.get(channel) ?? { read: 0, head: 0 }
-    const isLoaded = this.#state.conversations.has(channel)
+    const { read = 0, head = 0, unread = 0 } = this.#state.channels.get(channel) ?? {}
+    const isLoaded = this.#window(channel) !== undefined
     if (!isLoaded && this.storedConversation !== null && !isAuthenticated(this.#client.state)) {
       // Even an empty window shows the messages that are written meanwhile.
       const stored = this.storedConversation(channel) ?? { ...emptyConversation, head }
@@ -252,8 +262,14 @@ export class Messaging {
     if (unreadFrom !== undefined) return this.showAround(channel, unreadFrom)
     if (isLoaded) return
     // Who has read nothing here yet begins with the newest, not with the channel's first day.
-    if (read > 0 && head - read > pageEntries / 2) await this.showAround(channel, read + 1)
+    if (read > 0 && unread > 0 && head - read > pageEntries / 2) await this.showAround(channel, read + 1)
     else await this.showNewest(channel)
+  }
+
+  /** A window from the browser's store counts only until the node can be asked. */
+  #window(channel: string): Conversation | undefined {
+    const known = this.#state.conversations.get(channel)
+    return known?.isOffline && isAuthenticated(this.#client.state) ? undefined : known
   }
 
   async showNewest(channel: string): Promise<void> {
@@ -269,36 +285,31 @@ export class Messaging {
     if (known === undefined || !reachesHead(known)) await this.showNewest(channel)
   }
 
-  /** Goes back to where the person stopped reading, and says where that is. */
-  async showFirstUnread(channel: string): Promise<number> {
-    const known = this.#state.channels.get(channel)
-    const upTo = known === undefined ? 0 : lastRead(known)
-    await this.showAround(channel, upTo + 1)
-    return upTo
-  }
-
   async showOlder(channel: string): Promise<void> {
     const known = this.#state.conversations.get(channel)
     const oldest = known?.entries[0]?.seq
     if (known === undefined || oldest === undefined || !hasOlder(known) || known.isOffline) return
-    await this.#load(channel, { before: oldest, limit: pageEntries }, (now, page) =>
-      extend(now, page, 'older'),
+    await this.#load(
+      channel,
+      { before: oldest, limit: nextPageEntries(known.entries.slice(0, pageEntries)) },
+      (now, page) => extend(now, page, 'older'),
     )
   }
 
   async showNewer(channel: string): Promise<void> {
     const known = this.#state.conversations.get(channel)
     const newest = known?.entries.at(-1)?.seq
-    if (known === undefined || newest === undefined || reachesHead(known)) return
-    await this.#load(channel, { after: newest, limit: pageEntries }, (now, page) =>
-      extend(now, page, 'newer'),
+    if (known === undefined || newest === undefined || reachesHead(known) || known.isOffline) return
+    await this.#load(
+      channel,
+      { after: newest, limit: nextPageEntries(known.entries.slice(-pageEntries)) },
+      (now, page) => extend(now, page, 'newer'),
     )
   }
 
   /** Makes sure that entry `seq` is in the window, with what stands around it. */
   async showAround(channel: string, seq: number): Promise<void> {
-    const known = this.#state.conversations.get(channel)
-    if (known?.entries.some((entry) => entry.seq === seq)) return
+    if (this.#window(channel)?.entries.some((entry) => entry.seq === seq)) return
     const before = seq + Math.ceil(pageEntries / 2)
     await this.#load(channel, { before, limit: pageEntries }, (_known, page) => showPage(page))
   }
@@ -375,12 +386,45 @@ export class Messaging {
     const conversation = conversations.get(channel)
     const read = channels.get(channel)?.read
     if (read === undefined || me === null) return
+    // The node's page is about to replace the stored one.
+    if (conversation?.isOffline && this.#state.link.state !== 'waiting') return
     const shown = new Set([...(this.#shown.get(channel) ?? []), ...sequences].filter((seq) => seq > read))
     this.#shown.set(channel, shown)
     let upTo = conversation === undefined ? read : readThrough(conversation, { read, shown, me: me.id })
     // A thread's replies may lie outside the loaded entries.
     while (shown.has(upTo + 1)) upTo += 1
     this.#markRead(channel, upTo)
+  }
+
+  /**
+   * Marks the messages up to `seq` as read, although the user has skipped some. It stops before an urgent message that was not
+   * shown, because the receipt would end its alert. An alarm rings regardless of the receipt.
+   */
+  async markSkipped(channel: string, seq: number): Promise<void> {
+    const read = this.#state.channels.get(channel)?.read ?? seq
+    const range = `${read} ${seq}`
+    if (read >= seq || this.#skipped.get(channel) === range) return
+    this.#skipped.set(channel, range)
+    try {
+      const { entries, more } = await this.#client.history(channel, {
+        unreadUrgent: true,
+        after: read,
+        limit: limits.pageEntries,
+      })
+      const unseen = entries.find((entry) => !entry.data?.ack && !this.#shown.get(channel)?.has(entry.seq))
+      const checked = unseen ? unseen.seq - 1 : more ? (entries.at(-1)?.seq ?? read) : seq
+      this.#markRead(channel, Math.min(seq, checked))
+      this.markShown(channel, [])
+      if (more && !unseen) await this.markSkipped(channel, seq)
+    } catch {
+      // The messages stay unread, and the next scroll or message tries again.
+      this.#skipped.delete(channel)
+    }
+  }
+
+  /** Clears the unread thread whose last reply is `last`. If that fails, the mark stays. */
+  markThreadRead(channel: string, last: number): void {
+    this.#client.perform({ t: 'prefer', channel, threadRead: last }).catch(() => {})
   }
 
   /** Notes that the person has read everything, because they say so. */
@@ -404,7 +448,7 @@ export class Messaging {
   }
 
   async #submit(channel: string, send: PendingSend): Promise<void> {
-    const { id, body, priority, reply, format, ack, alarmKey, withFiles, fileIds = [] } = send
+    const { id, body, priority, reply, threadOnly, format, ack, alarmKey, withFiles, fileIds = [] } = send
     this.#update((state) => ({ ...state, sends: begin(state.sends, channel, send) }))
     if (withFiles && priority !== 'normal') this.uploads.prioritize(id)
     const reupload = new ReuploadWatch()
@@ -423,6 +467,7 @@ export class Messaging {
         ...(ack ? { ack, priority } : priority === 'normal' ? {} : { priority }),
         ...(reply === null ? {} : { reply }),
         ...(format && { format }),
+        ...(threadOnly && { threadOnly }),
         ...(alarmKey && { alarmKey }),
         ...(files.length === 0 ? {} : { files, signal: cancel.signal, onDelayed }),
       })

@@ -16,7 +16,6 @@ import { ReplyQuote } from './quote.tsx'
 import { ReactionBar } from './reactions.tsx'
 import type { PendingSend } from './sends.ts'
 import { MessageTools } from './tools.tsx'
-import { TextButton } from './ui/text-button.tsx'
 import { messageKey } from './urgent/urgent-inbox.ts'
 import { useLongPressFocus } from './use-long-press.ts'
 import { useLive, useMessaging } from './use-messaging.tsx'
@@ -63,21 +62,21 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
         {isFailed ? (
           <div className={css.failed} role="alert">
             <Trans>Not sent.</Trans> {send.failure}
-            <TextButton onClick={onRetry}>
+            <button type="button" className="hf-link" onClick={onRetry}>
               <Trans>Send again</Trans>
-            </TextButton>
-            <TextButton onClick={onDiscard}>
+            </button>
+            <button type="button" className="hf-link" onClick={onDiscard}>
               <Trans>Discard</Trans>
-            </TextButton>
+            </button>
           </div>
         ) : (
           <span className={css.subtle}>
             {send.isKept !== true && <span className="hf-spinner" />}{' '}
             {isUploading ? t`Waiting for files to upload…` : place}{' '}
             {hasFiles && (
-              <TextButton onClick={onDiscard}>
+              <button type="button" className="hf-link" onClick={onDiscard}>
                 <Trans>Cancel</Trans>
-              </TextButton>
+              </button>
             )}
           </span>
         )}

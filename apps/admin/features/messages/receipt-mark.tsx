@@ -48,7 +48,7 @@ export function ReceiptMark({ receipts, tabIndex }: { receipts: Receipts; tabInd
         <div className={css.details}>
           <h2>{t`Delivery and read receipts`}</h2>
           {receipts.audience === 0 ? (
-            t`No one else is in this channel.`
+            t`No one else was in this channel at the time.`
           ) : (
             // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls it
             <div className={css.members} tabIndex={0}>

@@ -2,9 +2,10 @@ import { expect, test } from 'vitest'
 import { receipts, receiptText } from './receipts.ts'
 
 const mark = (person: string, delivered: number, read: number) => ({ person, name: person, delivered, read })
+const sent = (seq: number) => ({ seq, from: 'me', at: 100 })
 
 test('splits the audience, without the sender, by how far each has come', () => {
-  const split = receipts([mark('me', 9, 9), mark('a', 5, 5), mark('b', 5, 4), mark('c', 4, 4)], 5, 'me')
+  const split = receipts([mark('me', 9, 9), mark('a', 5, 5), mark('b', 5, 4), mark('c', 4, 4)], sent(5))
   expect(split.read.map((m) => m.person)).toEqual(['a'])
   expect(split.delivered.map((m) => m.person)).toEqual(['b'])
   expect(split.waiting.map((m) => m.person)).toEqual(['c'])
@@ -12,10 +13,18 @@ test('splits the audience, without the sender, by how far each has come', () => 
 })
 
 test('says it in one line', () => {
-  expect(receiptText(receipts([mark('me', 1, 1)], 1, 'me'))).toBe('Stored')
-  expect(receiptText(receipts([mark('a', 0, 0)], 1, 'me'))).toBe('Sent')
-  expect(receiptText(receipts([mark('a', 1, 0)], 1, 'me'))).toBe('Delivered')
-  expect(receiptText(receipts([mark('a', 1, 1)], 1, 'me'))).toBe('Read')
-  expect(receiptText(receipts([mark('a', 1, 1), mark('b', 2, 2)], 1, 'me'))).toBe('Read by all 2')
-  expect(receiptText(receipts([mark('a', 1, 0), mark('b', 0, 0)], 1, 'me'))).toBe('Delivered to 1 of 2')
+  expect(receiptText(receipts([mark('me', 1, 1)], sent(1)))).toBe('Stored')
+  expect(receiptText(receipts([mark('a', 0, 0)], sent(1)))).toBe('Sent')
+  expect(receiptText(receipts([mark('a', 1, 0)], sent(1)))).toBe('Delivered')
+  expect(receiptText(receipts([mark('a', 1, 1)], sent(1)))).toBe('Read')
+  expect(receiptText(receipts([mark('a', 1, 1), mark('b', 2, 2)], sent(1)))).toBe('Read by all 2')
+  expect(receiptText(receipts([mark('a', 1, 0), mark('b', 0, 0)], sent(1)))).toBe('Delivered to 1 of 2')
+})
+
+test('regression: a later joiner does not change the receipt', () => {
+  const marks = [
+    { ...mark('a', 1, 1), joinedAt: 100 },
+    { ...mark('b', 0, 0), joinedAt: 101 },
+  ]
+  expect(receiptText(receipts(marks, sent(1)))).toBe('Read')
 })

@@ -1,3 +1,4 @@
+import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 
 /** Who has received and who has read an entry, from the members' high-water marks. */
@@ -6,6 +7,7 @@ export interface MemberMark {
   name: string
   delivered: number
   read: number
+  joinedAt?: number | undefined
 }
 
 export interface Receipts {
@@ -14,12 +16,15 @@ export interface Receipts {
   delivered: MemberMark[]
   /** Has it on no device yet. */
   waiting: MemberMark[]
-  /** Everybody but the sender. */
+  /** The people who were members when it was sent, except the sender. */
   audience: number
 }
 
-export function receipts(marks: readonly MemberMark[], seq: number, sender: string): Receipts {
-  const others = marks.filter((mark) => mark.person !== sender)
+export function receipts(
+  marks: readonly MemberMark[],
+  { seq, from, at }: Pick<Entry, 'seq' | 'from' | 'at'>,
+): Receipts {
+  const others = marks.filter(({ person, joinedAt = 0 }) => person !== from && joinedAt <= at)
   return {
     read: others.filter((mark) => mark.read >= seq),
     delivered: others.filter((mark) => mark.read < seq && mark.delivered >= seq),

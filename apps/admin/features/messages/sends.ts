@@ -10,6 +10,7 @@ export interface PendingSend {
   body: string
   priority: Priority
   reply: MessageRef | null
+  threadOnly?: boolean
   ack?: AckRequest | undefined
   alarmKey?: string
   /** Whether it waits for files, which are at the place with its id (features/files/uploads.ts). */

@@ -16,7 +16,7 @@ import {
 } from 'react'
 import { nodeNow } from '../../lib/clock.ts'
 import { useAlarms } from './alarms/use-alarms.ts'
-import { type Conversation, hasOlder, reachesHead } from './conversation.ts'
+import { type Conversation, hasOlder } from './conversation.ts'
 import { unreadText, type WaitingMessage as Waiting } from './live-state.ts'
 import { Message } from './message.tsx'
 import type { MessageActions } from './message-actions.ts'
@@ -25,10 +25,11 @@ import { PendingMessage, WaitingMessage } from './pending-message.tsx'
 import type { MemberMark } from './receipts.ts'
 import type { PendingSend } from './sends.ts'
 import { closesGroup, timeline } from './timeline.ts'
-import { TextButton } from './ui/text-button.tsx'
+import { useUrgent } from './urgent/use-urgent.ts'
 import { useUrgentOpening } from './urgent/use-urgent-opening.ts'
 import { useAnchoredScroll } from './use-anchored-scroll.ts'
 import { useAuthorOf } from './use-authors.tsx'
+import { useRenderedRows } from './use-rendered-rows.ts'
 import { dayTitle } from './when.ts'
 
 export interface TimelineHandlers {
@@ -36,7 +37,7 @@ export interface TimelineHandlers {
   onNewer: () => void
   onNewest: () => void
   /** The sequences of what is on the screen now. */
-  onShown: (shown: number[]) => void
+  onShown: (shown: number[], isAtEnd: boolean) => void
   /** Goes back to the first unread message. */
   onFirstUnread: () => void
   onAllRead: () => void
@@ -57,8 +58,10 @@ interface TimelineViewProps {
   marks: readonly MemberMark[]
   unreadAfter: number | null
   unread: number
-  /** How far the person has read. */
-  read: number
+  /** The number of new messages that the user skipped on the way to the end. */
+  skipped: number
+  /** Whether connecting has failed. */
+  isDisconnected: boolean
   /** The entry to show, from a search or a quotation. */
   jumpTo: number | null
   mayPost: boolean
@@ -72,39 +75,65 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
   const authorOf = useAuthorOf()
   const [active, setActive] = useState<number | null>(null)
   const [isAtEnd, setIsAtEnd] = useState(true)
-  /** The first message on the screen, as long as that shows the end. */
-  const [endFrom, setEndFrom] = useState<number | null>(null)
-  const isAtHead = reachesHead(conversation)
+  const { channel, isAttended } = props
+  const urgentSeq = useUrgent(({ requested }) => (requested?.channel === channel ? requested.seq : null))
+  const rendered = useRenderedRows({
+    conversation,
+    beginAt:
+      props.unreadAfter !== null && props.unreadAfter + 1 >= (conversation.entries[0]?.seq ?? 0)
+        ? props.unreadAfter + 1
+        : null,
+    jumpTo,
+    requested: urgentSeq,
+    onOlder: handlers.onOlder,
+    onNewer: handlers.onNewer,
+  })
+  const { range, rowsAbove, isAtHead } = rendered
   const items = useMemo(
     () => timeline(conversation.entries, props.unreadAfter, me),
     [conversation.entries, props.unreadAfter, me],
   )
-  const queued = waiting.filter(({ kind }) => kind === 'text')
-  const unqueued = sends.filter(({ id }) => !queued.some((entry) => entry.id === id && entry.from === me))
+  // A queued root has no link to its thread, and a failure must not stay hidden in a closed one.
+  const queued = waiting.filter(({ kind, data, queued }) => kind === 'text' && (!data?.threadOnly || queued))
+  const listedSends = sends.filter(({ threadOnly, failure }) => !threadOnly || failure !== null)
+  const unqueued = listedSends.filter(
+    ({ id }) => !queued.some((entry) => entry.id === id && entry.from === me),
+  )
   // An alarm's state arrives after its message, and changes the message's height.
   const alarms = useAlarms(({ all }) => all)
-  const content = useMemo(() => [items, sends, waiting, alarms], [items, sends, waiting, alarms])
-  const { scroller, onScroll, toEnd, toElement } = useAnchoredScroll({
+  const content = useMemo(
+    () => [items, range, sends, waiting, alarms],
+    [items, range, sends, waiting, alarms],
+  )
+  const { scroller, spacer, onScroll, toEnd, toElement } = useAnchoredScroll({
     content,
     isAtHead,
     // A channel opens at its unread line, so that the person reads on where they stopped.
     beginAt: '[data-unread-line]',
-    onNearTop: handlers.onOlder,
-    onNearEnd: handlers.onNewer,
-    onShown: (shown, isEnd) => {
-      setIsAtEnd(isEnd)
-      setEndFrom((isEnd && shown[0]) || null)
-      handlers.onShown(shown)
+    rowsAbove,
+    onView: (view) => {
+      setIsAtEnd(view.isAtEnd)
+      rendered.follow(view)
+      handlers.onShown(view.shown, view.isAtEnd)
     },
   })
+  const { seekEnd } = rendered
+  const showEnd = useCallback(() => {
+    seekEnd()
+    toEnd()
+  }, [seekEnd, toEnd])
+  const onNewest = useCallback(() => {
+    handlers.onNewest()
+    showEnd()
+  }, [handlers, showEnd])
 
   // What somebody sends they want to see, wherever they were reading.
-  const newestSend = sends.at(-1)?.id
+  const newestSend = listedSends.at(-1)?.id
   const shownSend = useRef(newestSend)
   useLayoutEffect(() => {
-    if (newestSend !== undefined && newestSend !== shownSend.current) toEnd()
+    if (newestSend !== undefined && newestSend !== shownSend.current) showEnd()
     shownSend.current = newestSend
-  }, [newestSend, toEnd])
+  }, [newestSend, showEnd])
 
   const shownJump = useRef<number | null>(null)
   useEffect(() => {
@@ -118,7 +147,6 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     element.focus({ preventScroll: true })
   })
 
-  const { channel, isAttended } = props
   useUrgentOpening({
     channel,
     scroller,
@@ -126,13 +154,15 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     isAtHead,
     isAttended,
     toElement,
-    onNewest: handlers.onNewest,
+    onNewest,
   })
 
   const activate = useCallback((seq: number) => setActive(seq), [])
   const all = useMemo<MessageActions>(() => ({ ...actions, activate }), [actions, activate])
-  const newest = items.findLast((item) => item.kind === 'message')
-  const tabStop = active ?? (newest?.kind === 'message' ? newest.entry.seq : null)
+  const tabStop =
+    active !== null && rendered.has(active)
+      ? active
+      : items.findLast(({ kind, seq }) => kind === 'message' && rendered.has(seq))?.seq
 
   /** Of own messages, and for everybody of those that somebody marked as important. */
   const showsReceipts = ({ entry }: { entry: Entry }, index: number) =>
@@ -149,28 +179,26 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     event.preventDefault()
     next.focus()
   }
-  const onNewest = () => {
-    handlers.onNewest()
-    toEnd()
-  }
 
   return (
     <div className={css.area}>
-      {endFrom !== null && props.unread > 0 && props.read + 1 < endFrom && (
+      {props.skipped > 0 && (
         <div className={css.above}>
-          <TextButton onClick={handlers.onFirstUnread}>
+          <button type="button" className="hf-link" onClick={handlers.onFirstUnread}>
             <ArrowUpIcon />
-            {newMessagesAboveText(props.unread)}
-          </TextButton>
-          <TextButton onClick={handlers.onAllRead}>
-            <Trans>Mark as read</Trans>
-          </TextButton>
+            {newMessagesAboveText(props.skipped)}
+          </button>
+          <button type="button" className="hf-link" onClick={handlers.onAllRead}>
+            {props.unread > 0 ? t`Mark as read` : t`Dismiss`}
+          </button>
         </div>
       )}
       {/* biome-ignore lint/a11y/noStaticElementInteractions: arrow keys move between the focusable messages inside */}
       <div ref={scroller} className={css.scroller} onScroll={onScroll} onKeyDown={onKeyDown}>
-        {conversation.isOffline &&
-        (conversation.entries[0]?.seq ?? conversation.head + 1) > conversation.floor ? (
+        <div ref={spacer} />
+        {rowsAbove > 0 ? null : conversation.isOffline &&
+          props.isDisconnected &&
+          (conversation.entries[0]?.seq ?? conversation.head + 1) > conversation.floor ? (
           <p className={css.notice}>{t`Earlier messages load when the connection is restored.`}</p>
         ) : hasOlder(conversation) ? (
           <div className={css.notice}>
@@ -184,6 +212,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
           </p>
         )}
         {items.map((item, index) => {
+          if (!rendered.has(item.seq)) return null
           if (item.kind === 'day')
             return (
               <h3 key={item.key} className={css.day}>
@@ -242,10 +271,10 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
       </div>
       {(!isAtEnd || !isAtHead) && (
         <div className={css.newest}>
-          <TextButton data-unread={props.unread > 0} onClick={onNewest}>
+          <button type="button" className="hf-link" data-unread={props.unread > 0} onClick={onNewest}>
             <ArrowDownIcon />
             {props.unread > 0 ? newMessagesText(props.unread) : t`Jump to latest`}
-          </TextButton>
+          </button>
         </div>
       )}
     </div>

@@ -1,16 +1,18 @@
 /** Turns a channel's entries into what is drawn: days, the unread line, and messages grouped by their sender. */
 
 import type { Entry } from '@holdfast/api/contract/frames'
-import { isChange } from '@holdfast/api/contract/protocol'
+import { hasRow } from './conversation.ts'
 
 /** Messages of one sender closer together than this share one heading. */
 export const groupGapMs = 5 * 60_000
 
-type TimelineItem =
+/** `seq` is that of the entry, or of the entry below a line. */
+type TimelineItem = { seq: number } & (
   | { kind: 'day'; key: string; at: number }
   | { kind: 'unread'; key: string }
   | { kind: 'notice'; key: string; entry: Entry }
   | { kind: 'message'; key: string; entry: Entry; opensGroup: boolean }
+)
 
 /** The calendar day in the reader's own time zone. */
 export function dayKey(at: number): string {
@@ -22,7 +24,12 @@ export function dayKey(at: number): string {
  * @param unreadAfter the read mark when the person opened the channel; the line stands below it. Null: no line.
  * @param me own entries never begin the unread part.
  */
-export function timeline(entries: readonly Entry[], unreadAfter: number | null, me: string): TimelineItem[] {
+export function timeline(
+  entries: readonly Entry[],
+  unreadAfter: number | null,
+  me: string,
+  isListed: (entry: Entry) => boolean = hasRow,
+): TimelineItem[] {
   const items: TimelineItem[] = []
   let day = ''
   let previous: Entry | null = null
@@ -30,27 +37,27 @@ export function timeline(entries: readonly Entry[], unreadAfter: number | null, 
   const oldest = entries[0]?.seq ?? 0
   let lineDrawn = unreadAfter === null || oldest > unreadAfter + 1
   for (const entry of entries) {
-    // Edits, deletions and annotations show on the message that they change.
-    if (isChange(entry.kind)) continue
+    if (!isListed(entry)) continue
+    const { seq } = entry
     const today = dayKey(entry.at)
     if (today !== day) {
-      items.push({ kind: 'day', key: `day-${today}-${entry.seq}`, at: entry.at })
+      items.push({ seq, kind: 'day', key: `day-${today}-${entry.seq}`, at: entry.at })
       day = today
       previous = null
     }
     if (!lineDrawn && unreadAfter !== null && entry.seq > unreadAfter && entry.from !== me) {
-      items.push({ kind: 'unread', key: 'unread' })
+      items.push({ seq, kind: 'unread', key: 'unread' })
       lineDrawn = true
       previous = null
     }
     if (entry.kind === 'notice') {
-      items.push({ kind: 'notice', key: `e${entry.seq}`, entry })
+      items.push({ seq, kind: 'notice', key: `e${entry.seq}`, entry })
       previous = null
       continue
     }
     const opensGroup: boolean =
       previous === null || previous.from !== entry.from || entry.at - previous.at > groupGapMs
-    items.push({ kind: 'message', key: `e${entry.seq}`, entry, opensGroup })
+    items.push({ seq, kind: 'message', key: `e${entry.seq}`, entry, opensGroup })
     previous = entry
   }
   return items

@@ -16,6 +16,7 @@ interface Kept {
   drafts: Record<string, string>
   /** By the keys of `drafts`. Absent in the data of version 0.3.0. */
   urgencies?: Record<string, Urgency | undefined>
+  alsoToChannel?: Record<string, true | undefined>
   sends: Record<string, readonly PendingSend[]>
 }
 
@@ -43,7 +44,11 @@ export class Unsent {
   }
 
   draft(key: string): SavedDraft {
-    return { text: this.#kept.drafts[key] ?? '', urgency: this.#kept.urgencies?.[key] }
+    return {
+      text: this.#kept.drafts[key] ?? '',
+      urgency: this.#kept.urgencies?.[key],
+      alsoToChannel: this.#kept.alsoToChannel?.[key],
+    }
   }
 
   setDraft(key: string, draft: SavedDraft): void {
@@ -52,10 +57,11 @@ export class Unsent {
     this.#write()
   }
 
-  #keep(key: string, { text, urgency }: SavedDraft): void {
+  #keep(key: string, { text, urgency, alsoToChannel }: SavedDraft): void {
     if (text === '') delete this.#kept.drafts[key]
     else this.#kept.drafts[key] = text
     this.#kept.urgencies = { ...this.#kept.urgencies, [key]: urgency }
+    this.#kept.alsoToChannel = { ...this.#kept.alsoToChannel, [key]: alsoToChannel }
   }
 
   get sends(): Sends {

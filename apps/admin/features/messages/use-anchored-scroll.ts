@@ -3,8 +3,18 @@ import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef } from 
 
 /** This close to the end counts as being there. */
 const endPx = 48
-/** This close to either end, the next page is fetched. */
-const fetchPx = 600
+/** Estimated height of a row that is not rendered. */
+const rowPx = 56
+
+export interface View {
+  /** The sequences of the entries whose end is on the screen. */
+  shown: number[]
+  /** The first rendered entry that ends below the top edge. */
+  first: number | null
+  isAtEnd: boolean
+  /** A panel covers the list. */
+  isHidden?: true
+}
 
 interface AnchoredScrollOptions {
   /** Changes with every change of what is drawn. */
@@ -13,14 +23,14 @@ interface AnchoredScrollOptions {
   isAtHead: boolean
   /** Selector of the element to begin at; the end when there is none. */
   beginAt: string
-  onNearTop: () => void
-  onNearEnd: () => void
-  /** The sequences of what is on the screen now, and whether that is the end. */
-  onShown: (shown: number[], isAtEnd: boolean) => void
+  /** Rows above the rendered ones. The element `spacer` takes their place. */
+  rowsAbove?: number
+  onView: (view: View) => void
 }
 
 interface AnchoredScroll {
   scroller: RefObject<HTMLDivElement | null>
+  spacer: RefObject<HTMLDivElement | null>
   onScroll: () => void
   /** Goes to the newest entry, also when it has to be loaded first, and stays at the end while more arrives. */
   toEnd: () => void
@@ -66,11 +76,25 @@ function look(box: HTMLElement): { anchor: Anchor | null; shown: number[] } {
 }
 
 /**
+ * Lets the spacer absorb a shift of the rows while its height stays plausible, because setting the scroll position interrupts
+ * momentum scrolling. Returns the remaining shift.
+ */
+function resizeSpacer(spacer: HTMLElement | null, rows: number, shiftPx: number): number {
+  if (spacer === null) return shiftPx
+  const absorbed = (Number.parseFloat(spacer.style.height) || 0) - shiftPx
+  const estimate = rows * rowPx
+  const height = absorbed >= estimate / 4 && absorbed <= estimate * 4 ? absorbed : estimate
+  spacer.style.height = `${height}px`
+  return height - absorbed
+}
+
+/**
  * A list that follows its end while the person is there, and otherwise keeps what they read in its place, whatever is
  * added above or below.
  */
 export function useAnchoredScroll(options: AnchoredScrollOptions): AnchoredScroll {
   const scroller = useRef<HTMLDivElement>(null)
+  const spacer = useRef<HTMLDivElement>(null)
   const follows = useRef(true)
   /** The end was asked for, and the newest entry is not here yet. */
   const seeksHead = useRef(false)
@@ -83,29 +107,35 @@ export function useAnchoredScroll(options: AnchoredScrollOptions): AnchoredScrol
   const note = useCallback((isPlaced: boolean) => {
     const box = scroller.current
     if (box === null) return
+    if (box.clientHeight === 0)
+      return latest.current.onView({ shown: [], first: null, isAtEnd: follows.current, isHidden: true })
     const below = box.scrollHeight - box.scrollTop - box.clientHeight
     follows.current = latest.current.isAtHead && below < endPx
     const seen = look(box)
     anchor.current = seen.anchor
     // What is passed on the way to the newest entry is on the screen for a moment only.
-    latest.current.onShown(isPlaced && !seeksHead.current ? seen.shown : [], follows.current)
+    const shown = isPlaced && !seeksHead.current ? seen.shown : []
+    latest.current.onView({ shown, first: seen.anchor && Number(seen.anchor.seq), isAtEnd: follows.current })
     if (!isPlaced) requestAnimationFrame(() => note(true))
-    if (box.scrollTop < fetchPx) latest.current.onNearTop()
-    if (below < fetchPx && !latest.current.isAtHead) latest.current.onNearEnd()
   }, [])
 
   const settle = useCallback(() => {
     const box = scroller.current
     if (box === null) return
+    if (box.clientHeight === 0) return note(true)
+    const absorb = (shiftPx: number) => resizeSpacer(spacer.current, latest.current.rowsAbove ?? 0, shiftPx)
     if (!hasBegun.current && box.querySelector('[data-seq]') !== null) {
       hasBegun.current = true
       const begin = box.querySelector(latest.current.beginAt)
       follows.current = begin === null
-      begin?.scrollIntoView({ block: 'center' })
-      if (begin !== null) anchor.current = null
+      absorb(0)
+      if (begin === null) box.scrollTop = box.scrollHeight
+      else begin.scrollIntoView({ block: 'center' })
+      anchor.current = null
     }
     let isPlaced = true
     if (seeksHead.current || (follows.current && latest.current.isAtHead)) {
+      absorb(0)
       box.scrollTop = box.scrollHeight
       if (latest.current.isAtHead) seeksHead.current = false
     } else if (anchor.current !== null) {
@@ -116,8 +146,9 @@ export function useAnchoredScroll(options: AnchoredScrollOptions): AnchoredScrol
         // Scrolling whose event has not fired yet is kept. At the end, the browser may have clamped the position instead.
         const isClamped = box.scrollHeight - box.scrollTop - box.clientHeight < 1
         const scrolled = isClamped ? 0 : box.scrollTop - anchor.current.scrollTop
-        const shift = shown + scrolled - anchor.current.top
-        if (shift !== 0) box.scrollTop += shift
+        const { scrollTop } = box
+        const shift = absorb(shown + scrolled - anchor.current.top)
+        if (Math.abs(shift) >= 0.5) box.scrollTop = scrollTop + shift
       }
     }
     note(isPlaced)
@@ -137,6 +168,7 @@ export function useAnchoredScroll(options: AnchoredScrollOptions): AnchoredScrol
 
   return {
     scroller,
+    spacer,
     onScroll: useCallback(() => note(true), [note]),
     toEnd: useCallback(() => {
       seeksHead.current = true

@@ -15,15 +15,18 @@ export function useMembers(channel: string) {
   const members = query.data?.members
   const marks = useMemo(
     (): MemberMark[] =>
-      (members ?? []).map((member) => {
-        const mark = live?.get(member.id)
-        return {
-          person: member.id,
-          name: member.displayName,
-          delivered: Math.max(member.delivered, mark?.delivered ?? 0),
-          read: Math.max(member.read, mark?.read ?? 0),
-        }
-      }),
+      (members ?? [])
+        .filter(({ isProgram }) => !isProgram)
+        .map((member) => {
+          const mark = live?.get(member.id)
+          return {
+            person: member.id,
+            name: member.displayName,
+            joinedAt: member.joinedAt,
+            delivered: Math.max(member.delivered, mark?.delivered ?? 0),
+            read: Math.max(member.read, mark?.read ?? 0),
+          }
+        }),
     [members, live],
   )
   return { detail: query.data, error: query.error, marks }

@@ -121,6 +121,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
     }
   }
   const reply = mode.kind === 'reply' ? mode.message : (thread?.root ?? null)
+  const threadOnly = thread !== undefined && !draft.alsoToChannel && !isTimeCritical(urgency)
   const send = (text: string) => {
     setMode({ kind: 'new' })
     if (mode.kind === 'edit') {
@@ -128,8 +129,8 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
       return
     }
     const body = text.trim() === '' ? fileNames(attached) : text
-    messaging.send(id, { body, ...urgency, reply, place })
-    onDraft({ text: '', urgency: undefined })
+    messaging.send(id, { body, ...urgency, reply, threadOnly, place })
+    onDraft({ text: '', urgency: undefined, alsoToChannel: undefined })
     onSent?.()
   }
   const sendFile = (file: File) => {
@@ -137,8 +138,14 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
     messaging.uploads.add(own, [file])
     // The Alarm control was set for the typed text too.
     const text = isTimeCritical(urgency) && draft.text.trim() !== '' ? draft.text : null
-    messaging.send(id, { body: text ?? fileNames(messaging.uploads.at(own)), ...urgency, reply, place: own })
-    onDraft({ urgency: undefined, ...(text !== null && { text: '' }) })
+    messaging.send(id, {
+      body: text ?? fileNames(messaging.uploads.at(own)),
+      ...urgency,
+      reply,
+      threadOnly,
+      place: own,
+    })
+    onDraft({ urgency: undefined, alsoToChannel: undefined, ...(text !== null && { text: '' }) })
     setMode({ kind: 'new' })
     onSent?.()
   }
@@ -191,6 +198,17 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
             ? t`This channel is archived. You can read and search it, but no one can post.`
             : t`Only posters and managers can post in this channel.`}
         </p>
+      )}
+      {thread && mayWrite && mode.kind !== 'edit' && (
+        <label className={css.alsoToChannel}>
+          <input
+            type="checkbox"
+            checked={!threadOnly}
+            disabled={isTimeCritical(urgency)}
+            onChange={({ target }) => onDraft({ alsoToChannel: target.checked || undefined })}
+          />
+          {channel.kind === 'direct' ? t`Also send to conversation` : t`Also send to channel`}
+        </label>
       )}
       {opened !== null && (
         <OnDemand onFailure={() => setOpened(null)}>

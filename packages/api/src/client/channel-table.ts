@@ -56,7 +56,7 @@ export class ChannelTable {
     const channel = this.#channels.get(entry.channel)
     if (!channel || entry.seq <= channel.head) return
     channel.head = entry.seq
-    if (!isChange(entry.kind) && entry.from !== me?.id) channel.unread += 1
+    if (!isChange(entry.kind) && entry.from !== me?.id && !entry.data?.threadOnly) channel.unread += 1
     Object.assign(channel, mentionsAfter(channel, entry, me))
   }
 

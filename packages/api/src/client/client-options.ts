@@ -44,6 +44,8 @@ export interface SendOptions extends EditOptions {
   priority?: Priority
   /** The message that this answers. */
   reply?: MessageRef
+  /** Shows the reply only in its thread. Ignored for alarms, all-clears, urgent messages and `@channel`. */
+  threadOnly?: boolean | undefined
   /** Ids of uploaded files that it carries. */
   files?: readonly string[]
   /** Asks for acknowledgement. Without `priority`, the message is then urgent. */

@@ -16,7 +16,7 @@ export function messageFrame(
   channel: string,
   id: string,
   body: string,
-  { priority, reply, files, format, ack, alarmKey, occurrence, allClear }: SendOptions,
+  { priority, reply, threadOnly, files, format, ack, alarmKey, occurrence, allClear }: SendOptions,
 ): Submission {
   return {
     t: 'send',
@@ -28,6 +28,7 @@ export function messageFrame(
     ...(typeof reply === 'object' && { queued: { from: reply.from, id: reply.id } }),
     ...(files === undefined ? {} : { files: [...files] }),
     ...(format && { format }),
+    ...(threadOnly && { threadOnly }),
     ...(ack && { ack: { withinMs: ack.withinMs, from: ack.from, ...(ack.rollCall && { rollCall: true }) } }),
     ...(alarmKey === undefined ? {} : { alarmKey }),
     ...(occurrence === undefined ? {} : { occurrence }),

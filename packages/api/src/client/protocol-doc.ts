@@ -41,6 +41,8 @@ const meanings: {
     body: 'The text.',
     priority: '`normal` when absent.',
     reply: 'Sequence of the entry replied to.',
+    threadOnly:
+      'Shows the reply only in its thread. Ignored for alarms, all-clears, urgent messages and `@channel`.',
     files: 'IDs of up to 20 uploaded files; see [files](#files).',
     ack: 'Asks for acknowledgement within `withinMs`, from `any` recipient or from `all`; `rollCall` makes the latter a roll call. Without `priority`, the message is then urgent.',
     alarmKey:
@@ -91,6 +93,7 @@ const meanings: {
     notify: 'Notification level.',
     favourite: 'Whether the channel is a favourite.',
     unreadFrom: 'Marks the channel as unread from this sequence on; 0 clears the mark.',
+    threadRead: 'Removes the item of `unreadThreads` whose `last` is this sequence.',
     seq: 'Sequence of the text entry that `saved` refers to.',
     saved: '`true` saves the message, `false` removes it from the saved messages.',
   },

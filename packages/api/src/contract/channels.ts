@@ -118,6 +118,9 @@ export interface ChannelDetail extends ChannelView {
     via: string | null
     /** A device or outgoing webhook that does not use this channel, until an owner or security officer adds it. */
     isUnassigned?: true
+    isProgram?: true
+    /** The earliest time at which the membership can have begun. */
+    joinedAt?: number
     delivered: number
     read: number
   }[]

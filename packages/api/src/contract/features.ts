@@ -102,6 +102,8 @@ export const features = {
   splitMessages: '0.4.0',
   /** The audit event `sso.configured` names `idTokenOnly` and `trustPromptLogin`. */
   ssoOptions: '0.4.0',
+  /** Replies that appear only in their thread, and each user's unread threads. */
+  threadOnlyReplies: '0.4.0',
   /** An undelivered message stores its whole operation, and staff can resend a program's. */
   undeliveredOperations: '0.4.0',
   /** The audit log records only the scheme and host of an outgoing webhook. */

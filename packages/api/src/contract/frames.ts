@@ -149,7 +149,7 @@ export interface ChannelState extends ChannelFacts {
   /** The person's own marks. */
   delivered: number
   read: number
-  /** Messages of others after `read`, without edits and deletions; at most `limits.unreadMessages`. */
+  /** Messages of others after `read`, without edits, deletions and thread-only replies; at most `limits.unreadMessages`. */
   unread: number
   /** Sequences of the messages after `read` that mention this person, ascending; the newest `limits.unreadMessages`. Absent: none. */
   mentions?: number[]

@@ -59,6 +59,8 @@ export const limits = {
   messageMentions: 100,
   /** Saved messages of one user, in all channels together. */
   savedMessages: 200,
+  /** Unread threads of one user in one channel; the oldest mark is dropped. */
+  unreadThreads: 20,
   /** Files of one message. */
   messageFiles: 20,
   /** One file, unless the facility's policy says less. */

@@ -7,6 +7,10 @@ export interface MessageData {
   format?: 'markdown'
   /** Resolved by the node from the text; absent if it mentions nobody. */
   mentions?: Mentions
+  /** The reply appears only in its thread. */
+  threadOnly?: true
+  /** With `threadOnly`: the root's sequence, and the IDs of the other participants. Only the core sets it. */
+  thread?: { root: number; participants: string[] }
   /** The message is an alarm. */
   ack?: AckRequest
   alarmKey?: string

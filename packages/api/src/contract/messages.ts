@@ -74,6 +74,8 @@ export const messagePost = z.strictObject({
   priority: prioritySchema.optional(),
   /** Sequence of the message that it answers. */
   reply: seqSchema.optional(),
+  /** Shows the reply only in its thread. */
+  threadOnly: z.literal(true).optional(),
   /** The sender's own id for it: sent again with the same one, it is stored once. */
   id: clientIdSchema.optional(),
   /** Ids of the files that it carries, which were uploaded before. */

@@ -22,7 +22,7 @@ export function notifies(
     from: string
     priority?: Priority | undefined
     deleted?: true
-    data?: Pick<MessageData, 'imported' | 'repeats'> | undefined
+    data?: Pick<MessageData, 'imported' | 'repeats' | 'thread'> | undefined
   },
   { personId, level = 'all', isDirect, isMentioned, quietHours }: Recipient,
   now: number,
@@ -30,7 +30,9 @@ export function notifies(
   if (entry.kind === 'edit' ? !isMentioned : isChange(entry.kind) || entry.data?.repeats) return false
   if (entry.deleted || entry.data?.imported || entry.from === personId) return false
   if (entry.priority === 'urgent') return true
-  if (level === 'none' || (level === 'mentions' && !isDirect && !isMentioned)) return false
+  const thread = entry.data?.thread
+  const isAddressed = isDirect || isMentioned || thread?.participants.includes(personId) === true
+  if (level === 'none' || (!isAddressed && (level === 'mentions' || thread !== undefined))) return false
   return !quietHours || !isQuiet(quietHours, now)
 }
 

@@ -69,6 +69,7 @@ export const alarmDataSchema = z.object({
 /** The optional fields of `send` that are stored as the message's `data` (message-data.ts). */
 const messageData = {
   format: formatSchema.optional(),
+  threadOnly: z.literal(true).optional(),
   ...alarmDataSchema.shape,
 }
 export const messageDataFields = Object.keys(messageData)
@@ -218,6 +219,7 @@ export const operations = {
       notify: z.enum(notifyLevels).optional(),
       favourite: z.boolean().optional(),
       unreadFrom: seqSchema.optional(),
+      threadRead: seqSchema.optional(),
       seq: seqSchema.optional(),
       saved: z.boolean().optional(),
     }),

@@ -3,6 +3,13 @@
 export const notifyLevels = ['all', 'mentions', 'none'] as const
 export type NotifyLevel = (typeof notifyLevels)[number]
 
+/** The sequences of a thread's root, and of its first and last unread reply. */
+export interface UnreadThread {
+  root: number
+  first: number
+  last: number
+}
+
 /** One user's preferences for one channel. A field with its default value is absent. */
 export interface ChannelPreferences {
   /** Default: `all`. */
@@ -12,6 +19,8 @@ export interface ChannelPreferences {
   unreadFrom?: number
   /** Sequences of saved messages, ascending. */
   saved?: number[]
+  /** Threads with unread thread-only replies for this user, ordered by `last`. The core adds them. */
+  unreadThreads?: UnreadThread[]
 }
 
 /** The fields of a `prefer` frame; absent ones stay as they are. */
@@ -20,6 +29,8 @@ export interface PreferenceChange {
   favourite?: boolean | undefined
   /** 0 clears the mark. */
   unreadFrom?: number | undefined
+  /** Clears the unread thread with this `last`, so a reply that arrives meanwhile stays unread. */
+  threadRead?: number | undefined
   /** The message that `saved` refers to. */
   seq?: number | undefined
   saved?: boolean | undefined
@@ -51,11 +62,13 @@ export function withChange(before: ChannelPreferences, change: PreferenceChange)
   const saved = new Set(before.saved)
   if (change.seq && change.saved === true) saved.add(change.seq)
   if (change.seq && change.saved === false) saved.delete(change.seq)
+  const unreadThreads = before.unreadThreads?.filter(({ last }) => last !== change.threadRead) ?? []
   return {
     ...(notify !== undefined && notify !== 'all' && { notify }),
     ...(favourite === true && { favourite }),
     ...(unreadFrom ? { unreadFrom } : {}),
     ...(saved.size > 0 && { saved: [...saved].sort((a, b) => a - b) }),
+    ...(unreadThreads.length > 0 && { unreadThreads }),
   }
 }
 

@@ -30,6 +30,8 @@ export interface SendOptions extends EditOptions {
   priority?: Priority
   /** Sequence of the message that this one answers. */
   reply?: number
+  /** Shows the reply only in its thread. Ignored for alarms, all-clears, urgent messages and `@channel`. */
+  threadOnly?: boolean
   /** Your own id for the message, of up to 64 characters: sent again with the same one, it is stored once. */
   id?: string
   /** Ids of files that `upload` gave, or of a message that this program reads. */

@@ -90,7 +90,7 @@ class Client:
         self._begins_now, self._names, self._told = begin == "now", {}, None
 
     def send(self, channel, text, priority=None, reply=None, id=None, files=(), timeout=None, format=None,
-             ack=None, ack_from="all", alarm_key=None, all_clear=False, roll_call=False):
+             ack=None, ack_from="all", alarm_key=None, all_clear=False, roll_call=False, thread_only=False):
         """Posts a text into a channel, by its name. Returns {"seq": …} when a node has stored it for good.
 
         During an outage, an edge node queues it and returns {"seq": 0, "pending": True}.
@@ -98,6 +98,7 @@ class Client:
         Until then it is repeated with the same id, which makes the facility store it once. Give your own `id` for an alarm that
         you may send again after a restart. `files` are ids that `upload` gave. After `timeout` seconds without an answer the last
         error is raised. With `format="markdown"`, clients render the text as Markdown.
+        With `thread_only=True`, a reply appears only in its thread, unless it is urgent or an alarm.
 
         `ack="10m"` asks "all" recipients or "any" one (`ack_from`) for acknowledgement; the default priority is then "urgent" instead
         of "normal". Your messages with one `alarm_key` belong to one alarm, which `all_clear=True` closes.
@@ -108,6 +109,7 @@ class Client:
         value = {"channel": channel.lstrip("#"), "text": text, "id": id or secrets.token_hex(16)}
         value |= {"priority": priority} if priority else {}
         value |= {"reply": reply} if reply is not None else {}
+        value |= {"threadOnly": True} if thread_only else {}
         value |= {"files": list(files)} if files else {}
         value |= {"format": format} if format else {}
         value |= {"ack": {"withinMs": _deadline_ms(ack), "from": ack_from}} if ack is not None else {}

@@ -9,6 +9,7 @@ import { ChannelMark, channelTitle } from '../channel-looks.tsx'
 import { unreadText } from '../live-state.ts'
 import { PreferenceBadges } from '../preferences/preference-badges.tsx'
 import { StatusMark } from '../profile/status-mark.tsx'
+import { UnreadThreadsBadge } from '../threads/unread-threads.tsx'
 import { UrgentMark } from '../urgent/urgent-mark.tsx'
 import { useUrgentCount } from '../urgent/use-urgent.ts'
 import { useAuthorOf } from '../use-authors.tsx'
@@ -38,6 +39,7 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
       <PreferenceBadges channel={channel} />
       {hasUrgent && <UrgentMark>{t`Urgent`}</UrgentMark>}
       <MentionBadge channel={channel} className={css.count} />
+      <UnreadThreadsBadge channel={id} className={css.count} />
       {unread !== null && (
         <span className={css.count}>
           {unread}

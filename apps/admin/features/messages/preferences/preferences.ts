@@ -1,6 +1,10 @@
 /** Selectors for the user's preferences in the live state. Operations that are queued at an edge node count at once. */
 import type { ChannelState } from '@holdfast/api/contract/frames'
-import { type ChannelPreferences, withQueuedPreferences } from '@holdfast/api/contract/preferences'
+import {
+  type ChannelPreferences,
+  type UnreadThread,
+  withQueuedPreferences,
+} from '@holdfast/api/contract/preferences'
 import { type LiveState, lastRead } from '../live-state.ts'
 
 type Source = Pick<LiveState, 'channels' | 'waiting'>
@@ -8,6 +12,14 @@ type Source = Pick<LiveState, 'channels' | 'waiting'>
 /** May return a new object each time: select one of its fields in `useLive`. */
 export const preferencesOf = ({ channels, waiting }: Source, channel: string): ChannelPreferences =>
   withQueuedPreferences(channels.get(channel)?.preferences, waiting.get(channel))
+
+/** Returns a new array each time. Threads whose replies have expired are left out. */
+export function unreadThreadsOf(state: Source, channel: string): UnreadThread[] {
+  const floor = state.channels.get(channel)?.floor ?? 1
+  return (preferencesOf(state, channel).unreadThreads ?? [])
+    .filter(({ last }) => last >= floor)
+    .map((thread) => (thread.first < floor ? { ...thread, first: thread.last } : thread))
+}
 
 /** In such a conversation every message counts as a mention. */
 export const isOneToOne = ({ kind, peers }: ChannelState): boolean => kind === 'direct' && peers === undefined
@@ -17,6 +29,7 @@ export interface ChannelFlags {
   /** Its notification level is `none`. */
   isMuted: boolean
   isMarkedUnread: boolean
+  unreadThreads: number
 }
 
 export function flagsOf(state: Source, channel: string): ChannelFlags {
@@ -25,13 +38,14 @@ export function flagsOf(state: Source, channel: string): ChannelFlags {
     isFavourite: favourite === true,
     isMuted: notify === 'none',
     isMarkedUnread: unreadFrom !== undefined,
+    unreadThreads: unreadThreadsOf(state, channel).length,
   }
 }
 
 /** A channel's part of the count in the title and the app badge: 0 if it is muted, at least 1 if it is marked as unread. */
 function countedUnread(state: Source, { id, archived, unread }: ChannelState): number {
-  const { isMuted, isMarkedUnread } = flagsOf(state, id)
-  return archived || isMuted ? 0 : Math.max(unread, isMarkedUnread ? 1 : 0)
+  const { isMuted, isMarkedUnread, unreadThreads } = flagsOf(state, id)
+  return archived || isMuted ? 0 : Math.max(unread + unreadThreads, isMarkedUnread ? 1 : 0)
 }
 
 /** The unread count for the title and the app badge, without the channel `except`. */

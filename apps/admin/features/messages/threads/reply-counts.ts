@@ -22,7 +22,8 @@ export function windowThreads(entries: readonly Entry[]): WindowThreads {
   for (const entry of entries) {
     const { kind, seq, target } = entry
     if (kind !== 'text') continue
-    const root = target === undefined ? seq : (threads.rootOf.get(target) ?? target)
+    const root =
+      target === undefined ? seq : (entry.data?.thread?.root ?? threads.rootOf.get(target) ?? target)
     threads.rootOf.set(seq, root)
     if (root !== seq && threads.replies.get(root)?.push(entry) === undefined)
       threads.replies.set(root, [entry])
@@ -31,13 +32,14 @@ export function windowThreads(entries: readonly Entry[]): WindowThreads {
   return threads
 }
 
-/** @param isAtHead the window ends with the newest entry, so it holds every reply to its messages */
+/** @param isAtHead the window ends with the newest entry, so without gaps it holds every reply to its messages */
 export function storedSummary(
   entries: readonly Entry[],
   root: Entry,
   isAtHead: boolean,
 ): ThreadSummary | undefined {
-  const counted = isAtHead ? undefined : root.thread
+  const hasGaps = (entries.at(-1)?.seq ?? 0) - (entries[0]?.seq ?? 0) >= entries.length
+  const counted = isAtHead && !hasGaps ? undefined : root.thread
   const later = (windowThreads(entries).replies.get(root.seq) ?? []).filter(
     ({ seq, deleted }) => seq > (counted?.lastSeq ?? 0) && deleted !== true,
   )
@@ -56,7 +58,10 @@ export function queuedReplyCount(entries: readonly Entry[], root: Entry, queue: 
 
 /** Counts a live reply that lies beyond the window's end. */
 export function withDistantReply(entries: readonly Entry[], reply: Entry): readonly Entry[] {
-  const rootSeq = reply.kind === 'text' ? windowThreads(entries).rootOf.get(reply.target ?? 0) : undefined
+  const rootSeq =
+    reply.kind === 'text'
+      ? windowThreads(entries).rootOf.get(reply.data?.thread?.root ?? reply.target ?? 0)
+      : undefined
   if (rootSeq === undefined) return entries
   return entries.map((root) => {
     if (root.seq !== rootSeq) return root

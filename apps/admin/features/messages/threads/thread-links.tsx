@@ -1,5 +1,4 @@
 'use client'
-/** The ways into a thread from a message. */
 import { isSameMessage, type MessageRef, refOf } from '@holdfast/api/client/queued'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
@@ -9,6 +8,8 @@ import { nodeNow } from '../../../lib/clock.ts'
 import { formatDate, formatTime } from '../../../lib/format.ts'
 import { reachesHead } from '../conversation.ts'
 import { type LiveState, noneWaiting } from '../live-state.ts'
+/** The ways into a thread from a message. */
+import { unreadThreadsOf } from '../preferences/preferences.ts'
 import type { AnyMessage } from '../queued.tsx'
 import { dayKey } from '../timeline.ts'
 import { IconButton } from '../ui/icon-button.tsx'
@@ -72,25 +73,42 @@ function countIn(state: LiveState, root: Entry): number {
   const entries = state.conversations.get(root.channel)?.entries
   if (entries === undefined || root.target !== undefined) return 0
   const queue = state.waiting.get(root.channel) ?? noneWaiting
-  return (summaryIn(state, root)?.replies ?? 0) + queuedReplyCount(entries, root, queue)
+  const unsent = state.sends
+    .get(root.channel)
+    ?.filter(({ reply, threadOnly, isKept }) => threadOnly && !isKept && reply === root.seq)
+  return (
+    (summaryIn(state, root)?.replies ?? 0) + (unsent?.length ?? 0) + queuedReplyCount(entries, root, queue)
+  )
+}
+
+interface ThreadLinkProps {
+  entry: Entry
+  tabIndex: number
 }
 
 /** "3 replies" below a root message. */
-export function ThreadLink({ entry, tabIndex }: { entry: Entry; tabIndex: number }) {
-  const messaging = useMessaging()
+export function ThreadLink(props: ThreadLinkProps) {
   const isInThread = useContext(ThreadRoot) !== null
-  const replies = useLive((state) => (isInThread ? 0 : countIn(state, entry)))
-  if (replies === 0) return null
+  const replies = useLive((state) => (isInThread ? 0 : countIn(state, props.entry)))
+  return replies === 0 ? null : <Replies {...props} replies={replies} />
+}
+
+function Replies({ entry, tabIndex, replies }: ThreadLinkProps & { replies: number }) {
+  const messaging = useMessaging()
+  const firstUnread = useLive(
+    (state) => unreadThreadsOf(state, entry.channel).find(({ root }) => root === entry.seq)?.first,
+  )
   const lastAt = summaryIn(messaging.state, entry)?.lastAt
   return (
     <button
       type="button"
       className={css.link}
       tabIndex={tabIndex}
-      onClick={() => openThread(messaging.state, entry)}
+      onClick={() => openPanel('thread', { in: entry.channel, thread: String(firstUnread ?? entry.seq) })}
     >
       <CommentsIcon />
       <strong>{repliesText(replies)}</strong>{' '}
+      {firstUnread !== undefined && <b className={css.unread}>{t`Unread`}</b>}{' '}
       {lastAt !== undefined && (
         <span>
           {dayKey(lastAt) === dayKey(nodeNow())

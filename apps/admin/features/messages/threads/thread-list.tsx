@@ -2,7 +2,7 @@
 import { type Identified, isSameMessage, type MessageRef } from '@holdfast/api/client/queued'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
-import { type KeyboardEvent, memo, useLayoutEffect, useMemo, useState } from 'react'
+import { type KeyboardEvent, memo, useEffect, useLayoutEffect, useMemo, useState } from 'react'
 import { nodeNow } from '../../../lib/clock.ts'
 import type { WaitingMessage as Queued } from '../live-state.ts'
 import { Message } from '../message.tsx'
@@ -11,7 +11,6 @@ import shared from '../messages.module.css'
 import { PendingMessage, WaitingMessage } from '../pending-message.tsx'
 import { noSends } from '../sends.ts'
 import { dayKey, timeline } from '../timeline.ts'
-import { TextButton } from '../ui/text-button.tsx'
 import { useAnchoredScroll } from '../use-anchored-scroll.ts'
 import { useAuthorOf } from '../use-authors.tsx'
 import { useLive, useMessaging } from '../use-messaging.tsx'
@@ -31,12 +30,12 @@ export interface ThreadMessages extends Pick<Thread, 'replies' | 'hasOlder' | 'o
 interface ThreadListProps {
   channel: string
   messages: ThreadMessages
+  /** The reply to show first. */
+  jumpTo: number | undefined
   mayPost: boolean
   actions: Omit<MessageActions, 'activate'>
   onOlder: () => Promise<void>
 }
-
-const nothing = () => {}
 
 /** Arrow keys move between messages, as in the channel. */
 function onKeyDown({ key, target, currentTarget, nativeEvent }: KeyboardEvent<HTMLElement>): void {
@@ -67,6 +66,7 @@ function useUnsentReplies(channel: string, me: string, { rootRef, root, replies,
 export const ThreadList = memo(function ThreadList({
   channel,
   messages,
+  jumpTo,
   mayPost,
   actions,
   onOlder,
@@ -78,14 +78,24 @@ export const ThreadList = memo(function ThreadList({
   const unsent = useUnsentReplies(channel, me, messages)
   const [active, setActive] = useState<number | null>(null)
   const all = useMemo(() => ({ ...actions, activate: setActive }), [actions])
-  const { scroller, onScroll, toEnd } = useAnchoredScroll({
+  const oldest = replies[0]?.seq ?? 0
+  const isSeeking = hasOlder && jumpTo !== undefined && jumpTo < oldest
+  const beginAt = `[data-seq="${jumpTo}"]`
+  const markShown = useMarkShown(channel, replies)
+  const { scroller, onScroll, toEnd, toElement } = useAnchoredScroll({
     content: useMemo(() => [messages, unsent], [messages, unsent]),
     isAtHead: true,
-    beginAt: '[data-unread-line]',
-    onNearTop: nothing,
-    onNearEnd: nothing,
-    onShown: useMarkShown(channel),
+    beginAt,
+    onView: ({ shown }) => markShown(isSeeking ? [] : shown),
   })
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each page may need another
+  useEffect(() => {
+    if (isSeeking) void onOlder()
+  }, [isSeeking, oldest, onOlder])
+  useLayoutEffect(() => {
+    const element = isSeeking ? null : scroller.current?.querySelector(beginAt)
+    if (element) toElement(element)
+  }, [isSeeking, beginAt, scroller, toElement])
   const newestUnsent = unsent.at(-1)?.id
   useLayoutEffect(() => {
     if (newestUnsent !== undefined) toEnd()
@@ -104,7 +114,7 @@ export const ThreadList = memo(function ThreadList({
         entry={entry}
         opensGroup={opensGroup}
         active={tabStop === entry.seq}
-        highlighted={false}
+        highlighted={entry.seq === jumpTo}
         marks={null}
         mayReply={mayPost}
         mayChange={mine && mayPost}
@@ -126,10 +136,14 @@ export const ThreadList = memo(function ThreadList({
       <p className={css.count}>{count === 0 ? t`No replies yet` : repliesText(count)}</p>
       {hasOlder && (
         <p className={css.note}>
-          <TextButton onClick={() => void onOlder()}>{t`Show earlier replies`}</TextButton>
+          <button
+            type="button"
+            className="hf-link"
+            onClick={() => void onOlder()}
+          >{t`Show earlier replies`}</button>
         </p>
       )}
-      {timeline(replies, null, me).map((item) => {
+      {timeline(replies, null, me, () => true).map((item) => {
         if (item.kind === 'message') return row(item.entry, item.opensGroup)
         const isNewDay = item.kind === 'day' && (root === null || dayKey(item.at) !== dayKey(root.at))
         return isNewDay && day(item.at, item.key)

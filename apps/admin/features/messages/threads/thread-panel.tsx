@@ -77,7 +77,14 @@ function LoadedThread({ channel, message }: { channel: ChannelState; message: Me
   return (
     <Frame channel={channel}>
       {failure !== null && <FailureAlert error={failure} onRetry={retry} />}
-      {messages !== null && <Conversation channel={channel} messages={messages} onOlder={loadOlder} />}
+      {messages !== null && (
+        <Conversation
+          channel={channel}
+          jumpTo={seq === messages.rootRef ? undefined : seq}
+          messages={messages}
+          onOlder={loadOlder}
+        />
+      )}
       {messages === null &&
         failure === null &&
         (seq === undefined ? <Unavailable /> : <Loading label={t`Loading the thread`} />)}
@@ -88,10 +95,11 @@ function LoadedThread({ channel, message }: { channel: ChannelState; message: Me
 interface ConversationProps {
   channel: ChannelState
   messages: ThreadMessages
+  jumpTo: number | undefined
   onOlder: () => Promise<void>
 }
 
-function Conversation({ channel, messages, onOlder }: ConversationProps) {
+function Conversation({ channel, messages, jumpTo, onOlder }: ConversationProps) {
   const { rootRef, root, replies, queued } = messages
   const { actions, composer, mayWrite } = useWriting({
     channel,
@@ -114,6 +122,7 @@ function Conversation({ channel, messages, onOlder }: ConversationProps) {
       <ThreadList
         channel={channel.id}
         messages={messages}
+        jumpTo={jumpTo}
         mayPost={mayWrite}
         actions={actions}
         onOlder={onOlder}

@@ -1,11 +1,15 @@
 'use client'
-import { useCallback, useEffect, useRef } from 'react'
+import { useCallback, useEffect, useRef, useState } from 'react'
+import { unreadThreadsOf } from '../preferences/preferences.ts'
 import { useUrgentCount } from '../urgent/use-urgent.ts'
 import { useIsAttended } from '../urgent/use-urgent-opening.ts'
-import { useIsWatched, useMessaging } from '../use-messaging.tsx'
+import { useIsWatched, useLive, useMessaging } from '../use-messaging.tsx'
 
 /** Returns the callback for the messages on the screen. They count as read only while the user is looking at the page. */
-export function useMarkShown(channel: string): (sequences: number[]) => void {
+export function useMarkShown(
+  channel: string,
+  replies: readonly { seq: number }[],
+): (sequences: number[]) => void {
   const messaging = useMessaging()
   const isWatched = useIsWatched()
   const isAttended = useIsAttended()
@@ -13,10 +17,23 @@ export function useMarkShown(channel: string): (sequences: number[]) => void {
   // A read receipt would end an urgent alert on all of the user's devices.
   const isReading = hasUrgent ? isAttended : isWatched
   const onScreen = useRef<number[]>([])
+  // A reply and its unread mark arrive in either order.
+  const [seen, setSeen] = useState(0)
+  const read = useLive(
+    (state) =>
+      unreadThreadsOf(state, channel).find(
+        ({ last }) => last <= seen && replies.some(({ seq }) => seq === last),
+      )?.last,
+  )
+  useEffect(() => {
+    if (read !== undefined) messaging.markThreadRead(channel, read)
+  }, [messaging, channel, read])
   const onShown = useCallback(
     (sequences: number[]) => {
       onScreen.current = sequences
-      if (isReading) messaging.markShown(channel, sequences)
+      if (!isReading) return
+      messaging.markShown(channel, sequences)
+      setSeen((before) => Math.max(before, ...sequences))
     },
     [messaging, channel, isReading],
   )

@@ -33,6 +33,7 @@ interface SendFlags extends RemoteFlags, AckFlags {
   id?: string
   priority?: Priority
   reply?: TypedMessage
+  threadOnly?: true
   file?: string[]
   filesWait?: number
   markdown?: boolean
@@ -76,6 +77,7 @@ export function sendCommand(): Command {
       'sequence number of the message to reply to, or ID of a queued message',
       messageArgument,
     )
+    .option('--thread-only', 'show the reply only in its thread, unless it is urgent or an alarm')
     .option(
       '--timeout <seconds>',
       `time to wait until the node has stored the message; default: ${timeoutSeconds.text} s, or with files ${timeoutSeconds.files} s plus 1 s per MB`,
@@ -89,7 +91,8 @@ export function sendCommand(): Command {
 }
 
 async function send(channel: string, text: string | undefined, flags: SendFlags): Promise<void> {
-  const { alarmKey, allClear } = flags
+  const { alarmKey, allClear, threadOnly } = flags
+  if (threadOnly && flags.reply === undefined) throw new UsageError('--thread-only needs --reply.')
   const ack = ackOf(flags, 'all')
   if (allClear && alarmKey === undefined)
     throw new UsageError('--all-clear needs the --alarm-key of the alarm.')
@@ -120,6 +123,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     ack,
     alarmKey,
     allClear,
+    threadOnly,
     ...(priority === undefined ? {} : { priority }),
     ...(reply === undefined ? {} : { reply }),
     ...(flags.markdown && text !== undefined && { format: 'markdown' as const }),

@@ -1,4 +1,5 @@
 /** Applies an operation: the checks that all kinds share, then the handler of its kind. */
+
 import { kindNumber, type OperationName, operations, ruleOf } from '@holdfast/api/contract/operations'
 import { type Applying, refuse } from '../applying.ts'
 import { admit, type Participant } from '../conversation.ts'
@@ -17,12 +18,14 @@ import {
   type OnMessage,
 } from './messages.ts'
 import { applyPreference } from './preferences.ts'
+import { withThread } from './thread-replies.ts'
 
 type Handler = (applying: Applying, operation: Operation, by: Participant) => Stored
 
 /** A handler must refuse before it writes: operations have no savepoint. */
 const handlers: Record<OperationName, Handler> = {
-  send: applyMessage,
+  send: (applying, operation, by) =>
+    withThread(applying, operation, by, (message) => applyMessage(applying, message, by)),
   edit: onMessage(applyEdit),
   delete: onMessage(applyDelete),
   pin: onMessage(applyPin),

@@ -22,6 +22,17 @@ export function applyPreference(applying: Applying, { target, data }: Operation,
   return { seq }
 }
 
+export function markThreadUnread(
+  applying: Applying,
+  personId: string,
+  { channelId, root, seq }: { channelId: string; root: number; seq: number },
+): void {
+  const { unreadThreads = [], ...rest } = read<ChannelPreferences>(applying, personId, channelId)
+  const first = unreadThreads.find((thread) => thread.root === root)?.first ?? seq
+  const threads = [...unreadThreads.filter((thread) => thread.root !== root), { root, first, last: seq }]
+  write(applying, personId, channelId, { ...rest, unreadThreads: threads.slice(-limits.unreadThreads) })
+}
+
 function admitSaving(applying: Applying, seq: number, by: Participant): void {
   admitRewrite(seq, by)
   liveMessage(applying.get<TargetRow>(targetSql, messageKey(by.channel.no, seq)), seq)

@@ -13,7 +13,7 @@ import { notImportedSql } from '../../../state/imports/imported.ts'
 import { isProvisional, messageKey, seqOf } from '../../../state/keys.ts'
 import { MentionRows } from '../../../state/mention-rows.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
-import { LastMessages } from './last-messages.ts'
+import { inChannelSql, LastMessages } from './last-messages.ts'
 
 type MarkRow = Row<'mark', 'channelNo' | 'delivered' | 'read'>
 
@@ -63,7 +63,7 @@ export class ChannelViews {
       'SELECT channelNo, delivered, read FROM mark WHERE personNo = ? AND channelNo = ?',
     )
     this.newer = db.prepare(
-      `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ? AND ${notImportedSql}) AS messages
+      `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ? AND ${notImportedSql} AND ${inChannelSql}) AS messages
        FROM (SELECT sender, kind, data FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT ?)`,
     )
     this.mentionRows = new MentionRows(db)
@@ -143,6 +143,18 @@ export class ChannelViews {
     return this.ofChannel.get(personNo, channelNo) as MarkRow | undefined
   }
 
+  /**
+   * By person ID: when each member was added, by name or with a group. A user's entry into a group has no timestamp, and edge
+   * nodes do not replicate these times, so the creation of the account is the lower limit.
+   */
+  joinTimes(channelId: string): Map<string, number> {
+    const sql = `SELECT personId, max(min(addedAt), p.createdAt) FROM (
+        SELECT personId, addedAt FROM channel_member WHERE channelId = @channelId AND origin IS NULL
+        UNION ALL SELECT personId, addedAt FROM channel_group JOIN group_member USING (groupId) WHERE channelId = @channelId
+      ) JOIN person p ON p.id = personId GROUP BY personId`
+    return new Map(this.db.prepare<object, [string, number]>(sql).raw().all({ channelId }))
+  }
+
   accountPreferences(personId: string): AccountPreferences {
     return JSON.parse(this.preferences.get(personId, accountScope)?.value ?? '{}')
   }
@@ -168,7 +180,7 @@ export class ChannelViews {
       ),
       mayPost: may('send', channel, person),
     }
-    const mentions = state.unread > 0 ? this.unreadMentions(channel.no, state, person, scan) : []
+    const mentions = state.read < state.head ? this.unreadMentions(channel.no, state, person, scan) : []
     if (mentions.length > 0) state.mentions = mentions
     if (may('pin', channel, person)) state.mayPin = true
     const pins = this.pins.all(

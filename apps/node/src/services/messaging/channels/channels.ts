@@ -72,6 +72,7 @@ export class ChannelsService implements Part {
 
   async get({ id }: { id: string }, caller: Caller): Promise<ChannelDetail> {
     const channel = this.visible(id, caller)
+    const joinTimes = this.views.joinTimes(channel.id)
     const members = [...channel.members].flatMap(([no, { role, via }]) => {
       const person = this.directory.peopleByNo.get(no)
       if (person === undefined) return []
@@ -85,6 +86,8 @@ export class ChannelsService implements Part {
           role,
           via: viaName,
           ...(isUnassigned(this.directory, person, channel) && { isUnassigned: true as const }),
+          ...(person.kind !== 'person' && { isProgram: true as const }),
+          joinedAt: joinTimes.get(person.id) ?? 0,
           delivered: mark?.delivered ?? 0,
           read: mark?.read ?? 0,
         },

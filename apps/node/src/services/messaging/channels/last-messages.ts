@@ -12,6 +12,9 @@ import { messageKey, seqOf } from '../../../state/keys.ts'
 /** Newest entries of a channel among which its last message is looked for. */
 const scanEntries = 50
 
+/** SQL condition for a row of `message` that is not a thread-only reply. */
+export const inChannelSql = `(data IS NULL OR instr(data, '"threadOnly":true') = 0)`
+
 interface LastRow extends Row<'message', 'key' | 'at' | 'body'> {
   sender: string
   format: 'markdown' | null
@@ -25,7 +28,7 @@ export class LastMessages {
     this.#newest = db.prepare(
       `SELECT m.key, p.id AS sender, m.at, substr(m.body, 1, ${limits.previewSourceCharacters}) AS body, m.data ->> 'format' AS format
        FROM message m JOIN person p ON p.no = m.sender
-       WHERE m.key BETWEEN ? AND ? AND m.kind = ${kindNumber('text')} ORDER BY m.key DESC LIMIT 1`,
+       WHERE m.key BETWEEN ? AND ? AND m.kind = ${kindNumber('text')} AND ${inChannelSql} ORDER BY m.key DESC LIMIT 1`,
     )
   }
 

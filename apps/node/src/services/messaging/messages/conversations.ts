@@ -55,7 +55,7 @@ import {
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { MarkCollector } from './mark-collector.ts'
-import { type Target, withMessageData } from './message-data.ts'
+import { type Target, withMessageData, withValidThreadOnly } from './message-data.ts'
 import { storeWithFiles } from './store-with-files.ts'
 
 /** A participant, for as long as their connection lasts; each protocol keeps its own. */
@@ -84,6 +84,7 @@ export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 
   priority?: Priority | undefined
   /** Sequence of the entry that it answers. */
   reply?: number | undefined
+  threadOnly?: true | undefined
   /** Ids of uploaded files that it carries. */
   files?: readonly string[] | undefined
   format?: 'markdown' | undefined
@@ -385,7 +386,9 @@ export class Conversations {
     const refusal = this.options.refusal()
     if (refusal) throw refusal
     const { budgets, audience, log, directory } = this.options
-    const command = operationText(withMessageData(directory, operation, this.targetOf(operation)))
+    const command = operationText(
+      withValidThreadOnly(directory, withMessageData(directory, operation, this.targetOf(operation))),
+    )
     budgets.spend('storedBytes', by.personId, command.length)
     const recipients = ruleOf(operation.name).isPrivate ? 1 : audience(operation.channelNo)
     budgets.spend('frames', by.personId, (command.length * recipients) / bytesPerFrame)

@@ -1,4 +1,5 @@
 /** Completes the `data` of a message or an edit before it is proposed. */
+import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { ownText } from '@holdfast/api/contract/forwarding'
 import { limits } from '@holdfast/api/contract/limits'
 import {
@@ -9,6 +10,8 @@ import {
   type Mentions,
   mentionTargets,
 } from '@holdfast/api/contract/mentions'
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import { priorities } from '@holdfast/api/contract/names'
 import { carriesMessageData } from '@holdfast/api/contract/operations'
 import type { Directory } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
@@ -28,6 +31,17 @@ export function withMessageData(directory: Directory, operation: Operation, targ
   const mentions =
     name === 'edit' ? afterEdit(named, operation, target) : withReply(named, directory, operation, target)
   return mentions === undefined ? operation : { ...operation, data: { ...data, mentions } }
+}
+
+/** Drops `threadOnly` from a message that the whole channel must see, and while a core node lacks the feature. */
+export function withValidThreadOnly(directory: Directory, operation: Operation): Operation {
+  if (operation.data?.threadOnly === undefined) return operation
+  const { threadOnly: _, ...data }: MessageData = operation.data
+  const isReply = operation.target !== null || operation.queued !== undefined
+  const isForAll =
+    isTimeCritical({ ...data, priority: priorities[operation.priority] }) || data.mentions?.channel
+  if (isReply && !isForAll && coreSupports(directory, 'threadOnlyReplies')) return operation
+  return { ...operation, data: Object.keys(data).length === 0 ? undefined : data }
 }
 
 /** A program is left out, because 2 programs that answer mentions would answer each other forever. */

@@ -1,0 +1,50 @@
+/** Chooses the timeline rows that are rendered: a screenful at first, then a margin around the viewport, a slice per frame. */
+
+/** Rows kept rendered on each side of the viewport. */
+export const marginRows = 50
+const sliceRows = 4
+
+/** Inclusive sequences. `to` is infinite while the range includes new messages. */
+export interface RowRange {
+  from: number
+  to: number
+}
+
+export interface Rows {
+  /** The sequences of the loaded rows, ascending. */
+  sequences: readonly number[]
+  isAtHead: boolean
+  /** The estimated number of rows that fill the viewport. */
+  screenful: number
+}
+
+/** The index of the first row at or after `seq`, or of the last row. */
+export function rowIndex({ sequences }: Rows, seq: number): number {
+  const index = sequences.findIndex((each) => each >= seq)
+  return index === -1 ? sequences.length - 1 : index
+}
+
+function rangeOf({ sequences, isAtHead }: Rows, first: number, last: number): RowRange {
+  const end = sequences.length - 1
+  return {
+    from: sequences[Math.max(0, first)] ?? 0,
+    to: (last >= end && isAtHead ? undefined : sequences[Math.min(end, last)]) ?? Number.POSITIVE_INFINITY,
+  }
+}
+
+export function rangeAround(rows: Rows, seq: number): RowRange {
+  const index = rowIndex(rows, seq)
+  return rangeOf(rows, index - rows.screenful, index + rows.screenful)
+}
+
+/** Moves a range 1 step towards the margins. A side that the viewport has nearly reached grows by a screenful. */
+export function nextRange(rows: Rows, range: RowRange, visible: RowRange): RowRange {
+  const [top, bottom] = [rowIndex(rows, visible.from), rowIndex(rows, visible.to)]
+  const grown = (margin: number) => Math.min(marginRows, margin + (margin < 2 ? rows.screenful : sliceRows))
+  const next = rangeOf(
+    rows,
+    top - grown(top - rowIndex(rows, range.from)),
+    bottom + grown(rowIndex(rows, range.to) - bottom),
+  )
+  return next.from === range.from && next.to === range.to ? range : next
+}

@@ -1,0 +1,96 @@
+/**
+ * Replies that appear only in their thread. The channel's read receipt passes them unseen, so participants and mentioned users
+ * get an unread mark on the thread. A reply that nobody could find that way appears in the channel instead.
+ */
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import type { Row } from '@holdfast/db'
+import type { Applying } from '../applying.ts'
+import { firstReadable, mayRead, type Participant } from '../conversation.ts'
+import { coreSupports } from '../feature-gates.ts'
+import { messageKey, seqOf } from '../keys.ts'
+import type { Operation } from '../operations/codec.ts'
+import type { Stored } from './entries.ts'
+import { markThreadUnread } from './preferences.ts'
+
+const threadLimits = {
+  /** Rows read to find the root, and again to find the participants. */
+  scannedMessages: 200,
+  /** Each recipient costs 1 replicated row per reply. */
+  recipients: 100,
+} as const
+
+type ThreadRow = Row<'message', 'key' | 'sender' | 'target' | 'data'>
+
+const dataOf = ({ data }: ThreadRow): MessageData => JSON.parse(data ?? '{}')
+
+/** Stores a message through `append`; a thread-only reply gets `data.thread`. */
+export function withThread(
+  applying: Applying,
+  operation: Operation,
+  by: Participant,
+  append: (operation: Operation) => Stored,
+): Stored {
+  const { directory } = applying
+  if (!operation.data?.threadOnly || !coreSupports(directory, 'threadOnlyReplies')) return append(operation)
+  const { threadOnly, ...data }: MessageData = operation.data
+  const inChannel = () => append({ ...operation, data: Object.keys(data).length === 0 ? undefined : data })
+  const rootRow = findRoot(applying, operation.target, by)
+  if (rootRow === undefined) return inChannel()
+  const otherReaders = (ids: string[]) =>
+    [...new Set(ids)].sort().filter((id) => {
+      const person = directory.people.get(id)
+      return person?.kind === 'person' && id !== by.person.id && mayRead(by.channel, person.no)
+    })
+  const participants = otherReaders(participantsOf(applying, rootRow, by))
+  const recipients = otherReaders([...participants, ...mentionedBy(applying, data)])
+  if (recipients.length > threadLimits.recipients) return inChannel()
+  const root = seqOf(rootRow.key)
+  const stored = append({ ...operation, data: { ...data, threadOnly, thread: { root, participants } } })
+  if (!stored.duplicate)
+    for (const id of recipients)
+      markThreadUnread(applying, id, { channelId: by.channel.id, root, seq: stored.seq })
+  return stored
+}
+
+/** Undefined unless the root is a message that the sender may read. */
+function findRoot(
+  applying: Applying,
+  target: number | null,
+  { channel, person }: Participant,
+): ThreadRow | undefined {
+  const sql = 'SELECT key, sender, target, data FROM message WHERE key = ? AND kind = 0'
+  const from = firstReadable(channel, person.no)
+  for (let seq = target ?? 0, left = threadLimits.scannedMessages; seq >= from && left > 0; left--) {
+    const row = applying.get<ThreadRow>(sql, messageKey(channel.no, seq))
+    if (row === undefined || row.target === null) return row
+    seq = dataOf(row).thread?.root ?? row.target
+  }
+  return undefined
+}
+
+/** The thread's authors and the people whom they mentioned by name; in a direct conversation, its members. */
+function participantsOf(applying: Applying, root: ThreadRow, { channel }: Participant): string[] {
+  const idOf = (no: number) => applying.directory.peopleByNo.get(no)?.id ?? ''
+  if (channel.kind === 'direct') return [...channel.members.keys()].map(idOf)
+  const sql = `SELECT key, sender, target, data FROM message INDEXED BY message_reply
+    WHERE kind = 0 AND target IS NOT NULL AND target = ? AND key > ? AND key < ? ORDER BY key DESC LIMIT ?`
+  const rows = [root]
+  // The iterator also visits the rows that the loop appends.
+  for (const { key } of rows) {
+    const left = threadLimits.scannedMessages - rows.length
+    if (left === 0) break
+    rows.push(...applying.all<ThreadRow>(sql, seqOf(key), key, messageKey(channel.no + 1, 0), left))
+  }
+  return rows.flatMap((row) => {
+    // The stored participants cover the replies beyond the scan.
+    const { mentions, thread } = dataOf(row)
+    return [idOf(row.sender), ...(mentions?.people ?? []), ...(thread?.participants ?? [])]
+  })
+}
+
+function mentionedBy(applying: Applying, { mentions = {} }: MessageData): string[] {
+  const { people = [], groups = [], repliedTo } = mentions
+  const sql = 'SELECT personId FROM group_member WHERE groupId = ?'
+  const members = groups.flatMap((id) => applying.all<Row<'group_member', 'personId'>>(sql, id))
+  return [...people, ...members.map(({ personId }) => personId), ...(repliedTo ? [repliedTo] : [])]
+}
