@@ -105,14 +105,14 @@ export function ConversationView(props: ConversationViewProps) {
     if (hasUrgent && !isAttended) return
     const { shown, isAtEnd } = view.current
     const [first, last] = [shown[0], shown.at(-1)]
-    messaging.markShown(id, shown)
+    messaging.reading.markShown(id, shown)
     const now = messaging.state.channels.get(id)
     if (!isAtEnd || isStored || now === undefined || first === undefined || last === undefined) return
     if (lastRead(now) >= first - 1) return
     const count =
       now.unread < limits.unreadMessages ? Math.min(now.unread, first - 1 - lastRead(now)) : now.unread
     if (count > 0) setSkipped((known) => known ?? { after: lastRead(now), count })
-    void messaging.markSkipped(id, last)
+    void messaging.reading.markSkipped(id, last)
   }, [isWatched, hasUrgent, isAttended, isStored, messaging, id])
   useEffect(noteShown, [noteShown])
 
@@ -182,7 +182,7 @@ export function ConversationView(props: ConversationViewProps) {
         void tried(messaging.showAround(id, skipped.after + 1)).then(() => setIsGoingBack(false))
       },
       onAllRead: () => {
-        messaging.markAllRead(id)
+        messaging.reading.markAllRead(id)
         setSkipped(null)
       },
       onRetry: (pending) => messaging.retry(id, pending),

@@ -6,6 +6,7 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { memo, useContext, useState } from 'react'
+import { useEntryText } from '../../lib/use-server-text.ts'
 import { MessageFiles } from '../files/message-files.tsx'
 import { MessageAlarm } from './alarms/message-alarm.tsx'
 import type { Author } from './author.tsx'
@@ -59,6 +60,7 @@ function Doubt({ entry: { lostNode } }: { entry: Pick<Entry, 'lostNode'> }) {
 
 function Content({ entry, active, mayChange, actions, hasMarks }: MessageProps & { hasMarks: boolean }) {
   const { body, files = [] } = entry
+  const text = useEntryText(body, entry)
   if (entry.deleted === true)
     return (
       <>
@@ -75,7 +77,7 @@ function Content({ entry, active, mayChange, actions, hasMarks }: MessageProps &
         <ReplyQuote channel={entry.channel} message={entry.target} onJump={actions.jump} />
       )}
       {entry.priority && <PriorityLabel priority={entry.priority} />}
-      {body !== fileNames(files) && <MessageBody text={body} data={entry.data} />}
+      {body !== fileNames(files) && <MessageBody text={text} data={entry.data} />}
       {files.length > 0 && (
         <MessageFiles
           files={files}

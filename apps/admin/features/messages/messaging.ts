@@ -23,7 +23,6 @@ import {
   hasOlder,
   hasRow,
   reachesHead,
-  readThrough,
   showPage,
 } from './conversation.ts'
 import { type Draft, type SavedDraft, sendsOf } from './draft.ts'
@@ -40,7 +39,6 @@ import {
   onHome,
   onLink,
   onMarks,
-  onOwnRead,
   onPending,
   onPresence,
   onTyping,
@@ -49,6 +47,7 @@ import {
   withoutStored,
 } from './live-state.ts'
 import { preferencesOf } from './preferences/preferences.ts'
+import { ReadMarks } from './read-marks.ts'
 import { begin, delay, discard, fail, idsWithFiles, merge, type PendingSend, settle } from './sends.ts'
 import type { Unsent } from './unsent.ts'
 
@@ -79,6 +78,7 @@ interface ChangeTold {
 
 export class Messaging {
   readonly uploads: Uploads
+  readonly reading: ReadMarks
   /** The browser's stored copy of a conversation, which is shown while there is no connection. */
   storedConversation: ((channel: string) => Conversation | undefined) | null = null
   readonly #client: Client
@@ -92,10 +92,6 @@ export class Messaging {
   readonly #loading = new Set<string>()
   /** What cancels a message with files, by its id. */
   readonly #cancels = new Map<string, AbortController>()
-  /** By channel id: the unread entries that the timeline or the thread panel has shown. */
-  readonly #shown = new Map<string, ReadonlySet<number>>()
-  /** By channel id: the range of the last `markSkipped`, so that scrolling does not repeat its query. */
-  readonly #skipped = new Map<string, string>()
   #state: LiveState
   #endings: (() => void)[] = []
   #isStopped = false
@@ -106,6 +102,11 @@ export class Messaging {
     this.#isCluster = isCluster
     this.uploads = uploads
     this.#client = client
+    this.reading = new ReadMarks(
+      client,
+      () => this.#state,
+      (change) => this.#update(change),
+    )
     this.#unsent = unsent
     this.#state = initialState(Date.now(), unsent.sends)
   }
@@ -141,8 +142,7 @@ export class Messaging {
       ),
       client.on('gap', ({ channel }) => this.#update((state) => dropConversation(state, channel))),
       client.on('branch', ({ undone }) => {
-        // After a rollback, a sequence may belong to another entry.
-        if (undone.length > 0) this.#shown.clear()
+        if (undone.length > 0) this.reading.reset()
         this.#update((state) => onBranch(state, undone))
       }),
       client.on('pending', (entry) => this.#update((state) => onPending(state, entry))),
@@ -378,65 +378,6 @@ export class Messaging {
 
   keepDraft(channel: string, draft: SavedDraft): void {
     this.#unsent.setDraft(channel, draft)
-  }
-
-  /** Notes entries that the user has had on the screen, and marks the channel read up to the first entry that was not shown. */
-  markShown(channel: string, sequences: Iterable<number>): void {
-    const { conversations, channels, me } = this.#state
-    const conversation = conversations.get(channel)
-    const read = channels.get(channel)?.read
-    if (read === undefined || me === null) return
-    // The node's page is about to replace the stored one.
-    if (conversation?.isOffline && this.#state.link.state !== 'waiting') return
-    const shown = new Set([...(this.#shown.get(channel) ?? []), ...sequences].filter((seq) => seq > read))
-    this.#shown.set(channel, shown)
-    let upTo = conversation === undefined ? read : readThrough(conversation, { read, shown, me: me.id })
-    // A thread's replies may lie outside the loaded entries.
-    while (shown.has(upTo + 1)) upTo += 1
-    this.#markRead(channel, upTo)
-  }
-
-  /**
-   * Marks the messages up to `seq` as read, although the user has skipped some. It stops before an urgent message that was not
-   * shown, because the receipt would end its alert. An alarm rings regardless of the receipt.
-   */
-  async markSkipped(channel: string, seq: number): Promise<void> {
-    const read = this.#state.channels.get(channel)?.read ?? seq
-    const range = `${read} ${seq}`
-    if (read >= seq || this.#skipped.get(channel) === range) return
-    this.#skipped.set(channel, range)
-    try {
-      const { entries, more } = await this.#client.history(channel, {
-        unreadUrgent: true,
-        after: read,
-        limit: limits.pageEntries,
-      })
-      const unseen = entries.find((entry) => !entry.data?.ack && !this.#shown.get(channel)?.has(entry.seq))
-      const checked = unseen ? unseen.seq - 1 : more ? (entries.at(-1)?.seq ?? read) : seq
-      this.#markRead(channel, Math.min(seq, checked))
-      this.markShown(channel, [])
-      if (more && !unseen) await this.markSkipped(channel, seq)
-    } catch {
-      // The messages stay unread, and the next scroll or message tries again.
-      this.#skipped.delete(channel)
-    }
-  }
-
-  /** Clears the unread thread whose last reply is `last`. If that fails, the mark stays. */
-  markThreadRead(channel: string, last: number): void {
-    this.#client.perform({ t: 'prefer', channel, threadRead: last }).catch(() => {})
-  }
-
-  /** Notes that the person has read everything, because they say so. */
-  markAllRead(channel: string): void {
-    this.#markRead(channel, this.#state.channels.get(channel)?.head ?? 0)
-  }
-
-  #markRead(channel: string, seq: number): void {
-    const known = this.#state.channels.get(channel)
-    if (known === undefined || known.read >= seq) return
-    this.#update((state) => onOwnRead(state, channel, seq))
-    this.#client.markRead(channel, seq)
   }
 
   async #change(

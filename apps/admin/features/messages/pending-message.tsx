@@ -2,6 +2,7 @@
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
+import { useEntryText } from '../../lib/use-server-text.ts'
 import { MessageFiles } from '../files/message-files.tsx'
 import { UploadList, useUploads } from '../files/upload-list.tsx'
 import { AckRequested, MessageAlarm } from './alarms/message-alarm.tsx'
@@ -99,6 +100,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
   const waitsHere = useWaitsHere()
   const entry = useRevised<Waiting & AnyMessage>(queued)
   const longPress = useLongPressFocus()
+  const text = useEntryText(entry.body, entry)
   const answered = entry.queued ?? entry.target
   return (
     <div
@@ -126,7 +128,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
             )}
             <div className={css.pending}>
               {entry.priority !== undefined && <PriorityLabel priority={entry.priority} />}
-              {entry.body !== fileNames(files) && <MessageBody text={entry.body} data={entry.data} />}
+              {entry.body !== fileNames(files) && <MessageBody text={text} data={entry.data} />}
             </div>
             {files.length > 0 && (
               <MessageFiles files={files} tabIndex={0} mayRemove={false} onOpen={actions.open} />

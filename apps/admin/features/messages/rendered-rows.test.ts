@@ -16,3 +16,12 @@ test('the range grows in slices, drops distant rows, and settles at the margins'
   expect(range.from).toBe(100 - marginRows)
   expect(nextRange(rows, range, visible)).toBe(range)
 })
+
+test('scrolling keeps the rows ahead, and drops those behind in slices', () => {
+  const [range, visible] = [
+    { from: 60, to: 120 },
+    { from: 100, to: 110 },
+  ]
+  expect(nextRange(rows, range, visible, 'up')).toEqual({ from: 60, to: 114 })
+  expect(nextRange(rows, range, visible, 'down')).toEqual({ from: 68, to: 122 })
+})

@@ -1,7 +1,9 @@
 /** Chooses the timeline rows that are rendered: a screenful at first, then a margin around the viewport, a slice per frame. */
 
-/** Rows kept rendered on each side of the viewport. */
+/** Rows kept rendered on each side of a resting viewport. */
 export const marginRows = 50
+/** The margins while scrolling, when each frame paints all rendered rows. */
+const scrollingRows = { ahead: 12, behind: 4 }
 const sliceRows = 4
 
 /** Inclusive sequences. `to` is infinite while the range includes new messages. */
@@ -38,13 +40,23 @@ export function rangeAround(rows: Rows, seq: number): RowRange {
 }
 
 /** Moves a range 1 step towards the margins. A side that the viewport has nearly reached grows by a screenful. */
-export function nextRange(rows: Rows, range: RowRange, visible: RowRange): RowRange {
+export function nextRange(
+  rows: Rows,
+  range: RowRange,
+  visible: RowRange,
+  direction?: 'up' | 'down',
+): RowRange {
   const [top, bottom] = [rowIndex(rows, visible.from), rowIndex(rows, visible.to)]
-  const grown = (margin: number) => Math.min(marginRows, margin + (margin < 2 ? rows.screenful : sliceRows))
+  const stepped = (margin: number, side: typeof direction) => {
+    const grown = margin + (margin < 2 ? rows.screenful : sliceRows)
+    if (direction === undefined) return Math.min(marginRows, grown)
+    if (direction !== side) return Math.max(scrollingRows.behind, margin - 2 * sliceRows)
+    return Math.max(margin, Math.min(scrollingRows.ahead, grown))
+  }
   const next = rangeOf(
     rows,
-    top - grown(top - rowIndex(rows, range.from)),
-    bottom + grown(rowIndex(rows, range.to) - bottom),
+    top - stepped(top - rowIndex(rows, range.from), 'up'),
+    bottom + stepped(rowIndex(rows, range.to) - bottom, 'down'),
   )
   return next.from === range.from && next.to === range.to ? range : next
 }

@@ -15,6 +15,7 @@ import {
   useState,
 } from 'react'
 import { nodeNow } from '../../lib/clock.ts'
+import { EntryText } from '../../lib/use-server-text.ts'
 import { useAlarms } from './alarms/use-alarms.ts'
 import { type Conversation, hasOlder } from './conversation.ts'
 import { unreadText, type WaitingMessage as Waiting } from './live-state.ts'
@@ -25,6 +26,7 @@ import { PendingMessage, WaitingMessage } from './pending-message.tsx'
 import type { MemberMark } from './receipts.ts'
 import type { PendingSend } from './sends.ts'
 import { closesGroup, timeline } from './timeline.ts'
+import bars from './timeline-bars.module.css'
 import { useUrgent } from './urgent/use-urgent.ts'
 import { useUrgentOpening } from './urgent/use-urgent-opening.ts'
 import { useAnchoredScroll } from './use-anchored-scroll.ts'
@@ -113,7 +115,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     rowsAbove,
     onView: (view) => {
       setIsAtEnd(view.isAtEnd)
-      rendered.follow(view)
+      rendered.follow(view, scroller.current)
       handlers.onShown(view.shown, view.isAtEnd)
     },
   })
@@ -183,7 +185,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
   return (
     <div className={css.area}>
       {props.skipped > 0 && (
-        <div className={css.above}>
+        <div className={bars.above}>
           <button type="button" className="hf-link" onClick={handlers.onFirstUnread}>
             <ArrowUpIcon />
             {newMessagesAboveText(props.skipped)}
@@ -228,7 +230,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
           if (item.kind === 'notice')
             return (
               <p key={item.key} className={css.notice} data-seq={item.entry.seq} dir="auto">
-                {item.entry.body}
+                <EntryText text={item.entry.body} of={item.entry} />
               </p>
             )
           const { entry } = item
@@ -270,7 +272,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
         ))}
       </div>
       {(!isAtEnd || !isAtHead) && (
-        <div className={css.newest}>
+        <div className={bars.newest}>
           <button type="button" className="hf-link" data-unread={props.unread > 0} onClick={onNewest}>
             <ArrowDownIcon />
             {props.unread > 0 ? newMessagesText(props.unread) : t`Jump to latest`}

@@ -8,6 +8,16 @@ const typicalRowPx = 50
 /** This many rows before an end of the loaded window, the next page is fetched. */
 const fetchRows = 30
 
+/** The viewport rests once its first row has not changed for this long. */
+const restMs = 300
+
+/** Whether dropping rows could end a selection, the focus or a voice note. */
+const isInUse = (list: HTMLElement | null): boolean =>
+  list !== null &&
+  (list.querySelector(':focus') !== null ||
+    getSelection()?.type === 'Range' ||
+    [...list.querySelectorAll('audio')].some(({ paused }) => !paused))
+
 interface RenderedRowsOptions {
   conversation: Conversation
   /** The sequence to begin at; null: the end. */
@@ -56,20 +66,33 @@ export function useRenderedRows({
     setRange(rangeAround(rows, target ?? end))
 
   const frame = useRef(0)
+  const motion = useRef<{ first: number | null; direction?: 'up' | 'down' }>({ first: null })
+  const rest = useRef<ReturnType<typeof setTimeout>>(undefined)
   const step = useRef(() => {})
   useEffect(
     () => () => {
       cancelAnimationFrame(frame.current)
+      clearTimeout(rest.current)
       frame.current = 0
     },
     [],
   )
-  const follow = ({ first, shown, isHidden }: View) => {
+  const follow = ({ first, shown, isAtEnd, isHidden }: View, list: HTMLElement | null) => {
+    const previous = motion.current.first
+    if (isAtEnd || first === null || previous === null) motion.current = { first }
+    else if (first !== previous) {
+      motion.current = isInUse(list) ? { first } : { first, direction: first < previous ? 'up' : 'down' }
+      clearTimeout(rest.current)
+      rest.current = setTimeout(() => {
+        motion.current = { first: motion.current.first }
+        step.current()
+      }, restMs)
+    }
     step.current = () => {
       if (isHidden) return
       // Queued messages may fill the viewport below the last row.
       const visible = { from: first ?? range.to, to: shown.at(-1) ?? first ?? range.to }
-      const next = nextRange(rows, range, visible)
+      const next = nextRange(rows, range, visible, motion.current.direction)
       if (next !== range) setRange((now) => (now === range ? next : now))
       if (rowIndex(rows, visible.from) < fetchRows) onOlder()
       if (!rows.isAtHead && rows.sequences.length - rowIndex(rows, visible.to) < fetchRows) onNewer()

@@ -28,7 +28,7 @@ export function ChannelPreferenceItems({ channel }: { channel: ChannelState }) {
   const chosen = isDirect && level === 'mentions' ? 'all' : level
   const markRead = () => {
     set(id, { unreadFrom: 0 })
-    messaging.markAllRead(id)
+    messaging.reading.markAllRead(id)
   }
   return (
     <>

@@ -2,8 +2,8 @@
 import { plural, t } from '@lingui/core/macro'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
 import { usePageQuery } from '../../../lib/page-query.ts'
-import css from '../messages.module.css'
 import { unreadThreadsOf } from '../preferences/preferences.ts'
+import css from '../timeline-bars.module.css'
 import { openPanel } from '../ui/panel-address.ts'
 import { useLive, useMessaging } from '../use-messaging.tsx'
 
@@ -36,7 +36,7 @@ export function UnreadThreadsBar({ channel }: { channel: string }) {
   const threads = () => unreadThreadsOf(messaging.state, channel)
   const open = () => openPanel('thread', { in: channel, thread: String(threads()[0]?.first) })
   const markRead = () => {
-    for (const { last } of threads()) messaging.markThreadRead(channel, last)
+    for (const { last } of threads()) messaging.reading.markThreadRead(channel, last)
   }
   return (
     <div className={css.above}>

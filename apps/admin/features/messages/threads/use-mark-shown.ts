@@ -26,13 +26,13 @@ export function useMarkShown(
       )?.last,
   )
   useEffect(() => {
-    if (read !== undefined) messaging.markThreadRead(channel, read)
+    if (read !== undefined) messaging.reading.markThreadRead(channel, read)
   }, [messaging, channel, read])
   const onShown = useCallback(
     (sequences: number[]) => {
       onScreen.current = sequences
       if (!isReading) return
-      messaging.markShown(channel, sequences)
+      messaging.reading.markShown(channel, sequences)
       setSeen((before) => Math.max(before, ...sequences))
     },
     [messaging, channel, isReading],
