@@ -13,9 +13,7 @@ export const windowRowsMax = 300
 /** Including the entries without a row: changes and thread-only replies. */
 export const windowEntriesMax = 1500
 
-/** Deletion removes a message's data, so the placeholder of any ordinary reply stays in its thread. */
-export const isThreadOnly = ({ kind, target, data, deleted, priority }: Entry): boolean =>
-  kind === 'text' && target !== undefined && priority !== 'urgent' && (data?.threadOnly ?? deleted ?? false)
+export const isThreadOnly = ({ kind, data }: Entry): boolean => kind === 'text' && data?.threadOnly === true
 
 /** Whether the channel's timeline shows the entry. */
 export const hasRow = (entry: Entry): boolean => !isChange(entry.kind) && !isThreadOnly(entry)
@@ -72,7 +70,7 @@ export function revise(entry: Entry, change: Entry): Entry {
   const { files: _, data: __, ...rest } = entry
   const revised = { ...rest, revision: change.seq, ...(change.lostNode && { lostNode: change.lostNode }) }
   return change.kind === 'delete'
-    ? { ...revised, body: '', deleted: true }
+    ? { ...revised, body: '', deleted: true, ...(isThreadOnly(entry) && { data: { threadOnly: true } }) }
     : {
         ...revised,
         body: change.body,

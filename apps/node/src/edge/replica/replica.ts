@@ -10,6 +10,7 @@ import type { Effect, MovedMark } from '../../state/effects.ts'
 import { entryText, lostNodeOf } from '../../state/entry-text.ts'
 import { maxChannelNo, messageKey, seqOf } from '../../state/keys.ts'
 import type { MarkRow } from '../../state/mark-row.ts'
+import { keptDataSql } from '../../state/operations/thread-only-sql.ts'
 import { profilesPlace } from '../../state/profiles.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import type { SettingKey } from '../../state/settings/table.ts'
@@ -343,7 +344,7 @@ export class Replica implements RowReader {
     this.#run(insertEntrySql, revises ? { ...row, body: '', files: null, data: null } : row)
     if (revises) {
       this.#run(
-        'UPDATE message SET body = ?, files = ?, data = ?, revision = max(coalesce(revision, 0), ?) WHERE key = ?',
+        `UPDATE message SET body = ?, files = ?, data = coalesce(?, ${keptDataSql}), revision = max(coalesce(revision, 0), ?) WHERE key = ?`,
         ...[row.body, row.files, row.data, seq, targetKey],
       )
       if (body === null) this.#stale.add([targetKey])

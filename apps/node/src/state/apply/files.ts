@@ -22,6 +22,7 @@ import { coreSupports } from '../feature-gates.ts'
 import { admitFile, channelFault, filesKeptFrom, type Sum } from '../file-rules.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import { type TargetRow, targetSql } from '../operations/target.ts'
+import { keptDataSql } from '../operations/thread-only-sql.ts'
 import { cancelAlarmOf } from './alarms.ts'
 import { append } from './entries.ts'
 import { type MessageWithFiles, scrubFileNames } from './erased-files.ts'
@@ -362,7 +363,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
       edge,
     })
     applying.run(
-      'UPDATE message SET body = ?, files = ?, data = ?, revision = ? WHERE key = ?',
+      `UPDATE message SET body = ?, files = ?, data = coalesce(?, ${keptDataSql}), revision = ? WHERE key = ?`,
       text,
       views,
       data,

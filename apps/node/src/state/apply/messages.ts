@@ -2,6 +2,7 @@
  * How entries come into a channel. A channel's entries have a dense sequence from 1 up; editing and deleting are
  * entries of their own that change an earlier one, so that a client that resumes after a sequence misses nothing.
  */
+
 import { createHash } from 'node:crypto'
 import { editedData } from '@holdfast/api/contract/message-data'
 import { certainTime, keptFrom } from '../agreed-time.ts'
@@ -14,6 +15,7 @@ import type { MovedMark } from '../effects.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { liveMessage, type TargetRow, targetSql } from '../operations/target.ts'
+import { keptDataSql } from '../operations/thread-only-sql.ts'
 import { cancelAlarmOf, dropAlarms, reviseAlarm, withAlarm } from './alarms.ts'
 import { append, type Stored, storedBefore } from './entries.ts'
 import { releaseFiles, useFiles } from './files.ts'
@@ -118,7 +120,7 @@ export const applyDelete: OnMessage = (applying, { clientId, edge }, { channel, 
     edge,
   })
   applying.run(
-    "UPDATE message SET body = '', files = NULL, data = NULL, revision = ? WHERE key = ?",
+    `UPDATE message SET body = '', files = NULL, data = ${keptDataSql}, revision = ? WHERE key = ?`,
     stored.seq,
     row.key,
   )

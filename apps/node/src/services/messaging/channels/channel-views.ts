@@ -12,8 +12,9 @@ import type { ChannelRecord, Directory, PersonRecord } from '../../../state/dire
 import { notImportedSql } from '../../../state/imports/imported.ts'
 import { isProvisional, messageKey, seqOf } from '../../../state/keys.ts'
 import { MentionRows } from '../../../state/mention-rows.ts'
+import { inChannelSql } from '../../../state/operations/thread-only-sql.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
-import { inChannelSql, LastMessages } from './last-messages.ts'
+import { LastMessages } from './last-messages.ts'
 
 type MarkRow = Row<'mark', 'channelNo' | 'delivered' | 'read'>
 

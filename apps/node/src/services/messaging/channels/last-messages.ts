@@ -8,12 +8,10 @@ import type Database from 'better-sqlite3'
 import { firstReadable } from '../../../state/conversation.ts'
 import type { ChannelRecord } from '../../../state/directory.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
+import { inChannelSql } from '../../../state/operations/thread-only-sql.ts'
 
 /** Newest entries of a channel among which its last message is looked for. */
 const scanEntries = 50
-
-/** SQL condition for a row of `message` that is not a thread-only reply. */
-export const inChannelSql = `(data IS NULL OR instr(data, '"threadOnly":true') = 0)`
 
 interface LastRow extends Row<'message', 'key' | 'at' | 'body'> {
   sender: string
