@@ -1,8 +1,10 @@
 /** Downloads and lazy code after a failover. Loaded only in a cluster. */
 import { interceptFileLinks } from '../files/failover-download.ts'
+import { loadPopups } from './frame/lazy-popups.tsx'
 
-/** The service worker caches all lazy code. Alarms and uploads must also work in a browser that has none. */
+/** The service worker caches all lazy code. Alarms, uploads and menus must also work in a browser that has none. */
 const essentials = [
+  loadPopups,
   () => import('@holdfast/api/client/upload'),
   () => import('../../lib/browser-proof.ts'),
   () => import('../files/pictures.ts'),

@@ -14,8 +14,9 @@ import { ConversationView } from './conversation-view.tsx'
 import { useMessageLinks } from './forward/use-message-links.ts'
 import css from './frame/layout.module.css'
 import { usePreloadedPopups } from './frame/lazy-popups.tsx'
-import { Loading, NothingOpen } from './frame/nothing-open.tsx'
+import { NothingOpen } from './frame/nothing-open.tsx'
 import { Sidebar } from './frame/sidebar.tsx'
+import { ChatSkeleton } from './frame/skeleton.tsx'
 import { useLastChannel } from './frame/use-last-channel.ts'
 import { NewsAnnouncer } from './news-announcer.tsx'
 import { isPanel, Panel } from './panels.tsx'
@@ -39,7 +40,13 @@ export function MessagesPage() {
   }, [messaging])
   return (
     <>
-      {messaging === null ? <Loading label={t`Connecting`} /> : <Chat />}
+      {messaging === null ? (
+        <div className={css.layout}>
+          <ChatSkeleton />
+        </div>
+      ) : (
+        <Chat />
+      )}
       {/* Outside the chat, which is mounted again when enrolling this browser replaces the connection. */}
       <DialogHost />
     </>

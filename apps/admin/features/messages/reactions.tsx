@@ -2,16 +2,12 @@
 import { actsOn, refOf, targetFields } from '@holdfast/api/client/queued'
 import { type Reaction, withReaction } from '@holdfast/api/contract/reactions'
 import { plural, t } from '@lingui/core/macro'
-import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
 import { type ComponentProps, useId, useState } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
 import { formatList } from '../../lib/format.ts'
-import { LazyPopup } from './frame/lazy-popups.tsx'
 import type { AnyMessage } from './queued.tsx'
 import css from './reactions.module.css'
-import { IconButton } from './ui/icon-button.tsx'
-import { Popup } from './ui/popup.tsx'
 import { Tooltip } from './ui/tooltip.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
@@ -20,7 +16,7 @@ import { useLive, useMessaging } from './use-messaging.tsx'
 const namedPeople = 20
 export const commonReactions = ['👍', '👎', '✅', '👀', '❤️', '😂', '🙏', '⚠️']
 
-interface ReactionsProps {
+export interface ReactionsProps {
   entry: AnyMessage & { reactions?: Reaction[] | undefined }
   tabIndex: number
 }
@@ -52,35 +48,6 @@ export function useReactions(message: ReactionsProps['entry']) {
       )
       .catch(onRefused)
   return { reactions, isMine, toggle: isArchived ? null : toggle }
-}
-
-/** The button that opens the emoji picker. */
-export function ReactTool({ entry, tabIndex }: ReactionsProps) {
-  const { isMine, toggle } = useReactions(entry)
-  if (toggle === null) return null
-  return (
-    <Popup
-      label={t`Choose a reaction`}
-      trigger={(button) => (
-        <IconButton label={t`Add a reaction`} icon={<OutlinedSmileIcon />} tabIndex={tabIndex} {...button} />
-      )}
-    >
-      {(close) => (
-        <LazyPopup>
-          {(popups) => (
-            <popups.EmojiPicker
-              common={commonReactions}
-              isChosen={isMine}
-              onPick={(emoji) => {
-                toggle(emoji)
-                close()
-              }}
-            />
-          )}
-        </LazyPopup>
-      )}
-    </Popup>
-  )
 }
 
 /** The reactions below a message. Selecting one adds or removes the user's own. */

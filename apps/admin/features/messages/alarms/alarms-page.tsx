@@ -74,7 +74,7 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
           <div className={frame.empty}>
             <BellIcon />
             <h2>{t`No alarms`}</h2>
-            <p>{t`An alarm is a message that asks for acknowledgement. To send one, select “Alarm” beside the message field.`}</p>
+            <p>{t`An alarm is a message that asks for acknowledgement. To send one, select “Alarm” or “+” beside the message field.`}</p>
           </div>
         )
       )}

@@ -3,17 +3,31 @@ import { type ReactNode, useEffect, useState } from 'react'
 import { useToasts } from '../../../components/toasts.tsx'
 import { failureOf } from '../../../lib/errors.ts'
 
-type Contents = typeof import('./popup-contents.ts')
+async function importContents() {
+  const [account, channel, message, sheet, emoji] = await Promise.all([
+    import('../account-menu.tsx'),
+    import('../channel-menu.tsx'),
+    import('../message-menu.tsx'),
+    import('../phone/message-sheet.tsx'),
+    import('../emoji/emoji-picker.tsx'),
+  ])
+  return { ...account, ...channel, ...message, ...sheet, ...emoji }
+}
+
+type Contents = Awaited<ReturnType<typeof importContents>>
 
 let loaded: Contents | undefined
-const load = async () => (loaded ??= await import('./popup-contents.ts'))
+export const loadPopups = async () => (loaded ??= await importContents())
 
 /** Loads the popups' code at the first input, so that they open at once and survive a later outage. */
 export function usePreloadedPopups(): void {
   useEffect(() => {
     const listening = new AbortController()
     for (const name of ['pointermove', 'pointerdown', 'keydown'])
-      window.addEventListener(name, () => load().catch(() => {}), { once: true, signal: listening.signal })
+      window.addEventListener(name, () => loadPopups().catch(() => {}), {
+        once: true,
+        signal: listening.signal,
+      })
     return () => listening.abort()
   }, [])
 }
@@ -22,6 +36,6 @@ export function usePreloadedPopups(): void {
 export function LazyPopup({ children }: { children: (contents: Contents) => ReactNode }) {
   const toasts = useToasts()
   const [contents, setContents] = useState(loaded)
-  useEffect(() => void load().then(setContents, (error) => toasts.failure(failureOf(error))), [toasts])
+  useEffect(() => void loadPopups().then(setContents, (error) => toasts.failure(failureOf(error))), [toasts])
   return contents && children(contents)
 }

@@ -44,7 +44,7 @@ export function useBannerSize(): BannerSize {
     store?.perform({ kind: 'silence' })
   }
   // Only a button in the banner uncovers the page. A click on a notification must not.
-  useOverlay(size === 'full-screen', () => {})
+  useOverlay(size === 'full-screen')
   return {
     size,
     silence,
