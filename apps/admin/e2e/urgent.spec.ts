@@ -142,6 +142,7 @@ test('an urgent message in the open channel alerts while it is out of sight', as
   await expect(page.getByRole('button', { name: /^(Jump to latest|\d+ new messages?)$/ })).toBeVisible()
   await sendAll(node, { person: sigrid, channel: channel.id, texts: lines(40) })
   await sendUrgent(sigrid.page, node, channel.id, 'Far below')
+  await sendAll(node, { person: sigrid, channel: channel.id, texts: lines(30) })
   const tab = await page.context().newPage()
   await tab.goto(`${node.url}/settings`)
   await expect(banner(tab)).toContainText('Far below')
@@ -149,7 +150,7 @@ test('an urgent message in the open channel alerts while it is out of sight', as
   await expect(message(page, 'Far below')).toBeInViewport()
   await expect(banner(page)).toHaveCount(0)
   await expect(banner(tab)).toHaveCount(0)
-  // The skipped messages are not reported as read.
+  // Before the end, the skipped messages are not reported as read.
   await expect(page.getByRole('button', { name: channel.name })).toContainText('unread messages')
   expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
 })
