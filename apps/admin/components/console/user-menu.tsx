@@ -29,6 +29,7 @@ export function UserMenu({ name, avatar, detail, onAccount, onSignOut }: UserMen
     <>
       <Dropdown
         isOpen={isOpen}
+        activeItemId={chosen}
         onOpenChange={setIsOpen}
         onSelect={() => setIsOpen(false)}
         popperProps={{ position: 'end', preventOverflow: true }}
@@ -66,7 +67,7 @@ export function UserMenu({ name, avatar, detail, onAccount, onSignOut }: UserMen
               <DropdownItem
                 key={theme}
                 isSelected={theme === chosen}
-                aria-current={theme === chosen}
+                value={theme}
                 onClick={() => setTheme(theme)}
               >
                 {themeWords[theme]}
