@@ -33,10 +33,12 @@ const missingMethods = new Set(
 const matches = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, found = '']) => found)
 
 /** A feature test guards the uses within this many characters after it. */
-const guardReach = 200
+const guardReach = 1000
 
 /** Optional calls, and calls just after a test with `typeof` or `in`, count as guarded. */
-export function missingApis(script: string): string[] {
+export function missingApis(source: string): string[] {
+  // A spread would look like a member access.
+  const script = source.replaceAll('...', ' ')
   const unguarded = (pattern: RegExp, isLacking: (api: string) => boolean) =>
     [...script.matchAll(pattern)].flatMap(({ 1: api = '', index }) => {
       if (!isLacking(api)) return []

@@ -74,6 +74,14 @@ for (const [name, launch] of Object.entries(browsers))
       await click('[role=dialog] [aria-label=Close]')
     })
 
+    await test.step('use a menu and a panel', async () => {
+      await click('[aria-label="Channel menu"]')
+      await click('[role=menuitem]', 'Channel details')
+      await click('[role=tab]', 'Files')
+      await see('[role=tabpanel]', 'tides.txt')
+      await click('[aria-label="Close panel"]')
+    })
+
     await test.step('acknowledge an alarm', async () => {
       await asOwner(node, (call) =>
         call('messages.post', {
