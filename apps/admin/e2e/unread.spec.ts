@@ -1,6 +1,7 @@
 import type { Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, test } from './fixtures.ts'
+import { stored } from './message-store.ts'
 import {
   addChannel,
   addTalker,
@@ -26,7 +27,9 @@ test('messages below the screen stay unread, and reaching the end clears the bad
   await openChannel(ingrid.page, node, channel)
   await ingrid.page.bringToFront()
   await expect(sigrid.page.getByRole('button', { name: 'Read by 1 of 2' })).toBeVisible()
-  await ingrid.page.goto(`${node.url}/settings`)
+  // The next visit begins with this stored copy, which is then out of date.
+  await expect.poll(() => stored(ingrid.page)).toContain('Good morning.')
+  await ingrid.page.goto('about:blank')
   const texts = Array.from({ length: 80 }, (_, i) => `Reading ${i + 1} of the gauge`)
   await sendAll(node, { person: sigrid, channel: channel.id, texts })
   await write(sigrid.page, channel.name, 'ORDER 77: close the gate.')

@@ -1,4 +1,5 @@
 /** Generates operations from their schemas, so that a new operation or field is tested without an edit here. */
+import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { type OperationName, operationNames, ruleOf } from '@holdfast/api/contract/operations'
 import fc from 'fast-check'
 import * as z from 'zod'
@@ -12,6 +13,7 @@ export type OperationCase = { t: OperationName } & Record<string, unknown>
 const reference = fc.constant(true)
 const constrained: Record<string, fc.Arbitrary<unknown>> = {
   ...{ seq: reference, reply: reference, unreadFrom: reference, queued: reference, files: reference },
+  shown: fc.stringMatching(/^[!-~]{1,20}$/),
   emoji: fc.constantFrom('👍', '🚒'),
   body: fc.string({ unit: 'grapheme', maxLength: 40 }).map((text) => `**>5 mg** @bo ${text}`),
   // Few keys, so that messages join and clear alarms.
@@ -39,6 +41,12 @@ const recordOf = ({ properties = {} }: Schema, fields: string[]) =>
     ),
   )
 
+/** A node keeps `threadOnly` only on a reply that is not time-critical. */
+function withoutIgnored(frame: Record<string, unknown>): Record<string, unknown> {
+  const { threadOnly: _, ...rest } = frame
+  return (frame.reply || frame.queued) && !isTimeCritical(frame) ? frame : rest
+}
+
 /** Each operation with no optional field, with each alone, with random subsets and with all. */
 export const operationCases = fc.tuple(
   ...operationNames.flatMap((name) => {
@@ -50,6 +58,9 @@ export const operationCases = fc.tuple(
       ...[[], ...optional.map((field) => [field])].map((subset) => fc.constant(subset)),
       ...Array.from({ length: cases(2 * optional.length, optional.length) }, () => fc.subarray(optional)),
       fc.constant(optional),
-    ].map((subsets) => subsets.chain((subset) => recordOf(schema, [...required, ...subset])))
+      ...(name === 'send' ? ['reply', 'queued'] : []).map((target) => fc.constant([target, 'threadOnly'])),
+    ].map((subsets) =>
+      subsets.chain((subset) => recordOf(schema, [...required, ...subset]).map(withoutIgnored)),
+    )
   }),
 ) as fc.Arbitrary<OperationCase[]>

@@ -68,8 +68,11 @@ export function ConversationView(props: ConversationViewProps) {
   /** New messages above the viewport that the user passed unseen. */
   const [skipped, setSkipped] = useState<{ after: number; count: number } | null>(null)
   // When the node's page replaces the stored one, the timeline begins again at the node's unread line, if there is one.
-  const [opening, setOpening] = useState({ isStored, key: 0 })
-  if (opening.isStored !== isStored) {
+  const [opening, setOpening] = useState(() => ({
+    isStored: isStored || messaging.state.link.state !== 'live',
+    key: 0,
+  }))
+  if (isLoaded && opening.isStored !== isStored) {
     const line = unreadLineOf(messaging.state, channel)
     setUnreadAfter(line)
     setOpening({ isStored, key: opening.key + (line === null && unreadAfter === null ? 0 : 1) })

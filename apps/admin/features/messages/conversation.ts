@@ -121,8 +121,8 @@ export function receive(state: Conversation, entry: Entry): Conversation {
   const revised = isChange(entry.kind) ? state.entries.map((known) => revise(known, entry)) : state.entries
   const entries = contiguous ? limited([...revised, entry], 'newer') : withDistantReply(revised, entry)
   return {
+    ...state,
     entries,
-    floor: state.floor,
     head: Math.max(state.head, entry.seq),
   }
 }

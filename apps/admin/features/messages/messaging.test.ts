@@ -136,7 +136,10 @@ function unreadChannel(entries: Entry[]) {
   messaging.start()
   onTestFinished(() => messaging.stop())
   const connect = () => {
-    client.state = 'live'
+    const { person } = client
+    Object.assign(client, { state: 'syncing', person: null })
+    listeners.get('state')?.({ state: 'syncing' })
+    Object.assign(client, { state: 'live', person })
     listeners.get('state')?.({ state: 'live' })
   }
   return { messaging, receipts, connect }

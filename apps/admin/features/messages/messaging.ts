@@ -157,7 +157,8 @@ export class Messaging {
             : { code: error instanceof HoldfastError ? error.code : '', message: messageOf(error) }
         // After a reconnection to another node, no notice ends the previous node's outage.
         if (state === 'live') noteReadOnly(null)
-        if (isAuthenticated(state)) {
+        // `syncing` is announced before the client has the node's channels, which must replace the stored ones.
+        if (isLive(state) || (state === 'syncing' && !this.#showsStored)) {
           const { person, channels } = client
           const [open = ''] = this.recentlyOpened
           if (person !== null)
@@ -165,7 +166,7 @@ export class Messaging {
               onChannels(withoutStored(now, this.#showsStored, open), person, channels.values()),
             )
           this.#showsStored = false
-          if (this.#state.conversations.get(open)?.isOffline)
+          if (isLive(state) && this.#state.conversations.get(open)?.isOffline)
             // Without a window, the view loads it again and reports the error.
             this.open(open).catch(() => this.#update((now) => dropConversation(now, open)))
           this.#update((now) => onHome(now, client.home))
@@ -252,7 +253,7 @@ export class Messaging {
     }
     const { read = 0, head = 0, unread = 0 } = this.#state.channels.get(channel) ?? {}
     const isLoaded = this.#window(channel) !== undefined
-    if (!isLoaded && this.storedConversation !== null && !isAuthenticated(this.#client.state)) {
+    if (!isLoaded && this.storedConversation !== null && !isLive(this.#client.state)) {
       // Even an empty window shows the messages that are written meanwhile.
       const stored = this.storedConversation(channel) ?? { ...emptyConversation, head }
       this.#update((state) => setConversation(state, channel, { ...stored, isOffline: true }))
@@ -269,7 +270,7 @@ export class Messaging {
   /** A window from the browser's store counts only until the node can be asked. */
   #window(channel: string): Conversation | undefined {
     const known = this.#state.conversations.get(channel)
-    return known?.isOffline && isAuthenticated(this.#client.state) ? undefined : known
+    return known?.isOffline && isLive(this.#client.state) ? undefined : known
   }
 
   async showNewest(channel: string): Promise<void> {
@@ -471,8 +472,7 @@ export class Messaging {
   }
 }
 
-const isAuthenticated = (state: Client['state']) =>
-  state === 'syncing' || state === 'live' || state === 'read-only'
+const isLive = (state: Client['state']) => linkOf(state) === 'live'
 
 /** The connection's states as the banner tells them apart. */
 function linkOf(state: Client['state']): Link['state'] {

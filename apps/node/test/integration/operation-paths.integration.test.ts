@@ -98,7 +98,9 @@ async function resultOf({ channel }: Script) {
   const result = { ...state, entries: own, alarms: alarms.toSorted((a, b) => a.seq - b.seq) }
   const text = JSON.stringify(result, (field, value) => {
     if (/^(at|\w+At|remainingMs|channelName|site|revision)$/.test(field)) return undefined
-    return /^(seq|\w+Seq|target|joins)$/.test(field) ? entries.find(({ seq }) => seq === value)?.id : value
+    return /^(seq|\w+Seq|target|joins|root)$/.test(field)
+      ? entries.find(({ seq }) => seq === value)?.id
+      : value
   })
   return JSON.parse(text.replaceAll(channel, '')) as typeof result
 }
