@@ -1,18 +1,19 @@
 /** Which conversations the browser stores, and how much of each. Pure functions. */
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { isChange } from '@holdfast/api/contract/protocol'
-import type { Conversation } from '../conversation.ts'
+import { type Conversation, limited } from '../conversation.ts'
 
 export const storedConversationsMax = 20
 export const storedEntriesMax = 60
+/** Including the entries that have no row in the channel, such as replies in threads. */
+const withHiddenEntriesMax = 200
 /** Characters of message text per conversation. */
 export const storedCharactersMax = 128_000
 
 /** The newest entries that fit the limits and that retention has left. */
 export function trim(conversation: Conversation, floor: number): Conversation {
-  const entries = conversation.entries
-    .filter(({ seq }) => seq >= floor)
-    .slice(-storedEntriesMax)
+  const retained = conversation.entries.filter(({ seq }) => seq >= floor)
+  const entries = limited(retained, 'newer', { rows: storedEntriesMax, entries: withHiddenEntriesMax })
     // An edit is already applied to its message. Its own copy of the text would outlive a deletion.
     .map((entry) => (isChange(entry.kind) && entry.body !== '' ? { ...entry, body: '' } : entry))
   let characters = 0
