@@ -1,7 +1,7 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { useMemo } from 'react'
-import { useDirectory } from '../people/use-directory.ts'
+import { requestName, useDirectory } from '../people/use-directory.ts'
 import type { Author } from './author.tsx'
 
 /** Looks up who wrote an entry. The same id gives the same object until the names are loaded again. */
@@ -12,6 +12,7 @@ export function useAuthorOf(): (id: string) => Author {
     return (id: string) => {
       const known = byId.get(id) ?? strangers.get(id)
       if (known !== undefined) return known
+      if (isLoaded && id !== '') requestName(id)
       const stranger = { id, name: id, displayName: isLoaded ? t`Unknown user` : '…' }
       strangers.set(id, stranger)
       return stranger

@@ -4,7 +4,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { PersonView } from '@holdfast/api/contract/people'
 import { queryOptions, useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
-import { api, trpc } from '../../lib/api.ts'
+import { api, queryClient, trpc } from '../../lib/api.ts'
 import { useAllowed } from '../session/use-session.ts'
 
 /** Pages of people loaded for names; a facility beyond this is searched instead of listed. */
@@ -33,11 +33,22 @@ function indexOf(people: readonly PersonView[]): ReadonlyMap<string, PersonView>
   return index
 }
 
-export const directoryOptions = queryOptions({
+const directoryOptions = queryOptions({
   queryKey: [...trpc.people.list.queryKey(), 'directory'],
   queryFn: ({ signal }) => loadEverybody(signal),
   staleTime: directoryFreshMs,
 })
+
+const requested = new Set<string>()
+let reloading: ReturnType<typeof setTimeout> | undefined
+
+/** Reloads the directory, once per id, for a user or program that was added after it was loaded. */
+export function requestName(id: string): void {
+  if (requested.has(id)) return
+  requested.add(id)
+  clearTimeout(reloading)
+  reloading = setTimeout(() => void queryClient.invalidateQueries({ queryKey: directoryOptions.queryKey }))
+}
 
 interface Directory {
   people: readonly PersonView[]

@@ -4,11 +4,10 @@ import { Trans } from '@lingui/react/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
 import { useContext, useEffect, useEffectEvent, useRef } from 'react'
 import { useNow } from '../../../components/use-now.ts'
-import { queryClient, trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useEntryText } from '../../../lib/use-server-text.ts'
-import { useDirectory } from '../../people/use-directory.ts'
+import { requestName, useDirectory } from '../../people/use-directory.ts'
 import { AlarmBanner, AlarmBar } from '../alarms/banner/alarm-banner.tsx'
 import { AlarmNotices, hasNotices } from '../alarms/banner/alarm-notices.tsx'
 import { NoConnectionNotice, useIsCutOff } from '../alarms/banner/no-connection.tsx'
@@ -193,7 +192,7 @@ function useSenderName(id: string): string | undefined {
   const name = byId.get(id)?.displayName
   const unknownId = isLoaded && name === undefined ? id : null
   useEffect(() => {
-    if (unknownId !== null) void queryClient.invalidateQueries(trpc.people.list.pathFilter())
+    if (unknownId !== null) requestName(unknownId)
   }, [unknownId])
   return name
 }
