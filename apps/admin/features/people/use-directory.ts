@@ -33,7 +33,7 @@ function indexOf(people: readonly PersonView[]): ReadonlyMap<string, PersonView>
   return index
 }
 
-const directoryOptions = queryOptions({
+export const directoryOptions = queryOptions({
   queryKey: [...trpc.people.list.queryKey(), 'directory'],
   queryFn: ({ signal }) => loadEverybody(signal),
   staleTime: directoryFreshMs,
