@@ -2,8 +2,10 @@
 // copy that a browser takes, so that it compresses nothing while it runs.
 // node scripts/lib/compress-ui.mjs FOLDER
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { extname, join } from 'node:path'
-import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
+import { promisify } from 'node:util'
+import { brotliCompress, constants, gzip } from 'node:zlib'
 
 const texts = new Set(['.css', '.html', '.js', '.json', '.svg', '.txt', '.webmanifest'])
 /** Below this the headers weigh more than what is saved. */
@@ -11,24 +13,29 @@ const smallestBytes = 512
 
 const ways = {
   '.br': (bytes) =>
-    brotliCompressSync(bytes, {
+    promisify(brotliCompress)(bytes, {
       params: {
         [constants.BROTLI_PARAM_MODE]: constants.BROTLI_MODE_TEXT,
         [constants.BROTLI_PARAM_QUALITY]: constants.BROTLI_MAX_QUALITY,
         [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length,
       },
     }),
-  '.gz': (bytes) => gzipSync(bytes, { level: constants.Z_BEST_COMPRESSION }),
+  '.gz': (bytes) => promisify(gzip)(bytes, { level: constants.Z_BEST_COMPRESSION }),
 }
 
 const [folder] = process.argv.slice(2)
-for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
-  if (!entry.isFile() || !texts.has(extname(entry.name))) continue
-  const path = join(entry.parentPath, entry.name)
-  const bytes = readFileSync(path)
-  if (bytes.length < smallestBytes) continue
-  for (const [ending, compress] of Object.entries(ways)) {
-    const copy = compress(bytes)
-    if (copy.length < bytes.length) writeFileSync(path + ending, copy)
+const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).values()
+await Promise.all(Array.from({ length: availableParallelism() }, compressEntries))
+
+async function compressEntries() {
+  for (const entry of entries) {
+    if (!entry.isFile() || !texts.has(extname(entry.name))) continue
+    const path = join(entry.parentPath, entry.name)
+    const bytes = readFileSync(path)
+    if (bytes.length < smallestBytes) continue
+    for (const [ending, compress] of Object.entries(ways)) {
+      const copy = await compress(bytes)
+      if (copy.length < bytes.length) writeFileSync(path + ending, copy)
+    }
   }
 }
