@@ -9,6 +9,7 @@ import { t } from '@lingui/core/macro'
 import type { Metadata, Viewport } from 'next'
 import type { ReactNode } from 'react'
 import { browserScript } from '../browsers/feature-test.ts'
+import { startPageScript } from '../features/messages/offline/stored-session.ts'
 import { languageScript } from '../lib/languages.ts'
 import { themeScript } from '../lib/theme.ts'
 import { Providers } from './providers.tsx'
@@ -36,7 +37,7 @@ export default function RootLayout({ children }: { children: ReactNode }) {
         {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this program, allowed by its hash */}
         <script dangerouslySetInnerHTML={{ __html: browserScript }} />
         {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this program, allowed by its hash */}
-        <script dangerouslySetInnerHTML={{ __html: themeScript }} />
+        <script dangerouslySetInnerHTML={{ __html: `${themeScript};${startPageScript}` }} />
         {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this build, allowed by its hash */}
         <script dangerouslySetInnerHTML={{ __html: languageScript(catalogues) }} />
       </head>

@@ -115,6 +115,20 @@ test('an urgent message in the open channel alerts while it is out of sight', as
   await expect.poll(() => page.evaluate(() => alarm.tones)).toBeGreaterThan(0)
   await expect(banner(page)).toHaveCount(0)
 
+  await test.step('a chat that opens unattended keeps alerting until the first input', async () => {
+    await page.goto('about:blank')
+    await sendUrgent(sigrid.page, node, channel.id, 'During a reboot')
+    // Playwright's own scripts count as a user's input.
+    await page.addInitScript(() => Object.defineProperty(navigator, 'userActivation', { value: undefined }))
+    await page.goto(node.url, { waitUntil: 'commit' })
+    await expect(message(page, 'During a reboot')).toBeInViewport()
+    await sendAll(node, { person: sigrid, channel: channel.id, texts: ['Anyone there?'] })
+    await expect(message(page, 'Anyone there?')).toBeInViewport()
+    await expect(banner(page)).toContainText('During a reboot')
+    await page.keyboard.press('Shift')
+    await expect(banner(page)).toHaveCount(0)
+  })
+
   await page.getByRole('button', { name: 'Channel menu' }).click()
   await page.getByRole('menuitem', { name: 'Leave this channel' }).click()
   await expect(page.getByRole('dialog')).toBeVisible()

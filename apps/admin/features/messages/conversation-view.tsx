@@ -29,6 +29,7 @@ import { useIsAttended } from './urgent/use-urgent-opening.ts'
 import { useMembers } from './use-members.ts'
 import { useIsWatched, useLive, useMessaging } from './use-messaging.tsx'
 import { useWriting } from './use-writing.tsx'
+import { markMentionsSeen } from './writing/seen-mentions.ts'
 
 interface ConversationViewProps {
   channel: ChannelState
@@ -59,7 +60,12 @@ export function ConversationView(props: ConversationViewProps) {
   const [unreadAfter, setUnreadAfter] = useState(() => unreadLineOf(messaging.state, channel))
   const isWatched = useIsWatched()
   const isAttended = useIsAttended()
-  const hasUrgent = useUrgentCount((other) => other === id) > 0
+  // The conversation may load before the list of urgent messages does.
+  const hasUrgent =
+    useUrgentCount((other) => other === id) > 0 ||
+    conversation?.entries.some(
+      ({ seq, priority, from }) => priority === 'urgent' && seq > channel.read && from !== me,
+    )
   const requestedSeq = useUrgent(({ requested }) => (requested?.channel === id ? requested.seq : null))
   const isLoaded = conversation !== undefined
   const isStored = conversation?.isOffline === true
@@ -109,6 +115,7 @@ export function ConversationView(props: ConversationViewProps) {
     const { shown, isAtEnd } = view.current
     const [first, last] = [shown[0], shown.at(-1)]
     messaging.reading.markShown(id, shown)
+    markMentionsSeen(messaging.state, id, shown)
     const now = messaging.state.channels.get(id)
     if (!isAtEnd || isStored || now === undefined || first === undefined || last === undefined) return
     if (lastRead(now) >= first - 1) return

@@ -14,6 +14,8 @@ export class ReadMarks {
   readonly #shown = new Map<string, ReadonlySet<number>>()
   /** By channel id: the range of the last `markSkipped`, so that scrolling does not repeat its query. */
   readonly #skipped = new Map<string, string>()
+  /** By channel id: the unseen urgent message at which `markSkipped` stopped, and its target. */
+  readonly #blocked = new Map<string, { urgent: number; upTo: number }>()
 
   constructor(client: Client, state: () => LiveState, update: Update) {
     this.#client = client
@@ -25,6 +27,7 @@ export class ReadMarks {
   reset(): void {
     this.#shown.clear()
     this.#skipped.clear()
+    this.#blocked.clear()
   }
 
   /** Notes entries that the user has had on the screen, and marks the channel read up to the first entry that was not shown. */
@@ -41,6 +44,10 @@ export class ReadMarks {
     // A thread's replies may lie outside the loaded entries.
     while (shown.has(upTo + 1)) upTo += 1
     this.#markRead(channel, upTo)
+    const blocked = this.#blocked.get(channel)
+    if (blocked === undefined || upTo < blocked.urgent) return
+    this.#blocked.delete(channel)
+    void this.markSkipped(channel, blocked.upTo)
   }
 
   /**
@@ -59,6 +66,7 @@ export class ReadMarks {
         limit: limits.pageEntries,
       })
       const unseen = entries.find((entry) => !entry.data?.ack && !this.#shown.get(channel)?.has(entry.seq))
+      if (unseen) this.#blocked.set(channel, { urgent: unseen.seq, upTo: seq })
       const checked = unseen ? unseen.seq - 1 : more ? (entries.at(-1)?.seq ?? read) : seq
       this.#markRead(channel, Math.min(seq, checked))
       this.markShown(channel, [])

@@ -25,8 +25,9 @@ export function InboxDrawer({ inbox }: { inbox: ReturnType<typeof useInbox> }) {
   const { close, open, role, isStaff, notices, alerts, approvals } = inbox
   return (
     <NotificationDrawer>
-      <NotificationDrawerHeader title={t`Inbox`} onClose={close}>
-        <Flex columnGap={{ default: 'columnGapMd' }}>
+      <NotificationDrawerHeader title={t`Inbox`} onClose={close} />
+      <NotificationDrawerBody>
+        <Flex className="hf-gap-below" columnGap={{ default: 'columnGapMd' }}>
           {isStaff && (
             <Button variant="link" isInline onClick={() => open(paths.alerts())}>
               <Trans>All alerts</Trans>
@@ -36,8 +37,6 @@ export function InboxDrawer({ inbox }: { inbox: ReturnType<typeof useInbox> }) {
             <Trans>Sessions and password</Trans>
           </Button>
         </Flex>
-      </NotificationDrawerHeader>
-      <NotificationDrawerBody>
         <FailureAlert error={inbox.error} />
         {role !== null && <InboxItems alerts={alerts} approvals={approvals} role={role} onOpen={open} />}
         {notices.length + alerts.length + approvals.length === 0 && (

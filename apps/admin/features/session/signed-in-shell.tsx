@@ -20,6 +20,7 @@ import { onSessionEnd } from '../../lib/session-end.ts'
 import { ChatSkeleton } from '../messages/frame/skeleton.tsx'
 import { MessagingProvider } from '../messages/messaging-provider.tsx'
 import { NewsSignal } from '../messages/notifications/news-signal.tsx'
+import { restoredAt } from '../messages/offline/stored-history.ts'
 import { UrgentAlert } from '../messages/urgent/urgent-alert.tsx'
 import { ProofDialog } from './proof-dialog.tsx'
 import { useAccountLanguage } from './use-account-language.ts'
@@ -54,11 +55,13 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   // The connection needs the key, which can be read while the node checks the session.
   useEffect(() => void queryClient.prefetchQuery(browserKeyOptions), [])
   const hadSession = useRef(false)
+  const isRestored = me.dataUpdatedAt === restoredAt
   useEffect(() => {
     if (me.data === undefined) return
     hadSession.current = true
-    rememberNodes(me.data.others, failoverNode())
-  }, [me.data])
+    // A stored list omits the node that sent it, which may be the only one left.
+    if (!isRestored) rememberNodes(me.data.others, failoverNode())
+  }, [me.data, isRestored])
   const others = me.data?.others.map(({ url }) => url) ?? []
   useFailoverCredential(leaving || others.length === 0 ? null : [me.data?.sessionId, ...others].join())
 

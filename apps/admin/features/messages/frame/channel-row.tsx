@@ -4,6 +4,7 @@ import { previewText } from '@holdfast/api/contract/preview-text'
 import { plural, t } from '@lingui/core/macro'
 import { memo, useId } from 'react'
 import { nodeNow } from '../../../lib/clock.ts'
+import { useDirectory } from '../../people/use-directory.ts'
 import { AuthorDisc } from '../author.tsx'
 import { ChannelMark, channelTitle } from '../channel-looks.tsx'
 import { unreadText } from '../live-state.ts'
@@ -91,7 +92,10 @@ function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: 
   const me = useLive((state) => state.me?.id)
   const author = useAuthorOf()(last.from)
   const text = usePlainText({ body: last.text, data: last.format && { format: last.format } })
-  const sender = last.from === me ? t`You` : last.from === peerId ? undefined : shortName(author.displayName)
+  // Equipment often differs only in its last word.
+  const isPerson = useDirectory().byId.get(last.from)?.kind === 'person'
+  const name = isPerson ? shortName(author.displayName) : author.displayName
+  const sender = last.from === me ? t`You` : last.from === peerId ? undefined : name
   return (
     <span id={id} className={css.preview} aria-hidden="true">
       {sender !== undefined && (

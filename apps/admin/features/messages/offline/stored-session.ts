@@ -51,3 +51,6 @@ export function mayStore(person: string): boolean {
   const stored = storedSession()
   return stored?.person === person && stored.me !== null && Date.now() < stored.until
 }
+
+/** An inline script that takes a member from the start page to the chat, before the console's code loads. */
+export const startPageScript = `try{if(location.pathname==='/'&&JSON.parse(localStorage.getItem('${sessionKey}')).me.role==='member')location.replace('/messages')}catch(e){}`

@@ -4,6 +4,7 @@ import { unreadThreadsOf } from '../preferences/preferences.ts'
 import { useUrgentCount } from '../urgent/use-urgent.ts'
 import { useIsAttended } from '../urgent/use-urgent-opening.ts'
 import { useIsWatched, useLive, useMessaging } from '../use-messaging.tsx'
+import { markMentionsSeen } from '../writing/seen-mentions.ts'
 
 /** Returns the callback for the messages on the screen. They count as read only while the user is looking at the page. */
 export function useMarkShown(
@@ -33,6 +34,7 @@ export function useMarkShown(
       onScreen.current = sequences
       if (!isReading) return
       messaging.reading.markShown(channel, sequences)
+      markMentionsSeen(messaging.state, channel, sequences)
       setSeen((before) => Math.max(before, ...sequences))
     },
     [messaging, channel, isReading],

@@ -2,6 +2,7 @@
 /** When an urgent message in a conversation counts as opened. */
 import { type RefObject, useContext, useEffect } from 'react'
 import { useHasOverlay } from '../../../components/overlays.ts'
+import { useHasInput } from '../../../components/use-has-input.ts'
 import { useIsAway } from '../../../components/use-is-away.ts'
 import { useIsWatched } from '../use-messaging.tsx'
 import type { UrgentMessage } from './urgent-inbox.ts'
@@ -15,7 +16,8 @@ export function useIsAttended(): boolean {
   const isWatched = useIsWatched()
   const isAway = useIsAway()
   const hasOverlay = useHasOverlay()
-  return isWatched && !isAway && !hasOverlay
+  const hasInput = useHasInput()
+  return isWatched && hasInput && !isAway && !hasOverlay
 }
 
 interface Timeline {

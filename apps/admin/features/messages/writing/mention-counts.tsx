@@ -1,5 +1,4 @@
 'use client'
-import { unreadMentions } from '@holdfast/api/client/unread-mentions'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
 import { AtIcon } from '@patternfly/react-icons/dist/esm/icons/at-icon'
@@ -8,14 +7,17 @@ import { unreadText } from '../live-state.ts'
 import { closePanel, openPanel } from '../ui/panel-address.ts'
 import { SidebarLink } from '../ui/sidebar-link.tsx'
 import { useLiveOr } from '../use-messaging.tsx'
+import { useUnreadMentions } from './seen-mentions.ts'
 
-export const useMentionCount = (): number =>
-  useLiveOr(0, ({ channels }) =>
+export function useMentionCount(): number {
+  const unreadMentions = useUnreadMentions()
+  return useLiveOr(0, ({ channels }) =>
     [...channels.values()].reduce(
       (sum, channel) => sum + (channel.archived ? 0 : unreadMentions(channel)),
       0,
     ),
   )
+}
 
 /** Opens the inbox of mentions. */
 export function MentionsLink() {
@@ -41,7 +43,7 @@ export function MentionBadge({
   channel: ChannelState
   className: string | undefined
 }) {
-  const count = unreadMentions(channel)
+  const count = useUnreadMentions()(channel)
   if (count === 0) return null
   return (
     <span className={className} data-tone="mention">

@@ -12,6 +12,7 @@ import { showMessage } from '../ui/panel-address.ts'
 import { SidePanel } from '../ui/side-panel.tsx'
 import { useLive } from '../use-messaging.tsx'
 import css from './mentions.module.css'
+import { useUnreadMentions } from './seen-mentions.ts'
 import { usePlainText } from './use-tree.ts'
 
 const pageMentions = 50
@@ -64,7 +65,8 @@ function Mention({ mention }: { mention: MentionView }) {
   const { seq, at, fromName } = mention
   const channel = useLive((state) => state.channels.get(mention.channel))
   const text = usePlainText(mention)
-  const isUnread = seq === 0 || seq > (channel?.read ?? 0)
+  const unreadMentions = useUnreadMentions()
+  const isUnread = seq === 0 || channel === undefined || unreadMentions(channel, [seq]) > 0
   return (
     <li>
       <button type="button" data-unread={isUnread} onClick={() => showMessage(mention.channel, seq || null)}>

@@ -1,0 +1,46 @@
+/** Mentions that this browser has shown. The read receipt cannot cover them while older messages of the channel are unread. */
+import { unreadMentions } from '@holdfast/api/client/unread-mentions'
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { useSyncExternalStore } from 'react'
+import { once } from '../../../lib/once.ts'
+import type { LiveState } from '../live-state.ts'
+import { readItem, writeItem } from '../offline/stored-session.ts'
+import { StoredKeys } from '../urgent/stored-keys.ts'
+import { useLiveOr } from '../use-messaging.tsx'
+
+const seen = once(() => new StoredKeys({ getItem: readItem, setItem: writeItem }, 'holdfast-seen-mentions'))
+const keyOf = (person: string | undefined, channel: string, seq: number) => `${person} ${channel} ${seq}`
+const listeners = new Set<() => void>()
+let revision = 0
+const readRevision = () => revision
+
+function subscribe(listener: () => void): () => void {
+  listeners.add(listener)
+  return () => listeners.delete(listener)
+}
+
+export function markMentionsSeen(
+  { me, channels }: LiveState,
+  channel: string,
+  shown: readonly number[],
+): void {
+  const { mentions = [], read = 0 } = channels.get(channel) ?? {}
+  const keys = mentions
+    .filter((seq) => seq > read && shown.includes(seq))
+    .map((seq) => keyOf(me?.id, channel, seq))
+  if (keys.every((key) => seen().has(key))) return
+  seen().add(keys)
+  revision += 1
+  for (const listener of listeners) listener()
+}
+
+/** Returns the function that counts a channel's unread mentions, or those among `mentions`. */
+export function useUnreadMentions(): (channel: ChannelState, mentions?: readonly number[]) => number {
+  const me = useLiveOr(undefined, (state) => state.me?.id)
+  useSyncExternalStore(subscribe, readRevision, readRevision)
+  return (channel, mentions = channel.mentions ?? []) =>
+    unreadMentions({
+      ...channel,
+      mentions: mentions.filter((seq) => !seen().has(keyOf(me, channel.id, seq))),
+    })
+}
