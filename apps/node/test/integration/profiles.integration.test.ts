@@ -283,3 +283,11 @@ test('managers edit the topic; members create and archive channels only if the f
   await expect(channels.setArchived.mutate(archive)).rejects.toThrow(/in this facility/)
   expect(await channels.setTopic.mutate(topic)).toMatchObject(topic)
 })
+
+test('the search for people ignores accents', async () => {
+  const { people } = core.owner.api
+  const { id } = await core.newPerson()
+  const { version } = await people.get.query({ id })
+  await people.update.mutate({ id, version, displayName: 'Marek Dvořák' })
+  expect((await people.list.query({ text: 'dvorak' })).rows).toMatchObject([{ id }])
+})

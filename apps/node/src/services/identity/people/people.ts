@@ -55,13 +55,16 @@ export class PeopleService {
   }
 
   async list(query: PeopleQuery, caller: Caller): Promise<Page<PersonView>> {
-    const text = searchText(query.text ?? '')
+    const text = withoutAccents(query.text ?? '')
     const found = [...this.o.directory.people.values()]
       .filter((p) => (query.status ? p.status === query.status : p.status !== 'erased'))
       .filter((p) => query.role === undefined || p.role === query.role)
       .filter((p) => query.isProgram === undefined || (p.can !== null) === query.isProgram)
       .filter(
-        (p) => text === '' || searchText(p.name).includes(text) || searchText(p.displayName).includes(text),
+        (p) =>
+          text === '' ||
+          withoutAccents(p.name).includes(text) ||
+          withoutAccents(p.displayName).includes(text),
       )
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     return {
@@ -395,3 +398,10 @@ export const peoplePart = (o: Omit<PeopleOptions, 'devices'>): Part => ({
     groups: new GroupsService(o.directory, o.proposer),
   },
 })
+
+/** A keyboard may lack the accents of a colleague's name. */
+const withoutAccents = (text: string): string =>
+  searchText(text)
+    .normalize('NFD')
+    .replace(/[\u0300-\u036f]/g, '')
+    .normalize('NFC')
