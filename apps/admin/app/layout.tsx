@@ -12,6 +12,7 @@ import { browserScript } from '../browsers/feature-test.ts'
 import { startPageScript } from '../features/messages/offline/stored-session.ts'
 import { languageScript } from '../lib/languages.ts'
 import { themeScript } from '../lib/theme.ts'
+import { reloadScript } from '../service-worker/routing.ts'
 import { Providers } from './providers.tsx'
 
 export const metadata: Metadata = {
@@ -30,6 +31,8 @@ export const viewport: Viewport = { width: 'device-width', initialScale: 1, colo
 /** Written by locales/compile.ts, the first step of the build. */
 const catalogues = JSON.parse(readFileSync('generated/catalogues.json', 'utf8'))
 
+const startScript = [themeScript, startPageScript, reloadScript].join(';')
+
 export default function RootLayout({ children }: { children: ReactNode }) {
   return (
     <html lang="en" suppressHydrationWarning>
@@ -37,7 +40,7 @@ export default function RootLayout({ children }: { children: ReactNode }) {
         {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this program, allowed by its hash */}
         <script dangerouslySetInnerHTML={{ __html: browserScript }} />
         {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this program, allowed by its hash */}
-        <script dangerouslySetInnerHTML={{ __html: `${themeScript};${startPageScript}` }} />
+        <script dangerouslySetInnerHTML={{ __html: startScript }} />
         {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this build, allowed by its hash */}
         <script dangerouslySetInnerHTML={{ __html: languageScript(catalogues) }} />
       </head>

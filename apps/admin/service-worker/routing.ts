@@ -47,4 +47,13 @@ export function notificationTarget(data: unknown, origin: string): string {
 }
 
 /** From the worker to a page. */
-export type WorkerMessage = { type: 'installed'; build: string } | { type: 'open'; url: string }
+export type WorkerMessage =
+  | { type: 'installed'; build: string }
+  | { type: 'open'; url: string }
+  | { type: 'outdated' }
+
+/**
+ * Reloads a page that came from an outdated cache. It is inline, because that page's scripts may be gone.
+ * `WindowClient.navigate` can have no effect while the page is still loading.
+ */
+export const reloadScript = `if(navigator.serviceWorker)navigator.serviceWorker.onmessage=function(e){if(e.data.type==='outdated')location.reload()}`

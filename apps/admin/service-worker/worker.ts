@@ -107,9 +107,9 @@ async function openChat(event: FetchEvent): Promise<Response> {
     if (!current.ok) return
     if (policyOf(current) === policyOf(shown) && (await current.text()) === (await shown.text())) return
     const client = await self.clients.get(event.resultingClientId)
-    if (!(client instanceof WindowClient)) return
+    if (client === undefined) return
     isReplacing = true
-    await client.navigate(client.url)
+    tell(client, { type: 'outdated' })
   }
   event.waitUntil(network.then(replaceIfOutdated).catch(() => {}))
   return page
