@@ -129,6 +129,14 @@ test('staff create and archive a channel in the chat, and a member manages it', 
   await mia.page.getByRole('menuitem', { name: 'Remove from channel' }).click()
   await mia.page.getByRole('button', { name: 'Remove', exact: true }).click()
   await expect(panel.getByRole('listitem')).toHaveCount(2)
+  await mutate(context.request, node, 'tokens.create', {
+    name: `ups-${name}`,
+    channels: [name],
+    can: ['post'],
+  })
+  await mia.page.reload()
+  await expect(panel.getByRole('listitem').filter({ hasText: 'ups-' })).toContainText('Equipment or program')
+  await expect(panel.getByRole('button', { name: /^Manage ups-/ })).toHaveCount(0)
   await mia.page.getByRole('tab', { name: 'Members' }).press('ArrowLeft')
   await expect(panel).toContainText('Ask an operator or owner to archive')
   await panel.getByRole('button', { name: 'Edit topic' }).click()

@@ -170,6 +170,6 @@ test('the first load of a conversation stays small', async ({ browser, node }) =
   test
     .info()
     .annotations.push({ type: 'first load', description: `${bytes} bytes, ${sizes.length} requests` })
-  // With headers, and with the 40 kB font that only a system without a usual one loads.
-  expect(bytes).toBeLessThan(410_000)
+  // With headers.
+  expect(bytes).toBeLessThan(335_000)
 })

@@ -131,7 +131,7 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
     await page.goto('about:blank')
     await rename(ui, 'another-build', build)
     await node.start()
-    await openChannel(page, node, pumps)
+    await page.goto(`${node.url}/messages?id=${pumps.id}`, { waitUntil: 'commit' })
     await expect(page.locator('meta[name="holdfast-build"]')).toHaveAttribute('content', build)
     await expect.poll(() => cachedBuilds(page)).toEqual([build])
   })
@@ -139,6 +139,7 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
   await test.step('a sign-out without a connection deletes the messages and ends the session later', async () => {
     await node.stop()
     await queue(page, pumps, 'Never sent')
+    await expect(page.locator(`button[data-channel="${pumps.id}"]`)).toContainText('Unsent')
     await page.getByRole('button', { name: /^Account menu for/ }).click()
     await page.getByRole('menuitem', { name: 'Sign out' }).click()
     const dialog = page.getByRole('dialog', { name: /Sign out and delete unsent messages/ })

@@ -21,6 +21,7 @@ interface RemoveProps {
 
 export function ChannelRemoveMember({ channel, removal: { kind, id, name }, onClose }: RemoveProps) {
   const toasts = useToasts()
+  const isProgram = channel.members.some((member) => member.id === id && member.isProgram)
   const remove = async () => {
     const { members } = await api.channels.removeMembers.mutate({ id: channel.id, [kind]: [id] })
     const group = members.find((member) => member.id === id)?.via
@@ -45,12 +46,18 @@ export function ChannelRemoveMember({ channel, removal: { kind, id, name }, onCl
       run={remove}
       onClose={onClose}
     >
-      <p>
-        {kind === 'members'
-          ? t`They lose access to the channel immediately.`
-          : t`People who are members only through this group lose access to the channel immediately.`}{' '}
-        {channel.kind === 'open' && t`Anyone can join an open channel again.`}
-      </p>
+      {isProgram ? (
+        <p>
+          <strong>{t`This is equipment or a program. Its alarms and messages for this channel will be dropped, and nobody here will be rung.`}</strong>
+        </p>
+      ) : (
+        <p>
+          {kind === 'members'
+            ? t`They lose access to the channel immediately.`
+            : t`People who are members only through this group lose access to the channel immediately.`}{' '}
+          {channel.kind === 'open' && t`Anyone can join an open channel again.`}
+        </p>
+      )}
     </ConfirmDialog>
   )
 }

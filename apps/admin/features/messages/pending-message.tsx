@@ -72,7 +72,6 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
           </div>
         ) : (
           <span className={css.subtle}>
-            {send.isKept !== true && <span className="hf-spinner" />}{' '}
             {isUploading ? t`Waiting for files to upload…` : place}{' '}
             {hasFiles && (
               <button type="button" className="hf-link" onClick={onDiscard}>

@@ -65,7 +65,12 @@ function LiveAlarm({ entry, tabIndex }: MessageAlarmProps) {
   })
   // biome-ignore lint/correctness/useExhaustiveDependencies: the alarm may have closed before a connect
   useEffect(() => store?.lookUp(entry), [store, entry, connects])
-  if (alarm === undefined) return <AckRequested />
+  if (alarm === undefined)
+    return connects === 0 ? (
+      <Note>{t`Alarm; its state is unknown without a connection`}</Note>
+    ) : (
+      <AckRequested />
+    )
   const step = entry.data?.escalates?.step
   const isOutdated = text === null ? isRevised(alarm) : text.trim() !== alarm.text.trim()
   const currentText = isOutdated && (alarm.text !== '' || alarm.closed === null) && (

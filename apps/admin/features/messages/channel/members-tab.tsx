@@ -6,6 +6,8 @@ import { UserPlusIcon } from '@patternfly/react-icons/dist/esm/icons/user-plus-i
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { lazy, useState } from 'react'
 import { roleWords } from '../../channels/member-roles.ts'
+import { useDirectory } from '../../people/use-directory.ts'
+import { useAllowed } from '../../session/use-session.ts'
 import { AuthorDisc } from '../author.tsx'
 import { PresenceDot } from '../channel-looks.tsx'
 import { AuthorName } from '../profile/author-name.tsx'
@@ -33,6 +35,8 @@ interface MembersProps {
 
 export function MembersTab({ detail, mayManage }: MembersProps) {
   const presence = useLive((state) => state.presence)
+  const { byId } = useDirectory()
+  const isStaff = useAllowed()('channels.update')
   const [text, setText] = useState('')
   const wanted = text.trim().toLowerCase()
   const found = detail.members
@@ -69,21 +73,26 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
           <li key={member.id}>
             <span className={css.avatar}>
               <AuthorDisc author={member} />
-              <span className={css.presence}>
-                <PresenceDot state={presence.get(member.id)?.state ?? 'offline'} />
-              </span>
+              {!member.isProgram && (
+                <span className={css.presence}>
+                  <PresenceDot state={presence.get(member.id)?.state ?? 'offline'} />
+                </span>
+              )}
             </span>
             <div className={css.text}>
               <div className={css.person}>
                 <AuthorName author={member} />
               </div>
+              {member.isProgram && <small>{t`Equipment or program`}</small>}
+              {byId.get(member.id)?.status === 'suspended' && <small>{t`Suspended`}</small>}
               {member.via !== null && <small>{t`Through the group ${{ group: member.via }}`}</small>}
               {member.isUnassigned && (
                 <small>{t`Does not use this channel until an owner or security officer adds it.`}</small>
               )}
             </div>
             {member.role !== 'member' && <Tag>{roleWords[member.role]}</Tag>}
-            {mayManage && <MemberMenu detail={detail} member={member} />}
+            {/* Removing or demoting equipment drops its alarms. */}
+            {mayManage && (isStaff || !member.isProgram) && <MemberMenu detail={detail} member={member} />}
           </li>
         ))}
       </ul>

@@ -11,6 +11,7 @@ import { unreadText } from '../live-state.ts'
 import { PreferenceBadges } from '../preferences/preference-badges.tsx'
 import { StatusMark } from '../profile/status-mark.tsx'
 import { UnreadThreadsBadge } from '../threads/unread-threads.tsx'
+import { UnsentMark } from '../unsent-mark.tsx'
 import { UrgentMark } from '../urgent/urgent-mark.tsx'
 import { useUrgentCount } from '../urgent/use-urgent.ts'
 import { useAuthorOf } from '../use-authors.tsx'
@@ -39,6 +40,7 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
     <span className={css.badges}>
       <PreferenceBadges channel={channel} />
       {hasUrgent && <UrgentMark>{t`Urgent`}</UrgentMark>}
+      <UnsentMark channel={id} />
       <MentionBadge channel={channel} className={css.count} />
       <UnreadThreadsBadge channel={id} className={css.count} />
       {unread !== null && (

@@ -14,6 +14,7 @@ import type { AnyMessage } from '../queued.tsx'
 import { dayKey } from '../timeline.ts'
 import { IconButton } from '../ui/icon-button.tsx'
 import { openPanel } from '../ui/panel-address.ts'
+import { UnsentMark } from '../unsent-mark.tsx'
 import { useLive, useMessaging } from '../use-messaging.tsx'
 import { queuedReplyCount, storedSummary } from './reply-counts.ts'
 import css from './thread-links.module.css'
@@ -109,6 +110,7 @@ function Replies({ entry, tabIndex, replies }: ThreadLinkProps & { replies: numb
       <CommentsIcon />
       <strong>{repliesText(replies)}</strong>{' '}
       {firstUnread !== undefined && <b className={css.unread}>{t`Unread`}</b>}{' '}
+      <UnsentMark channel={entry.channel} root={entry.seq} />
       {lastAt !== undefined && (
         <span>
           {dayKey(lastAt) === dayKey(nodeNow())
