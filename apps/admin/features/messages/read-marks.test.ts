@@ -19,5 +19,5 @@ test('skipped messages are marked read up to an urgent one, and the rest once it
   await marks.markSkipped('c', 500)
   expect(client.markRead).toHaveBeenLastCalledWith('c', 249)
   marks.markShown('c', [250])
-  await vi.waitFor(() => expect(client.markRead).toHaveBeenLastCalledWith('c', 500))
+  await expect.poll(() => client.markRead.mock.lastCall).toEqual(['c', 500])
 })
