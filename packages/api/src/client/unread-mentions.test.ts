@@ -15,10 +15,10 @@ test('the count follows messages, edits, deletions and reading', () => {
     { seq: 5, kind: 'delete', target: 1 },
   ].map((entry) => {
     channel = { ...channel, ...mentionsAfter(channel, { from: 'other', ...entry } as Entry, { id: 'me' }) }
-    return unreadMentions(channel)
+    return unreadMentions(channel).length
   })
   expect(counts).toEqual([1, 1, 1, 2, 2, 1])
-  expect(unreadMentions({ ...channel, read: 2 })).toBe(0)
+  expect(unreadMentions({ ...channel, read: 2 })).toEqual([])
 })
 
 test('a state from a node that lags keeps the later mentions', () => {

@@ -5,9 +5,9 @@ import { type MentionedUser, mentionsUser } from '../contract/mentions.ts'
 
 type Mentioned = Pick<ChannelState, 'mentions'>
 
-/** The number of unread messages that mention the user; at most `limits.unreadMessages`. */
-export const unreadMentions = ({ mentions = [], read, floor }: ChannelState): number =>
-  mentions.filter((seq) => seq > read && seq >= floor).length
+/** The sequences of unread messages that mention the user; at most `limits.unreadMessages`. */
+export const unreadMentions = ({ mentions = [], read, floor }: ChannelState): number[] =>
+  mentions.filter((seq) => seq > read && seq >= floor)
 
 const listOf = (seqs: readonly number[]): Mentioned => ({
   mentions: [...new Set(seqs)].sort((a, b) => a - b).slice(-limits.unreadMessages),

@@ -8,6 +8,8 @@ export interface UnreadThread {
   root: number
   first: number
   last: number
+  /** The newest unread reply that mentions the user. */
+  mention?: number
 }
 
 /** One user's preferences for one channel. A field with its default value is absent. */

@@ -13,7 +13,7 @@ export function useMentionCount(): number {
   const unreadMentions = useUnreadMentions()
   return useLiveOr(0, ({ channels }) =>
     [...channels.values()].reduce(
-      (sum, channel) => sum + (channel.archived ? 0 : unreadMentions(channel)),
+      (sum, channel) => sum + (channel.archived ? 0 : unreadMentions(channel).size),
       0,
     ),
   )
@@ -43,7 +43,7 @@ export function MentionBadge({
   channel: ChannelState
   className: string | undefined
 }) {
-  const count = useUnreadMentions()(channel)
+  const count = useUnreadMentions()(channel).size
   if (count === 0) return null
   return (
     <span className={className} data-tone="mention">

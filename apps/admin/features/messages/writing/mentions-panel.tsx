@@ -66,7 +66,7 @@ function Mention({ mention }: { mention: MentionView }) {
   const channel = useLive((state) => state.channels.get(mention.channel))
   const text = usePlainText(mention)
   const unreadMentions = useUnreadMentions()
-  const isUnread = seq === 0 || channel === undefined || unreadMentions(channel, [seq]) > 0
+  const isUnread = seq === 0 || channel === undefined || unreadMentions(channel).has(seq)
   return (
     <li>
       <button type="button" data-unread={isUnread} onClick={() => showMessage(mention.channel, seq || null)}>

@@ -34,13 +34,14 @@ export function markMentionsSeen(
   for (const listener of listeners) listener()
 }
 
-/** Returns the function that counts a channel's unread mentions, or those among `mentions`. */
-export function useUnreadMentions(): (channel: ChannelState, mentions?: readonly number[]) => number {
+/** Returns the function that lists a channel's unread mentions. One in a thread stays unread with its thread. */
+export function useUnreadMentions(): (channel: ChannelState) => ReadonlySet<number> {
   const me = useLiveOr(undefined, (state) => state.me?.id)
   useSyncExternalStore(subscribe, readRevision, readRevision)
-  return (channel, mentions = channel.mentions ?? []) =>
-    unreadMentions({
-      ...channel,
-      mentions: mentions.filter((seq) => !seen().has(keyOf(me, channel.id, seq))),
-    })
+  return (channel) => {
+    const { id, floor, preferences } = channel
+    const inChannel = unreadMentions(channel).filter((seq) => !seen().has(keyOf(me, id, seq)))
+    const inThreads = preferences?.unreadThreads?.flatMap(({ mention }) => mention ?? []) ?? []
+    return new Set([...inChannel, ...inThreads].filter((seq) => seq >= floor))
+  }
 }

@@ -25,11 +25,12 @@ export function applyPreference(applying: Applying, { target, data }: Operation,
 export function markThreadUnread(
   applying: Applying,
   personId: string,
-  { channelId, root, seq }: { channelId: string; root: number; seq: number },
+  { channelId, root, seq, isMention }: { channelId: string; root: number; seq: number; isMention: boolean },
 ): void {
   const { unreadThreads = [], ...rest } = read<ChannelPreferences>(applying, personId, channelId)
-  const first = unreadThreads.find((thread) => thread.root === root)?.first ?? seq
-  const threads = [...unreadThreads.filter((thread) => thread.root !== root), { root, first, last: seq }]
+  const known = unreadThreads.find((thread) => thread.root === root) ?? { root, first: seq }
+  const marked = { ...known, last: seq, ...(isMention && { mention: seq }) }
+  const threads = [...unreadThreads.filter((thread) => thread.root !== root), marked]
   write(applying, personId, channelId, { ...rest, unreadThreads: threads.slice(-limits.unreadThreads) })
 }
 

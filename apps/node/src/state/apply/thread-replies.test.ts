@@ -47,7 +47,7 @@ test('a thread stays unread for its participants until they have read its last r
   expect(unread(2)).toBeUndefined()
   reply(2, 3, { mentions: { people: [idOf('p', 1), idOf('p', 5)] } })
   const marked = [{ root: 3, first: 6, last: 6 }]
-  expect([1, 3, 5].map(unread)).toEqual([marked, marked, undefined])
+  expect([1, 3, 5].map(unread)).toEqual([[{ ...marked[0], mention: 6 }], marked, undefined])
   perform(2, { t: 'delete', body: undefined, seq: 6 })
   expect(data(6)).toEqual({ threadOnly: true })
 })

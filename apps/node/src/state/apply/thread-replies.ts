@@ -42,13 +42,19 @@ export function withThread(
       return person?.kind === 'person' && id !== by.person.id && mayRead(by.channel, person.no)
     })
   const participants = otherReaders(participantsOf(applying, rootRow, by))
-  const recipients = otherReaders([...participants, ...mentionedBy(applying, data)])
+  const mentioned = mentionedBy(applying, data)
+  const recipients = otherReaders([...participants, ...mentioned])
   if (recipients.length > threadLimits.recipients) return inChannel()
   const root = seqOf(rootRow.key)
   const stored = append({ ...operation, data: { ...data, threadOnly, thread: { root, participants } } })
   if (!stored.duplicate)
     for (const id of recipients)
-      markThreadUnread(applying, id, { channelId: by.channel.id, root, seq: stored.seq })
+      markThreadUnread(applying, id, {
+        channelId: by.channel.id,
+        root,
+        seq: stored.seq,
+        isMention: mentioned.includes(id),
+      })
   return stored
 }
 
