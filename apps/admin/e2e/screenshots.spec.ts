@@ -56,6 +56,8 @@ test.describe('a facility full of people', () => {
     await page.goto(`${demo.url}/messages`)
     await page.getByRole('button', { name: /^traffic/ }).click()
     await expect(page.getByText(/pilot/i).first()).toBeVisible()
+    await page.getByRole('button', { name: 'Not now' }).click()
+    await page.getByRole('button', { name: 'Dismiss hint' }).click()
     await take(page, 'messages')
   })
 

@@ -90,7 +90,7 @@ describe('the documentation', () => {
     const lines = (all.find(({ path }) => path === 'README.md')?.text ?? '').split('\n')
     expect(lines.length).toBeLessThanOrEqual(maxReadmeLines)
     const first = lines.slice(0, 24).join('\n')
-    for (const wanted of ['npm start', 'npm test', 'docs/images/overview.png'])
+    for (const wanted of ['npm start', 'npm test', 'docs/images/messages.png'])
       expect(first).toContain(wanted)
   })
 })

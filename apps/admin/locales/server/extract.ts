@@ -29,7 +29,10 @@ const otherSentences = new RegExp(`^[${marks}] (?=[A-Z][a-z])|(?<=[a-z]\\.)[${ma
 
 export function sentencesOf(expression: NodePath): string[] {
   const sentences = wordingsOf(expression).flatMap((text) => text.split(sentenceEnd))
-  return [...new Set(sentences.filter((text) => /[a-z]{2}/.test(text)))].map((text) => {
+  // A wording with a reason also matches the same wording with a plain value.
+  const isCovered = (text: string) =>
+    sentences.some((other) => other !== text && other.replace(reasonMark, valueMark) === text)
+  return [...new Set(sentences.filter((text) => /[a-z]{2}/.test(text) && !isCovered(text)))].map((text) => {
     let count = 0
     return text
       .trim()

@@ -2,6 +2,7 @@
 import { appRouter } from '@holdfast/api/router/router'
 import type * as z from 'zod'
 import { notSwept, sweptRoutes } from './coverage.ts'
+import { programs } from './facility.ts'
 import { searchWord } from './message-operations.ts'
 import { call, type Probe, request } from './probes.ts'
 
@@ -10,7 +11,7 @@ const procedures = appRouter._def.procedures as unknown as Procedures
 
 export const queries = Object.keys(procedures).filter((name) => procedures[name]?._def.type === 'query')
 
-const plain = { text: searchWord, range: 'hour', version: 1 }
+const plain = { text: searchWord, range: 'hour', version: 1, program: programs.device }
 
 /** The distinct inputs that the query's schema makes of the candidates. Without arguments, it has 1 empty input. */
 export function inputsOf(query: string, candidates: readonly object[]): object[] {
