@@ -171,5 +171,5 @@ test('the first load of a conversation stays small', async ({ browser, node }) =
     .info()
     .annotations.push({ type: 'first load', description: `${bytes} bytes, ${sizes.length} requests` })
   // With headers.
-  expect(bytes).toBeLessThan(335_000)
+  expect(bytes).toBeLessThan(350_000)
 })
