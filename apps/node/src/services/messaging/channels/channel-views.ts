@@ -14,6 +14,7 @@ import { isProvisional, messageKey, seqOf } from '../../../state/keys.ts'
 import { MentionRows } from '../../../state/mention-rows.ts'
 import { inChannelSql } from '../../../state/operations/thread-only-sql.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
+import { JoinTimes } from './join-times.ts'
 import { LastMessages } from './last-messages.ts'
 
 type MarkRow = Row<'mark', 'channelNo' | 'delivered' | 'read'>
@@ -44,6 +45,7 @@ const unreadScan = {
 
 /** How people see channels: live, in `ready` and `channel` frames, and through the API. */
 export class ChannelViews {
+  readonly joinTimes: JoinTimes
   private readonly directory: Directory
   private readonly db: Database.Database
   private readonly ofPerson: Database.Statement
@@ -58,6 +60,7 @@ export class ChannelViews {
   constructor(directory: Directory, db: Database.Database) {
     this.directory = directory
     this.db = db
+    this.joinTimes = new JoinTimes(db)
     this.lastMessages = new LastMessages(db)
     this.ofPerson = db.prepare('SELECT channelNo, delivered, read FROM mark WHERE personNo = ?')
     this.ofChannel = db.prepare(
@@ -142,18 +145,6 @@ export class ChannelViews {
 
   mark(channelNo: number, personNo: number): MarkRow | undefined {
     return this.ofChannel.get(personNo, channelNo) as MarkRow | undefined
-  }
-
-  /**
-   * By person ID: when each member was added, by name or with a group. A user's entry into a group has no timestamp, and edge
-   * nodes do not replicate these times, so the creation of the account is the lower limit.
-   */
-  joinTimes(channelId: string): Map<string, number> {
-    const sql = `SELECT personId, max(min(addedAt), p.createdAt) FROM (
-        SELECT personId, addedAt FROM channel_member WHERE channelId = @channelId AND origin IS NULL
-        UNION ALL SELECT personId, addedAt FROM channel_group JOIN group_member USING (groupId) WHERE channelId = @channelId
-      ) JOIN person p ON p.id = personId GROUP BY personId`
-    return new Map(this.db.prepare<object, [string, number]>(sql).raw().all({ channelId }))
   }
 
   accountPreferences(personId: string): AccountPreferences {

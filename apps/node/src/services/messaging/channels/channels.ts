@@ -72,7 +72,7 @@ export class ChannelsService implements Part {
 
   async get({ id }: { id: string }, caller: Caller): Promise<ChannelDetail> {
     const channel = this.visible(id, caller)
-    const joinTimes = this.views.joinTimes(channel.id)
+    const joinTimes = this.views.joinTimes.of(channel.id)
     const members = [...channel.members].flatMap(([no, { role, via }]) => {
       const person = this.directory.peopleByNo.get(no)
       if (person === undefined) return []
