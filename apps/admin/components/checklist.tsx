@@ -1,5 +1,6 @@
 'use client'
 
+import { foldText } from '@holdfast/api/contract/name-match'
 import { t } from '@lingui/core/macro'
 import { Checkbox, SearchInput } from '@patternfly/react-core'
 import { useState } from 'react'
@@ -19,7 +20,7 @@ interface ChecklistProps {
 /** Several of a list, each with its box. */
 export function Checklist({ of, items, picked, onChange }: ChecklistProps) {
   const [text, setText] = useState('')
-  const wanted = text.trim().toLowerCase()
+  const wanted = foldText(text.trim())
   return (
     <>
       {items.length >= searchFrom && (
@@ -32,7 +33,7 @@ export function Checklist({ of, items, picked, onChange }: ChecklistProps) {
       )}
       <div className={css.list}>
         {items
-          .filter(({ name }) => name.toLowerCase().includes(wanted))
+          .filter(({ name }) => foldText(name).includes(wanted))
           .map(({ id, name, label = name }) => (
             <Checkbox
               key={id}

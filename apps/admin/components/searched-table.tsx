@@ -1,5 +1,6 @@
 'use client'
 
+import { foldText } from '@holdfast/api/contract/name-match'
 import { t } from '@lingui/core/macro'
 import { SearchInput } from '@patternfly/react-core'
 import { useState } from 'react'
@@ -22,8 +23,8 @@ interface SearchedTableProps<Row>
 export function SearchedTable<Row>({ rows, textOf, ...props }: SearchedTableProps<Row>) {
   const [text, setText] = useState('')
   const paging = usePaging(shownAtOnce)
-  const wanted = text.trim().toLowerCase()
-  const found = rows.filter((row) => textOf(row).toLowerCase().includes(wanted))
+  const wanted = foldText(text.trim())
+  const found = rows.filter((row) => wanted === '' || foldText(textOf(row)).includes(wanted))
   const offset = offsetWithin(paging, found.length)
   return (
     <DataTable

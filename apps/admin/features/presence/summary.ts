@@ -1,5 +1,7 @@
 /** Counting and filtering of who is here. */
+
 import type { PresenceState } from '@holdfast/api/contract/frames'
+import { foldText } from '@holdfast/api/contract/name-match'
 
 export type PresenceFilter = 'all' | PresenceState['state']
 
@@ -40,7 +42,7 @@ export function sitesOf({ devices, lastSite = '' }: PresenceState): string {
 
 function matches(person: PresentPerson, text: string): boolean {
   const places = [...person.devices.map((device) => device.name), sitesOf(person)]
-  return [person.name, person.displayName, ...places].some((value) => value.toLowerCase().includes(text))
+  return [person.name, person.displayName, ...places].some((value) => foldText(value).includes(text))
 }
 
 /** Who is here first, then by name. */
@@ -49,7 +51,7 @@ export function selectPresence(
   filter: PresenceFilter,
   search: string,
 ): PresentPerson[] {
-  const text = search.trim().toLowerCase()
+  const text = foldText(search.trim())
   return people
     .filter(
       (person) => (filter === 'all' || person.state === filter) && (text === '' || matches(person, text)),

@@ -7,8 +7,12 @@ const accents = /([\p{scx=Latn}\p{scx=Grek}\p{scx=Cyrl}\p{scx=Arab}\p{scx=Hebr}]
 export const withPlainLetters = (lowerCase: string): string =>
   lowerCase.replace(/[ßøłđıæœ]/g, (letter) => plainLetters[letter] ?? letter)
 
+/** Without case and accents, so that "jose" finds "José". */
+export const foldText = (text: string): string =>
+  withPlainLetters(text.toLowerCase().normalize('NFKD').replace(accents, '$1'))
+
 export const nameWords = (name: string): string[] =>
-  withPlainLetters(name.toLowerCase().normalize('NFKD').replace(accents, '$1'))
+  foldText(name)
     .split(/[\s\p{P}]+/u)
     .filter((word) => word !== '')
 

@@ -1,6 +1,6 @@
 'use client'
 import type { EscalationTarget } from '@holdfast/api/contract/alarm-policy'
-import { searchText } from '@holdfast/api/contract/name-text'
+import { foldText } from '@holdfast/api/contract/name-match'
 import { allowed } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { TextInput } from '@patternfly/react-core'
@@ -30,9 +30,9 @@ function useCandidates(saved: EscalationTarget[]): EscalationTarget[] {
 
 export function TargetsField(props: { field: FormField<EscalationTarget[]>; saved: EscalationTarget[] }) {
   const [text, setText] = useState('')
-  const wanted = searchText(text.trim().replace(/^[#@]/, ''))
+  const wanted = foldText(text.trim().replace(/^[#@]/, ''))
   const matches = useCandidates(props.saved)
-    .filter((target) => searchText(`${targetTitle(target)} ${target.name ?? ''}`).includes(wanted))
+    .filter((target) => foldText(`${targetTitle(target)} ${target.name ?? ''}`).includes(wanted))
     .slice(0, shownTargets)
   return (
     <CustomField

@@ -1,5 +1,6 @@
 'use client'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { foldText } from '@holdfast/api/contract/name-match'
 import { plural, t } from '@lingui/core/macro'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { UserPlusIcon } from '@patternfly/react-icons/dist/esm/icons/user-plus-icon'
@@ -38,9 +39,9 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
   const { byId } = useDirectory()
   const isStaff = useAllowed()('channels.update')
   const [text, setText] = useState('')
-  const wanted = text.trim().toLowerCase()
+  const wanted = foldText(text.trim())
   const found = detail.members
-    .filter(({ name, displayName }) => name.includes(wanted) || displayName.toLowerCase().includes(wanted))
+    .filter(({ name, displayName }) => wanted === '' || foldText(`${displayName} ${name}`).includes(wanted))
     .sort(
       (a, b) =>
         Number(b.role === 'manager') - Number(a.role === 'manager') ||

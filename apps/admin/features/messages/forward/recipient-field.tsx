@@ -1,4 +1,5 @@
 'use client'
+import { foldText } from '@holdfast/api/contract/name-match'
 import { t } from '@lingui/core/macro'
 import { useId, useState } from 'react'
 import { useDirectory } from '../../people/use-directory.ts'
@@ -44,8 +45,6 @@ function useRecipients(): Recipient[] {
   ]
 }
 
-const folded = (text: string) => text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase()
-
 interface RecipientFieldProps {
   chosen: Recipient | null
   onChoose: (recipient: Recipient | null) => void
@@ -55,9 +54,9 @@ interface RecipientFieldProps {
 export function RecipientField({ chosen, onChoose }: RecipientFieldProps) {
   const group = useId()
   const [text, setText] = useState('')
-  const wanted = folded(text.trim().replace(/^[#@]/, ''))
+  const wanted = foldText(text.trim().replace(/^[#@]/, ''))
   const matches = useRecipients()
-    .filter(({ title, name }) => folded(`${title} ${name}`).includes(wanted))
+    .filter(({ title, name }) => foldText(`${title} ${name}`).includes(wanted))
     .slice(0, shownRecipients)
   return (
     <div>

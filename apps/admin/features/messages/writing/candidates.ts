@@ -1,5 +1,7 @@
 /** Whom a mention can name: suggestions for the composer, and the names in a draft that the message will not reach. */
+
 import { channelAliases, channelMention, findMentions } from '@holdfast/api/contract/mentions'
+import { foldText } from '@holdfast/api/contract/name-match'
 
 interface Person {
   id: string
@@ -22,14 +24,13 @@ export type Candidate =
 
 const shownCandidates = 8
 
-/** Without case and accents, so that "jose" finds "José". */
-const folded = (text: string): string => text.normalize('NFKD').replaceAll(/\p{M}/gu, '').toLowerCase()
-
 /** Members first, then `@channel` and groups, then other people. An exact name comes before all, so that Enter keeps it. */
 export function candidatesFor(query: string, { me, members, people, groups }: Audience): Candidate[] {
-  const typed = folded(query)
+  const typed = foldText(query)
   const matches = (...texts: string[]) =>
-    texts.map(folded).some((text) => [text, ...text.split(/[\s._-]+/)].some((word) => word.startsWith(typed)))
+    texts
+      .map(foldText)
+      .some((text) => [text, ...text.split(/[\s._-]+/)].some((word) => word.startsWith(typed)))
   const found = (all: readonly Person[], kind: 'member' | 'outsider') =>
     all
       .filter(({ name, displayName }) => name !== channelMention && matches(name, displayName))
