@@ -16,6 +16,7 @@ import { isInputMethodKey } from './input-method.ts'
 import { typingMs } from './live-state.ts'
 import { Quote } from './quote.tsx'
 import { IconButton } from './ui/icon-button.tsx'
+import { useLive } from './use-messaging.tsx'
 import { AlarmControl, AlarmItems, toneOf } from './writing/alarm-control.tsx'
 import { WritingAids } from './writing/writing-aids.tsx'
 
@@ -50,11 +51,16 @@ const limitKb = limits.bodyBytes / 1024
 const encoder = new TextEncoder()
 const bytesOf = (text: string) => (text.length * 3 <= limits.bodyBytes ? 0 : encoder.encode(text).length)
 
-function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void }) {
+function Context({ channel, mode, onCancel }: { channel: string; mode: ComposerMode; onCancel: () => void }) {
+  const id = useLive(({ conversations }) => {
+    if (mode.kind !== 'reply') return undefined
+    if (typeof mode.message !== 'number') return mode.message.id
+    return conversations.get(channel)?.entries.find(({ seq }) => seq === mode.message)?.id
+  })
   if (mode.kind === 'new') return null
   const quoted =
     mode.kind === 'reply'
-      ? { author: t`Reply to ${{ author: mode.author }}`, text: mode.text, data: mode.data }
+      ? { author: t`Reply to ${{ author: mode.author }}`, text: mode.text, data: mode.data, id }
       : { author: t`Edit your message`, text: mode.text }
   return (
     <div className={css.context}>
@@ -136,7 +142,7 @@ export function Composer(props: ComposerProps) {
             }}
           />
         )}
-        <Context mode={mode} onCancel={props.onCancelMode} />
+        <Context channel={props.channel} mode={mode} onCancel={props.onCancelMode} />
         {mode.kind === 'edit' && mode.isAlarm && (
           <p className={css.notice} role="status">
             {t`Saving a change rings again and asks for a new acknowledgement, unless the alarm was cancelled, cleared or has expired.`}

@@ -34,3 +34,11 @@ test('regression: the preview of a live Markdown message or edit has no markers'
   expect(shown(entry(5, 'text', 'See\n\n> one\n> two'))).toBe('See\n> one\n> two')
   expect(shown(entry(5, 'edit', `**${'a'.repeat(200)}**`, 4))).toBe('a'.repeat(200))
 })
+
+test('regression: a live notice can be translated, until it is edited or deleted', () => {
+  const source = { id: 'added-7-2', body: 'Joined by the role Owner; reads from here on.' }
+  const noticed = withLast(channel, [{ ...entry(5, 'text', ''), ...source }])
+  expect(noticed.last?.source).toEqual(source)
+  for (const change of [entry(6, 'delete', '', 5), entry(6, 'edit', 'Hello', 5)])
+    expect(withLast(noticed, [change]).last).not.toHaveProperty('source')
+})

@@ -1,22 +1,25 @@
 /** Keeps a channel's last message, which the node sends in `ready`, up to date. */
+
 import { needsParser } from '@holdfast/api/client/markdown/tree'
+import { previewSource } from '@holdfast/api/client/translation/entries'
 import type { ChannelState, Entry, LastMessage } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { previewText } from '@holdfast/api/contract/preview-text'
 
 /** Markdown keeps its lines and closing markers: the channel's row parses it, because the parser loads on demand. */
-const previewOf = (entry: Entry): Pick<LastMessage, 'text' | 'format'> =>
+const previewOf = (entry: Entry): Pick<LastMessage, 'text' | 'format' | 'source'> =>
   needsParser(entry)
     ? { text: entry.body.slice(0, limits.previewSourceCharacters).toWellFormed(), format: 'markdown' }
-    : { text: previewText(entry.body) }
+    : { text: previewText(entry.body), ...previewSource(entry) }
 
 function after(last: LastMessage | undefined, entry: Entry): LastMessage | undefined {
   const { seq, from, at, kind, target } = entry
   if (kind === 'text' && entry.data?.threadOnly) return last
   if (kind === 'text') return seq >= (last?.seq ?? 0) ? { seq, from, at, ...previewOf(entry) } : last
   if (last === undefined || target !== last.seq) return last
-  if (kind === 'delete') return { ...last, text: '' }
-  return kind === 'edit' ? { seq: last.seq, from: last.from, at: last.at, ...previewOf(entry) } : last
+  const kept = { seq: last.seq, from: last.from, at: last.at }
+  if (kind === 'delete') return { ...kept, text: '' }
+  return kind === 'edit' ? { ...kept, ...previewOf(entry) } : last
 }
 
 /** The channel after `entries`, which came live or in a page. */

@@ -1,5 +1,6 @@
 'use client'
 import { t } from '@lingui/core/macro'
+import { useEntryText } from '../../lib/use-server-text.ts'
 import { channelTitle } from './channel-looks.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive } from './use-messaging.tsx'
@@ -13,9 +14,10 @@ export function NewsAnnouncer({ openChannel }: { openChannel: string | null }) {
   const authorOf = useAuthorOf()
   const news = useLive((state) => state.news)
   const channel = useLive((state) => (news === null ? undefined : state.channels.get(news.channel)))
-  const body = useSpokenText(news?.channel === openChannel ? news : { body: '' })
+  const spoken = useSpokenText(news?.channel === openChannel ? news : { body: '' })
+  const body = useEntryText(spoken ?? '', news ?? {})
   const text =
-    news === null || channel === undefined || body === null
+    news === null || channel === undefined || spoken === null
       ? ''
       : news.channel === openChannel
         ? `${authorOf(news.from).displayName}: ${body.slice(0, spokenCharacters)}`

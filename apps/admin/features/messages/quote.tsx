@@ -1,5 +1,6 @@
 'use client'
 import { isSameMessage, type MessageRef } from '@holdfast/api/client/queued'
+import type { TextOrigin } from '@holdfast/api/client/translation/entries'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
@@ -10,7 +11,7 @@ import { useAuthorOf } from './use-authors.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
 import { usePlainText } from './writing/use-tree.ts'
 
-interface Quoted {
+interface Quoted extends TextOrigin {
   author: string
   text: string
   data?: MessageData | undefined
@@ -24,7 +25,7 @@ interface QuoteProps {
 }
 
 export function Quote({ quoted, tabIndex = -1, onJump }: QuoteProps) {
-  const text = usePlainText({ body: quoted.text, data: quoted.data })
+  const text = usePlainText({ ...quoted, body: quoted.text })
   const content = (
     <>
       <strong dir="auto">{quoted.author}</strong>
@@ -75,7 +76,7 @@ export function ReplyQuote({ channel, message, tabIndex = -1, onJump }: ReplyQuo
   if (entry === null)
     return <Quote quoted={{ author: t`Reply`, text: t`This message is no longer available.` }} />
   const text = entry.deleted === true ? t`This message was deleted.` : entry.body
-  const quoted = { author: authorOf(entry.from).displayName, text, data: entry.data }
+  const quoted = { ...entry, author: authorOf(entry.from).displayName, text }
   const stored = entry.seq
   if (stored === undefined) return <Quote quoted={quoted} />
   return <Quote quoted={quoted} tabIndex={tabIndex} onJump={() => onJump(stored)} />

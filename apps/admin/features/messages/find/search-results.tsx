@@ -1,4 +1,5 @@
 'use client'
+import { isServerWritten } from '@holdfast/api/client/translation/entries'
 import type { SearchHit } from '@holdfast/api/contract/messages'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -8,12 +9,15 @@ import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatDate, formatTime } from '../../../lib/format.ts'
 import { usePageQuery } from '../../../lib/page-query.ts'
+import { useEntryText } from '../../../lib/use-server-text.ts'
 import { channelTitle } from '../channel-looks.tsx'
 import { snippetParts } from '../text-parts.ts'
 import { showMessage } from '../ui/panel-address.ts'
 import { useLive } from '../use-messaging.tsx'
+import { usePlainText } from '../writing/use-tree.ts'
 import find from './find.module.css'
 import css from './search.module.css'
+import { translatedSnippet } from './translated-snippet.ts'
 
 const pageHits = 20
 const maxHits = 1000
@@ -93,6 +97,9 @@ function Hit({ hit }: { hit: SearchHit }) {
   const address = usePageQuery()
   const channel = useLive((state) => state.channels.get(hit.channel))
   const title = channel ? channelTitle(channel) : hit.channelTitle
+  const english = usePlainText(isServerWritten(hit) ? { body: hit.body, data: hit.data } : { body: '' })
+  const translation = useEntryText(english, hit)
+  const snippet = translation === english ? hit.snippet : translatedSnippet(hit.snippet, translation)
   return (
     <li>
       <button
@@ -118,7 +125,7 @@ function Hit({ hit }: { hit: SearchHit }) {
           {hit.files !== undefined && <PaperclipIcon title={t`With an attached file`} />}
         </span>
         <span className={css.snippet} dir="auto">
-          {snippetParts(hit.snippet).map((part, index) =>
+          {snippetParts(snippet).map((part, index) =>
             // biome-ignore lint/suspicious/noArrayIndexKey: parts of one text have no identity but their position
             part.kind === 'hit' ? <mark key={index}>{part.text}</mark> : part.text,
           )}

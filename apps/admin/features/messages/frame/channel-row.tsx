@@ -93,7 +93,7 @@ const shortName = (name: string): string => /^(?:\S+\.\s+)?[^\s,]+/u.exec(name)?
 function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: string | undefined }) {
   const me = useLive((state) => state.me?.id)
   const author = useAuthorOf()(last.from)
-  const text = usePlainText({ body: last.text, data: last.format && { format: last.format } })
+  const text = usePlainText(last.source ?? { body: last.text, data: last.format && { format: last.format } })
   // Equipment often differs only in its last word.
   const isPerson = useDirectory().byId.get(last.from)?.kind === 'person'
   const name = isPerson ? shortName(author.displayName) : author.displayName

@@ -6,6 +6,7 @@ import { PlusIcon } from '@patternfly/react-icons/dist/esm/icons/plus-icon'
 import { ReplyIcon } from '@patternfly/react-icons/dist/esm/icons/reply-icon'
 import { useContext, useState } from 'react'
 import { useToasts } from '../../../components/toasts.tsx'
+import { useEntryText } from '../../../lib/use-server-text.ts'
 import { EmojiPicker } from '../emoji/emoji-picker.tsx'
 import type { MessageMenuProps } from '../message-actions.ts'
 import { MessageMenuItems } from '../message-menu.tsx'
@@ -20,6 +21,7 @@ const quickReactions = 6
 /** The reactions and actions of a message on a touch screen. */
 export function MessageSheet({ onClose, ...props }: MessageMenuProps & { onClose: () => void }) {
   const { entry, mayReply, actions } = props
+  const text = useEntryText(entry.body, entry)
   const messaging = useMessaging()
   const toasts = useToasts()
   const isInThread = useContext(ThreadRoot) !== null
@@ -31,13 +33,13 @@ export function MessageSheet({ onClose, ...props }: MessageMenuProps & { onClose
   }
   const copy = async () => {
     try {
-      await navigator.clipboard.writeText(entry.body)
+      await navigator.clipboard.writeText(text)
       toasts.success(t`Text copied`)
     } catch {
       toasts.failure({
         code: 'forbidden',
         title: t`The browser did not allow copying`,
-        text: entry.body,
+        text,
         retryAfterMs: null,
       })
     }
@@ -46,7 +48,7 @@ export function MessageSheet({ onClose, ...props }: MessageMenuProps & { onClose
   return (
     <>
       <p className={css.preview} dir="auto">
-        {entry.body}
+        {text}
       </p>
       {toggle !== null && (
         <fieldset className={css.reactions} aria-label={t`Common reactions`}>

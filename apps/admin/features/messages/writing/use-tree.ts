@@ -1,6 +1,8 @@
 'use client'
 import { type MessageText, needsParser, type TextNode } from '@holdfast/api/client/markdown/tree'
+import type { TextOrigin } from '@holdfast/api/client/translation/entries'
 import { useEffect, useState } from 'react'
+import { useEntryText } from '../../../lib/use-server-text.ts'
 
 type Parser = typeof import('@holdfast/api/client/markdown/parse')
 let loaded: Parser | undefined
@@ -28,9 +30,9 @@ function useParser(message: MessageText): { parser: Parser | undefined; isLoadin
 export const useTree = (message: MessageText): readonly TextNode[] =>
   useParser(message).parser?.messageTree(message) ?? [message.body]
 
-/** A message's text without Markdown markers, for quotes and previews. */
-export const usePlainText = (message: MessageText): string =>
-  useParser(message).parser?.messagePlainText(message) ?? message.body
+/** A message's text without Markdown markers, for quotes and previews. With its `id`, the node's own text is translated. */
+export const usePlainText = (message: MessageText & TextOrigin): string =>
+  useEntryText(useParser(message).parser?.messagePlainText(message) ?? message.body, message)
 
 /** The plain text for a live region. Null while the parser loads, because a screen reader would read both versions. */
 export function useSpokenText(message: MessageText): string | null {

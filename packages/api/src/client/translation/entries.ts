@@ -1,4 +1,6 @@
 /** Finds and translates the parts of a message that the node wrote. The node's messages have client IDs of their own. */
+import type { LastMessage } from '../../contract/frames.ts'
+import { limits } from '../../contract/limits.ts'
 import type { Translate } from './sentences.ts'
 
 /** An entry, an alarm or a queued message. */
@@ -43,4 +45,12 @@ function translateEscalation(text: string, translate: Translate): string | null 
 export function translateEntry(text: string, origin: TextOrigin, translate: Translate): string {
   if (!isServerWritten(origin)) return text
   return (escalationId.test(origin.id ?? '') ? translateEscalation : translateLines)(text, translate) ?? text
+}
+
+/** A preview ends in the middle of a sentence, and only whole lines can be translated. */
+export function previewSource({ id, body }: { id: string; body: string }): Pick<LastMessage, 'source'> {
+  if (!isServerWritten({ id })) return {}
+  const max = limits.previewSourceCharacters
+  const end = body.length < max ? body.length : body.lastIndexOf('\n', max)
+  return end > 0 ? { source: { id, body: body.slice(0, end) } } : {}
 }
