@@ -124,7 +124,7 @@ test('an owner adds a device with an alarm rule, and removes the rule', async ({
   await page.getByRole('button', { name: 'I have copied the token' }).click()
 
   const row = page.getByRole('grid', { name: 'Programs' }).getByRole('row', { name: /ruled-ups/ })
-  await expect(row).toContainText('Acknowledgement within 10m')
+  await expect(row).toContainText('Acknowledgement within 10 min')
   await row.getByRole('button').click()
   await page.getByRole('menuitem', { name: 'Alarm rule…' }).click()
   await dialog.getByLabel('Acknowledgement deadline').fill('')

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { formatAge, formatDuration, formatMs, shortHash } from './format.ts'
+import { formatAge, formatDuration, formatExactDuration, formatMs, shortHash } from './format.ts'
 
 test.each([
   [0, '0 s'],
@@ -26,3 +26,6 @@ test('short things stay whole', () => {
   expect(shortHash('abcd', 4)).toBe('abcd')
   expect(shortHash('abcde', 4)).toBe('abcd…')
 })
+
+test('regression: a deadline has a readable unit and is not rounded', () =>
+  expect([60_000, 90_000, 36 * 3600_000].map(formatExactDuration)).toEqual(['1 min', '90 s', '36 h']))

@@ -1,4 +1,5 @@
 /** Numbers, sizes, ages and dates in the page's locale. Times are milliseconds since 1970. */
+import { deadlineParts } from '@holdfast/api/contract/deadline'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { t } from '@lingui/core/macro'
 import { i18n, language } from './i18n.ts'
@@ -76,6 +77,12 @@ export function formatDuration(ms: number): string {
   }
   const hours = Math.floor((span % dayMs) / hourMs)
   return `${timeUnit(Math.floor(span / dayMs), 'day')}${hours > 0 ? ` ${timeUnit(hours, 'hour')}` : ''}`
+}
+
+/** A configured deadline, which must not be rounded: 90 s, 10 min, 36 h. */
+export function formatExactDuration(ms: number): string {
+  const { count, unit } = deadlineParts(ms)
+  return timeUnit(count, unit)
 }
 
 /** `at` as seen from `now`: just now, 4 min ago, in 3 d. */

@@ -1,7 +1,6 @@
 'use client'
 
 import { type AlertRuleView, deliveryAlertCode } from '@holdfast/api/contract/alerts'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { t } from '@lingui/core/macro'
 import { Button, Flex, Title } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
@@ -12,6 +11,7 @@ import { StatusLabel } from '../../components/status-label.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
+import { formatExactDuration } from '../../lib/format.ts'
 import { translateText } from '../../lib/translate-text.ts'
 import { RelayDialog } from './relay-dialog.tsx'
 import { levelChoices, RuleDialog } from './rule-dialog.tsx'
@@ -67,7 +67,7 @@ export function NotificationsTab() {
           {targetText(row)}
           <div className="hf-subtle">
             {row.ackWithinMs
-              ? t`Rings, deadline ${{ deadline: formatDeadline(row.ackWithinMs) }}`
+              ? t`Rings, deadline ${{ deadline: formatExactDuration(row.ackWithinMs) }}`
               : t`Does not ring`}
           </div>
         </>

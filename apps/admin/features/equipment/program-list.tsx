@@ -1,6 +1,5 @@
 'use client'
 
-import { formatDeadline } from '@holdfast/api/contract/deadline'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -13,6 +12,7 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { SearchedTable } from '../../components/searched-table.tsx'
 import { api, trpc } from '../../lib/api.ts'
+import { formatExactDuration } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { AlarmRuleDialog } from '../tokens/alarm-rule-dialog.tsx'
@@ -47,7 +47,7 @@ const columns: Column<ProgramView>[] = [
       <>
         <Purpose program={program} />
         {program.alarmRule && (
-          <div className="hf-subtle">{t`Acknowledgement within ${{ deadline: formatDeadline(program.alarmRule.ack.withinMs) }}`}</div>
+          <div className="hf-subtle">{t`Acknowledgement within ${{ deadline: formatExactDuration(program.alarmRule.ack.withinMs) }}`}</div>
         )}
         {program.can.includes('device') && !program.alarmRule && (
           <div className="hf-subtle">{t`Messages only, no alarms`}</div>

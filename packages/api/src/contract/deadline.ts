@@ -18,12 +18,17 @@ export function parseDeadline(text: string): number {
   )
 }
 
-/** In the largest unit that gives a whole number, after rounding up to seconds. */
-export function formatDeadline(ms: number): string {
+const unitNames = { d: 'day', h: 'hour', m: 'minute', s: 'second' } as const
+
+/** In the largest unit that gives a whole number, after rounding up to seconds. `unit` is its name in `Intl`. */
+export function deadlineParts(ms: number) {
   const rounded = Math.ceil(ms / 1000) * 1000
-  const [unit, size] = Object.entries(unitMs).find(([, each]) => rounded >= each && rounded % each === 0) ?? [
-    's',
-    1000,
-  ]
-  return `${rounded / size}${unit}`
+  const symbol = (['d', 'h', 'm'] as const).find((each) => rounded > 0 && rounded % unitMs[each] === 0) ?? 's'
+  return { count: rounded / unitMs[symbol], symbol, unit: unitNames[symbol] }
+}
+
+/** In the syntax of `parseDeadline`. */
+export function formatDeadline(ms: number): string {
+  const { count, symbol } = deadlineParts(ms)
+  return `${count}${symbol}`
 }

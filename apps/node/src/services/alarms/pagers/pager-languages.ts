@@ -1,4 +1,5 @@
 /** The language of each user's pagers. Translations are read from the built UI when a pager first needs them. */
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
@@ -7,6 +8,7 @@ import {
   sentenceTranslator,
   type Translate,
 } from '@holdfast/api/client/translation/sentences'
+import { deadlineParts, formatDeadline } from '@holdfast/api/contract/deadline'
 import type Database from 'better-sqlite3'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -17,9 +19,10 @@ export interface Say {
   (literals: TemplateStringsArray, ...values: (string | number)[]): string
   /** For text that the node has stored in English. */
   translate: Translate
+  deadline(ms: number): string
 }
 
-export function createSay(templates: Sentences, translate: Translate): Say {
+export function createSay(language: string, templates: Sentences, translate: Translate): Say {
   const known = new WeakMap<TemplateStringsArray, string>()
   const tag = (literals: TemplateStringsArray, ...values: (string | number)[]) => {
     let text = known.get(literals)
@@ -30,10 +33,15 @@ export function createSay(templates: Sentences, translate: Translate): Say {
     }
     return values.length === 0 ? text : fillIn(text, (name) => values[Number(name)])
   }
-  return Object.assign(tag, { translate })
+  const deadline = (ms: number) => {
+    if (language === 'en') return formatDeadline(ms)
+    const { count, unit } = deadlineParts(ms)
+    return count.toLocaleString(language, { style: 'unit', unit, numberingSystem: 'latn' })
+  }
+  return Object.assign(tag, { translate, deadline })
 }
 
-export const english = createSay({}, () => null)
+export const english = createSay('en', {}, () => null)
 
 /** Keeps 1 rendering of an object for each language. */
 export class Renderings<Source extends object, Result> {
@@ -91,6 +99,7 @@ export class PagerLanguages {
   #load(language: string): Say {
     try {
       return createSay(
+        language,
         this.#read(`${language}.pager.`),
         sentenceTranslator(this.#read(`${language}.server.`)),
       )

@@ -3,7 +3,6 @@
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import { translateEntry } from '@holdfast/api/client/translation/entries'
 import type { CloseReason, UnstoredAlarm } from '@holdfast/api/contract/alarm-state'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
@@ -131,7 +130,7 @@ export class Items {
       isReadable && (this.#hasText() || facilitySettings(this.#directory).pagerAckWithoutText)
     return {
       title: this.#hasText()
-        ? say`${kind} from ${this.#source(ref, say)}, deadline ${formatDeadline(alarm.ack.withinMs)}`
+        ? say`${kind} from ${this.#source(ref, say)}, deadline ${say.deadline(alarm.ack.withinMs)}`
         : kind,
       message: message || withoutText(say),
       priority: priorityOf(priorities[alarm.priority], true),

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest'
+import { createSay } from './pager-languages.ts'
+
+test.each([
+  ['de', 300_000, '5 Min.'],
+  ['de', 90_000, '90 Sek.'],
+  ['fr', 86_400_000, '1 j'],
+  ['en', 300_000, '5m'],
+])('regression: in %s, a deadline of %d ms is "%s"', (language, ms, text) => {
+  const say = createSay(language, {}, () => null)
+  expect(say.deadline(ms).replace(/\s/, ' ')).toBe(text)
+})
