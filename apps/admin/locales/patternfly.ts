@@ -6,7 +6,7 @@
 /** A label, or an expression in PatternFly's code with the labels that it produces. */
 type Label = string | { expression: string; texts: string[] }
 
-const variants = ['Success', 'Danger', 'Warning', 'Info', 'Custom']
+const alertTexts = ['Success', 'Danger', 'Warning', 'Info', 'Custom'].map((each) => `${each} alert:`)
 /** The source text of a template literal that starts with a value. */
 const template = (value: string, rest: string) => `\`$\{${value}}${rest}\``
 
@@ -14,7 +14,7 @@ export const patternflyLabels: Record<string, Label[]> = {
   'react-core/Alert/Alert': [
     {
       expression: template('capitalize(variant)', ' alert:'),
-      texts: variants.map((each) => `${each} alert:`),
+      texts: alertTexts,
     },
   ],
   'react-core/ClipboardCopy/ClipboardCopy': ['Copy to clipboard', 'Copyable input', 'Show content'],
@@ -34,6 +34,9 @@ export const patternflyLabels: Record<string, Label[]> = {
   'react-core/Label/LabelGroup': [`$\{remaining} more`, 'Show Less'],
   'react-core/MenuToggle/MenuToggle': ['Menu toggle'],
   'react-core/Modal/ModalBoxCloseButton': ['Close'],
+  'react-core/Modal/ModalBoxTitle': [
+    { expression: template('capitalize(titleIconVariant)', ' alert:'), texts: alertTexts },
+  ],
   'react-core/NotificationDrawer/NotificationDrawerHeader': ['Close', 'Notifications'],
   'react-core/NumberInput/NumberInput': ['Minus', 'Plus'],
   'react-core/Popover/Popover': ['Close'],

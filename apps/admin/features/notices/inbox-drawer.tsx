@@ -17,6 +17,7 @@ import {
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { paths } from '../../lib/paths.ts'
+import css from './inbox.module.css'
 import { InboxItems } from './inbox-items.tsx'
 import { noticeText } from './notice-text.ts'
 import type { useInbox } from './use-inbox.ts'
@@ -27,7 +28,7 @@ export function InboxDrawer({ inbox }: { inbox: ReturnType<typeof useInbox> }) {
     <NotificationDrawer>
       <NotificationDrawerHeader title={t`Inbox`} onClose={close} />
       <NotificationDrawerBody>
-        <Flex className="hf-gap-below" columnGap={{ default: 'columnGapMd' }}>
+        <Flex className={css.links} columnGap={{ default: 'columnGapMd' }}>
           {isStaff && (
             <Button variant="link" isInline onClick={() => open(paths.alerts())}>
               <Trans>All alerts</Trans>

@@ -103,3 +103,6 @@ test('a full disk, an expiring certificate and a monitored device need attention
     'warning',
   ])
 })
+
+test('regression: without a backup, the time of the last one is "Never"', () =>
+  expect(tile('backup', { backups: { ...backups, last: [] } })?.value).toBe('Never'))

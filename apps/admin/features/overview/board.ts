@@ -79,7 +79,7 @@ function backupReading({ settings, last, lastCopy }: Backups, now: number): Read
   const newestAt = Math.max(0, ...last.map(({ at }) => at))
   if (newestAt === 0) {
     const detail = settings.recipient === null ? t`No backup key yet` : t`No backup has been created`
-    return { value: t`None`, detail, condition: 'warning' }
+    return { value: t`Never`, detail, condition: 'warning' }
   }
   const value = formatAge(newestAt, now)
   if (lastCopy === null) return { value, detail: t`No copy off this machine`, condition: 'warning' }

@@ -19,8 +19,8 @@ const places = (all: Passage['to']) => all.map(({ name, address }) => `${name} (
 const purposes: Record<PortName, string> = { https: 'HTTPS', peer: t`Peer link`, raft: t`Raft replication` }
 
 const columns: Column<Passage>[] = [
-  { key: 'from', title: t`From`, cell: ({ from }) => places(from), modifier: 'breakWord' },
-  { key: 'to', title: t`To`, cell: ({ to }) => places(to), modifier: 'breakWord' },
+  { key: 'from', title: t`Source`, cell: ({ from }) => places(from), modifier: 'breakWord' },
+  { key: 'to', title: t`Destination`, cell: ({ to }) => places(to), modifier: 'breakWord' },
   { key: 'ports', title: t`TCP ports`, cell: ({ ports }) => ports.join(', ') },
 ]
 

@@ -116,3 +116,11 @@ test.each([
 ])('only the node’s own text changes in %s', (_, id, text, expected) =>
   expect(translateEntry(text, { id }, german)).toBe(expected),
 )
+
+test('regression: the alert about a refused sender uses the words of the Equipment page', () => {
+  const text = german(
+    "Input from 10.0.0.7 was dropped, because no program has the sender's address. If a device has a new address, assign it to its program, and check the device for missed alarms.",
+  )
+  expect(text).toMatch(/„Anlagen“.*„Erlauben“/)
+  expect(text).not.toMatch(/Gerät|Programm/)
+})
