@@ -12,7 +12,7 @@ import { countTones, playedTones } from './tones.ts'
 const testTimeoutMs = 900_000
 const slow = { timeout: 120_000 }
 
-const picture = resolve(import.meta.dirname, '../../../docs/images/presence.png')
+const picture = resolve(import.meta.dirname, '../public/icons/icon-512.png')
 const log = {
   name: 'pump 3 – Ölstand.dat',
   mimeType: 'application/octet-stream',
@@ -106,7 +106,7 @@ test('a chat continues at another node, returns, and warns when no node is left'
     await alarm.getByRole('button', { name: 'Acknowledge', exact: true }).press('Enter')
     await expect(alarm).toHaveCount(0)
     await expect(message(page, 'Pump 3 is leaking')).toHaveCount(1, slow)
-    const image = page.locator('article').getByRole('img', { name: 'presence.png' })
+    const image = page.locator('article').getByRole('img', { name: 'icon-512.png' })
     await expect
       .poll(() => image.evaluate((each: HTMLImageElement) => each.naturalWidth), slow)
       .toBeGreaterThan(0)

@@ -5,7 +5,7 @@ import type { Locator, Page } from '@playwright/test'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { addChannel, addTalker, chooseAction, message, openChannel, write } from './talk.ts'
 
-const picture = resolve(import.meta.dirname, '../../../docs/images/presence.png')
+const picture = resolve(import.meta.dirname, '../public/icons/icon-512.png')
 const log = {
   name: 'pump.dat',
   mimeType: 'application/octet-stream',
@@ -130,8 +130,8 @@ test('files are chosen, dropped and pasted, and everybody in the channel has the
   // Nothing was written: the files speak for themselves.
   const got = ben.page.locator('article', { has: ben.page.getByRole('list', { name: 'Files' }) })
   await expect(got.getByRole('listitem')).toHaveCount(3)
-  await expect(got).not.toContainText('presence.png, pump.dat')
-  expect(await widthOf(got.getByRole('button', { name: 'Show presence.png' }))).toBe(1280)
+  await expect(got).not.toContainText('icon-512.png, pump.dat')
+  expect(await widthOf(got.getByRole('button', { name: 'Show icon-512.png' }))).toBe(512)
   const content = await downloaded(got.getByRole('link', { name: /pump\.dat/ }))
   expect(content.toString()).toBe(log.buffer.toString())
   await expect(attached(ana.page)).toHaveCount(0)
