@@ -31,7 +31,11 @@ export const viewport: Viewport = { width: 'device-width', initialScale: 1, colo
 /** Written by locales/compile.ts, the first step of the build. */
 const catalogues = JSON.parse(readFileSync('generated/catalogues.json', 'utf8'))
 
-const startScript = [themeScript, startPageScript, reloadScript].join(';')
+/** The first use of each `Intl` class loads its locale data, which can happen while the scripts download. */
+const localeDataScript =
+  'setTimeout(function(){new Intl.Collator;new Intl.PluralRules;new Intl.NumberFormat;new Intl.DateTimeFormat})'
+
+const startScript = [themeScript, startPageScript, reloadScript, localeDataScript].join(';')
 
 export default function RootLayout({ children }: { children: ReactNode }) {
   return (

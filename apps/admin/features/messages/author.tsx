@@ -1,6 +1,7 @@
 'use client'
 import { useState } from 'react'
 import { useNodeUrl } from '../../lib/failover/use-node-url.ts'
+import { once } from '../../lib/once.ts'
 import css from './author.module.css'
 import { pictureUrl, useProfile } from './profile/profiles.ts'
 
@@ -13,11 +14,11 @@ export interface Author {
 const hues = 8
 
 // Firefox 115 has no segmenter.
-const graphemes = 'Segmenter' in Intl ? new Intl.Segmenter() : null
+const graphemes = once(() => ('Segmenter' in Intl ? new Intl.Segmenter() : null))
 
 function firstLetter(word = '?'): string {
-  if (/^[ -~]{2}/.test(word)) return word.charAt(0)
-  return graphemes?.segment(word).containing(0)?.segment ?? [...word][0] ?? '?'
+  if (/^[ -ɏ](?:[ -ɏ]|$)/.test(word)) return word.charAt(0)
+  return graphemes()?.segment(word).containing(0)?.segment ?? [...word][0] ?? '?'
 }
 
 /** First letters of up to two words; by grapheme, so that an emoji or a combined letter stays whole. */
