@@ -10,9 +10,9 @@ import {
   Label,
   LabelGroup,
 } from '@patternfly/react-core'
-import Link from 'next/link'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { Facts } from '../../components/facts.tsx'
+import { Link } from '../../components/link.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { formatDateTime } from '../../lib/format.ts'

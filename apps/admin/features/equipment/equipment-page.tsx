@@ -2,10 +2,10 @@
 
 import { t } from '@lingui/core/macro'
 import { Alert, Button, Card, CardBody, CardTitle, PageSection, Stack } from '@patternfly/react-core'
-import Link from 'next/link'
 import { useState } from 'react'
 import { Facts } from '../../components/facts.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
+import { Link } from '../../components/link.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { paths } from '../../lib/paths.ts'
 import { inputTitles } from '../nodes/inputs/input-text.ts'

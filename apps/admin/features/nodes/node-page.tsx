@@ -2,7 +2,7 @@
 
 import { t } from '@lingui/core/macro'
 import { Alert, PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/react-core'
-import Link from 'next/link'
+import { Link } from '../../components/link.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { confirmLeave } from '../../components/unsaved-changes.ts'

@@ -1,18 +1,18 @@
 'use client'
 
 import { limits } from '@holdfast/api/contract/limits'
-import type { PersonView } from '@holdfast/api/contract/people'
+import type { PersonName } from '@holdfast/api/contract/people'
 import { queryOptions, useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { failureOf } from '../../lib/errors.ts'
 import { useAllowed } from '../session/use-session.ts'
 
-/** Pages of people loaded for names; a facility beyond this is searched instead of listed. */
 const directoryPagesMax = 20
 const directoryFreshMs = 60_000
 
-async function loadEverybody(signal: AbortSignal): Promise<PersonView[]> {
-  const people: PersonView[] = []
+async function loadPages(signal: AbortSignal): Promise<PersonName[]> {
+  const people: PersonName[] = []
   for (let page = 0; page < directoryPagesMax; page++) {
     const { rows, total } = await api.people.list.query(
       { offset: people.length, limit: limits.listRows },
@@ -24,16 +24,26 @@ async function loadEverybody(signal: AbortSignal): Promise<PersonView[]> {
   return people
 }
 
-/** All users of the hook share one index. */
-const indexes = new WeakMap<readonly PersonView[], ReadonlyMap<string, PersonView>>()
+async function loadEverybody(signal: AbortSignal): Promise<PersonName[]> {
+  try {
+    return await api.people.names.query(undefined, { signal })
+  } catch (error) {
+    if (signal.aborted || failureOf(error).code === 'unreachable') throw error
+    // An edge node may forward the call to a core before 0.4.0, which has only the paged list.
+    return loadPages(signal)
+  }
+}
 
-function indexOf(people: readonly PersonView[]): ReadonlyMap<string, PersonView> {
+/** All users of the hook share one index. */
+const indexes = new WeakMap<readonly PersonName[], ReadonlyMap<string, PersonName>>()
+
+function indexOf(people: readonly PersonName[]): ReadonlyMap<string, PersonName> {
   const index = indexes.get(people) ?? new Map(people.map((person) => [person.id, person]))
   indexes.set(people, index)
   return index
 }
 
-export const directoryOptions = queryOptions({
+const directoryOptions = queryOptions({
   queryKey: [...trpc.people.list.queryKey(), 'directory'],
   queryFn: ({ signal }) => loadEverybody(signal),
   staleTime: directoryFreshMs,
@@ -51,8 +61,8 @@ export function requestName(id: string): void {
 }
 
 interface Directory {
-  people: readonly PersonView[]
-  byId: ReadonlyMap<string, PersonView>
+  people: readonly PersonName[]
+  byId: ReadonlyMap<string, PersonName>
   isLoaded: boolean
   error: unknown
 }

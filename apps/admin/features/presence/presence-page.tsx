@@ -3,11 +3,11 @@
 import { plural, t } from '@lingui/core/macro'
 import { PageSection, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
-import Link from 'next/link'
 import { useMemo, useState } from 'react'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
 import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
+import { Link } from '../../components/link.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
@@ -15,11 +15,11 @@ import { usePaging } from '../../components/table-pagination.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { formatNumber } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
+import { useDirectory } from '../people/use-directory.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { PresenceDevices } from './presence-devices.tsx'
 import { countPresence, type PresenceFilter, type PresentPerson, selectPresence, sitesOf } from './summary.ts'
 import { useLivePresence } from './use-live-presence.ts'
-import { useNames } from './use-names.ts'
 
 const filters: { filter: PresenceFilter; word: string }[] = [
   { filter: 'all', word: t`All` },
@@ -90,7 +90,9 @@ function columnsFor(mayWrite: boolean, maySeePeople: boolean, isPrograms: boolea
 /** Who is here right now, from which device and site, and how long ago everybody else was. */
 export function PresencePage() {
   const may = useAllowed()
-  const { names, error } = useNames()
+  const directory = useDirectory()
+  const { error } = directory
+  const names = directory.isLoaded ? directory.people : undefined
   const live = useLivePresence()
   const [filter, setFilter] = useState<PresenceFilter>('all')
   const [text, setText] = useState('')

@@ -2,8 +2,8 @@
 
 import type { FilesOf } from '@holdfast/api/contract/stored-files'
 import { t } from '@lingui/core/macro'
-import Link from 'next/link'
 import type { Column } from '../../components/data-table.tsx'
+import { Link } from '../../components/link.tsx'
 import { SearchedTable } from '../../components/searched-table.tsx'
 import { formatBytes, formatNumber, formatPercent } from '../../lib/format.ts'
 

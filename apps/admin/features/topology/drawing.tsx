@@ -6,8 +6,8 @@ import { ExchangeAltIcon } from '@patternfly/react-icons/dist/esm/icons/exchange
 import { NetworkWiredIcon } from '@patternfly/react-icons/dist/esm/icons/network-wired-icon'
 import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
 import { StarIcon } from '@patternfly/react-icons/dist/esm/icons/star-icon'
-import Link from 'next/link'
 import { type KeyboardEvent, type PointerEvent, useLayoutEffect, useRef, useState } from 'react'
+import { Link } from '../../components/link.tsx'
 import { formatMs, midSentence } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { layOut, nameMargin, type Point, type Scene } from './layout.ts'
@@ -218,7 +218,6 @@ function Card({ node, caption, scene, onSelect, onMove }: CardProps) {
   const [select, deselect] = [() => onSelect(node.id), () => onSelect(null)]
   return (
     <Link
-      prefetch={false}
       href={paths.nodes(node.name)}
       onMouseEnter={select}
       onMouseLeave={deselect}

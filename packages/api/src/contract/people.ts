@@ -117,7 +117,10 @@ export interface PersonDetail extends PersonView {
   sessions: SessionView[]
 }
 
-export type PersonName = Pick<PersonView, 'id' | 'name' | 'displayName' | 'kind'>
+export type PersonName = Pick<
+  PersonView,
+  'id' | 'name' | 'displayName' | 'kind' | 'role' | 'status' | 'isProgram'
+>
 
 export interface PeopleApi {
   names(): Promise<PersonName[]>

@@ -1,9 +1,9 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { PageSection } from '@patternfly/react-core'
-import Link from 'next/link'
 import { useCallback, useState } from 'react'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
+import { Link } from '../../../components/link.tsx'
 import { PageHeader } from '../../../components/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { failureOf } from '../../../lib/errors.ts'
@@ -44,11 +44,7 @@ export function FacilityPage() {
               error={isInVerdict ? null : error}
               onRetry={facility.retry}
               // An edge node serves its own status and log while its link is down.
-              otherAction={
-                name !== undefined && (
-                  <Link prefetch={false} href={paths.nodes(name)}>{t`Status of ${name}`}</Link>
-                )
-              }
+              otherAction={name !== undefined && <Link href={paths.nodes(name)}>{t`Status of ${name}`}</Link>}
             />
             {cluster && <FormerKeysAlert view={cluster} />}
             {cluster && <FacilityTabs facility={facility} cluster={cluster} onTask={setTask} />}

@@ -2,8 +2,8 @@
 
 import type { Action } from '@holdfast/api/contract/policy'
 import { plural, t } from '@lingui/core/macro'
-import Link from 'next/link'
 import type { Column } from '../../../components/data-table.tsx'
+import { Link } from '../../../components/link.tsx'
 import { SearchedTable } from '../../../components/searched-table.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { formatMs } from '../../../lib/format.ts'
@@ -32,7 +32,7 @@ export function NodeList({ nodes, cluster, onTask }: TaskProps & { nodes: Facili
           {edge?.state === 'invited' ? (
             name
           ) : (
-            <Link prefetch={false} className={css.name} href={paths.nodes(name)}>
+            <Link className={css.name} href={paths.nodes(name)}>
               {name}
             </Link>
           )}{' '}

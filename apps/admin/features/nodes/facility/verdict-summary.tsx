@@ -5,7 +5,7 @@ import { Button, Icon, Skeleton, Title } from '@patternfly/react-core'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
-import Link from 'next/link'
+import { Link } from '../../../components/link.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { useAllowed } from '../../session/use-session.ts'
 import css from './facility.module.css'
@@ -51,10 +51,7 @@ export function VerdictSummary({ facility, onRecover }: { facility: Facility; on
           <ul className={css.problems} aria-label={t`Problems`}>
             {verdict.problems.map(({ subject, text, path }) => (
               <li key={`${subject} ${text}`}>
-                <Link prefetch={false} href={path}>
-                  {subject}
-                </Link>
-                : {text}
+                <Link href={path}>{subject}</Link>: {text}
               </li>
             ))}
           </ul>

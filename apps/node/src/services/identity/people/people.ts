@@ -76,7 +76,15 @@ export class PeopleService {
   async names(): Promise<PersonName[]> {
     return [...this.o.directory.people.values()]
       .filter(({ status }) => status !== 'erased')
-      .map(({ id, name, displayName, kind }) => ({ id, name, displayName, kind }))
+      .map(({ id, name, displayName, kind, role, status, can }) => ({
+        id,
+        name,
+        displayName,
+        kind,
+        role,
+        status,
+        isProgram: can !== null,
+      }))
   }
 
   async get({ id }: { id: string }, caller: Caller): Promise<PersonDetail> {
