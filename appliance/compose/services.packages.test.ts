@@ -1,5 +1,5 @@
 /**
- * services.yaml as docs/operating/containers.md says: the image, compose, podman and HAProxy on a machine that is a network namespace, and a
+ * services.yaml as docs/operating/container-services.md says: the image, compose, podman and HAProxy on a machine that is a network namespace, and a
  * client on another one. Only the limits of open files are left out, which not every machine may raise.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
