@@ -4,7 +4,6 @@ import { type ChannelDetail, channelMembers } from '@holdfast/api/contract/chann
 import { t } from '@lingui/core/macro'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
-import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
 import { nobody, PeopleField, pickedPeople } from '../people/people-field.tsx'
 import { useSession } from '../session/use-session.ts'
@@ -16,7 +15,6 @@ const schema = channelMembers.extend({ members: pickedPeople })
 
 /** Adds people by name and groups as a whole. */
 export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail; onClose: () => void }) {
-  const toasts = useToasts()
   const { personId } = useSession()
   const isManager = roleIn(channel, personId) === 'manager'
   const form = useSchemaForm({
@@ -24,7 +22,6 @@ export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail
     values: { id: channel.id, members: nobody, groups: [] },
     send: async (added) => {
       await api.channels.addMembers.mutate(added)
-      toasts.success(t`Members added to ${{ channel: channel.title }}`)
       onClose()
       await refreshChannels()
     },

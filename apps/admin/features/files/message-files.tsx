@@ -99,6 +99,7 @@ function CarriedFile(props: FileProps) {
         src={paths.file(file.preview ?? file.id)}
         alt={file.name}
         isLazy
+        placeholder={<span className={css.placeholder} data-name={file.name} />}
         onRefused={() => setRefusedAt(node)}
       />
     </button>

@@ -32,7 +32,8 @@ export const channelTitle = (channel: ChannelState) => channel.peer?.displayName
 
 export const stateWords = { online: t`online`, away: t`away`, offline: t`offline` }
 
-export function PresenceDot({ state }: { state: PresenceState['state'] }) {
+export function PresenceDot({ state }: { state: PresenceState['state'] | undefined }) {
+  if (state === undefined) return null
   return (
     <span
       className={css.dot}
@@ -50,7 +51,7 @@ export function ChannelMark({
   presence,
 }: {
   channel: ChannelState
-  presence: PresenceState['state']
+  presence: PresenceState['state'] | undefined
 }) {
   if (channel.peers) return <UsersIcon />
   if (channel.kind === 'direct') return <PresenceDot state={presence} />

@@ -11,7 +11,7 @@ import { BackButton } from './back-button.tsx'
 import { ChannelMark, channelTitle, kindTexts, stateWords } from './channel-looks.tsx'
 import { hasRow } from './conversation.ts'
 import { Loading } from './frame/nothing-open.tsx'
-import { lastRead, noneWaiting } from './live-state.ts'
+import { lastRead, noneWaiting, presenceOf } from './live-state.ts'
 import css from './messages.module.css'
 import { unreadLineOf } from './preferences/preferences.ts'
 import { useUnreadMark } from './preferences/use-preferences.ts'
@@ -26,6 +26,7 @@ import { openPanel } from './ui/panel-address.ts'
 import { Tag } from './ui/tag.tsx'
 import { useUrgent, useUrgentCount } from './urgent/use-urgent.ts'
 import { useIsAttended } from './urgent/use-urgent-opening.ts'
+import { useAuthorOf } from './use-authors.tsx'
 import { useMembers } from './use-members.ts'
 import { useIsWatched, useLive, useMessaging } from './use-messaging.tsx'
 import { useWriting } from './use-writing.tsx'
@@ -50,7 +51,8 @@ export function ConversationView(props: ConversationViewProps) {
   const conversation = useLive((state) => state.conversations.get(id))
   const sends = useLive((state) => state.sends.get(id) ?? noSends)
   const waiting = useLive((state) => state.waiting.get(id) ?? noneWaiting)
-  const presence = useLive((state) => state.presence.get(channel.peer?.id ?? '')?.state ?? 'offline')
+  const presence = useLive((state) => presenceOf(state, channel.peer?.id))
+  const authorOf = useAuthorOf()
   const { byId } = useDirectory()
   const isSuspended = byId.get(channel.peer?.id ?? '')?.status === 'suspended'
   const { detail, marks } = useMembers(id)
@@ -220,7 +222,7 @@ export function ConversationView(props: ConversationViewProps) {
               {isSuspended
                 ? t`This person cannot sign in to read your messages.`
                 : channel.topic ||
-                  (channel.peer && !channel.peers ? stateWords[presence] : kindTexts[channel.kind].text)}
+                  (presence && !channel.peers ? stateWords[presence] : kindTexts[channel.kind].text)}
             </bdi>
             <StatusMark person={channel.peer?.id} hasText />
           </div>
@@ -240,6 +242,7 @@ export function ConversationView(props: ConversationViewProps) {
           sends={sends}
           waiting={waiting}
           me={me}
+          authorOf={authorOf}
           marks={marks}
           unreadAfter={unreadAfter}
           unread={channel.unread}

@@ -154,10 +154,21 @@ export function onLink(
   const isTrying = link === 'connecting' && state.link.state === 'waiting'
   // While it is tried again the loss goes on: the banner counts from when the connection went away.
   if (isTrying) return state
-  const since = link === state.link.state ? state.link.since : now
+  const hasFailed = link === 'waiting' && state.link.state === 'connecting'
+  const since = link === state.link.state || hasFailed ? state.link.since : now
   const next = { ...state, link: { state: link, since, reason } }
   // The node that answers next says again what waits there.
   return link === 'waiting' ? { ...next, waiting: new Map(), home: null } : next
+}
+
+/** Undefined without a connection, when presence is unknown. */
+export function presenceOf(
+  { link, presence }: LiveState,
+  person?: string,
+): PresenceState['state'] | undefined {
+  return person === undefined || link.state !== 'live'
+    ? undefined
+    : (presence.get(person)?.state ?? 'offline')
 }
 
 export function onChannel(state: LiveState, frame: ChannelFrame): LiveState {

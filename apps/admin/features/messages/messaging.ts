@@ -12,6 +12,7 @@ import type { MessageRef } from '@holdfast/api/client/queued'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import { replaceEqualDeep } from '@tanstack/react-query'
 import { messageOf } from '../../lib/error-text.ts'
 import { noteReadOnly } from '../../lib/read-only.ts'
 import { ReuploadWatch } from '../files/reupload-watch.ts'
@@ -46,6 +47,7 @@ import {
   type WaitingMessage,
   withoutStored,
 } from './live-state.ts'
+import { trim } from './offline/recent-conversations.ts'
 import { preferencesOf } from './preferences/preferences.ts'
 import { ReadMarks } from './read-marks.ts'
 import { begin, delay, discard, fail, idsWithFiles, merge, type PendingSend, settle } from './sends.ts'
@@ -79,7 +81,7 @@ interface ChangeTold {
 export class Messaging {
   readonly uploads: Uploads
   readonly reading: ReadMarks
-  /** The browser's stored copy of a conversation, which is shown while there is no connection. */
+  /** The browser's stored copy of a conversation, which is shown until the node responds. */
   storedConversation: ((channel: string) => Conversation | undefined) | null = null
   readonly #client: Client
   readonly #unsent: Unsent
@@ -251,7 +253,7 @@ export class Messaging {
       this.#opened.delete(oldest)
       this.#update((state) => dropConversation(state, oldest))
     }
-    const { read = 0, head = 0, unread = 0 } = this.#state.channels.get(channel) ?? {}
+    const { read = 0, head = 0, unread = 0, floor = 1 } = this.#state.channels.get(channel) ?? {}
     const isLoaded = this.#window(channel) !== undefined
     if (!isLoaded && this.storedConversation !== null && !isLive(this.#client.state)) {
       // Even an empty window shows the messages that are written meanwhile.
@@ -263,8 +265,11 @@ export class Messaging {
     if (unreadFrom !== undefined) return this.showAround(channel, unreadFrom)
     if (isLoaded) return
     // Who has read nothing here yet begins with the newest, not with the channel's first day.
-    if (read > 0 && unread > 0 && head - read > pageEntries / 2) await this.showAround(channel, read + 1)
-    else await this.showNewest(channel)
+    if (read > 0 && unread > 0 && head - read > pageEntries / 2) return this.showAround(channel, read + 1)
+    // A current stored page appears at once. It is still fetched, because a file can expire without a new entry.
+    const stored = this.storedConversation?.(channel)
+    if (stored?.head === head) this.#update((state) => setConversation(state, channel, trim(stored, floor)))
+    await this.showNewest(channel)
   }
 
   /** A window from the browser's store counts only until the node can be asked. */
@@ -275,7 +280,10 @@ export class Messaging {
 
   async showNewest(channel: string): Promise<void> {
     for (let left = newestTries; left > 0; left -= 1) {
-      const isNewest = await this.#load(channel, { limit: pageEntries }, (_known, page) => showPage(page))
+      // Unchanged entries keep their identity, so their rows do not render again.
+      const isNewest = await this.#load(channel, { limit: pageEntries }, (known, page) =>
+        replaceEqualDeep(known, showPage(page)),
+      )
       if (isNewest) return
     }
   }

@@ -17,6 +17,7 @@ import {
 import { nodeNow } from '../../lib/clock.ts'
 import { EntryText } from '../../lib/use-server-text.ts'
 import { useAlarms } from './alarms/use-alarms.ts'
+import type { Author } from './author.tsx'
 import { type Conversation, hasOlder } from './conversation.ts'
 import { unreadText, type WaitingMessage as Waiting } from './live-state.ts'
 import { Message } from './message.tsx'
@@ -30,7 +31,6 @@ import bars from './timeline-bars.module.css'
 import { useUrgent } from './urgent/use-urgent.ts'
 import { useUrgentOpening } from './urgent/use-urgent-opening.ts'
 import { useAnchoredScroll } from './use-anchored-scroll.ts'
-import { useAuthorOf } from './use-authors.tsx'
 import { useRenderedRows } from './use-rendered-rows.ts'
 import { dayTitle } from './when.ts'
 
@@ -57,6 +57,7 @@ interface TimelineViewProps {
   /** Operations that are queued at this site. */
   waiting: readonly Waiting[]
   me: string
+  authorOf: (id: string) => Author
   marks: readonly MemberMark[]
   unreadAfter: number | null
   unread: number
@@ -73,10 +74,10 @@ interface TimelineViewProps {
 
 /** The talk of one channel. Arrow keys go from message to message; Tab reaches the buttons of the one that has focus. */
 export const TimelineView = memo(function TimelineView(props: TimelineViewProps) {
-  const { conversation, sends, waiting, me, jumpTo, actions, handlers } = props
-  const authorOf = useAuthorOf()
+  const { conversation, sends, waiting, me, authorOf, jumpTo, actions, handlers } = props
   const [active, setActive] = useState<number | null>(null)
   const [isAtEnd, setIsAtEnd] = useState(true)
+  const wasAtEnd = useRef(isAtEnd)
   const { channel, isAttended } = props
   const urgentSeq = useUrgent(({ requested }) => (requested?.channel === channel ? requested.seq : null))
   const rendered = useRenderedRows({
@@ -114,7 +115,9 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     beginAt: '[data-unread-line]',
     rowsAbove,
     onView: (view) => {
-      setIsAtEnd(view.isAtEnd)
+      // React would call this component again even for the same value.
+      if (view.isAtEnd !== wasAtEnd.current) setIsAtEnd(view.isAtEnd)
+      wasAtEnd.current = view.isAtEnd
       rendered.follow(view, scroller.current)
       handlers.onShown(view.shown, view.isAtEnd)
     },
@@ -161,10 +164,13 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
 
   const activate = useCallback((seq: number) => setActive(seq), [])
   const all = useMemo<MessageActions>(() => ({ ...actions, activate }), [actions, activate])
+  // While scrolling, the last rendered row changes with every frame, and each would mount a toolbar.
   const tabStop =
     active !== null && rendered.has(active)
       ? active
-      : items.findLast(({ kind, seq }) => kind === 'message' && rendered.has(seq))?.seq
+      : rendered.isScrolling
+        ? undefined
+        : items.findLast(({ kind, seq }) => kind === 'message' && rendered.has(seq))?.seq
 
   /** Of own messages, and for everybody of those that somebody marked as important. */
   const showsReceipts = ({ entry }: { entry: Entry }, index: number) =>

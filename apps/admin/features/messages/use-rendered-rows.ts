@@ -51,6 +51,7 @@ export function useRenderedRows({
   const end = Number.POSITIVE_INFINITY
   const [range, setRange] = useState(() => rangeAround(rows, beginAt ?? end))
   const [seeksEnd, setSeeksEnd] = useState(false)
+  const [isScrolling, setIsScrolling] = useState(false)
   const [jumped, setJumped] = useState<number | null>(null)
   const has = (seq: number) => seq >= range.from && seq <= range.to
   const target = jumpTo !== null && rows.sequences.includes(jumpTo) ? jumpTo : null
@@ -69,14 +70,20 @@ export function useRenderedRows({
   const motion = useRef<{ first: number | null; direction?: 'up' | 'down' }>({ first: null })
   const rest = useRef<ReturnType<typeof setTimeout>>(undefined)
   const step = useRef(() => {})
-  useEffect(
-    () => () => {
+  /** The margins wait, so that they do not delay the first screenful. */
+  const isOpening = useRef(true)
+  useEffect(() => {
+    const opening = setTimeout(() => {
+      isOpening.current = false
+      step.current()
+    }, restMs)
+    return () => {
       cancelAnimationFrame(frame.current)
+      clearTimeout(opening)
       clearTimeout(rest.current)
       frame.current = 0
-    },
-    [],
-  )
+    }
+  }, [])
   const follow = ({ first, shown, isAtEnd, isHidden }: View, list: HTMLElement | null) => {
     const previous = motion.current.first
     if (isAtEnd || first === null || previous === null) motion.current = { first }
@@ -89,10 +96,13 @@ export function useRenderedRows({
       }, restMs)
     }
     step.current = () => {
+      const { direction } = motion.current
+      if (isScrolling !== (direction !== undefined)) setIsScrolling(!isScrolling)
       if (isHidden) return
+      if (isOpening.current && isAtEnd && first !== null && first > range.from) return
       // Queued messages may fill the viewport below the last row.
       const visible = { from: first ?? range.to, to: shown.at(-1) ?? first ?? range.to }
-      const next = nextRange(rows, range, visible, motion.current.direction)
+      const next = nextRange(rows, range, visible, direction)
       if (next !== range) setRange((now) => (now === range ? next : now))
       if (rowIndex(rows, visible.from) < fetchRows) onOlder()
       if (!rows.isAtHead && rows.sequences.length - rowIndex(rows, visible.to) < fetchRows) onNewer()
@@ -105,6 +115,7 @@ export function useRenderedRows({
   return {
     range,
     has,
+    isScrolling,
     rowsAbove: Math.max(0, rowIndex(rows, range.from)),
     /** Whether the channel's newest row is rendered. */
     isAtHead: rows.isAtHead && range.to >= (rows.sequences.at(-1) ?? 0),

@@ -35,7 +35,7 @@ interface MembersProps {
 }
 
 export function MembersTab({ detail, mayManage }: MembersProps) {
-  const presence = useLive((state) => state.presence)
+  const presence = useLive(({ link, presence }) => (link.state === 'live' ? presence : undefined))
   const { byId } = useDirectory()
   const isStaff = useAllowed()('channels.update')
   const [text, setText] = useState('')
@@ -76,7 +76,7 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
               <AuthorDisc author={member} />
               {!member.isProgram && (
                 <span className={css.presence}>
-                  <PresenceDot state={presence.get(member.id)?.state ?? 'offline'} />
+                  <PresenceDot state={presence && (presence.get(member.id)?.state ?? 'offline')} />
                 </span>
               )}
             </span>

@@ -7,7 +7,7 @@ import { nodeNow } from '../../../lib/clock.ts'
 import { useDirectory } from '../../people/use-directory.ts'
 import { AuthorDisc } from '../author.tsx'
 import { ChannelMark, channelTitle } from '../channel-looks.tsx'
-import { unreadText } from '../live-state.ts'
+import { presenceOf, unreadText } from '../live-state.ts'
 import { PreferenceBadges } from '../preferences/preference-badges.tsx'
 import { StatusMark } from '../profile/status-mark.tsx'
 import { UnreadThreadsBadge } from '../threads/unread-threads.tsx'
@@ -31,7 +31,7 @@ interface ChannelRowProps {
 export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, onOpen }: ChannelRowProps) {
   const { id, last } = channel
   const peer = channel.peers ? undefined : channel.peer
-  const presence = useLive((state) => state.presence.get(peer?.id ?? '')?.state ?? 'offline')
+  const presence = useLive((state) => presenceOf(state, peer?.id))
   const hasUrgent = useUrgentCount((other) => other === id) > 0
   const previewId = useId()
   const unread = unreadText(channel.unread)

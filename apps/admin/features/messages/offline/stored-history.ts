@@ -227,5 +227,7 @@ export class StoredHistory {
 
 /** The people in the stored conversations, then others for mentions while there is room. */
 function namesToStore(people: readonly { id: string }[], named: ReadonlySet<string>): unknown[] {
+  // In the node's order, an unchanged response renders no message again.
+  if (people.length <= storedNamesMax) return [...people]
   return people.toSorted((a, b) => Number(named.has(b.id)) - Number(named.has(a.id))).slice(0, storedNamesMax)
 }

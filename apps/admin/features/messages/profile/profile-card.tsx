@@ -8,6 +8,7 @@ import { useDirectory } from '../../people/use-directory.ts'
 import { useSession } from '../../session/use-session.ts'
 import { type Author, AuthorDisc } from '../author.tsx'
 import { PresenceDot, stateWords } from '../channel-looks.tsx'
+import { presenceOf } from '../live-state.ts'
 import { useLive } from '../use-messaging.tsx'
 import css from './profile.module.css'
 import { showProfileDialog } from './profile-item.tsx'
@@ -17,7 +18,7 @@ export function ProfileCard({ author, onClose }: { author: Author; onClose: () =
   const router = useRouter()
   const isSelf = useSession().personId === author.id
   const person = useDirectory().byId.get(author.id)
-  const presence = useLive((state) => state.presence.get(author.id)?.state ?? 'offline')
+  const presence = useLive((state) => presenceOf(state, author.id))
   const status = useProfile(author.id)?.status
   const act = () => {
     onClose()
@@ -37,7 +38,7 @@ export function ProfileCard({ author, onClose }: { author: Author; onClose: () =
             <span aria-hidden="true">
               <PresenceDot state={presence} />
             </span>
-            {stateWords[presence]}
+            {presence && stateWords[presence]}
           </div>
         </div>
       </div>

@@ -1,5 +1,4 @@
 'use client'
-/** The bars for requests for help, and for answers that are unsent or refused. A toast would be hidden by a full-screen alarm. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { plural, t } from '@lingui/core/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
@@ -7,6 +6,8 @@ import { type ReactNode, useContext, useEffect, useEffectEvent, useState } from 
 import { useUnloadWarning } from '../../../../components/unsaved-changes.ts'
 import { messageOf } from '../../../../lib/error-text.ts'
 import { paths } from '../../../../lib/paths.ts'
+/** The bars for requests for help, and for answers that are unsent or refused. A toast would be hidden by a full-screen alarm. */
+import { useEntryText } from '../../../../lib/use-server-text.ts'
 import { announceUrgent } from '../../notifications/system-notifications.ts'
 import { useStoreStatus } from '../../offline/use-offline-store.ts'
 import { SoundBlocked } from '../../urgent/banners.tsx'
@@ -77,6 +78,7 @@ function HelpRequests({ alarm, reveal }: { alarm: Alarm; reveal: () => void }) {
   const isSoundBlocked = useAlarm(ringKey)
   const [title, url] = [helpText(alarm.helpRequests ?? 0), recipientsUrl(alarm)]
   const dismiss = () => store?.perform({ kind: 'dismiss-help', key: alarm.key })
+  const text = useEntryText(alarm.text, alarm)
   const onOpen = () => {
     reveal()
     open(url, dismiss)
@@ -94,7 +96,7 @@ function HelpRequests({ alarm, reveal }: { alarm: Alarm; reveal: () => void }) {
   )
   return (
     <Notice isUrgent title={title} actions={actions}>
-      <bdi>{shorten(alarm.text, quotedCharacters, 1)}</bdi>
+      <bdi>{shorten(text, quotedCharacters, 1)}</bdi>
       {isSoundBlocked && <SoundBlocked />}
     </Notice>
   )

@@ -1,4 +1,5 @@
 import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
+import { foldText } from '@holdfast/api/contract/name-match'
 
 /** In the order of the board. */
 export const statuses = ['help', 'missing', 'answered', 'escalation', 'left'] as const
@@ -34,10 +35,10 @@ const compareSites = (a: { site: string | null }, b: { site: string | null }) =>
 
 /** The selected recipients of each status, by site and name. */
 export function byStatus(recipients: readonly AlarmRecipient[], { filter, search, site }: Selection) {
-  const wanted = search.trim().toLowerCase()
+  const wanted = foldText(search.trim())
   const selected = recipients
     .filter((each) => filters[filter](each) && (site === undefined || each.site === site))
-    .filter((each) => `${each.displayName} ${each.person}`.toLowerCase().includes(wanted))
+    .filter((each) => foldText(`${each.displayName} ${each.person}`).includes(wanted))
     .sort((a, b) => compareSites(a, b) || compare(a.displayName, b.displayName))
   const groups = Map.groupBy(selected, statusOf)
   return statuses
