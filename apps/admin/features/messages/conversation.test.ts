@@ -5,6 +5,7 @@ import {
   type Conversation,
   extend,
   hasOlder,
+  hasRow,
   reachesHead,
   readThrough,
   receive,
@@ -146,4 +147,20 @@ describe('somebody has read', () => {
   test('from the oldest message that is kept', () => {
     expect(read(3, 50, 60, showPage({ entries: range(50, 100), floor: 50, head: 100 }))).toBe(60)
   })
+})
+
+test('regression: a thread-only reply has a row if its root is unreadable', () => {
+  const reply = (seq: number, root: number) => ({
+    seq,
+    kind: 'text',
+    target: root,
+    data: { threadOnly: true, thread: { root } },
+  })
+  const page = (...entries) => ({ entries, floor: 5, head: 8 })
+  const loaded = extend(showPage(page(reply(7, 4), reply(8, 5))), page(reply(6, 4)), 'older')
+  expect(
+    receive(loaded, reply(9, 4))
+      .entries.filter(hasRow)
+      .map(({ seq }) => seq),
+  ).toEqual([6, 7, 9])
 })

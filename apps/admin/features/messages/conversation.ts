@@ -18,6 +18,16 @@ export const isThreadOnly = ({ kind, data }: Entry): boolean => kind === 'text' 
 /** Whether the channel's timeline shows the entry. */
 export const hasRow = (entry: Entry): boolean => !isChange(entry.kind) && !isThreadOnly(entry)
 
+/** Gives a row to the thread-only replies whose root the user cannot read, because no link leads to their thread. */
+function withOrphansShown(entries: readonly Entry[], floor: number): readonly Entry[] {
+  const isOrphan = (entry: Entry) => isThreadOnly(entry) && (entry.data?.thread?.root ?? floor) < floor
+  if (!entries.some(isOrphan)) return entries
+  return entries.map((entry) => {
+    const { threadOnly: _, ...data } = entry.data ?? {}
+    return isOrphan(entry) ? { ...entry, data } : entry
+  })
+}
+
 /** Cuts a window to its limits. Entries without a row never displace rows: the oldest of them are dropped, leaving gaps. */
 export function limited(
   entries: readonly Entry[],
@@ -82,7 +92,7 @@ export function revise(entry: Entry, change: Entry): Entry {
 /** Puts a page in place of the window: the newest page, or one around an entry that was searched for. */
 export function showPage(page: EntryPage): Conversation {
   return {
-    entries: page.entries,
+    entries: withOrphansShown(page.entries, page.floor),
     floor: page.floor,
     head: Math.max(page.head, page.entries.at(-1)?.seq ?? 0),
   }
@@ -103,7 +113,7 @@ export function extend(state: Conversation, page: EntryPage, side: 'older' | 'ne
     if (known === undefined || (known.revision ?? 0) <= (entry.revision ?? 0)) bySeq.set(entry.seq, entry)
   }
   const merged = [...bySeq.values()].sort((a, b) => a.seq - b.seq)
-  const entries = limited(merged, side)
+  const entries = limited(withOrphansShown(merged, page.floor), side)
   return {
     entries,
     floor: page.floor,
@@ -122,7 +132,7 @@ export function receive(state: Conversation, entry: Entry): Conversation {
   const entries = contiguous ? limited([...revised, entry], 'newer') : withDistantReply(revised, entry)
   return {
     ...state,
-    entries,
+    entries: withOrphansShown(entries, state.floor),
     head: Math.max(state.head, entry.seq),
   }
 }

@@ -167,3 +167,30 @@ test('a stored conversation stays, without receipts, until the node’s page rep
     .poll(() => messaging.state.conversations.get(channel))
     .toEqual({ entries, floor: 1, head: 500 })
 })
+
+test.each([
+  { head: 1, shown: [entry] },
+  { head: 2, shown: undefined },
+])('a stored page appears before the node’s only if it is current (head $head)', async ({ head, shown }) => {
+  const listeners = new Map()
+  const fetched = [{ ...entry, seq: head, body: 'from the node' }]
+  const client = {
+    state: 'live',
+    person: { id: 'me' },
+    channels: new Map([[channel, { id: channel, head, read: 0, floor: 1 }]]),
+    on: (name, listener) => listeners.set(name, listener) && (() => {}),
+    start: () => {},
+    close: () => {},
+    markDelivered: () => {},
+    history: async () => ({ entries: fetched, head, floor: 1 }),
+  }
+  const messaging = new Messaging(client, { unsent: { sends: new Map(), setSends: () => {} }, uploads: {} })
+  messaging.storedConversation = () => ({ entries: [entry], head: 1, floor: 1 })
+  messaging.start()
+  onTestFinished(() => messaging.stop())
+  listeners.get('state')({ state: 'live' })
+  const opening = messaging.open(channel)
+  expect(messaging.state.conversations.get(channel)?.entries).toEqual(shown)
+  await opening
+  expect(messaging.state.conversations.get(channel)?.entries).toEqual(fetched)
+})

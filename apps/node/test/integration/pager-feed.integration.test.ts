@@ -196,6 +196,24 @@ test('a reply and a mention in an edit ring once, live and in a poll', async () 
   expect(mentions.map((each) => each.seq)).toEqual([seq, reply.seq])
 })
 
+test('regression: a thread-only reply stays on the pager and unread until its thread is read', async () => {
+  const { node, person, channel, post, phone } = await setUp()
+  const [live, reader] = [await phone.stream(), node.sdk(person)]
+  const question = await reader.send(channel, 'May I restart pump 2?')
+  const reply = await post('No', { reply: question.seq, threadOnly: true })
+  const { seq } = await post('@channel Lunch')
+  await live.until('@channel Lunch')
+  const chat = () => texts(visibleAfter(live.events)).slice(1)
+  const unread = async () => (await person.api.messages.mentions.query({ unread: true })).mentions
+  reader.markRead(channel, seq)
+  await eventually('the channel is read', () => !chat().includes('@channel Lunch'))
+  expect(await unread()).toMatchObject([{ body: 'No', unread: true }])
+  expect(chat()).toEqual(['No'])
+  await reader.perform({ t: 'prefer', channel, threadRead: reply.seq })
+  await eventually('the reply is cleared', () => chat().length === 0)
+  expect(await unread()).toEqual([])
+})
+
 test('the edit of an urgent message rings, live and in a poll', async () => {
   const { node, channel, post, phone } = await setUp()
   const live = await phone.stream()

@@ -25,6 +25,20 @@ export interface ChannelPreferences {
   unreadThreads?: UnreadThread[]
 }
 
+/** Whether a thread-only reply, or the one that an edit changes, is unread. The channel's read receipt passes it unseen. */
+export function isUnreadReply(
+  entry: {
+    kind: string
+    seq: number
+    target?: number | undefined
+    data?: { thread?: { root: number } } | undefined
+  },
+  { unreadThreads = [] }: ChannelPreferences,
+): boolean {
+  const seq = entry.kind === 'edit' ? (entry.target ?? 0) : entry.seq
+  return unreadThreads.some(({ root, first }) => root === entry.data?.thread?.root && first <= seq)
+}
+
 /** The fields of a `prefer` frame; absent ones stay as they are. */
 export interface PreferenceChange {
   notify?: NotifyLevel | undefined

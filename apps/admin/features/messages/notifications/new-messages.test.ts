@@ -75,3 +75,15 @@ test('a reply and the edit that adds a mention are announced; a later edit and a
   )
   expect(settled()).toEqual([2])
 })
+
+test('regression: a reply in a closed thread is announced although the channel is read', () => {
+  const preferences = { unreadThreads: [{ root: 1, first: 2, last: 2 }] }
+  const { channel, receive, settled } = watching(preferences)
+  const data = { threadOnly: true, thread: { root: 1, participants: ['anna'] } }
+  channel.read = 4
+  receive({ seq: 2, data }, { seq: 3 })
+  expect(settled()).toEqual([2])
+  receive({ seq: 4, data })
+  preferences.unreadThreads = []
+  expect(settled()).toEqual([])
+})

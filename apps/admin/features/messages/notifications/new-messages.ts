@@ -1,7 +1,9 @@
 /** Decides which incoming messages are announced. Urgent ones are left to `UrgentAlert`. */
+
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { addsMention } from '@holdfast/api/contract/mentions'
 import { notifies } from '@holdfast/api/contract/notifications'
+import { isUnreadReply } from '@holdfast/api/contract/preferences'
 import type { LiveState, WaitingMessage } from '../live-state.ts'
 import { isOneToOne, preferencesOf } from '../preferences/preferences.ts'
 
@@ -27,13 +29,19 @@ export interface MessageSource {
 
 /** Announces a burst in one channel once. Returns the function that stops watching. */
 export function watchNewMessages(source: MessageSource, announce: (message: NewMessage) => void): () => void {
-  const due = new Map<string, Omit<NewMessage, 'channel'>>()
+  const due = new Map<string, { entry: Entry | WaitingMessage; message: Omit<NewMessage, 'channel'> }[]>()
   const queued = new Set<string>()
   const settle = (id: string) => {
-    const [message, channel] = [due.get(id), source.state.channels.get(id)]
+    const burst = due.get(id) ?? []
     due.delete(id)
-    if (message && channel && (message.seq === null || message.seq > channel.read))
-      announce({ ...message, channel })
+    const channel = source.state.channels.get(id)
+    if (channel === undefined) return
+    const preferences = preferencesOf(source.state, id)
+    const unread = burst.filter(
+      ({ entry }) => !('seq' in entry) || entry.seq > channel.read || isUnreadReply(entry, preferences),
+    )
+    const chosen = unread.findLast(({ message }) => message.isMention) ?? unread.at(-1)
+    if (chosen) announce({ ...chosen.message, channel })
   }
   const stop = source.onIncoming((entry) => {
     const { state } = source
@@ -56,10 +64,13 @@ export function watchNewMessages(source: MessageSource, announce: (message: NewM
       if (state.link.state !== 'live') return
     }
     const target = entry.kind === 'edit' ? entry.target : undefined
-    const earlier = due.get(channel.id)
-    if (earlier === undefined) setTimeout(settle, settleMs, channel.id)
-    if (isMention || !earlier?.isMention)
-      due.set(channel.id, { seq, target, isMention, isHighPriority: entry.priority === 'high' })
+    if (!due.has(channel.id)) {
+      due.set(channel.id, [])
+      setTimeout(settle, settleMs, channel.id)
+    }
+    due
+      .get(channel.id)
+      ?.push({ entry, message: { seq, target, isMention, isHighPriority: entry.priority === 'high' } })
   })
   return () => {
     stop()

@@ -9,7 +9,7 @@ import { StarIcon } from '@patternfly/react-icons/dist/esm/icons/star-icon'
 import type { MessageMenuProps } from '../message-actions.ts'
 import { MenuGroup, MenuItem } from '../ui/menu.tsx'
 import { useLive, useMessaging } from '../use-messaging.tsx'
-import { flagsOf, isOneToOne, preferencesOf } from './preferences.ts'
+import { flagsOf, isOneToOne, preferencesOf, unreadThreadsOf } from './preferences.ts'
 import { useSetPreferences } from './use-preferences.ts'
 
 export function ChannelPreferenceItems({ channel }: { channel: ChannelState }) {
@@ -29,6 +29,7 @@ export function ChannelPreferenceItems({ channel }: { channel: ChannelState }) {
   const markRead = () => {
     set(id, { unreadFrom: 0 })
     messaging.reading.markAllRead(id)
+    for (const { last } of unreadThreadsOf(messaging.state, id)) messaging.reading.markThreadRead(id, last)
   }
   return (
     <>

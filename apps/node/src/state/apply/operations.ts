@@ -9,16 +9,9 @@ import { admitTarget, type TargetRow, targetSql } from '../operations/target.ts'
 import { applyAlarmOperation } from './alarms.ts'
 import { applyAnnotation } from './annotations.ts'
 import { type Stored, storedBefore } from './entries.ts'
-import {
-  applyDelete,
-  applyEdit,
-  applyMessage,
-  applyPin,
-  applyWithdrawal,
-  type OnMessage,
-} from './messages.ts'
+import { applyDelete, applyMessage, applyPin, applyWithdrawal, type OnMessage } from './messages.ts'
 import { applyPreference } from './preferences.ts'
-import { withThread } from './thread-replies.ts'
+import { editWithThread, withThread } from './thread-replies.ts'
 
 type Handler = (applying: Applying, operation: Operation, by: Participant) => Stored
 
@@ -26,7 +19,7 @@ type Handler = (applying: Applying, operation: Operation, by: Participant) => St
 const handlers: Record<OperationName, Handler> = {
   send: (applying, operation, by) =>
     withThread(applying, operation, by, (message) => applyMessage(applying, message, by)),
-  edit: onMessage(applyEdit),
+  edit: onMessage(editWithThread),
   delete: onMessage(applyDelete),
   pin: onMessage(applyPin),
   react: onMessage(applyAnnotation),

@@ -28,8 +28,14 @@ export function markThreadUnread(
   { channelId, root, seq, isMention }: { channelId: string; root: number; seq: number; isMention: boolean },
 ): void {
   const { unreadThreads = [], ...rest } = read<ChannelPreferences>(applying, personId, channelId)
-  const known = unreadThreads.find((thread) => thread.root === root) ?? { root, first: seq }
-  const marked = { ...known, last: seq, ...(isMention && { mention: seq }) }
+  const known = unreadThreads.find((thread) => thread.root === root) ?? { root, first: seq, last: seq }
+  // An edit marks an earlier reply.
+  const marked = {
+    ...known,
+    first: Math.min(known.first, seq),
+    last: Math.max(known.last, seq),
+    ...(isMention && { mention: seq }),
+  }
   const threads = [...unreadThreads.filter((thread) => thread.root !== root), marked]
   write(applying, personId, channelId, { ...rest, unreadThreads: threads.slice(-limits.unreadThreads) })
 }

@@ -69,3 +69,18 @@ test('only the newest unread threads are kept', () => {
   expect(unread(2)).toHaveLength(limits.unreadThreads)
   expect(unread(2)[0].root).toBe(5)
 })
+
+test('regression: a mention that an edit adds marks the thread, and @channel moves the reply to the channel', () => {
+  using machine = new TestMachine().setUp().populate()
+  const { perform, reply, data, unread } = channelOf(machine)
+  perform(2, {})
+  reply(2, 3)
+  const edit = { t: 'edit', seq: 4, mentions: { people: [idOf('p', 3)] } }
+  perform(2, edit)
+  expect(unread(3)).toEqual([{ root: 3, first: 4, last: 4, mention: 4 }])
+  perform(3, { t: 'prefer', body: undefined, threadRead: 4 })
+  perform(2, edit)
+  expect(unread(3)).toBeUndefined()
+  perform(2, { ...edit, mentions: { channel: true } })
+  expect(data(4)).toEqual({ mentions: { channel: true } })
+})

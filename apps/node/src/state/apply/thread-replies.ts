@@ -10,6 +10,7 @@ import { coreSupports } from '../feature-gates.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Stored } from './entries.ts'
+import { applyEdit, type OnMessage } from './messages.ts'
 import { markThreadUnread } from './preferences.ts'
 
 const threadLimits = {
@@ -21,7 +22,7 @@ const threadLimits = {
 
 type ThreadRow = Row<'message', 'key' | 'sender' | 'target' | 'data'>
 
-const dataOf = ({ data }: ThreadRow): MessageData => JSON.parse(data ?? '{}')
+const dataOf = ({ data }: Pick<ThreadRow, 'data'>): MessageData => JSON.parse(data ?? '{}')
 
 /** Stores a message through `append`; a thread-only reply gets `data.thread`. */
 export function withThread(
@@ -36,14 +37,9 @@ export function withThread(
   const inChannel = () => append({ ...operation, data: Object.keys(data).length === 0 ? undefined : data })
   const rootRow = findRoot(applying, operation.target, by)
   if (rootRow === undefined) return inChannel()
-  const otherReaders = (ids: string[]) =>
-    [...new Set(ids)].sort().filter((id) => {
-      const person = directory.people.get(id)
-      return person?.kind === 'person' && id !== by.person.id && mayRead(by.channel, person.no)
-    })
-  const participants = otherReaders(participantsOf(applying, rootRow, by))
+  const participants = otherReaders(applying, by, participantsOf(applying, rootRow, by))
   const mentioned = mentionedBy(applying, data)
-  const recipients = otherReaders([...participants, ...mentioned])
+  const recipients = otherReaders(applying, by, [...participants, ...mentioned])
   if (recipients.length > threadLimits.recipients) return inChannel()
   const root = seqOf(rootRow.key)
   const stored = append({ ...operation, data: { ...data, threadOnly, thread: { root, participants } } })
@@ -56,6 +52,28 @@ export function withThread(
         isMention: mentioned.includes(id),
       })
   return stored
+}
+
+/** Applies an edit. Mentions that it adds to a thread-only reply act like those of a new reply. */
+export const editWithThread: OnMessage = (applying, operation, on) => {
+  const { threadOnly: _, thread, ...before } = dataOf(on.row)
+  if (thread === undefined) return applyEdit(applying, operation, on)
+  const after: MessageData = operation.data ?? {}
+  const known = new Set(mentionedBy(applying, before))
+  const added = otherReaders(applying, on, mentionedBy(applying, after)).filter((id) => !known.has(id))
+  if (after.mentions?.channel || added.length > threadLimits.recipients)
+    return applyEdit(applying, operation, { ...on, row: { ...on.row, data: JSON.stringify(before) } })
+  const stored = applyEdit(applying, operation, on)
+  const mark = { channelId: on.channel.id, root: thread.root, seq: seqOf(on.row.key), isMention: true }
+  for (const id of added) markThreadUnread(applying, id, mark)
+  return stored
+}
+
+function otherReaders({ directory }: Applying, by: Participant, ids: string[]): string[] {
+  return [...new Set(ids)].sort().filter((id) => {
+    const person = directory.people.get(id)
+    return person?.kind === 'person' && id !== by.person.id && mayRead(by.channel, person.no)
+  })
 }
 
 /** Undefined unless the root is a message that the sender may read. */

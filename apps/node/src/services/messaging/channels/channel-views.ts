@@ -1,8 +1,9 @@
 import type { ChannelFacts, ChannelView } from '@holdfast/api/contract/channels'
-import type { ChannelState } from '@holdfast/api/contract/frames'
+import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { searchText } from '@holdfast/api/contract/name-text'
 import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
+import { type ChannelPreferences, isUnreadReply } from '@holdfast/api/contract/preferences'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { currentBranch, isWhole, sharedWith } from '../../../state/branches.ts'
@@ -145,6 +146,19 @@ export class ChannelViews {
 
   mark(channelNo: number, personNo: number): MarkRow | undefined {
     return this.ofChannel.get(personNo, channelNo) as MarkRow | undefined
+  }
+
+  channelPreferences(personId: string, channelId: string): ChannelPreferences {
+    return JSON.parse(this.preferences.get(personId, channelId)?.value ?? '{}')
+  }
+
+  /** Whether a user has read a stored entry. */
+  hasRead(entry: Entry, personNo: number): boolean {
+    const { channels, peopleByNo } = this.directory
+    const read = this.mark(channels.get(entry.channel)?.no ?? 0, personNo)?.read ?? 0
+    if (entry.seq === 0 || entry.seq > read) return false
+    const personId = peopleByNo.get(personNo)?.id ?? ''
+    return !entry.data?.thread || !isUnreadReply(entry, this.channelPreferences(personId, entry.channel))
   }
 
   accountPreferences(personId: string): AccountPreferences {

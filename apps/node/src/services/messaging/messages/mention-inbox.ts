@@ -34,11 +34,15 @@ export class MentionInbox {
   ): Promise<{ mentions: MentionView[]; more: boolean }> {
     const { directory, reader, views, budgets } = this.#o
     const user = { id, groups: directory.groupIdsOf(id) }
-    const readOf = (channelNo: number) => views.mark(channelNo, no)?.read ?? 0
+    const readOf = (channel: { id: string; no: number }) => {
+      const { unreadThreads = [] } = views.channelPreferences(id, channel.id)
+      const inThreads = unreadThreads.flatMap(({ first, mention }) => (mention ? first - 1 : []))
+      return Math.min(views.mark(channel.no, no)?.read ?? 0, ...inThreads)
+    }
     const channels = [...directory.channelsOf(no)].map((channel) => ({
       id: channel.id,
       channelNo: channel.no,
-      after: Math.max(firstReadable(channel, no) - 1, unread ? readOf(channel.no) : 0),
+      after: Math.max(firstReadable(channel, no) - 1, unread ? readOf(channel) : 0),
     }))
     budgets.demand('searching', id, 0)
     const { entries, more, ms } = await reader.askFor(id, 'mentions', { user, channels, limit })
@@ -50,7 +54,8 @@ export class MentionInbox {
       if (channel === undefined || !mayRead(channel, no) || !mentionsUser(entry, user)) return []
       const channelTitle = views.title(channel, id)
       const fromName = directory.people.get(entry.from)?.displayName ?? entry.from
-      return [{ ...entry, channelTitle, fromName, unread: entry.seq === 0 || entry.seq > readOf(channel.no) }]
+      const isRead = views.hasRead(entry, no)
+      return unread && isRead ? [] : [{ ...entry, channelTitle, fromName, unread: !isRead }]
     })
     return { mentions: mentions.slice(0, limit), more: more || mentions.length > limit }
   }

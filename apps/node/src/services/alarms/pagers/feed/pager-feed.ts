@@ -10,7 +10,7 @@ import type { StateView } from '../../../../data/state-view.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import type { TimeSlices } from '../../../../platform/time-slices.ts'
 import { covers, isReplacedCopy } from '../../../../state/alarms/alarm.ts'
-import type { EntriesEffect, MovedMark, PendingEffect } from '../../../../state/effects.ts'
+import type { EntriesEffect, PendingEffect } from '../../../../state/effects.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import { keyOf } from '../../../../state/record-key.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
@@ -49,7 +49,7 @@ export interface PagerFeedOptions
   unstored: UnstoredAlarms
   slices: TimeSlices
   pagers: PagerRegistry
-  views: Pick<ChannelViews, 'mark'>
+  views: Pick<ChannelViews, 'hasRead'>
 }
 
 export class PagerFeed implements Part {
@@ -73,10 +73,13 @@ export class PagerFeed implements Part {
       for (const { entry } of queuedPages(refused, this.#o.directory, this.#sources.rules))
         this.#rung.delete(alarmId(entry))
     },
-    marks: (all) => this.#read(all.flatMap(({ marks }) => marks)),
+    marks: (all) => this.#read(all.flatMap(({ marks }) => marks.map(({ personNo }) => personNo))),
     setting: () => this.#context.items.settingsChanged(),
     preference: (ids) => {
-      for (const id of ids) this.#languages.preferencesChanged(keyOf('preference', id)[0] ?? '')
+      const people = [...ids].map((id) => keyOf('preference', id)[0] ?? '')
+      for (const id of people) this.#languages.preferencesChanged(id)
+      // Preferences hold the unread threads.
+      this.#read(people.flatMap((id) => this.#o.directory.people.get(id)?.no ?? []))
     },
   }
   readonly registry: PagerRegistry
@@ -117,8 +120,7 @@ export class PagerFeed implements Part {
     options.unstored.onUpdate(() => this.#unstored.update(() => this.#subscriptions.of()))
     const forwardedTo = (personNo: number) => this.#forwarded?.alarmsOf(personNo)?.open
     const alarms = new PagerAlarms({ ...options, forwardedTo }, items)
-    const isRead = ({ channel, seq }: Entry, personNo: number) =>
-      seq > 0 && seq <= (views.mark(directory.channels.get(channel)?.no ?? 0, personNo)?.read ?? 0)
+    const isRead = (entry: Entry, personNo: number) => views.hasRead(entry, personNo)
     this.#context = { clock, items, alarms, isRead }
     const late = home && new LatePages(values, clock.now())
     this.#sources = { directory, reader, home, late, rules: new PageRules(options) }
@@ -348,9 +350,9 @@ export class PagerFeed implements Part {
     this.#unstored.update(() => this.#subscriptions.of())
   }
 
-  #read(marks: readonly MovedMark[]): void {
+  #read(personNos: readonly number[]): void {
     if (this.#subscriptions.isEmpty) return
-    const readers = this.#subscriptions.of(new Set(marks.map(({ personNo }) => personNo)))
+    const readers = this.#subscriptions.of(new Set(personNos))
     this.#subscriptions.each(readers, ({ messages }) => messages.clearRead())
   }
 
