@@ -94,6 +94,10 @@ export class Connection {
     this.nonce = options.nonce
   }
 
+  get remote(): string {
+    return this.meta.remote
+  }
+
   send(frame: ServerFrame): void {
     this.sendText(this.encode(frame))
   }

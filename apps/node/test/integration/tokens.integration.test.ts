@@ -113,6 +113,26 @@ test('connections end in the commit that revokes their token or suspends their p
   expect(second.all('error')[0]).toMatchObject({ fatal: true, message: expect.stringContaining('token') })
 })
 
+test('regression: a connection ends when its address is removed, and only then', async () => {
+  const { node } = shared
+  const { tokens } = node.owner.api
+  const channel = await node.newChannel([])
+  const { token } = await tokens.create.mutate({
+    name: 'pump',
+    channels: [channel],
+    can: ['post', 'device'],
+    networks: ['127.0.0.1', '127.0.0.2'],
+  })
+  const client = await node.raw()
+  await client.authenticate(token)
+  await tokens.setNetworks.mutate({ program: 'pump', networks: ['127.0.0.1'] })
+  client.send({ t: 'send', id: 'pressure', channel, body: 'Pressure low' })
+  await eventually('the acknowledgement', async () => client.all('ack')[0])
+  await tokens.setNetworks.mutate({ program: 'pump', networks: ['127.0.0.2'] })
+  expect((await client.closed).code).toBe(4403)
+  expect(client.all('error')).toMatchObject([{ code: 'forbidden', fatal: true }])
+})
+
 test('a token is good from its networks alone, and where only approved devices take part', async () => {
   const { node } = shared
   const channel = await node.newChannel([])

@@ -224,7 +224,7 @@ const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: D
   setAlarmRule(applying, { program: p.id, alarmRule: p.alarmRule }, actor)
 }
 
-/** Programs that read are excluded, because an open connection would keep reading from a removed address. */
+/** Programs that read are excluded, because an older edge node keeps connections from a removed address open. */
 const setNetworks: Handler<{ program: string; networks: string[] }> = (applying, p, actor) => {
   demandSpeaker(applying, actor)
   const { id, name, can, status, networks: previous } = programOf(applying, p.program)

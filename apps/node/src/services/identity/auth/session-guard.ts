@@ -66,7 +66,7 @@ interface ExpectedProof extends Pick<DpopExpectation, 'method' | 'path' | 'nonce
 export interface OpenConnection
   extends Pick<
     Caller,
-    'sessionId' | 'personId' | 'deviceId' | 'role' | 'deviceMissing' | 'factorDue' | 'mustChange'
+    'sessionId' | 'personId' | 'deviceId' | 'role' | 'deviceMissing' | 'factorDue' | 'mustChange' | 'remote'
   > {
   /** It carries talk, which needs the proof of a device where policy demands one. */
   talks?: boolean
@@ -280,6 +280,8 @@ export class SessionGuard {
     )
       return { error: deviceRequired(), mayReturn: !open.talks }
     const person = directory.people.get(session.personId)
+    if (person && !isAllowedFrom(person.networks, open.remote))
+      return { error: addressRefused(open.remote), mayReturn: false }
     if (!open.factorDue?.isOver && person && factorDue(directory, person, this.home !== null)?.isOver)
       return { error: factorRequired(), mayReturn: !open.talks }
     if (person === undefined || (this.home?.offline.has(session.id) ? 'member' : person.role) !== open.role)
@@ -430,14 +432,10 @@ export class SessionGuard {
 
   /** A token that is used where it should not be has been copied: the audit log says so. */
   demandNetwork({ id, name, networks }: PersonRecord, remote: string): void {
-    if (networks.length === 0) return
-    // An edge node hands on what it has refused, for the audit log: so what it says of its client has to fit, too.
-    const [known, told = known] = addressesOf(remote)
-    const allowed = new Networks(networks)
-    if (allowed.has(known) && allowed.has(told)) return
+    if (isAllowedFrom(networks, remote)) return
     const why = `This token is not good from ${remote}.`
     this.security.refused({ id, name, remote }, 'token', why)
-    throw new HoldfastError('forbidden', `This token is not allowed from ${remote}.`)
+    throw addressRefused(remote)
   }
 
   private caller(session: SessionRecord, remote: string, deviceId: string | null): Caller {
@@ -473,6 +471,17 @@ export class SessionGuard {
     }
   }
 }
+
+function isAllowedFrom(networks: readonly string[], remote: string): boolean {
+  if (networks.length === 0) return true
+  // An edge node forwards refused requests for the audit log, so its client's address must match too.
+  const [known, told = known] = addressesOf(remote)
+  const allowed = new Networks(networks)
+  return allowed.has(known) && allowed.has(told)
+}
+
+const addressRefused = (remote: string) =>
+  new HoldfastError('forbidden', `This token is not allowed from ${remote}.`)
 
 const unknownToken = () =>
   new HoldfastError('session-ended', 'This token is invalid: it is revoked, expired or incomplete.')
