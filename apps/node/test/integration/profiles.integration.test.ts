@@ -268,6 +268,17 @@ test('managers edit the topic; members create and archive channels only if the f
   await expect(channels.setTopic.mutate(topic)).rejects.toThrow(/archived/)
   await channels.setArchived.mutate({ id, archived: false })
 
+  await channels.addMembers.mutate({ id, members: [core.owner.id] })
+  const steps = [{ afterMs: 60_000, channels: [id] }]
+  await core.owner.api.alarmPolicy.set.mutate({ channel: await core.newChannel([]), steps })
+  await expect(channels.setArchived.mutate(archive)).rejects.toThrow(/escalation target/)
+  await member.api.messages.post.mutate({
+    channel: id,
+    text: 'Leak',
+    ack: { withinMs: 600_000, from: 'any' },
+  })
+  await expect(channels.setArchived.mutate(archive)).rejects.toThrow(/open alarms/)
+
   const canteen = { id: (await create('canteen', 'open')).id, archived: true }
   await staff.setDefault.mutate({ id: canteen.id, isDefault: true })
   await expect(channels.setArchived.mutate(canteen)).rejects.toThrow(/default channel/)

@@ -15,10 +15,12 @@ import type {
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { searchText } from '@holdfast/api/contract/name-text'
 import { allowed } from '@holdfast/api/contract/policy'
+import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
 import type { Home } from '../../../data/standing.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { newId } from '../../../platform/random.ts'
+import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { demandDirectSize } from '../../../state/apply/channels.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
@@ -40,13 +42,21 @@ export class ChannelsService implements Part {
   private readonly directory: Directory
   private readonly proposer: Proposer
   private readonly views: ChannelViews
+  private readonly alarms: AlarmRows
   private readonly isEdge: boolean
   private readonly creators = new Set<string>()
 
-  constructor(options: { directory: Directory; proposer: Proposer; views: ChannelViews; home: Home | null }) {
+  constructor(options: {
+    db: Database.Database
+    directory: Directory
+    proposer: Proposer
+    views: ChannelViews
+    home: Home | null
+  }) {
     this.directory = options.directory
     this.proposer = options.proposer
     this.views = options.views
+    this.alarms = AlarmRows.of(options.db)
     this.isEdge = options.home !== null
   }
 
@@ -101,7 +111,7 @@ export class ChannelsService implements Part {
       ...this.view(channel, caller),
       members: members.sort((a, b) => (a.name < b.name ? -1 : 1)),
       groups,
-      ...(archiveRefusal(this.directory, channel, caller) === null && { mayArchive: true }),
+      ...(archiveRefusal(this.directory, channel, caller, this.alarms) === null && { mayArchive: true }),
     }
   }
 
@@ -146,7 +156,7 @@ export class ChannelsService implements Part {
   }
 
   async setArchived(value: ChannelArchived, caller: Caller): Promise<void> {
-    const refusal = archiveRefusal(this.directory, this.visible(value.id, caller), caller)
+    const refusal = archiveRefusal(this.directory, this.visible(value.id, caller), caller, this.alarms)
     if (refusal !== null) throw new HoldfastError('forbidden', refusal)
     await this.proposer.propose('channel.archive', callerActor(caller), value)
   }

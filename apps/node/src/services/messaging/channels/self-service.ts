@@ -3,6 +3,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { allowed } from '@holdfast/api/contract/policy'
+import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { isManager } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
@@ -35,8 +36,20 @@ export function demandTopicEditor(directory: Directory, channel: ChannelRecord, 
   if (channel.archivedAt !== null) throw new HoldfastError('channel-archived', 'This channel is archived.')
 }
 
+const isEscalationTarget = ({ channels, settings }: Directory, targetId: string): boolean =>
+  [...channels.values()].some(
+    ({ id, archivedAt }) =>
+      archivedAt === null &&
+      settings.get(`alarms.policy.${id}`).steps.some(({ targets }) => targets.includes(targetId)),
+  )
+
 /** The reason why the caller may not archive or unarchive the channel, or null. */
-export function archiveRefusal(directory: Directory, channel: ChannelRecord, caller: Caller): string | null {
+export function archiveRefusal(
+  directory: Directory,
+  channel: ChannelRecord,
+  caller: Caller,
+  alarms: Pick<AlarmRows, 'openIn'>,
+): string | null {
   if (channel.kind === 'direct') return 'A direct conversation cannot be archived.'
   if (allowed('channels.archive', caller.role)) return null
   const onlyStaff = 'Only an owner, security officer or operator can archive or unarchive'
@@ -44,6 +57,10 @@ export function archiveRefusal(directory: Directory, channel: ChannelRecord, cal
   if (!manages(directory, channel, caller))
     return 'Only a manager of the channel can archive or unarchive it.'
   if (directory.settings.get('defaultChannels').includes(channel.id)) return `${onlyStaff} a default channel.`
+  if (channel.archivedAt === null) {
+    if (alarms.openIn(channel.no).length > 0) return `${onlyStaff} a channel with open alarms.`
+    if (isEscalationTarget(directory, channel.id)) return `${onlyStaff} an escalation target.`
+  }
   const hasProgram = [...channel.members.keys()].some((no) => directory.peopleByNo.get(no)?.can)
   return hasProgram ? `${onlyStaff} a channel with equipment or programs.` : null
 }
