@@ -56,9 +56,11 @@ export function OverdueAlarms({ overdue }: Pick<AlarmHealthView, 'overdue'>) {
           // biome-ignore lint/suspicious/noArrayIndexKey: an alarm that the user may not read has no ID
           <li key={index}>
             <strong>
-              {channel
-                ? t`${senderName} in #${{ channel: channel.name }}`
-                : t`${senderName} in a direct conversation`}
+              {senderName === null
+                ? t`Alarm in another conversation`
+                : channel
+                  ? t`${senderName} in #${{ channel: channel.name }}`
+                  : t`${senderName} in a direct conversation`}
             </strong>
             <span className="hf-subtle">
               <RelativeTime at={at} /> · {t`${acknowledged} of ${recipients} acknowledged`}

@@ -7,9 +7,10 @@ import { type Caller, reference } from './calls.ts'
 export const alarmHealthRows = 50
 
 export interface OverdueAlarm {
-  /** Null: a direct conversation. */
+  /** Null: a direct conversation, or a channel that the caller may neither read nor list. */
   channel: { id: string; name: string } | null
-  senderName: string
+  /** Null: the caller may neither read nor list the conversation. */
+  senderName: string | null
   at: number
   recipients: number
   acknowledged: number
@@ -35,7 +36,7 @@ export interface AlarmHealthView {
   recipients: number
   /** The recipients who cannot be rung, by name. `rows` covers the channels whose members the caller may list. */
   unreachable: { total: number; rows: { id: string; displayName: string; hasPager: boolean }[] }
-  /** Alarm channels that ring nobody, or only the caller's open chat. */
+  /** Alarm channels that ring nobody, or only the caller's open chat. `rows` covers those that the caller may read or list. */
   silentChannels: { total: number; rows: ChannelReach[] }
 }
 

@@ -27,7 +27,8 @@ test('staff see overdue alarms and unreachable people, but no text and no hidden
   expect(inside.unreachable.rows).toContainEqual(expect.objectContaining({ id: anna.id, hasPager: false }))
   const outside = await helpdesk.api.alarms.health.query()
   expect(outside).toMatchObject({
-    overdue: { rows: [{ message: null }] },
+    overdue: { total: 1, rows: [{ channel: null, senderName: null, message: null }] },
+    silentChannels: { total: 1, rows: [] },
     unreachable: { total: 2, rows: [] },
   })
   expect(JSON.stringify([inside, outside])).not.toContain('Ammonia')
@@ -42,6 +43,15 @@ test('staff see overdue alarms and unreachable people, but no text and no hidden
   expect(await api.alarms.delivery.query({ program: program.id })).toMatchObject([
     { id: channel, messageSeq: 0, alarmSeq: 0, reachable: 1, ringsCaller: true },
   ])
+
+  const direct = await anna.api.channels.direct.mutate({ person: helpdesk.id })
+  await anna.api.messages.post.mutate({ channel: direct.id, text: 'Call me', ack })
+  await eventually('its deadline', async () => (await api.alarms.health.query()).overdue.rows[1])
+  expect((await api.alarms.health.query()).overdue.rows).toMatchObject([
+    { channel: { id: channel }, senderName: expect.any(String) },
+    { channel: null, senderName: null },
+  ])
+  expect((await helpdesk.api.alarms.health.query()).overdue.rows[1]?.senderName).toBeTruthy()
 
   const networks = ['127.0.0.3']
   expect(await api.tokens.setNetworks.mutate({ program: 'ups', networks })).toMatchObject({ networks })

@@ -55,18 +55,20 @@ export class AlarmHealth implements AlarmHealthApi {
     const joined = allowed('channels.get', caller.role)
       ? channels.filter(({ id }) => mayRead(directory.channels.get(id), personNo))
       : []
-    const listed = allowed('channels.listAll', caller.role)
+    const listsAll = allowed('channels.listAll', caller.role)
+    const listed = listsAll
       ? unreachable
       : unreachable.filter(({ no }) => joined.some(({ members }) => members.has(no)))
     // Opening the console makes the caller reachable, which must not hide the gap.
     const ringsOwnChat = (id: string) =>
       joined.some((each) => each.id === id && presence.reachOf(caller.personId, each) === 'chat')
     const silent = sparse.filter(({ id, reachable }) => reachable === 0 || ringsOwnChat(id))
+    const named = silent.filter(({ id }) => listsAll || joined.some((each) => each.id === id))
     return {
       open: open.length,
       overdue: {
         total: overdue.length,
-        rows: overdue.slice(0, alarmHealthRows).map((each) => this.#overdue(each, personNo)),
+        rows: overdue.slice(0, alarmHealthRows).map((each) => this.#overdue(each, personNo, caller)),
       },
       recipients,
       unreachable: {
@@ -77,7 +79,7 @@ export class AlarmHealth implements AlarmHealthApi {
           hasPager: pagerOwners.has(id),
         })),
       },
-      silentChannels: { total: silent.length, rows: silent.slice(0, alarmHealthRows) },
+      silentChannels: { total: silent.length, rows: named.slice(0, alarmHealthRows) },
     }
   }
 
@@ -111,13 +113,20 @@ export class AlarmHealth implements AlarmHealthApi {
     return this.#cached.coverage
   }
 
-  #overdue({ alarm, ref, recipients, acknowledged }: BoardAlarm, personNo: number): OverdueAlarm {
+  #overdue(
+    { alarm, ref, recipients, acknowledged }: BoardAlarm,
+    personNo: number,
+    { role }: Caller,
+  ): OverdueAlarm {
     const { directory } = this.#o
     const channel = directory.channelsByNo.get(alarm.channelNo)
     const isReadable = accessTo(directory, alarm, personNo, () => recipients.has(personNo)) !== null
+    const isReader = allowed('channels.get', role) && mayRead(channel, personNo)
+    const isChannel = channel !== undefined && channel.kind !== 'direct'
+    const isNamed = isReader || (isChannel && allowed('channels.listAll', role))
     return {
-      channel: channel && channel.kind !== 'direct' ? { id: channel.id, name: channel.name ?? '' } : null,
-      senderName: directory.peopleByNo.get(alarm.senderNo)?.displayName ?? '',
+      channel: isNamed && isChannel ? { id: channel.id, name: channel.name ?? '' } : null,
+      senderName: isNamed ? (directory.peopleByNo.get(alarm.senderNo)?.displayName ?? '') : null,
       at: alarm.at,
       recipients: recipients.size,
       acknowledged: acknowledged.size,
