@@ -1,6 +1,7 @@
 /** The node's text on the chat's pages, where its translations load on demand. Until then, the English text is shown. */
-import { isServerWritten, type TextOrigin, translateEntry } from '@holdfast/api/client/translation/entries'
+import { mayBeServerWritten, type TextOrigin, translateEntry } from '@holdfast/api/client/translation/entries'
 import { useEffect, useMemo, useSyncExternalStore } from 'react'
+import { usePerson } from '../features/people/use-directory.ts'
 import { loadPart, subscribeParts } from './catalogue-parts.ts'
 import { serverTranslator } from './translate-text.ts'
 
@@ -20,11 +21,12 @@ export function useServerText<Text extends string | null | undefined>(text: Text
 }
 
 /** For any message or alarm. Only notices, posted alerts and the notes of escalations change. */
-export function useEntryText(text: string, { id, kind }: TextOrigin = {}): string {
-  const translate = useTranslator(isServerWritten({ id, kind }))
+export function useEntryText(text: string, { id, kind, from }: TextOrigin = {}): string {
+  const translate = useTranslator(mayBeServerWritten({ id, kind }))
+  const sender = usePerson(translate ? from : undefined)
   return useMemo(
-    () => (translate ? translateEntry(text, { id, kind }, translate) : text),
-    [text, id, kind, translate],
+    () => (translate ? translateEntry(text, { id, kind, sender }, translate) : text),
+    [text, id, kind, sender, translate],
   )
 }
 

@@ -52,15 +52,21 @@ const encoder = new TextEncoder()
 const bytesOf = (text: string) => (text.length * 3 <= limits.bodyBytes ? 0 : encoder.encode(text).length)
 
 function Context({ channel, mode, onCancel }: { channel: string; mode: ComposerMode; onCancel: () => void }) {
-  const id = useLive(({ conversations }) => {
+  const origin = useLive(({ conversations }) => {
     if (mode.kind !== 'reply') return undefined
-    if (typeof mode.message !== 'number') return mode.message.id
-    return conversations.get(channel)?.entries.find(({ seq }) => seq === mode.message)?.id
+    if (typeof mode.message !== 'number') return mode.message
+    return conversations.get(channel)?.entries.find(({ seq }) => seq === mode.message)
   })
   if (mode.kind === 'new') return null
   const quoted =
     mode.kind === 'reply'
-      ? { author: t`Reply to ${{ author: mode.author }}`, text: mode.text, data: mode.data, id }
+      ? {
+          author: t`Reply to ${{ author: mode.author }}`,
+          text: mode.text,
+          data: mode.data,
+          id: origin?.id,
+          from: origin?.from,
+        }
       : { author: t`Edit your message`, text: mode.text }
   return (
     <div className={css.context}>

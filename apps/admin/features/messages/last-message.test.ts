@@ -36,7 +36,7 @@ test('regression: the preview of a live Markdown message or edit has no markers'
 })
 
 test('regression: a live notice can be translated, until it is edited or deleted', () => {
-  const source = { id: 'added-7-2', body: 'Joined by the role Owner; reads from here on.' }
+  const source = { id: 'added-7-2', from: 'ben', body: 'Joined by the role Owner; reads from here on.' }
   const noticed = withLast(channel, [{ ...entry(5, 'text', ''), ...source }])
   expect(noticed.last?.source).toEqual(source)
   for (const change of [entry(6, 'delete', '', 5), entry(6, 'edit', 'Hello', 5)])

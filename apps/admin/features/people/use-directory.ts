@@ -3,7 +3,7 @@
 import { limits } from '@holdfast/api/contract/limits'
 import type { PersonName } from '@holdfast/api/contract/people'
 import { queryOptions, useQuery } from '@tanstack/react-query'
-import { useMemo } from 'react'
+import { useEffect, useMemo } from 'react'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { useAllowed } from '../session/use-session.ts'
@@ -58,6 +58,17 @@ export function requestName(id: string): void {
   requested.add(id)
   clearTimeout(reloading)
   reloading = setTimeout(() => void queryClient.invalidateQueries({ queryKey: directoryOptions.queryKey }))
+}
+
+/** Looks up 1 user or program. Without an ID, it loads nothing. */
+export function usePerson(id: string | undefined): PersonView | undefined {
+  const isNeeded = Boolean(id)
+  const { data } = useQuery({ ...directoryOptions, enabled: isNeeded, subscribed: isNeeded }, queryClient)
+  const person = id && data ? indexOf(data).get(id) : undefined
+  useEffect(() => {
+    if (id && data && !person) requestName(id)
+  }, [id, data, person])
+  return person
 }
 
 interface Directory {

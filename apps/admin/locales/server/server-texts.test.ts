@@ -113,9 +113,15 @@ test.each([
     'By the role Owner: added Member. Who is new reads from here on.',
     'Mit der Rolle Eigentümer hinzugefügt: Member. Neue Mitglieder lesen ab hier mit.',
   ],
-])('only the node’s own text changes in %s', (_, id, text, expected) =>
-  expect(translateEntry(text, { id }, german)).toBe(expected),
-)
+])('only the node’s own text changes in %s', (_, id, text, expected) => {
+  const sender = id.startsWith('added-')
+    ? { isProgram: false }
+    : ({ isProgram: true, isBuiltIn: true } as const)
+  expect(translateEntry(text, { id, sender }, german)).toBe(expected)
+  for (const other of [{ isProgram: true }, undefined])
+    expect(translateEntry(text, { id, sender: other }, german)).toBe(text)
+  expect(translateEntry(alert, { id, sender: { isProgram: false } }, german)).toBe(alert)
+})
 
 test('regression: the alert about a refused sender uses the words of the Equipment page', () => {
   const text = german(

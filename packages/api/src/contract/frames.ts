@@ -141,8 +141,8 @@ export interface LastMessage {
   at: number
   /** Its beginning, as plain text on one line; empty if it was deleted. */
   text: string
-  /** Only of a message that the node wrote: its client ID and its first whole lines, from which a client translates `text`. */
-  source?: { id: string; body: string }
+  /** Only of a message that the node may have written: its client ID, sender and first whole lines, from which a client translates `text`. */
+  source?: { id: string; from: string; body: string }
   /** Never sent by a node. A client sets it while `text` holds the unparsed Markdown of a later entry. */
   format?: 'markdown'
 }

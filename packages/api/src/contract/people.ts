@@ -91,6 +91,8 @@ export interface PersonView {
   kind: 'person' | 'service'
   /** It comes in with tokens and not with a password (`tokens.list`). */
   isProgram: boolean
+  /** The nodes post alerts or escalations in its name. An edge node knows only the sender of escalations. */
+  isBuiltIn?: true
   status: 'active' | 'suspended' | 'erased'
   /** Until when somebody who guesses at their password has to wait. Told, as `mustChange`, to those only who look after people. */
   lockedUntil: number | null

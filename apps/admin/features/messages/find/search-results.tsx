@@ -1,5 +1,5 @@
 'use client'
-import { isServerWritten } from '@holdfast/api/client/translation/entries'
+import { mayBeServerWritten } from '@holdfast/api/client/translation/entries'
 import type { SearchHit } from '@holdfast/api/contract/messages'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -97,7 +97,7 @@ function Hit({ hit }: { hit: SearchHit }) {
   const address = usePageQuery()
   const channel = useLive((state) => state.channels.get(hit.channel))
   const title = channel ? channelTitle(channel) : hit.channelTitle
-  const english = usePlainText(isServerWritten(hit) ? { body: hit.body, data: hit.data } : { body: '' })
+  const english = usePlainText(mayBeServerWritten(hit) ? { body: hit.body, data: hit.data } : { body: '' })
   const translation = useEntryText(english, hit)
   const snippet = translation === english ? hit.snippet : translatedSnippet(hit.snippet, translation)
   return (

@@ -114,7 +114,10 @@ function UrgentBanner({
     return () => clearTimeout(timer)
   }, [message.key])
 
-  const body = useEntryText(usePlainText(message), { id: message.key.slice(message.from.length + 1) })
+  const body = useEntryText(usePlainText(message), {
+    id: message.key.slice(message.from.length + 1),
+    from: message.from,
+  })
   const shown = shorten(body, shownCharacters, shownLines)
   return (
     <div role="alert" className={css.banner}>

@@ -30,7 +30,7 @@ function useParser(message: MessageText): { parser: Parser | undefined; isLoadin
 export const useTree = (message: MessageText): readonly TextNode[] =>
   useParser(message).parser?.messageTree(message) ?? [message.body]
 
-/** A message's text without Markdown markers, for quotes and previews. With its `id`, the node's own text is translated. */
+/** A message's text without Markdown markers, for quotes and previews. With its `id` and `from`, the node's own text is translated. */
 export const usePlainText = (message: MessageText & TextOrigin): string =>
   useEntryText(useParser(message).parser?.messagePlainText(message) ?? message.body, message)
 

@@ -1,20 +1,37 @@
-/** Finds and translates the parts of a message that the node wrote. The node's messages have client IDs of their own. */
+/** Finds and translates the parts of a message that the node wrote. Any client may use the node's client IDs, so the sender must match too. */
 import type { LastMessage } from '../../contract/frames.ts'
 import { limits } from '../../contract/limits.ts'
+import type { PersonView } from '../../contract/people.ts'
 import type { Translate } from './sentences.ts'
 
 /** An entry, an alarm or a queued message. */
 export interface TextOrigin {
   id?: string | undefined
   kind?: string | undefined
+  /** The sender's ID. */
+  from?: string | undefined
+}
+
+interface ResolvedOrigin extends TextOrigin {
+  /** Undefined: the sender is unknown. */
+  sender: Pick<PersonView, 'isProgram' | 'isBuiltIn'> | undefined
 }
 
 const escalationId = /^escalation-[\w-]{43}$/
-const noticeId = /^(alert-([\da-f]{32}|m_\w+)|added(-\d+){2,})$/
+const alertId = /^alert-([\da-f]{32}|m_\w+)$/
+const addedId = /^added(-\d+){2,}$/
+const addedText = /^(Joined by|By) the role .* reads from here on\.$/
 const maxLines = 200
 
-export const isServerWritten = ({ id = '', kind }: TextOrigin): boolean =>
-  kind === 'notice' || noticeId.test(id) || escalationId.test(id)
+export const mayBeServerWritten = ({ id = '', kind }: TextOrigin): boolean =>
+  kind === 'notice' || alertId.test(id) || addedId.test(id) || escalationId.test(id)
+
+function isServerWritten(text: string, { id = '', kind, sender }: ResolvedOrigin): boolean {
+  if (kind === 'notice') return true
+  // The node announces new members in the name of the user who added them.
+  if (addedId.test(id)) return sender?.isProgram === false && addedText.test(text)
+  return sender?.isBuiltIn === true && mayBeServerWritten({ id })
+}
 
 function translateLines(text: string, translate: Translate): string | null {
   const lines: string[] = []
@@ -42,15 +59,19 @@ function translateEscalation(text: string, translate: Translate): string | null 
 }
 
 /** Returns the text of users and equipment, and any text with an unknown sentence, unchanged. */
-export function translateEntry(text: string, origin: TextOrigin, translate: Translate): string {
-  if (!isServerWritten(origin)) return text
+export function translateEntry(text: string, origin: ResolvedOrigin, translate: Translate): string {
+  if (!isServerWritten(text, origin)) return text
   return (escalationId.test(origin.id ?? '') ? translateEscalation : translateLines)(text, translate) ?? text
 }
 
 /** A preview ends in the middle of a sentence, and only whole lines can be translated. */
-export function previewSource({ id, body }: { id: string; body: string }): Pick<LastMessage, 'source'> {
-  if (!isServerWritten({ id })) return {}
+export function previewSource({
+  id,
+  from,
+  body,
+}: NonNullable<LastMessage['source']>): Pick<LastMessage, 'source'> {
+  if (!mayBeServerWritten({ id })) return {}
   const max = limits.previewSourceCharacters
   const end = body.length < max ? body.length : body.lastIndexOf('\n', max)
-  return end > 0 ? { source: { id, body: body.slice(0, end) } } : {}
+  return end > 0 ? { source: { id, from, body: body.slice(0, end) } } : {}
 }

@@ -57,6 +57,10 @@ test('regression: the preview of a posted alert carries whole lines for translat
   const lines = `Warning: disk on pier\n${'a'.repeat(200)}`
   const body = `${lines}\n${'b'.repeat(limits.previewSourceCharacters)}`
   expect(sourceAfter([commandTypes.message, 1, 1, 'of-a-user', body, 0, null])).toBeUndefined()
-  expect(sourceAfter([commandTypes.message, 1, 1, id, body, 0, null])).toEqual({ id, body: lines })
+  expect(sourceAfter([commandTypes.message, 1, 1, id, body, 0, null])).toEqual({
+    id,
+    from: idOf('p', 1),
+    body: lines,
+  })
   expect(sourceAfter([commandTypes.delete, 1, 1, 'deletion', channel.head])).toBeUndefined()
 })

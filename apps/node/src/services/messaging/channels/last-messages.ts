@@ -48,7 +48,7 @@ export class LastMessages {
           text: previewText(
             messagePlainText({ body: row.body, data: row.format ? { format: row.format } : undefined }),
           ),
-          ...(row.format === null && previewSource({ id: row.clientId, body: row.body })),
+          ...(row.format === null && previewSource({ id: row.clientId, from: row.sender, body: row.body })),
         })
     }
     return found

@@ -7,6 +7,7 @@ import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { type Alarm, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
+import { isBuiltIn } from '../../../../state/built-in-programs.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { BoardAlarm } from '../../runtime/alarm-board.ts'
@@ -53,8 +54,13 @@ export class Items {
   }
 
   /** Translates a posted alert or the notes of an escalation, unless that makes it too long to have a button. */
-  translate(text: string, { id }: { id: string }, say: Say): string {
-    const translated = translateEntry(text, { id }, say.translate)
+  translate(text: string, { id, from }: { id: string; from: string }, say: Say): string {
+    const person = this.#directory.people.get(from)
+    const sender = person && {
+      isProgram: person.can !== null,
+      ...(isBuiltIn(this.#directory, from) && { isBuiltIn: true as const }),
+    }
+    const translated = translateEntry(text, { id, sender }, say.translate)
     return translated === text || Buffer.byteLength(translated) > messageBytes ? text : translated
   }
 
