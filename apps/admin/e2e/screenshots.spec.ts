@@ -58,6 +58,8 @@ test.describe('a facility full of people', () => {
     await expect(page.getByText(/pilot/i).first()).toBeVisible()
     await page.getByRole('button', { name: 'Not now' }).click()
     await page.getByRole('button', { name: 'Dismiss hint' }).click()
+    await page.getByRole('navigation', { name: 'Channels' }).evaluate((list) => list.scrollTo(0, 0))
+    await page.mouse.move(0, 0)
     await take(page, 'messages')
   })
 

@@ -2,8 +2,8 @@
 
 import { limits } from '@holdfast/api/contract/limits'
 import type { PersonName } from '@holdfast/api/contract/people'
-import { queryOptions, useQuery } from '@tanstack/react-query'
-import { useEffect, useMemo } from 'react'
+import { QueryObserver, queryOptions, useQuery } from '@tanstack/react-query'
+import { useEffect, useMemo, useSyncExternalStore } from 'react'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { useAllowed } from '../session/use-session.ts'
@@ -49,6 +49,12 @@ const directoryOptions = queryOptions({
   staleTime: directoryFreshMs,
 })
 
+const subscribe = (listener: () => void) =>
+  new QueryObserver(queryClient, directoryOptions).subscribe(listener)
+const subscribeToNothing = () => () => {}
+const loaded = () => queryClient.getQueryData(directoryOptions.queryKey)
+const none = () => undefined
+
 const requested = new Set<string>()
 let reloading: ReturnType<typeof setTimeout> | undefined
 
@@ -61,9 +67,9 @@ export function requestName(id: string): void {
 }
 
 /** Looks up 1 user or program. Without an ID, it loads nothing. */
-export function usePerson(id: string | undefined): PersonView | undefined {
-  const isNeeded = Boolean(id)
-  const { data } = useQuery({ ...directoryOptions, enabled: isNeeded, subscribed: isNeeded }, queryClient)
+export function usePerson(id: string | undefined): PersonName | undefined {
+  // Every message calls this, and `useQuery` is costly even when it is disabled.
+  const data = useSyncExternalStore(id ? subscribe : subscribeToNothing, id ? loaded : none, none)
   const person = id && data ? indexOf(data).get(id) : undefined
   useEffect(() => {
     if (id && data && !person) requestName(id)

@@ -11,6 +11,19 @@ export const builtInPrograms = ({ settings, people }: Directory): PersonRecord[]
 export const isBuiltIn = (directory: Directory, personId: string): boolean =>
   builtInPrograms(directory).some(({ id }) => id === personId)
 
+export const alertSenderName = 'holdfast-alerts'
+
+/** Also works at an edge node, which has no alert configuration and goes by the program's name. */
+export function isBuiltInSender(directory: Directory, personId: string): boolean {
+  if (isBuiltIn(directory, personId)) return true
+  const person = directory.people.get(personId)
+  return (
+    !directory.settings.get('alerts.config').senderId &&
+    person?.name === alertSenderName &&
+    person.can !== null
+  )
+}
+
 export function keepBuiltIn(directory: Directory, { id, name }: PersonRecord): void {
   if (coreSupports(directory, 'builtInPrograms') && isBuiltIn(directory, id))
     refuse(

@@ -229,6 +229,13 @@ test("a rule rings for its test, a refused post and an edge node's alert, and th
     'yes, deadline 10m',
   )
   expect(await run('token', 'list')).toMatch(/holdfast-alerts .* built in/)
+  const atSite = await eventually('the site is ready', () =>
+    edge.node.signIn(node.owner.name).catch(() => null),
+  )
+  for (const { people } of [api, atSite.api])
+    await expect
+      .poll(() => people.names.query(), { timeout: 20_000 })
+      .toContainEqual(expect.objectContaining({ name: 'holdfast-alerts', isBuiltIn: true }))
   const rings = async (word: string) =>
     (await api.alarms.list.query({})).alarms.some(({ text }) => text.includes(word))
   await run('alert-rule', 'test', 'On call')

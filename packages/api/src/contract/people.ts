@@ -121,7 +121,7 @@ export interface PersonDetail extends PersonView {
 
 export type PersonName = Pick<
   PersonView,
-  'id' | 'name' | 'displayName' | 'kind' | 'role' | 'status' | 'isProgram'
+  'id' | 'name' | 'displayName' | 'kind' | 'role' | 'status' | 'isProgram' | 'isBuiltIn'
 >
 
 export interface PeopleApi {

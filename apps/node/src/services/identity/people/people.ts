@@ -23,7 +23,7 @@ import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { newId } from '../../../platform/random.ts'
 import { demandUnusedName } from '../../../state/apply/people.ts'
-import { isBuiltIn } from '../../../state/built-in-programs.ts'
+import { isBuiltInSender } from '../../../state/built-in-programs.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory, GroupRecord, PersonRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
@@ -85,6 +85,7 @@ export class PeopleService {
         role,
         status,
         isProgram: can !== null,
+        ...(can !== null && isBuiltInSender(this.o.directory, id) && { isBuiltIn: true }),
       }))
   }
 
@@ -266,7 +267,7 @@ export class PeopleService {
       role,
       kind,
       isProgram: person.can !== null,
-      ...(person.can !== null && isBuiltIn(this.o.directory, id) && { isBuiltIn: true }),
+      ...(person.can !== null && isBuiltInSender(this.o.directory, id) && { isBuiltIn: true }),
       status,
       mustChange: isTold && person.mustChange,
       factors: isTold ? [...person.factors] : [],

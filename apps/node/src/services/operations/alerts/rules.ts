@@ -10,13 +10,12 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
 import type { Authority } from '../../../data/authority.ts'
 import { newId } from '../../../platform/random.ts'
+import { alertSenderName } from '../../../state/built-in-programs.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { admit, may } from '../../../state/conversation.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { caFingerprints } from '../../../trust/certificate-problem.ts'
 import type { Delivery } from './delivery.ts'
-
-const senderName = 'holdfast-alerts'
 
 /** The stored password is sent only to the server for which it was typed. */
 const passwordScope = ['host', 'port', 'security', 'ca', 'user'] as const
@@ -60,12 +59,15 @@ export class AlertRules {
     // The name of an erased program cannot be used again.
     const isTaken =
       directory.settings.get('alerts.config').senderId !== null ||
-      directory.personNamed(senderName) !== undefined
+      directory.personNamed(alertSenderName) !== undefined
     await proposer.propose('alert.saveRule', callerActor(caller), {
       version,
       rule: { ...this.#withDeadline(rule, id), id: id ?? newId('ar') },
       isNew: id === undefined,
-      newSender: { id: senderId, name: isTaken ? `${senderName}-${senderId.slice(-5)}` : senderName },
+      newSender: {
+        id: senderId,
+        name: isTaken ? `${alertSenderName}-${senderId.slice(-5)}` : alertSenderName,
+      },
     })
     return this.config(caller)
   }

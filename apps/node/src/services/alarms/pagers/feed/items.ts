@@ -7,7 +7,7 @@ import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { type Alarm, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
-import { isBuiltIn } from '../../../../state/built-in-programs.ts'
+import { isBuiltInSender } from '../../../../state/built-in-programs.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { BoardAlarm } from '../../runtime/alarm-board.ts'
@@ -58,7 +58,7 @@ export class Items {
     const person = this.#directory.people.get(from)
     const sender = person && {
       isProgram: person.can !== null,
-      ...(isBuiltIn(this.#directory, from) && { isBuiltIn: true as const }),
+      ...(isBuiltInSender(this.#directory, from) && { isBuiltIn: true as const }),
     }
     const translated = translateEntry(text, { id, sender }, say.translate)
     return translated === text || Buffer.byteLength(translated) > messageBytes ? text : translated
