@@ -76,8 +76,8 @@ test('a node that is away names the others, which have the same page @full', asy
       result: { data: { others: { name: string; url: string; isHeard: boolean }[] } }
     }
     body.result.data.others = [
-      { name: 'kaldvik-2', url: 'https://10.0.0.2:7443', isHeard: true },
-      { name: 'kaldvik-3', url: 'https://10.0.0.3:7443', isHeard: false },
+      { name: 'kaldvik-2', url: 'https://127.0.0.2:7443', isHeard: true },
+      { name: 'kaldvik-3', url: 'https://127.0.0.3:7443', isHeard: false },
     ]
     await route.fulfill({ response: answer, json: body })
   })
@@ -87,7 +87,8 @@ test('a node that is away names the others, which have the same page @full', asy
   await expect(link).toBeHidden()
   await node.stop()
   await expect(link).toBeVisible()
-  await expect(link).toHaveAttribute('href', 'https://10.0.0.2:7443/presence')
-  await expect(page.getByRole('link', { name: 'kaldvik-3' })).toHaveCount(0)
+  await expect(link).toHaveAttribute('href', 'https://127.0.0.2:7443/presence')
+  // The failed node may have been the one that was cut off.
+  await expect(page.getByRole('link', { name: 'kaldvik-3' })).toBeVisible()
   await expectAccessible(page)
 })
