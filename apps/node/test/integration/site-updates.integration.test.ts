@@ -162,9 +162,10 @@ test.each([
 
     line.bytesPerSecond = Number.POSITIVE_INFINITY
     await receives(node, 750 * kb)
+    // Reports lag behind. Wait for one that leaves less than 3 hours at 80 % of the quota.
     await expect
       .poll(async () => (await staff.site(id))?.update?.receivedBytes, patience)
-      .toBeGreaterThan(600 * kb)
+      .toBeGreaterThan(bytesOf(bundle) - 3 * 800 * kb)
     await node.restart()
     await staff.reaches(id, 'sending')
     // 80 % of the quota, and 1 frame in flight.
