@@ -10,7 +10,7 @@ import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-ic
 import { SearchMinusIcon } from '@patternfly/react-icons/dist/esm/icons/search-minus-icon'
 import { SearchPlusIcon } from '@patternfly/react-icons/dist/esm/icons/search-plus-icon'
 import { useQuery } from '@tanstack/react-query'
-import { type ReactNode, useEffect, useRef, useState } from 'react'
+import { type ReactNode, useLayoutEffect, useRef, useState } from 'react'
 import { Dialog } from '../../components/dialog.tsx'
 import { fetchAtNode } from '../../lib/failover/current-node.ts'
 import { useNodeUrl } from '../../lib/failover/use-node-url.ts'
@@ -103,7 +103,7 @@ export function FileViewer({ file, files, onOpen, onClose }: FileViewerProps) {
 function useViewerKey(take: (key: string) => boolean): void {
   const latest = useRef(take)
   latest.current = take
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       if (event.ctrlKey || event.metaKey || event.altKey || event.target instanceof HTMLMediaElement) return
       if (latest.current(event.key)) event.preventDefault()

@@ -2,7 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { SearchIcon } from '@patternfly/react-icons/dist/esm/icons/search-icon'
-import { useEffect, useState } from 'react'
+import { useEffect, useLayoutEffect, useState } from 'react'
 import { createPortal, flushSync } from 'react-dom'
 import css from './find.module.css'
 import { Switcher } from './switcher.tsx'
@@ -32,7 +32,8 @@ export function SwitcherButton({ openChannel, onOpen }: SwitcherButtonProps) {
     () => setVisited((before) => [...new Set([openChannel ?? '', ...before])].slice(0, maxVisited)),
     [openChannel],
   )
-  useEffect(() => {
+  // A passive effect runs after the first paint, and a key pressed in between would be lost.
+  useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       if (!isShortcut(event)) return
       event.preventDefault()
