@@ -130,6 +130,9 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await joining.getByRole('navigation').getByRole('link', { name: 'Nodes' }).click()
     await expect(joining.getByRole('heading', { name: 'Healthy' })).toBeVisible({ timeout: growTimeoutMs })
     await expect(memberRow(joining, 'server-room-3').getByText('this node')).toBeVisible()
+    // The page's content security policy lets it fail over to the other members.
+    const health = `https://${clusterAddress}:${second.port}/readyz`
+    expect(await joining.evaluate(async (url) => (await fetch(url)).status, health)).toBe(200)
     await joining.close()
     // A browser has one session for all ports of a machine: signing in there ended the one here.
     await signIn(context, first)

@@ -105,8 +105,9 @@ export function SetupPage() {
   useEffect(() => {
     if (!leaves) return
     saveDraft(null)
-    router.replace(paths.login())
-  }, [leaves, router])
+    // A full load: this page's content security policy lacks the members of a cluster that the node has just joined.
+    window.location.replace(paths.login())
+  }, [leaves])
 
   if (state.data === undefined || !isLoaded || leaves)
     return (
