@@ -103,7 +103,11 @@ function report() {
   )
   for (const { name, tookMs } of slowest.slice(0, slowestCount))
     console.log(`${seconds(tookMs).padEnd(20)}${name}`)
-  for (const { failures = [] } of outcomes) for (const each of failures) console.log(`\nFAILED ${each}`)
+  const failures = outcomes.flatMap((outcome) => outcome.failures ?? [])
+  for (const each of failures) console.log(`\nFAILED ${each}`)
+  // A truncated log keeps its end, where page snapshots would otherwise displace the errors.
+  if (failures.length > 1)
+    for (const each of failures) console.log(`\nIn short: ${each.split('\n').slice(0, 6).join('\n')}`)
   console.log('')
   for (const { name, tookMs, ...sum } of outcomes) {
     for (const key of Object.keys(total)) total[key] += sum[key]
