@@ -30,7 +30,7 @@ import { pathOf } from '../request.ts'
 import { caFile } from '../static/ca-files.ts'
 import { sdkPrefix, serveSdk } from '../static/sdk-files.ts'
 import { serveUi } from '../static/static-ui.ts'
-import { loadUiFiles, type UiFiles } from '../static/ui-files.ts'
+import { listUiFiles, type UiFiles } from '../static/ui-files.ts'
 import { Downloads, downloadPrefix } from '../transfers/downloads.ts'
 import { FileTransfers, filesPrefix } from '../transfers/file-transfers.ts'
 import { SiteTransfers } from '../transfers/site-transfers.ts'
@@ -123,7 +123,7 @@ export class HttpServer implements AsyncDisposable {
    */
   async start(): Promise<{ port: number; managedPort: number | null }> {
     const { uiFolder, config } = this.#dependencies
-    this.#ui = uiFolder === null ? null : await loadUiFiles(uiFolder)
+    this.#ui = uiFolder === null ? null : listUiFiles(uiFolder)
     const server = this.#create()
     await listen(server, config.host, config.port)
     this.#server = server

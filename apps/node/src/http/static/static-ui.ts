@@ -31,9 +31,12 @@ export async function serveUi(
     answer(response, { status: path === '/' ? 503 : 404, body, ...(type && { type }) })
     return
   }
-  const file = files.get(decodePath(path))
+  const file = await files.get(decodePath(path))?.()
+  if (file === null) return answerRebuilt(response)
   if (file) return sendFile(forCluster(file, failoverTargets), request, response, 200)
-  const page = (request.headers.accept ?? '').includes('text/html') ? files.get('/404.html') : undefined
+  const page = (request.headers.accept ?? '').includes('text/html')
+    ? await files.get('/404.html')?.()
+    : undefined
   if (page) return sendFile(page, request, response, 404)
   answer(response, { status: 404, body: 'Not found.\n' })
 }
@@ -78,14 +81,7 @@ async function sendFromDisk(
   try {
     handle = await open(path)
   } catch {
-    // The UI was rebuilt while the node runs.
-    for (const name of ['Content-Encoding', 'ETag']) response.removeHeader(name)
-    response.setHeader('Cache-Control', 'no-store')
-    answer(response, {
-      status: 404,
-      body: 'This file no longer exists: the admin UI was rebuilt. Restart the node.\n',
-    })
-    return
+    return answerRebuilt(response)
   }
   await using _ = handle
   const { size } = await handle.stat()
@@ -104,6 +100,15 @@ async function sendFromDisk(
     // The client went away, or the file shrank; either way this connection carries no whole answer.
     response.destroy()
   }
+}
+
+function answerRebuilt(response: ServerResponse): void {
+  for (const name of ['Content-Encoding', 'ETag']) response.removeHeader(name)
+  response.setHeader('Cache-Control', 'no-store')
+  answer(response, {
+    status: 404,
+    body: 'This file no longer exists: the admin UI was rebuilt. Restart the node.\n',
+  })
 }
 
 function chooseEncoding(file: UiFile, header: string): Encoding | null {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
-import { readdir, readFile, stat } from 'node:fs/promises'
-import { extname, join, relative, sep } from 'node:path'
+import { readdirSync } from 'node:fs'
+import { readFile, stat } from 'node:fs/promises'
+import { extname, resolve } from 'node:path'
 import { httpBounds } from '../limits/bounds.ts'
 import { pagePolicy, serviceWorkerPolicy } from './csp.ts'
 
@@ -29,8 +30,11 @@ export interface UiFile {
   policy: string | null
 }
 
+/** Reads a file's headers on its first request; null if the file no longer exists. */
+type UiFileLoader = () => Promise<UiFile | null>
+
 /** Every file of the admin UI by the URL paths that lead to it. */
-export type UiFiles = ReadonlyMap<string, UiFile>
+export type UiFiles = ReadonlyMap<string, UiFileLoader>
 
 const contentTypes: Record<string, string> = {
   '.html': 'text/html; charset=utf-8',
@@ -63,25 +67,38 @@ const cacheWithCheck = 'no-cache'
  *
  * @throws Error when the folder cannot be read or is no UI build
  */
-export async function loadUiFiles(folder: string): Promise<UiFiles> {
-  const found = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((e) => e.isFile())
+export function listUiFiles(folder: string): UiFiles {
+  const root = resolve(folder)
+  const found = readdirSync(root, { recursive: true, withFileTypes: true }).filter((e) => e.isFile())
   if (found.length > httpBounds.uiFiles) {
     throw new Error(`${folder} contains ${found.length} files, too many for a build of the admin UI.`)
   }
-  const paths = found.map((entry) => join(entry.parentPath, entry.name)).toSorted()
+  const paths = found.map((entry) => `${entry.parentPath}/${entry.name}`).toSorted()
   const present = new Set(paths)
-  const files = new Map<string, UiFile>()
+  const files = new Map<string, UiFileLoader>()
   for (const path of paths) {
     const isCopy = encodings.some(([, end]) => path.endsWith(end) && present.has(path.slice(0, -end.length)))
     if (isCopy) continue
-    const url = `/${relative(folder, path).split(sep).join('/')}`
-    const file = await loadFile(path, url, present)
+    const url = path.slice(root.length)
+    const file = loaderOf(path, url, present)
     for (const alias of urlsOf(url)) {
       // `/devices` is devices.html before it is devices/index.html.
       if (alias === url || !files.has(alias)) files.set(alias, file)
     }
   }
   return files
+}
+
+function loaderOf(path: string, url: string, present: ReadonlySet<string>): UiFileLoader {
+  let loaded: Promise<UiFile | null> | null = null
+  return () => {
+    loaded ??= loadFile(path, url, present).catch((error: NodeJS.ErrnoException) => {
+      loaded = null
+      if (error.code === 'ENOENT') return null
+      throw error
+    })
+    return loaded
+  }
 }
 
 async function loadFile(path: string, url: string, present: ReadonlySet<string>): Promise<UiFile> {

@@ -134,6 +134,8 @@ test('the build leaves copies that unpack to what they stand for, and none that 
 test('a compressed page keeps its policy, also when the UI is rebuilt while the node runs', async () => {
   await put('devices.html.br', 'BR')
   await using server = await startHttp({ uiFolder: ui })
+  await server.call('/devices')
+  await put('devices.html', '<script>rebuilt</script>')
   await put('devices.html.br', 'REBUILT')
   const headers = { 'accept-encoding': 'br' }
   const [plain, packed] = [await server.call('/devices'), await server.call('/devices', { headers })]
