@@ -1,10 +1,13 @@
 // Bundles the daemon into apps/node/dist: plain JavaScript in few files starts faster and in less memory than the
 // TypeScript sources, which every thread would have to strip of its types for itself.
 // node scripts/lib/bundle.mjs [ROOT [DIST]] [--version V [--without COMMAND] [--since COMMAND]]: other-version.mjs
-import { cpSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { build } from 'esbuild'
+import { onlyCommands } from './bundler/only-commands.ts'
+import { plainImports } from './bundler/plain-imports.ts'
+import { pureContract } from './bundler/pure-contract.ts'
 import { otherVersion } from './other-version.mjs'
 import { buildSdk } from './sdk.mjs'
 
@@ -20,19 +23,6 @@ for (const database of ['cluster', 'node', 'outbox']) {
   // One that was renamed must not stay beside itself.
   rmSync(migrations, { recursive: true, force: true })
   cpSync(join(root, 'packages/db', database, 'migrations'), migrations, { recursive: true })
-}
-/**
- * An ES module's import of node:http reads each of its exports, also those that load the whole of fetch and WebSocket: a
- * tenth of the time that a start takes.
- */
-const plainHttp = {
-  name: 'plain-http',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^node:http$/, namespace: 'file' }, () => ({ path: 'http', namespace: 'plain' }))
-    onLoad({ filter: /^http$/, namespace: 'plain' }, () => ({
-      contents: "module.exports = process.getBuiltinModule('node:http')",
-    }))
-  },
 }
 
 /** smtp-server has a private key for those who give none, which the whole world knows. Here it always gets the node's. */
@@ -72,20 +62,43 @@ const options = {
   target: 'node24',
   sourcemap: 'linked',
   sourcesContent: false,
+  // V8 keeps the source text in memory. Names stay, for stack traces.
+  minifyWhitespace: true,
+  lineLimit: 160,
   logLevel: 'warning',
   // ES modules where a package has both kinds: a CommonJS one imported lazily would hide its names under `default`.
   mainFields: ['module', 'main'],
-  plugins: [plainHttp, noCommonKey, ...(other.version === undefined ? [] : [otherVersion(other)])],
+  plugins: [
+    plainImports,
+    pureContract,
+    noCommonKey,
+    ...(other.version === undefined ? [] : [otherVersion(other)]),
+  ],
   // They carry native binaries. The last 2 are optional parts of ssh2, which are not shipped.
   external: ['better-sqlite3', '@node-rs/argon2', 'cpu-features', '*/sshcrypto.node'],
   // Packages in CommonJS ask for a require that modules do not have.
   banner: {
-    js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
+    js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);",
   },
 }
 try {
-  await build({ ...options, entryPoints: threads })
-  await build({ ...options, entryPoints: { main: 'apps/node/src/main.ts' }, splitting: true })
+  const main = 'apps/node/src/main.ts'
+  await Promise.all([
+    build({ ...options, entryPoints: threads }),
+    build({ ...options, entryPoints: { command: main }, splitting: true }),
+    // Split among all subcommands, a node's code would be hundreds of chunks.
+    build({
+      ...options,
+      entryPoints: { serve: main },
+      chunkNames: 'serve-[hash]',
+      splitting: true,
+      plugins: [...options.plugins, onlyCommands(['./node/serve.ts'])],
+    }),
+  ])
+  writeFileSync(
+    join(bundle, 'main.mjs'),
+    "await import(process.argv[2] === 'serve' ? './serve.mjs' : './command.mjs')\n",
+  )
   if (other.version === undefined) await buildSdk(root, dist)
 } catch (error) {
   if (!('errors' in error)) console.error(error.message)
