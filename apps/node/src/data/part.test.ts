@@ -68,3 +68,14 @@ test('all parts hear of revocations before any hears of the entries of the same 
   parts.committed({ effects: [{ e: 'entries' }, { e: 'changed', kind: 'device', id: 'd_1' }] } as never)
   expect(heard.slice(0, 4)).toEqual(['feed device', 'registry device', 'feed entries', 'feed any'])
 })
+
+test.each([true, false])('a prepared part stops once (started: %s)', async (isStarted) => {
+  const events: string[] = []
+  const parts = new Parts(startJobs({}).runner)
+  parts.use([{ name: 'a', prepare: () => events.push('prepare'), stop: () => events.push('stop') }], ['log'])
+  parts.prepare()
+  if (isStarted) await parts.start()
+  await parts.stop()
+  await parts.stop()
+  expect(events).toEqual(['prepare', 'stop'])
+})

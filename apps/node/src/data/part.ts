@@ -20,6 +20,8 @@ export interface Part {
   readonly service?: Service
   /** It runs here even then; only its areas of the API are answered there. */
   readonly isEverywhere?: true
+  /** Runs while the log starts, so it cannot use the state. `stop` follows even if `start` is never called. */
+  prepare?(): void
   start?(): unknown
   /** Its periodic work, which begins after `start` and is aborted before `stop`. */
   readonly jobs?: readonly Job[]
@@ -115,6 +117,8 @@ export class Parts {
   /** What changed → who must know, in the order in which they are told. */
   #listeners: { kind: string; listener: (changes: readonly never[]) => void }[] = []
   readonly #started: Part[] = []
+  /** Prepared and not yet started. */
+  readonly #prepared = new Set<Part>()
   #ready = false
   readonly #runner: JobRunner
 
@@ -147,6 +151,14 @@ export class Parts {
       .sort((a, b) => Number(revokingKinds.has(b.kind)) - Number(revokingKinds.has(a.kind)))
   }
 
+  prepare(): void {
+    for (const part of this.#list) {
+      if (!part.prepare) continue
+      this.#prepared.add(part)
+      part.prepare()
+    }
+  }
+
   /**
    * Starts one after another. When one fails, `stop` ends those that had started.
    * @param jobs of the storage below the parts, which start first and stop last
@@ -154,6 +166,7 @@ export class Parts {
   async start(jobs: readonly Job[] = []): Promise<void> {
     const storage: Part = { name: 'storage', jobs }
     for (const part of [storage, ...this.#list]) {
+      this.#prepared.delete(part)
       this.#started.push(part)
       await part.start?.()
       this.#runner.start(part.jobs)
@@ -163,6 +176,8 @@ export class Parts {
 
   async stop(): Promise<void> {
     this.#ready = false
+    this.#started.push(...this.#prepared)
+    this.#prepared.clear()
     const runs: Promise<void>[] = []
     for (let part = this.#started.pop(); part !== undefined; part = this.#started.pop()) {
       runs.push(this.#runner.stop(part.jobs))

@@ -18,6 +18,7 @@ export class Role {
       follow(this.core, commit)
       this.parts.committed(commit)
     })
+    this.parts.prepare()
     await log.start()
     directory.load()
     await this.parts.start([values.job, incidents.job, ...(log.jobs ?? [])])

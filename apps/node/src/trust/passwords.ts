@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { parseOptions } from '@node-rs/argon2'
 import { FairQueue } from '../platform/fair-queue.ts'
 import type { Logger } from '../platform/logger.ts'
 import { ThreadCalls } from '../platform/thread-calls.ts'
@@ -12,7 +11,8 @@ import type { HashCalls } from './hash-thread.ts'
  * default algorithm is argon2id; its constant is a `const enum`, which type stripping cannot import.
  */
 const parameters = { memoryCost: 19 * 1024, timeCost: 2, parallelism: 1, outputLen: 32 } as const
-const argon2id = 2
+/** In the PHC string format. */
+const currentPrefix = `$argon2id$v=19$m=${parameters.memoryCost},t=${parameters.timeCost},p=${parameters.parallelism}$`
 const saltBytes = 16
 
 export const passwordLimits = {
@@ -74,13 +74,7 @@ export class Passwords {
 
   /** Whether a stored hash was made with other parameters than today's; it is replaced at the next login. */
   needsRehash(stored: string): boolean {
-    const made = parseOptions(stored)
-    return (
-      Number(made.algorithm) !== argon2id ||
-      made.memoryCost !== parameters.memoryCost ||
-      made.timeCost !== parameters.timeCost ||
-      made.parallelism !== parameters.parallelism
-    )
+    return !stored.startsWith(currentPrefix)
   }
 
   async #inTurn<T>(

@@ -7,6 +7,8 @@ export function indexPart({ reader, disk }: Pick<StateView, 'reader' | 'disk'>):
   disk.onChange((level) => reader.pauseIndex(level === 'full'))
   return {
     name: 'index',
+    // After a failure, `start` tries again and reports the error.
+    prepare: () => void reader.start().catch(() => {}),
     start: () => reader.start(),
     jobs: reader.jobs,
     committed: {
