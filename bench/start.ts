@@ -13,7 +13,7 @@ import { Workspace } from './lib/workspace.ts'
 import { floor } from './systems/floor.ts'
 
 const pollMs = 5
-const settleMs = 5_000
+const sampleMs = 5_000
 
 interface Start {
   readyMs: number
@@ -26,7 +26,10 @@ interface Subject {
   starts: Start[]
 }
 
-const options = parseArgs({ options: { runs: { type: 'string', default: '5' } } }).values
+const options = parseArgs({
+  options: { runs: { type: 'string', default: '5' }, settle: { type: 'string', default: '5' } },
+}).values
+const settleMs = Number(options.settle) * 1_000
 
 /** Measures one start; `begin` resolves when the server is ready and says how to stop it. */
 async function measure(begin: () => Promise<Pick<ServerProcess, 'pid'> & AsyncDisposable>): Promise<Start> {
@@ -35,9 +38,9 @@ async function measure(begin: () => Promise<Pick<ServerProcess, 'pid'> & AsyncDi
   const readyMs = performance.now() - startedAt
   await sleep(settleMs)
   const before = readProcessTree(server.pid)
-  await sleep(settleMs)
+  await sleep(sampleMs)
   const after = readProcessTree(server.pid)
-  const idleCpuShare = (after.cpuSeconds - before.cpuSeconds) / (settleMs / 1_000)
+  const idleCpuShare = (after.cpuSeconds - before.cpuSeconds) / (sampleMs / 1_000)
   return { readyMs, idleRssBytes: after.rssBytes, idleCpuShare }
 }
 
@@ -71,6 +74,10 @@ printTable(`Median of ${options.runs} starts`, subjects, [
     title: 'RSS of bare',
     value: ({ starts }) =>
       times(median(starts, (s) => s.idleRssBytes) / median(bare.starts, (s) => s.idleRssBytes)),
+  },
+  {
+    title: 'ready of bare',
+    value: ({ starts }) => times(median(starts, (s) => s.readyMs) / median(bare.starts, (s) => s.readyMs)),
   },
   { title: 'ready ms', value: ({ starts }) => integer(median(starts, (s) => s.readyMs)) },
   { title: 'idle RSS MB', value: ({ starts }) => (median(starts, (s) => s.idleRssBytes) / 1e6).toFixed(1) },

@@ -3,6 +3,7 @@ import { closeSync, fsyncSync, openSync, statSync } from 'node:fs'
 import { parentPort, workerData } from 'node:worker_threads'
 import { databaseLimits, openDatabase } from '@holdfast/db'
 import { isDiskFull } from '../platform/disk.ts'
+import { enableMemoryReducer } from '../platform/memory-reducer.ts'
 import { type Applied, StateMachine } from '../state/machine.ts'
 import { type LogEntry, LogGapError } from '../state/sequencer.ts'
 import { decodeEntry } from './etcd/batch-codec.ts'
@@ -27,6 +28,7 @@ const machine = new StateMachine(db, (commit) => {
   commit()
   flushMs = performance.now() - startedAt
 })
+enableMemoryReducer()
 machine.load()
 if (run !== undefined) machine.startRun(run)
 let areCheckpointsHeld = false

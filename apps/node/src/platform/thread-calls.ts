@@ -3,6 +3,7 @@ import { isMarkedAsUntransferable, parentPort, type ResourceLimits, Worker } fro
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { isDiskFull } from './disk.ts'
 import type { Logger } from './logger.ts'
+import { enableMemoryReducer } from './memory-reducer.ts'
 
 /** Names of questions, each with what is asked and what is answered. */
 export type CallTable = Record<string, { question: unknown; answer: unknown }>
@@ -194,5 +195,6 @@ export function answerCalls<Q extends CallTable>({ answers, onTold, close }: Ans
       port.close()
     } else onTold?.(message)
   })
+  enableMemoryReducer()
   port.postMessage({ t: 'ready' } satisfies FromThread)
 }

@@ -10,6 +10,7 @@ import { makeHost } from '../data/host.ts'
 import { systemClock } from '../platform/clock.ts'
 import { LogFiles } from '../platform/log-files.ts'
 import { createLogger, type Logger } from '../platform/logger.ts'
+import { enableMemoryReducer } from '../platform/memory-reducer.ts'
 import { Restarts } from '../platform/restarts.ts'
 import { ServiceManager } from '../platform/sd-notify.ts'
 import { version } from '../platform/version.ts'
@@ -59,6 +60,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   const url = urlOf(config.host, port)
   if (logger.isLevelEnabled('info')) logFiles.writeStarted({ version, url })
   process.on('SIGUSR2', () => void serving.setBack())
+  enableMemoryReducer()
   await manager.ready(`serving ${url}`)
   return {
     url,
