@@ -46,8 +46,9 @@ export class Pages {
     const from = `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ?
       AND (@urgentFor IS NULL OR (m.priority = ${priorities.indexOf('urgent')} AND m.kind = 0 AND m.sender <> @urgentFor AND m.body <> ''))
       ORDER BY m.key`
-    this.forward = db.prepare(`${from} LIMIT ?`)
-    this.backward = db.prepare(`${from} DESC LIMIT ?`)
+    // With a bare parameter as its limit, SQLite would compile the statement again for every call.
+    this.forward = db.prepare(`${from} LIMIT +?`)
+    this.backward = db.prepare(`${from} DESC LIMIT +?`)
     this.annotations = db.prepare(
       `SELECT a.kind, p.id AS "from", a.data FROM ${annotationsOf.from} CROSS JOIN person p ON p.no = a.sender WHERE ${annotationsOf.where} ORDER BY a.key`,
     )

@@ -49,8 +49,9 @@ export class ReadableFiles {
     const { db } = options.core
     this.#rows = db.prepare('SELECT id, size, digest, name, type, personNo, held FROM file WHERE id = ?')
     this.#uses = db.prepare(usesSql).pluck()
+    // Without the plus, SQLite would compile the statement again for every call.
     this.#previews = db.prepare(
-      'SELECT 1 FROM file_use JOIN file ON id = fileId WHERE key = (SELECT key FROM file_use WHERE fileId = ? LIMIT 1) AND preview = ?',
+      'SELECT 1 FROM file_use JOIN file ON id = fileId WHERE key = (SELECT key FROM file_use WHERE fileId = ? LIMIT 1) AND +preview = ?',
     )
   }
 
