@@ -67,6 +67,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
+          globalSetup: 'apps/node/test/run-folder.ts',
           tags,
           setupFiles,
           include: integration.flatMap(files),

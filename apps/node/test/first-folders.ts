@@ -1,14 +1,20 @@
 /**
  * Data folders as `holdfast init` leaves them. It costs as much as the start of a node, so a test gets a copy of the folder
- * that an earlier test of its process began with. Nodes that are there at the same time never share one: each is a facility of its own.
+ * that an earlier test of its worker began with. Nodes that are there at the same time never share one: each is a facility of its own.
  */
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { uptime } from 'node:os'
 import { join } from 'node:path'
+import { deserialize, serialize } from 'node:v8'
 
 /** Well below the age at which a node has something to catch up with, such as a checkpoint of its audit log. */
 const maxAgeMs = 180_000
 /** Large and empty; a node makes it when it starts. */
 const ballast = 'ballast'
+
+const { TEST_RUN_FOLDER: runFolder, VITEST_POOL_ID: worker } = process.env
+/** Vitest starts a process for each file. The files of 1 worker run in sequence, so each can inherit a folder. */
+const inherited = runFolder && worker ? join(runFolder, `first-folder-${worker}`) : null
 
 interface Kept {
   madeAt: number
@@ -25,7 +31,7 @@ export interface FirstFolder {
 
 export class FirstFolders {
   readonly #initialize: (dataDir: string) => Promise<string[]>
-  #free: Kept[] = []
+  #free: Kept[] = inherited && existsSync(inherited) ? [deserialize(readFileSync(inherited))] : []
 
   /** @param initialize runs `holdfast init`, and resolves with the recovery codes */
   constructor(initialize: (dataDir: string) => Promise<string[]>) {
@@ -34,10 +40,11 @@ export class FirstFolders {
 
   /** @param dataDir missing or empty */
   async fill(dataDir: string): Promise<FirstFolder> {
-    this.#free = this.#free.filter(({ madeAt }) => performance.now() - madeAt < maxAgeMs)
+    this.#free = this.#free.filter(({ madeAt }) => uptime() * 1000 - madeAt < maxAgeMs)
     const free = this.#free.pop()
     if (free) write(free, dataDir)
     const kept = free ?? read(dataDir, await this.#initialize(dataDir))
+    if (!free && inherited) writeFileSync(inherited, serialize(kept))
     let isReleased = false
     return {
       recoveryCodes: [...kept.recoveryCodes],
@@ -56,7 +63,7 @@ function read(dataDir: string, recoveryCodes: string[]): Kept {
     const content = found.isDirectory() ? null : readFileSync(join(dataDir, path))
     return { path, mode: found.mode & 0o777, content }
   })
-  return { madeAt: performance.now(), recoveryCodes, entries }
+  return { madeAt: uptime() * 1000, recoveryCodes, entries }
 }
 
 function write({ entries }: Kept, dataDir: string): void {
