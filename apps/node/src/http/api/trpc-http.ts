@@ -20,6 +20,7 @@ import { answer, answerJson, sayWhen } from '../server/answers.ts'
 import { isForeign } from '../server/other-pages.ts'
 import { channelsOfInput, localPosts, postProcedure } from './site-posts.ts'
 import { type Called, findCaller, requestContext, turnOf } from './trpc-context.ts'
+import { answerQuery, plainQueryOf } from './trpc-query.ts'
 
 export const trpcPrefix = '/trpc/'
 
@@ -119,6 +120,11 @@ export async function handleTrpc(
     return
   }
   if (request.headers['transfer-encoding'] !== undefined) pauseBeyond(request, maxBytes)
+  const createContext = () => requestContext(dependencies, called, request, response)
+  const name = names.join()
+  const isQuery = Object.hasOwn(procedures, name) && procedures[name]?._def.type === 'query'
+  const query = isQuery ? plainQueryOf(request) : null
+  if (query !== null) return answerQuery(response, { ...query, path: name, createContext, onError })
   await nodeHTTPRequestHandler({
     router: appRouter,
     req: request,
@@ -126,7 +132,7 @@ export async function handleTrpc(
     path: path.slice(trpcPrefix.length),
     maxBodySize: maxBytes,
     maxBatchSize: httpBounds.batchCalls,
-    createContext: () => requestContext(dependencies, called, request, response),
+    createContext,
     onError,
   })
 }
