@@ -10,7 +10,8 @@ import type { OnMessage } from './messages.ts'
 /** Selects the annotations `a` of a message; its parameters are the sequence, the key, and the first key of the next channel. */
 export const annotationsOf = {
   from: 'message a INDEXED BY message_annotation',
-  where: 'a.data IS NOT NULL AND a.kind <> 0 AND a.target = ? AND a.key > ? AND a.key < ?',
+  // With bare parameters, SQLite recompiles the statement for each call.
+  where: 'a.data IS NOT NULL AND a.kind <> 0 AND a.target = ?+0 AND a.key > ?+0 AND a.key < ?+0',
 }
 
 const countSql = `SELECT count(*) AS total, count(*) FILTER (WHERE a.sender = ?) AS own FROM ${annotationsOf.from} WHERE ${annotationsOf.where}`
