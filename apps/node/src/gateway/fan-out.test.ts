@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest'
 import { TimeSlices } from '../platform/time-slices.ts'
 import type { Directory } from '../state/directory.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
-import type { Connection } from './connection.ts'
+import { type Connection, textFrame } from './connection.ts'
 import { FanOut } from './fan-out.ts'
 
 const channelNo = 1
@@ -93,6 +93,15 @@ test('a large channel is sent to in slices, and each connection has everything i
   write('{"priority":"urgent"}')
   while (all.at(-1)?.length !== 2) await nextRound()
   expect(new Set(all.map((got) => got.join()))).toEqual(new Set(['1,{"priority":"urgent"}']))
+  fanOut.stop()
+})
+
+test.each([40, 120])('an alarm frame precedes its message on all of %i slow connections', async (size) => {
+  const { fanOut, connections, all, write } = channelOf(size, 0.1)
+  fanOut.inOrder(channelNo, connections, (each) => each.sendFrame(textFrame('alarm')))
+  write('1')
+  while (all.at(-1)?.length !== 2) await nextRound()
+  expect(new Set(all.map((got) => got.join()))).toEqual(new Set(['alarm,1']))
   fanOut.stop()
 })
 

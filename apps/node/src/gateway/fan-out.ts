@@ -191,14 +191,23 @@ export class FanOut {
     })
   }
 
-  /** Calls `send` for each connection in time slices, behind everything that is being sent to the channel. */
+  /**
+   * Calls `send` for each connection, behind everything that is being sent to the channel. A time slice serves at least a whole small
+   * channel, so that a busy node does not spread an alarm over many event loop turns.
+   */
   inOrder(
     channelNo: number,
     connections: Iterable<Connection>,
     send: (connection: Connection) => void,
   ): void {
     const all = [...connections]
-    if (all.length > 0) this.slices.each(ownerOf(channelNo), all, send)
+    const groups: Connection[][] = []
+    for (let from = 0; from < all.length; from += largeChannel)
+      groups.push(all.slice(from, from + largeChannel))
+    if (groups.length === 0) return
+    this.slices.each(ownerOf(channelNo), groups, (group) => {
+      for (const connection of group) send(connection)
+    })
   }
 
   /** The connections of those of these people who are in the channel. */

@@ -270,7 +270,8 @@ class AlarmRules implements Rules {
 
   #isComplete(alarm: Alarm): boolean {
     const { id, channelNo, help } = alarm
-    const members = new Set(this.#audience.members(channelNo))
+    // Every answer comes here, and a roll call waits for its recipients whether or not they are still members.
+    const members = new Set(alarm.ack.rollCall ? [] : this.#audience.members(channelNo))
     const expected = this.#store.recipients(id).filter((no) => isAwaited(alarm, members, no))
     return (
       help.length === 0 &&
