@@ -234,7 +234,7 @@ export class Messaging {
 
   /** Whether everybody's presence is told. */
   watchPresence(watching: boolean): void {
-    this.#client.watchPresence(watching)
+    this.#client.watchPresence(watching, { devices: false })
   }
 
   setPresence(state: 'online' | 'away'): void {

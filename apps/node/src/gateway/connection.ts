@@ -61,6 +61,7 @@ export class Connection {
   branch = ''
   away = false
   watchesPresence = false
+  watchesDevices = true
   /** Everybody's presence is due at the end of this message. */
   wantsPresence = false
   closed = false

@@ -17,7 +17,10 @@ const stateOf = (person: string, state: PresenceState['state']): PresenceState =
 function watcher() {
   const frames: Buffer[] = []
   const sendFrame = (frame: Buffer) => frames.push(frame)
-  return { frames, connection: { watchesPresence: true, sendFrame } as unknown as Connection }
+  return {
+    frames,
+    connection: { watchesPresence: true, watchesDevices: true, sendFrame } as unknown as Connection,
+  }
 }
 
 test('clients over the rate wait in order, and then get the changes that they missed in 1 frame', async () => {
@@ -46,4 +49,47 @@ test('clients over the rate wait in order, and then get the changes that they mi
   feed.changed([stateOf('bo', 'offline')], connections)
   expect(counts()).toEqual([3, 3, 3, 3, 2, 2])
   expect(String(watchers[5]?.frames[1])).not.toContain('ada')
+})
+
+function watchedFeed(count: number, list: (withDevices?: boolean) => PresenceState[] = () => []) {
+  vi.useFakeTimers()
+  const clock = { ...systemClock, monotonic: () => Date.now() }
+  const feed = new PresenceFeed({
+    presence: { list },
+    pace: { answered() {} },
+    slices: new TimeSlices(clock),
+    clock,
+  })
+  const watchers = Array.from({ length: count }, watcher)
+  return { feed, watchers, connections: watchers.map(({ connection }) => connection) }
+}
+
+test('a client that declines devices gets none, while others do', () => {
+  const device = { id: null, name: 'Tablet', platform: '', state: 'online', site: '', since: 0 } as const
+  const ada = { ...stateOf('ada', 'online'), devices: [device] }
+  const { feed, watchers, connections } = watchedFeed(2, (withDevices) => [
+    withDevices ? ada : stateOf('ada', 'online'),
+  ])
+  connections[0]!.watchesDevices = false
+  for (const connection of connections) feed.send(connection)
+  feed.changed([ada], connections)
+  expect(watchers.map(({ frames }) => frames.map((frame) => frame.includes('Tablet')))).toEqual([
+    [false, false],
+    [true, true],
+  ])
+})
+
+test('many clients get changes in groups, and none misses a change during the round', async () => {
+  const { feed, watchers, connections } = watchedFeed(4000)
+  const reached = (name: string) =>
+    watchers.flatMap(({ frames }) => frames).filter((frame) => frame.includes(name)).length
+  for (const connection of connections) feed.send(connection)
+  feed.changed([stateOf('ada', 'away')], connections)
+  expect(reached('ada')).toBe(50)
+  await vi.advanceTimersByTimeAsync(1000)
+  feed.changed([stateOf('bo', 'away')], connections)
+  await vi.advanceTimersByTimeAsync(600)
+  expect(reached('ada')).toBe(4000)
+  await vi.runAllTimersAsync()
+  expect([reached('ada'), reached('bo')]).toEqual([4000, 4000])
 })

@@ -11,6 +11,11 @@ const presenceMs = 1000
 export const presenceBytesPerSecond = 32 * 1024 * 1024
 const burstMs = 500
 const retryMs = 100
+/**
+ * Changes go to the watchers in rounds, a group at each step, so that thousands of writes do not delay messages. A round is
+ * shorter than the chat's idle time of 2 s: a heartbeat would cost more than the frame that makes it unnecessary.
+ */
+const round = { maxMs: 1600, stepMs: 20, minGroup: 25 } as const
 
 type People = Extract<ServerFrame, { t: 'presence' }>['people']
 
@@ -31,7 +36,8 @@ interface Options {
  */
 export class PresenceFeed {
   private readonly options: Options
-  private everybody: { at: number; frame: Buffer } | null = null
+  /** With and without devices, like `deltas`. */
+  private readonly everybody = new Map<boolean, { at: number; frame: Buffer }>()
   /** Counts the calls of `changed`. */
   private version = 0
   /** Each person's latest change. */
@@ -39,7 +45,8 @@ export class PresenceFeed {
   /** The version that a client has. A client without one needs everybody's presence. */
   private readonly versions = new WeakMap<Connection, number>()
   /** The most recent frame of changes; neighbours in the queue mostly need the same one. */
-  private delta: { since: number; frame: Buffer } | null = null
+  private readonly deltas = new Map<boolean, { since: number; frame: Buffer }>()
+  private isInRound = false
   private readonly waiting = new Set<Connection>()
   /** The time at which the rate has paid for all bytes sent. */
   private paidAt = Number.NEGATIVE_INFINITY
@@ -56,13 +63,31 @@ export class PresenceFeed {
     this.offer(connection)
   }
 
+  /** @param connections a live collection, which each round reads again */
   changed(people: People, connections: Iterable<Connection>): void {
-    this.everybody = null
-    this.delta = null
+    this.everybody.clear()
+    this.deltas.clear()
     this.version += 1
     for (const state of people) this.changes.set(state.person, { version: this.version, state })
+    if (!this.isInRound) this.startRound(connections)
+  }
+
+  private startRound(connections: Iterable<Connection>): void {
+    const { clock, slices } = this.options
+    const [version, startedAt] = [this.version, clock.monotonic()]
     const watching = [...connections].filter(({ watchesPresence }) => watchesPresence)
-    this.options.slices.each('presence', watching, (connection) => this.offer(connection))
+    const perStep = Math.max(round.minGroup, (watching.length * round.stepMs) / round.maxMs)
+    const step = (from: number) => {
+      const to = Math.ceil(perStep * (1 + (clock.monotonic() - startedAt) / round.stepMs))
+      const done = () => {
+        if (to < watching.length) setTimeout(step, round.stepMs, to).unref()
+        else if (version === this.version) this.isInRound = false
+        else setTimeout(() => this.startRound(connections), round.stepMs).unref()
+      }
+      slices.each('presence', watching.slice(from, to), (connection) => this.offer(connection), { done })
+    }
+    this.isInRound = true
+    step(0)
   }
 
   private offer(connection: Connection): void {
@@ -93,7 +118,9 @@ export class PresenceFeed {
   private deliver(connection: Connection): void {
     const since = this.versions.get(connection)
     if (connection.closed || !connection.watchesPresence || since === this.version) return
-    const frame = since === undefined ? this.everybodyFrame() : this.deltaFrame(since)
+    const { watchesDevices } = connection
+    const frame =
+      since === undefined ? this.everybodyFrame(watchesDevices) : this.deltaFrame(since, watchesDevices)
     if (since === undefined) this.options.pace.answered(connection, frame.length)
     this.versions.set(connection, this.version)
     const now = this.options.clock.monotonic()
@@ -102,18 +129,21 @@ export class PresenceFeed {
   }
 
   /** The same bytes serve all who ask within a second. */
-  private everybodyFrame(): Buffer {
+  private everybodyFrame(withDevices: boolean): Buffer {
     const now = this.options.clock.monotonic()
-    if (this.everybody === null || now - this.everybody.at > presenceMs)
-      this.everybody = { at: now, frame: presenceFrame(this.options.presence.list()) }
-    return this.everybody.frame
+    const cached = this.everybody.get(withDevices)
+    if (cached !== undefined && now - cached.at <= presenceMs) return cached.frame
+    const frame = presenceFrame(this.options.presence.list(withDevices))
+    this.everybody.set(withDevices, { at: now, frame })
+    return frame
   }
 
-  private deltaFrame(since: number): Buffer {
-    if (this.delta?.since !== since) {
-      const missed = [...this.changes.values()].filter(({ version }) => version > since)
-      this.delta = { since, frame: presenceFrame(missed.map(({ state }) => state)) }
-    }
-    return this.delta.frame
+  private deltaFrame(since: number, withDevices: boolean): Buffer {
+    const cached = this.deltas.get(withDevices)
+    if (cached?.since === since) return cached.frame
+    const missed = [...this.changes.values()].filter(({ version }) => version > since)
+    const frame = presenceFrame(missed.map(({ state }) => (withDevices ? state : { ...state, devices: [] })))
+    this.deltas.set(withDevices, { since, frame })
+    return frame
   }
 }

@@ -10,6 +10,7 @@ const presenceFrames = (presence: Presence): Frames => ({
   },
   watch: (connection, frame) => {
     connection.watchesPresence = frame.presence
+    connection.watchesDevices = frame.devices ?? true
     // Answered at the end of the message, once.
     connection.wantsPresence = frame.presence
   },

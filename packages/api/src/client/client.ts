@@ -58,7 +58,7 @@ export class Client {
   #person: ReadyFrame['person'] | null = null
   #device: string | null = null
   #home: HomeLine | null = null
-  #watching = false
+  #watch: Extract<ClientFrame, { t: 'watch' }> = { t: 'watch', presence: false }
   #presence: 'online' | 'away' = 'online'
   #stopped: ConnectionStoppedError | null = null
 
@@ -234,10 +234,10 @@ export class Client {
     return await answer
   }
 
-  /** Begins or ends the `presence` events; the first one names everybody. */
-  watchPresence(watching: boolean): void {
-    this.#watching = watching
-    this.#tell({ t: 'watch', presence: watching })
+  /** Begins or ends the `presence` events; the first one names everybody. With `devices: false`, the node may leave the device lists empty. */
+  watchPresence(watching: boolean, options?: { devices?: boolean }): void {
+    this.#watch = { t: 'watch', presence: watching, ...(options?.devices === false && { devices: false }) }
+    this.#tell(this.#watch)
   }
 
   /** Says whether the person is at this device. */
@@ -274,7 +274,7 @@ export class Client {
     this.#person = frame.person
     this.#device = frame.device
     this.#inbox.ready(frame)
-    if (this.#watching) this.#connection.write({ t: 'watch', presence: true })
+    if (this.#watch.presence) this.#connection.write(this.#watch)
     if (this.#presence !== 'online') this.#connection.write({ t: 'presence', state: this.#presence })
     for (const request of this.#requests.frames()) this.#connection.write(request)
     this.#marks.flush()

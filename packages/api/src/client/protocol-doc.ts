@@ -124,7 +124,11 @@ const meanings: {
       'Only urgent messages from other people that are unread and not deleted, among the newest 50,000 entries. Nodes before 0.3.0 ignore it.',
   },
   presence: { state: 'Whether the user is active on this device.' },
-  watch: { presence: 'Starts or stops `presence` frames.' },
+  watch: {
+    presence: 'Starts or stops `presence` frames.',
+    devices:
+      'With `false`, each user’s `devices` list is empty, which saves most of the data. Nodes before 0.4.0 ignore it.',
+  },
   typing: { channel: 'Channel ID.' },
   ping: { id: 'Echoed in the `pong`.' },
 }

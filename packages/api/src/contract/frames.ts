@@ -75,7 +75,7 @@ export const clientFrames = {
     unreadUrgent: z.boolean().optional(),
   }),
   presence: z.object({ t: z.literal('presence'), state: z.enum(['online', 'away']) }),
-  watch: z.object({ t: z.literal('watch'), presence: z.boolean() }),
+  watch: z.object({ t: z.literal('watch'), presence: z.boolean(), devices: z.boolean().optional() }),
   typing: z.object({ t: z.literal('typing'), channel: idSchema }),
   ping: z.object({ t: z.literal('ping'), id: requestId.optional() }),
 } as const

@@ -1,10 +1,7 @@
-import { once } from 'node:events'
-import type { Caller } from '@holdfast/api/contract/calls'
 import type { PresenceState } from '@holdfast/api/contract/frames'
 import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
-import { version } from '../../../platform/version.ts'
 import { commandTypes, type SeenCommand } from '../../../state/commands.ts'
 import type { ChannelRecord, Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
 import { forwardsPages, isServedAt } from '../../../state/edge-scope.ts'
@@ -17,6 +14,7 @@ import {
   presenceOf,
 } from './attendance.ts'
 import { livePresence } from './live-presence.ts'
+import { attendPage, type PageCaller } from './page-attendance.ts'
 import {
   inParts,
   type PeerDevice,
@@ -34,9 +32,6 @@ const tellMs = 1000
 const storeMs = 60_000
 /** People and devices in one command. */
 const maxSeen = 1000
-
-/** Name of a browser that is not enrolled as a device. */
-const pageClient = 'holdfast-browser'
 
 /** A client's own name as other nodes get it. */
 const clientLength = 200
@@ -190,10 +185,10 @@ export class Presence {
   }
 
   /** Everybody who is not erased. */
-  list(): PresenceState[] {
+  list(withDevices = true): PresenceState[] {
     return [...this.directory.people.values()]
       .filter((person) => person.status !== 'erased')
-      .map((person) => this.stateOf(person))
+      .map((person) => (withDevices ? this.stateOf(person) : this.stateWith(person, [])))
   }
 
   of(personId: string): PresenceState['state'] {
@@ -262,8 +257,14 @@ export class Presence {
   get onlineCount(): number {
     let count = 0
     for (const id of this.connectedPeople())
-      if (this.directory.people.get(id)?.kind !== 'service' && this.of(id) !== 'offline') count += 1
+      if (this.directory.people.get(id)?.kind !== 'service' && this.hasChat(id)) count += 1
     return count
+  }
+
+  /** Equals `of(personId) !== 'offline'` without its allocations, because everybody is counted once a second. */
+  private hasChat(personId: string): boolean {
+    for (const { pager } of this.here.get(personId) ?? []) if (!pager) return true
+    return this.remote.hasChat(personId)
   }
 
   /** The listener gets the states that changed, at most once a second. */
@@ -277,23 +278,8 @@ export class Presence {
   }
 
   /** An open page of the browser: its person is present until the signal aborts. Yields once that is counted. */
-  async *attend(
-    caller: Pick<Caller, 'personId' | 'deviceId'> & Partial<Pick<Caller, 'remote'>>,
-    { away }: { away: boolean },
-    signal: AbortSignal,
-  ): AsyncGenerator<'here'> {
-    if (signal.aborted) return
-    const { personId, deviceId, remote = '' } = caller
-    const openedAt = this.clock.monotonic()
-    const client = deviceId === null ? pageClient : `${pageClient}/${version}`
-    const page = { personId, deviceId, client, away, openedAt, meta: { remote } }
-    this.connected(page)
-    try {
-      yield 'here'
-      if (!signal.aborted) await once(signal, 'abort')
-    } finally {
-      this.disconnected(page)
-    }
+  attend(caller: PageCaller, { away }: { away: boolean }, signal: AbortSignal): AsyncGenerator<'here'> {
+    return attendPage(this, { caller, away, clock: this.clock }, signal)
   }
 
   private reportedOf(personId: string): (PeerDevice | RemoteDevice)[] {
@@ -321,9 +307,14 @@ export class Presence {
     })
     for (const device of this.remote.devicesOf(person.id))
       devices.push({ ...this.shown(device), node: this.nameOf(device.nodeId) })
-    const lastSeenAt = this.personSeenAt(person)
-    const hasLeft = this.of(person.id) === 'offline' && lastSeenAt !== null && person.status !== 'erased'
-    const state: PresenceState = { person: person.id, state: this.of(person.id), lastSeenAt, devices }
+    return this.stateWith(person, devices)
+  }
+
+  private stateWith(person: PersonRecord, devices: PresenceState['devices']): PresenceState {
+    const current = this.of(person.id)
+    const lastSeenAt = current === 'offline' ? this.personSeenAt(person) : this.clock.now()
+    const hasLeft = current === 'offline' && lastSeenAt !== null && person.status !== 'erased'
+    const state: PresenceState = { person: person.id, state: current, lastSeenAt, devices }
     if (!hasLeft || this.storedSite === undefined) return state
     state.lastSite = this.lastSites.get(person.id) ?? this.storedSite(person.id)
     this.lastSites.set(person.id, state.lastSite)

@@ -87,6 +87,12 @@ export class RemotePresence {
     return devices
   }
 
+  hasChat(personId: string): boolean {
+    for (const { people } of this.nodes.values())
+      if (people.get(personId)?.some(({ pager }) => !pager)) return true
+    return false
+  }
+
   has(personId: string): boolean {
     return this.where.has(personId)
   }

@@ -1,0 +1,30 @@
+import { once } from 'node:events'
+import type { Caller } from '@holdfast/api/contract/calls'
+import type { Clock } from '../../../platform/clock.ts'
+import { version } from '../../../platform/version.ts'
+import type { Attendance } from './attendance.ts'
+
+/** Name of a browser that is not enrolled as a device. */
+const pageClient = 'holdfast-browser'
+
+export type PageCaller = Pick<Caller, 'personId' | 'deviceId'> & Partial<Pick<Caller, 'remote'>>
+
+/** Counts an open page as a connection until the signal aborts. */
+export async function* attendPage(
+  presence: Record<'connected' | 'disconnected', (page: Attendance) => void>,
+  { caller, away, clock }: { caller: PageCaller; away: boolean; clock: Clock },
+  signal: AbortSignal,
+): AsyncGenerator<'here'> {
+  if (signal.aborted) return
+  const { personId, deviceId, remote = '' } = caller
+  const openedAt = clock.monotonic()
+  const client = deviceId === null ? pageClient : `${pageClient}/${version}`
+  const page = { personId, deviceId, client, away, openedAt, meta: { remote } }
+  presence.connected(page)
+  try {
+    yield 'here'
+    if (!signal.aborted) await once(signal, 'abort')
+  } finally {
+    presence.disconnected(page)
+  }
+}
