@@ -49,7 +49,7 @@ interface OpenNode {
   db: Database.Database
 }
 
-async function equalChains(nodes: readonly OpenNode[], guardMs: number): Promise<void> {
+export async function equalChains(nodes: readonly OpenNode[], guardMs = settleGuardMs): Promise<void> {
   const deadline = performance.now() + guardMs
   for (;;) {
     const chains = nodes.map(({ db }) =>

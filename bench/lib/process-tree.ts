@@ -44,7 +44,7 @@ export function readMachineCpuSeconds(): number {
   return ticks / ticksPerSecond
 }
 
-function readProcess(pid: number): ProcessFigures | undefined {
+export function readProcess(pid: number): ProcessFigures | undefined {
   let stat: string
   try {
     stat = readFileSync(`/proc/${pid}/stat`, 'latin1')

@@ -9,15 +9,15 @@ export const commandText = (name: string, actor: Actor, payload: unknown): strin
 /** Lets `work` apply batches of commands directly to the state machine of a stopped node. */
 export function withStoppedNode<Result>(
   dataDirectory: string,
-  work: (machine: StateMachine, apply: (texts: string[]) => void) => Result,
+  work: (machine: StateMachine, apply: (texts: string[], at?: number) => void) => Result,
 ): Result {
   using _lock = acquireLock(dataDirectory)
   const database = openDatabase(join(dataDirectory, 'cluster.db'), { role: 'writer', synchronous: 'NORMAL' })
   try {
     const machine = new StateMachine(database)
     machine.load()
-    const result = work(machine, (texts) => {
-      const { outcomes } = machine.apply(encodeBatch('bench', machine.index + 1, Date.now(), texts))
+    const result = work(machine, (texts, at = Date.now()) => {
+      const { outcomes } = machine.apply(encodeBatch('bench', machine.index + 1, at, texts))
       const refused = outcomes.find((outcome) => typeof outcome === 'object' && 'refused' in outcome)
       if (refused) throw new Error(`the state machine refused: ${JSON.stringify(refused)}`)
     })

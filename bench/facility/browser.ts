@@ -1,0 +1,283 @@
+/** The frames and calls of the browser chat (apps/admin/features/messages), without its state and rendering. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { TLSSocket } from 'node:tls'
+import { clientBounds } from '@holdfast/api/client/bounds'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { ClientFrame, Entry, ServerFrame } from '@holdfast/api/contract/frames'
+import { operationKinds } from '@holdfast/api/contract/protocol'
+import { version } from '../../apps/node/src/platform/version.ts'
+import { BenchError } from '../lib/bench-error.ts'
+import { Cursor } from './cursor.ts'
+import type { FrameListener } from './frame-reader.ts'
+import type { Ledger } from './ledger.ts'
+import type { Channel, Person } from './model.ts'
+import { clientFrame, opcodes, Transport } from './transport.ts'
+
+/** The chat's constants: messaging-provider.tsx, messaging.ts, alarm-store.ts and use-directory.ts. */
+const chat = {
+  idleMs: 2_000,
+  pageEntries: 60,
+  alarmLookupMs: 150,
+  directoryFreshMs: 60_000,
+  labelsFreshMs: 900_000,
+  maxMembers: 500,
+}
+/** Frames that are counted but not parsed. */
+const unparsed = new Set(['presence', 'typing', 'marks', 'pong'])
+const ping = clientFrame(opcodes.text, JSON.stringify({ t: 'ping' } satisfies ClientFrame))
+
+const pathOf = (procedure: string, input?: object): string =>
+  `/trpc/${procedure}${input === undefined ? '' : `?input=${encodeURIComponent(JSON.stringify(input))}`}`
+
+export class Browser implements FrameListener, Disposable {
+  readonly person: Person
+  readonly transport: Transport
+  /** The conversation on the screen; null in a hidden tab. */
+  shown: Channel | null = null
+  isLive = false
+  readonly #ledger: Ledger
+  readonly #cursors = new Map<string, Cursor>()
+  readonly #unread = new Set<string>()
+  readonly #loaded = new Set<string>()
+  readonly #receiptsDue = new Set<string>()
+  readonly #alarms = new Set<string>()
+  #socket: TLSSocket | null = null
+  #branch: string | undefined
+  #isAway: boolean
+  #hasPresence = false
+  #pingAt = Number.POSITIVE_INFINITY
+  #directoryAt = performance.now() - chat.directoryFreshMs
+  readonly #name: string
+
+  constructor(person: Person, device: number, port: number, ledger: Ledger) {
+    this.person = person
+    this.transport = new Transport(port, person.index, person.tokens[device])
+    this.#ledger = ledger
+    this.#name = `${person.name}/${device}`
+    this.#isAway = device > 0
+  }
+
+  /** Resolves when the device has synced and has everybody's presence. */
+  async connect(): Promise<void> {
+    this.#hasPresence = false
+    this.#socket = this.transport
+      .openWebSocket(this)
+      .on('error', this.#ledger.fail)
+      .on('close', this.#onClose)
+    await Promise.all(
+      ['sync', 'presence'].map((step) => this.#ledger.expect(`${step} ${this.#name}`, [this])),
+    )
+    this.isLive = true
+  }
+
+  disconnect(): void {
+    this.isLive = false
+    this.#socket?.off('close', this.#onClose).destroy()
+    this.#socket = null
+  }
+
+  /** The calls that follow a lost connection. */
+  async refresh(): Promise<void> {
+    await this.call('auth.me')
+    await this.#loadAlarms({ state: 'open', offset: 0 })
+    await this.call('messages.setAside')
+    await this.call('alarmPolicy.templates')
+    await this.call('profiles.list', { offset: 0 })
+  }
+
+  send(...frames: ClientFrame[]): void {
+    this.#socket?.write(clientFrame(opcodes.text, JSON.stringify(frames.length === 1 ? frames[0] : frames)))
+  }
+
+  /** Resolves with the time of the node's acknowledgement. */
+  perform(operation: ClientFrame & { id: string }): Promise<number> {
+    this.send(operation)
+    return this.#ledger.expect(`ack ${operation.id}`, [this])
+  }
+
+  /** A query whose result is not parsed. */
+  async call(procedure: string, input?: object): Promise<void> {
+    let bytes = 0
+    await this.transport.stream({ path: pathOf(procedure, input) }, (part) => {
+      bytes += part.length
+    })
+    this.#ledger.count(procedure, bytes)
+  }
+
+  async query<Result>(procedure: string, input: object): Promise<Result> {
+    const { body } = await this.transport.fetch({ path: pathOf(procedure, input) })
+    this.#ledger.count(procedure, body.length)
+    return (JSON.parse(String(body)) as { result: { data: Result } }).result.data
+  }
+
+  loadMembers(): Promise<unknown> {
+    return this.call('channels.get', { id: this.shown!.id, maxMembers: chat.maxMembers })
+  }
+
+  get oldestUnread(): Channel | undefined {
+    const [oldest] = this.#unread
+    return this.person.channels.find(({ id }) => id === oldest)
+  }
+
+  async open(channel: Channel): Promise<void> {
+    this.shown = channel
+    const loads = [this.loadMembers()]
+    if (this.#unread.delete(channel.id)) this.#queueReceipt(channel.id)
+    if (!this.#loaded.has(channel.id)) {
+      this.#loaded.add(channel.id)
+      const id = `${this.#name}/${channel.no}`
+      this.send({ t: 'history', id, channel: channel.id, limit: chat.pageEntries })
+      loads.push(this.#ledger.expect(`page ${id}`, [this]))
+    }
+    const isLarge = this.person.channels.some(({ members }) => members.length > chat.maxMembers)
+    const freshMs = isLarge && channel.kind !== 'direct' ? chat.labelsFreshMs : chat.directoryFreshMs
+    if (performance.now() - this.#directoryAt > freshMs) {
+      this.#directoryAt = performance.now()
+      this.#ledger.track(this.call('people.names'))
+    }
+    await Promise.all(loads)
+  }
+
+  toggleAway(): void {
+    this.#isAway = !this.#isAway
+    this.send({ t: 'presence', state: this.#isAway ? 'away' : 'online' })
+  }
+
+  pingIfIdle(now: number): void {
+    if (now < this.#pingAt || !this.isLive) return
+    this.#pingAt = Number.POSITIVE_INFINITY
+    this.#socket?.write(ping)
+  }
+
+  wants(prefix: string, bytes: number): boolean {
+    if (bytes === 0) return true
+    this.#pingAt = performance.now() + chat.idleMs
+    const type = prefix[0] === '[' ? 'batched' : prefix.slice(6, prefix.indexOf('"', 6) >>> 0)
+    this.#ledger.count(type, bytes)
+    if (type === 'presence' && !this.#hasPresence) {
+      this.#hasPresence = true
+      this.#ledger.arrived(`presence ${this.#name}`, this)
+    }
+    return !unparsed.has(type)
+  }
+
+  frame(opcode: number, text: string): void {
+    try {
+      if (opcode === opcodes.close)
+        throw new BenchError(`the node disconnected ${this.#name}: ${text.slice(2)}`)
+      if (opcode === opcodes.ping) this.#socket?.write(clientFrame(opcodes.pong, text))
+      else {
+        const frames = JSON.parse(text) as ServerFrame | ServerFrame[]
+        for (const frame of Array.isArray(frames) ? frames : [frames]) this.#handle(frame)
+      }
+    } catch (error) {
+      this.#ledger.fail(error)
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.disconnect()
+    this.transport[Symbol.dispose]()
+  }
+
+  readonly #onClose = () => this.#ledger.fail(new BenchError(`${this.#name} lost its connection`))
+
+  #handle(frame: ServerFrame): void {
+    switch (frame.t) {
+      case 'hello':
+        this.send({
+          t: 'auth',
+          ordered: true,
+          kinds: [...operationKinds],
+          client: `holdfast-browser/${version}`,
+          previews: true,
+          branch: this.#branch,
+        })
+        break
+      case 'ready':
+        this.#sync(frame)
+        break
+      case 'synced':
+        this.#ledger.arrived(`sync ${this.#name}`, this)
+        break
+      case 'ack':
+        this.#ledger.check(frame)
+        this.#ledger.arrived(`ack ${frame.id}`, this)
+        break
+      case 'entry':
+        this.#receive(frame, true)
+        break
+      case 'page':
+        if (frame.id === undefined) for (const entry of frame.entries) this.#receive(entry, false)
+        else this.#ledger.arrived(`page ${frame.id}`, this)
+        break
+      case 'alarm':
+        this.#ring(frame.alarm, this.isLive)
+        break
+      case 'error':
+      case 'resync':
+        throw new BenchError(`${this.#name} got ${JSON.stringify(frame)}`)
+    }
+  }
+
+  #sync({ channels, branch }: Extract<ServerFrame, { t: 'ready' }>): void {
+    this.#branch = branch
+    const since: Record<string, number> = {}
+    for (const { id, head } of channels) {
+      const cursor = this.#cursors.get(id) ?? new Cursor(head)
+      this.#cursors.set(id, cursor)
+      cursor.reconnected(head)
+      since[id] = cursor.position
+    }
+    const away: ClientFrame[] = this.#isAway ? [{ t: 'presence', state: 'away' }] : []
+    this.send({ t: 'sync', since }, { t: 'watch', presence: true, devices: false }, ...away)
+  }
+
+  #receive(entry: Entry, isLive: boolean): void {
+    const { channel, id, seq } = entry
+    const cursor = this.#cursors.get(channel)
+    if (cursor === undefined) throw new BenchError(`${this.#name} got an entry of a foreign channel`)
+    if (!cursor.accept(seq, isLive)) return
+    this.#ledger.check(entry)
+    this.#ledger.arrived(`message ${id}`, this, isLive)
+    if (channel !== this.shown?.id) this.#unread.add(channel)
+    this.#queueReceipt(channel)
+    if (entry.data?.ack) this.#ledger.track(this.#lookUpAlarm(entry))
+  }
+
+  #queueReceipt(channel: string): void {
+    if (this.#receiptsDue.size === 0) setTimeout(() => this.#sendReceipts(), clientBounds.marksMs)
+    this.#receiptsDue.add(channel)
+  }
+
+  #sendReceipts(): void {
+    const frames = [...this.#receiptsDue].map((channel): ClientFrame => {
+      const { position } = this.#cursors.get(channel)!
+      return {
+        t: 'mark',
+        channel,
+        delivered: position,
+        ...(channel === this.shown?.id && { read: position }),
+      }
+    })
+    this.#receiptsDue.clear()
+    if (this.isLive) this.send(...frames)
+  }
+
+  #ring({ id }: AlarmView, isTimed: boolean): void {
+    this.#alarms.add(id)
+    this.#ledger.arrived(`alarm ${id}`, this, isTimed)
+  }
+
+  /** The chat asks for an alarm whose frame does not follow its message in time. */
+  async #lookUpAlarm({ id, channel, seq }: Entry): Promise<void> {
+    const wasLive = this.isLive
+    await sleep(chat.alarmLookupMs)
+    if (!this.#alarms.has(id)) await this.#loadAlarms({ channel, state: 'all', seqs: [seq] }, wasLive)
+  }
+
+  async #loadAlarms(query: object, isTimed = false): Promise<void> {
+    const { alarms } = await this.query<{ alarms: AlarmView[] }>('alarms.list', query)
+    for (const alarm of alarms) this.#ring(alarm, isTimed)
+  }
+}
