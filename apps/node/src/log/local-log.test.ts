@@ -6,7 +6,7 @@ import { createLogger } from '../platform/logger.ts'
 import { LocalLog } from './local-log.ts'
 import { TestLog } from './log-fixture.ts'
 
-test('commands are settled in their order, and what gathers meanwhile is one batch', async () => {
+test('commands are settled in their order, and those proposed together are 1 batch', async () => {
   await using test = await TestLog.start()
   await test.populate()
   const before = test.log.index
@@ -22,8 +22,20 @@ test('commands are settled in their order, and what gathers meanwhile is one bat
   )
   expect(seqs).toEqual(Array.from({ length: count }, (_, i) => i + 1))
   expect(settled).toEqual(Array.from({ length: count }, (_, i) => `m${i}`))
-  // The first goes alone; all others came while it was being stored.
-  expect(test.log.index - before).toBe(2)
+  expect(test.log.index - before).toBe(1)
+})
+
+test('an idle log writes without a timer, and commands that arrive meanwhile form the next batch', async () => {
+  await using test = await TestLog.start()
+  await test.populate()
+  const before = test.commits.length
+  const sent = []
+  for (const id of ['a', 'b', 'c']) {
+    sent.push(test.send(1, 1, id))
+    await Promise.resolve()
+  }
+  expect(await Promise.all(sent)).toEqual([1, 2, 3])
+  expect(test.commits.slice(before).map(({ commands }) => commands)).toEqual([1, 2])
 })
 
 test('a batch is bounded, and commits are told in order', async () => {

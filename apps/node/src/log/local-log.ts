@@ -84,7 +84,8 @@ export class LocalLog implements Log {
     this.admit(who)
     if (this.waiting.length === 0) this.gathersSince = this.options.clock.monotonic()
     this.waiting.push(who, { command, settle })
-    if (this.inflight.length === 0) this.cut()
+    // Commands that arrive together, such as an array of frames, share 1 flush.
+    if (this.inflight.length === 0 && this.waiting.length === 1) queueMicrotask(() => this.cutIfIdle())
   }
 
   admit(who = nodeItself): void {
@@ -103,11 +104,16 @@ export class LocalLog implements Log {
 
   async stop(): Promise<void> {
     this.stopping = true
+    this.cutIfIdle()
     if (this.inflight.length > 0)
       await new Promise<void>((resolve) => {
         this.onIdle = resolve
       })
     await this.writer.close()
+  }
+
+  private cutIfIdle(): void {
+    if (this.inflight.length === 0) this.cut()
   }
 
   /** Hands what has gathered to the writer as one batch. */
