@@ -1,5 +1,6 @@
 /** The one writer of cluster.db. In a thread of its own, so that an fsync never stops the sockets. */
-import { closeSync, fsyncSync, openSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { parentPort, workerData } from 'node:worker_threads'
 import { databaseLimits, openDatabase } from '@holdfast/db'
 import { isDiskFull } from '../platform/disk.ts'
@@ -20,7 +21,12 @@ import type {
 const port = parentPort
 if (port === null) throw new Error('writer-thread.ts must run as a worker thread')
 const { databaseFile, synchronous, nodeId, run } = workerData as WriterData
-const db = openDatabase(databaseFile, { role: 'writer', synchronous })
+/**
+ * No batch is applied during a checkpoint. With synchronous=NORMAL a checkpoint must flush the write-ahead log as well,
+ * so it runs every 4 MB to keep that pause short.
+ */
+const checkpointPages = synchronous === 'NORMAL' ? 1024 : databaseLimits.checkpointPages
+const db = openDatabase(databaseFile, { role: 'writer', synchronous, checkpointPages })
 /** How long the last commit took, ms. */
 let flushMs = 0
 const machine = new StateMachine(db, (commit) => {
@@ -44,6 +50,8 @@ tell({
 
 /** The watch whose entries cannot be applied any more, because an earlier one of it was not. */
 let brokenWatch: number | null = null
+/** Maintenance tasks and the close run in order, and batches are applied while one of them waits. */
+let maintenance = Promise.resolve()
 
 port.on('message', (message: ToWriter) => {
   if (typeof message === 'string') attempt(0, () => applied(0, () => [machine.apply(message)]))
@@ -57,17 +65,19 @@ port.on('message', (message: ToWriter) => {
       machine.adopt(generation, { revision, versions: machine.position?.versions ?? {}, survivor })
       if (machine.position !== null) tell({ t: 'adopted', position: machine.position })
     })
-  } else if (message.t === 'maintain') maintain(message.task)
+  } else if (message.t === 'maintain') maintenance = maintenance.then(() => maintain(message.task))
   else if (message.t === 'hold-checkpoints') holdCheckpoints(message.held)
-  else {
-    if (shrinking) clearInterval(shrinking)
-    if (run !== undefined) attempt(0, () => machine.endRun())
-    db.pragma('wal_checkpoint(TRUNCATE)')
-    db.close()
-    tell({ t: 'closed' })
-    port.close()
-  }
+  else void maintenance.then(close)
 })
+
+function close(): void {
+  if (shrinking) clearInterval(shrinking)
+  if (run !== undefined) attempt(0, () => machine.endRun())
+  db.pragma('wal_checkpoint(TRUNCATE)')
+  db.close()
+  tell({ t: 'closed' })
+  port?.close()
+}
 
 const decoded = ({ value, ...entry }: EncodedEntry): LogEntry => ({ ...entry, text: decodeEntry(value) })
 
@@ -95,16 +105,18 @@ function view({ batch, index, chain, at, outcomes, effects }: Applied): AppliedB
 /**
  * With synchronous=NORMAL a commit is in the WAL file but perhaps not yet on the disk. SQLite syncs the database before
  * it overwrites the WAL from the start, so what the WAL file holds now is all that is missing.
+ * Batches applied during the flush may miss it, so the position is read first.
  */
-function flush(): void {
-  const { index, position } = machine
-  const wal = openSync(`${databaseFile}-wal`, 'r+')
+async function flush(): Promise<void> {
+  const { index } = machine
+  const revision = machine.position?.revision ?? 0
+  const wal = await open(`${databaseFile}-wal`, 'r+')
   try {
-    fsyncSync(wal)
+    await wal.sync()
   } finally {
-    closeSync(wal)
+    await wal.close()
   }
-  tell({ t: 'flushed', index, revision: position?.revision ?? 0 })
+  tell({ t: 'flushed', index, revision })
 }
 
 /** How a write-ahead log that grew while the database was copied is cut back: a piece at a time, as cutting takes time. */
@@ -116,7 +128,7 @@ function holdCheckpoints(held: boolean): void {
   areCheckpointsHeld = held
   if (shrinking) clearInterval(shrinking)
   shrinking = null
-  db.pragma(`wal_autocheckpoint = ${held ? 0 : databaseLimits.checkpointPages}`)
+  db.pragma(`wal_autocheckpoint = ${held ? 0 : checkpointPages}`)
   db.pragma('journal_size_limit = -1')
   if (held) return
   let limit = statSync(`${databaseFile}-wal`, { throwIfNoEntry: false })?.size ?? 0
@@ -129,9 +141,9 @@ function holdCheckpoints(held: boolean): void {
   }, shrinkMs)
 }
 
-function maintain(task: Maintenance): void {
+async function maintain(task: Maintenance): Promise<void> {
   try {
-    if (task === 'flush') flush()
+    if (task === 'flush') await flush()
     else if (!areCheckpointsHeld && shrinking === null) purge()
     tell({ t: 'maintained' })
   } catch (error) {

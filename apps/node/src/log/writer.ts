@@ -18,7 +18,7 @@ export interface WriterState {
   at: number
 }
 
-/** The log engines' hold of the writer thread: messages are answered in the order in which they were posted. */
+/** The log engines' hold of the writer thread: messages are answered in order, except that batches may overtake maintenance. */
 export class Writer {
   readonly purgeJob = walPurgeJob(() => this.maintain('purge'))
   private readonly maintaining: ((reply: Maintained) => void)[] = []
