@@ -20,7 +20,7 @@ const format = 5
 /** Longer words are looked through for shorter ones inside, as `pumpe` in `kühlwasserpumpe`. */
 const compound = /^\p{L}{6,60}$/u
 
-interface Position extends Row<'channel', 'no' | 'id' | 'head' | 'floor'> {
+interface Position extends Row<'channel', 'no' | 'head' | 'floor'> {
   seq: number | null
   indexedFloor: number | null
 }
@@ -152,22 +152,21 @@ export class SearchIndex {
   }
 
   private behind(): Position[] {
-    const known = new Map(
-      (
-        this.index.prepare('SELECT channelNo, seq, floor FROM position').all() as {
-          channelNo: number
-          seq: number
-          floor: number
-        }[]
-      ).map((p) => [p.channelNo, p]),
-    )
+    const indexed = columnsOf(this.index, ['channelNo', 'seq', 'floor'], 'position')
+    const stored = columnsOf(this.cluster, ['no', 'head', 'floor'], 'channel WHERE head > 0')
+    const rowOf = new Map(indexed.channelNo.map((no, row) => [no, row]))
+    const positions: Position[] = []
+    for (const [i, no] of stored.no.entries()) {
+      const row = rowOf.get(no) ?? -1
+      const head = stored.head[i] ?? 0
+      const floor = stored.floor[i] ?? 1
+      const seq = indexed.seq[row] ?? null
+      const indexedFloor = indexed.floor[row] ?? null
+      if (head > (seq ?? 0) || floor > (indexedFloor ?? 1))
+        positions.push({ no, head, floor, seq, indexedFloor })
+    }
     // In the order of their keys: FTS5 begins another segment whenever a key is lower than the one before.
-    const channels = this.cluster
-      .prepare('SELECT no, id, head, floor FROM channel WHERE head > 0 ORDER BY no')
-      .all() as Omit<Position, 'seq' | 'indexedFloor'>[]
-    return channels
-      .map((c) => ({ ...c, seq: known.get(c.no)?.seq ?? null, indexedFloor: known.get(c.no)?.floor ?? null }))
-      .filter((c) => c.head > (c.seq ?? 0) || c.floor > (c.indexedFloor ?? 1))
+    return positions.sort((a, b) => a.no - b.no)
   }
 
   /** Indexes one chunk, from the first of these channels on. Returns the words of its entries. */
@@ -237,6 +236,16 @@ export class SearchIndex {
   search(question: SearchQuestion): SearchAnswer {
     return { ...searchHits({ cluster: this.cluster, index: this.index }, question), lag: this.lag() }
   }
+}
+
+/** Every step and search reads all channels, and 1 JSON text costs far less than thousands of row objects. */
+function columnsOf<Name extends string>(
+  db: Database.Database,
+  names: Name[],
+  source: string,
+): Record<Name, number[]> {
+  const sql = `SELECT json_object(${names.map((name) => `'${name}', json_group_array(${name})`)}) FROM ${source}`
+  return JSON.parse(db.prepare(sql).pluck().get() as string)
 }
 
 /** Another version of this program made the index; it is to be made again. */
