@@ -1,6 +1,6 @@
 import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { ClientFrame } from '@holdfast/api/contract/frames'
+import { type ClientFrame, type ClientFrameType, clientFrames } from '@holdfast/api/contract/frames'
 import type { SecurityEvents } from '../services/audit/security-events.ts'
 import type { Directory } from '../state/directory.ts'
 import type { Connection } from './connection.ts'
@@ -12,6 +12,11 @@ export interface ClientFramesOptions {
   directory: Directory
   security: SecurityEvents
 }
+
+/** Built once, because a new string would be hashed again for every frame. */
+const actions = Object.fromEntries(
+  Object.keys(clientFrames).map((type) => [type, `frame.${type}`]),
+) as Record<ClientFrameType, string>
 
 /** The way of every client frame: 1 its schema · 2 the policy table · 3 the part that handles it. */
 export class ClientFrames {
@@ -42,7 +47,7 @@ export class ClientFrames {
 
   private authorize(connection: Connection, frame: ClientFrame): void {
     const person = connection.personNo === 0 ? null : this.o.directory.peopleByNo.get(connection.personNo)
-    const action = `frame.${frame.t}`
+    const action = actions[frame.t]
     // A connection is opened only by people whose password is their own; see SessionGuard.authenticateSocket.
     const refusal =
       refusalOf(action, person ? { role: person.role, ...(person.can && { can: person.can }) } : null) ??

@@ -129,6 +129,7 @@ export class FanOut {
   /** The same bytes serve all. */
   private deliver(channelNo: number, text: string, count: number): void {
     const connections = this.ofChannel(channelNo)
+    if (connections.size === 0) return
     const send = this.byHistory(channelNo, text, (visible) => senderOf(visible, count))
     this.deliveries += connections.size * count
     // A sending that is not over is not overtaken.

@@ -168,9 +168,9 @@ export class StateMachine {
 
   private transaction<T>(work: () => T): T {
     try {
-      this.db.exec('BEGIN IMMEDIATE')
+      this.applying.run('BEGIN IMMEDIATE')
       const result = work()
-      this.commit(() => this.db.exec('COMMIT'))
+      this.commit(() => this.applying.run('COMMIT'))
       return result
     } catch (error) {
       if (this.db.inTransaction) this.db.exec('ROLLBACK')

@@ -18,6 +18,9 @@ export interface Stored {
 
 const insertSql =
   'INSERT INTO message (key, sender, clientId, at, kind, priority, target, body, files, writtenAt, edge, data) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (sender, clientId) DO NOTHING'
+/** Binding a parameter is costly even if it is null, so a plain message takes the defaults of the other 7 columns. */
+const insertPlainSql =
+  'INSERT INTO message (key, sender, clientId, at, body) VALUES (?, ?, ?, ?, ?) ON CONFLICT (sender, clientId) DO NOTHING'
 
 export interface NewEntry {
   channel: ChannelRecord
@@ -50,21 +53,24 @@ export function append(applying: Applying, entry: NewEntry): Stored {
   const kind = entryKinds.indexOf(entry.kind)
   const { body, files, at = applying.at } = entry
   const writtenAt = entry.writtenAt == null ? null : Math.min(entry.writtenAt, at)
-  const inserted = applying.run(
-    insertSql,
-    key,
-    person.no,
-    clientId,
-    at,
-    kind,
-    priority,
-    target,
-    entry.stored,
-    entry.kind === 'text' ? files : null,
-    writtenAt,
-    edge,
-    entry.kind === 'edit' ? null : data,
-  )
+  const isPlain = kind === 0 && priority === 0 && (target ?? files ?? writtenAt ?? edge ?? data) === null
+  const inserted = isPlain
+    ? applying.run(insertPlainSql, key, person.no, clientId, at, entry.stored)
+    : applying.run(
+        insertSql,
+        key,
+        person.no,
+        clientId,
+        at,
+        kind,
+        priority,
+        target,
+        entry.stored,
+        entry.kind === 'text' ? files : null,
+        writtenAt,
+        edge,
+        entry.kind === 'edit' ? null : data,
+      )
   if (inserted.changes === 0) return duplicate(applying, entry)
   const row = {
     key,

@@ -128,6 +128,7 @@ export class EdgeLinks implements Part {
         for (const { socket } of this.#links.values()) socket.close(closeCodes.shuttingDown)
       },
       entries: (all) => {
+        if (this.#links.size === 0) return
         const written = all.map(({ channelNo, text }) => ({ channelNo, isUrgent: urgentSign.test(text) }))
         for (const { follower } of lines())
           for (const { channelNo, isUrgent } of written) follower.written(channelNo, isUrgent)
