@@ -68,6 +68,7 @@ const options = {
   logLevel: 'warning',
   // ES modules where a package has both kinds: a CommonJS one imported lazily would hide its names under `default`.
   mainFields: ['module', 'main'],
+  alias: { bufferutil: './apps/node/src/platform/websocket-mask.ts' },
   plugins: [
     plainImports,
     pureContract,
