@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
 import { expect, test } from 'vitest'
-import { markConstantsPure } from '../../../scripts/lib/bundler/pure-contract.ts'
 import { repoRoot } from './source-files.ts'
 
+const { markConstantsPure } = await import(join(repoRoot, 'scripts/lib/bundler/pure-contract.ts'))
 const shake = (source: string) =>
   transformSync(markConstantsPure(source), { loader: 'ts', format: 'esm', treeShaking: true }).code
 
