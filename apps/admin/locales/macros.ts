@@ -9,15 +9,26 @@ export const linguiConfig = makeConfig({
   runtimeConfigModule: { i18n: ['#i18n', 'i18n'], Trans: ['#trans', 'Trans'] },
 })
 
+/** Babel reuses a plugin's instance only if its options are the same object. */
+const options = {
+  all: { linguiConfig, descriptorFields: 'all' },
+  message: { linguiConfig, descriptorFields: 'message' },
+}
+
 const macroImport = /from '@lingui\/(core|react)\/macro'/
 
 /**
  * Returns the source with its macros expanded. The English text stays in the code, so a page loads only its own text.
- * @param extractor a Babel plugin that reads the expanded messages
+ * @param plugin a Babel plugin that receives the expanded messages
+ * @param fields the fields that a message keeps besides its id
  */
-export function expandMacros(source: string, filename: string, extractor?: PluginItem): string {
+export function expandMacros(
+  source: string,
+  filename: string,
+  plugin?: PluginItem,
+  fields: keyof typeof options = plugin ? 'all' : 'message',
+): string {
   if (!macroImport.test(source)) return source
-  const descriptorFields = extractor ? 'all' : 'message'
   const result = transformSync(source, {
     filename,
     babelrc: false,
@@ -25,12 +36,7 @@ export function expandMacros(source: string, filename: string, extractor?: Plugi
     browserslistConfigFile: false,
     retainLines: true,
     parserOpts: { plugins: filename.endsWith('.tsx') ? ['typescript', 'jsx'] : ['typescript'] },
-    plugins: [[macroPlugin, { linguiConfig, descriptorFields }], ...(extractor ? [extractor] : [])],
+    plugins: [[macroPlugin, options[fields]], ...(plugin ? [plugin] : [])],
   })
   return result?.code ?? source
-}
-
-/** The same function as a Turbopack loader, which must be a default export. */
-export default function loader(this: { resourcePath: string }, source: string): string {
-  return expandMacros(source, this.resourcePath)
 }

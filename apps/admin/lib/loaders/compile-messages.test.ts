@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { expandMacros } from '../../locales/macros.ts'
 import { compileMessages } from './compile-messages.ts'
 
 test('the messages of macros are compiled, and other objects stay unchanged', () => {
@@ -9,7 +8,7 @@ test('the messages of macros are compiled, and other objects stay unchanged', ()
     const count = plural(total, { one: '# file', other: '# files' })
     const element = <Trans>Open <b>{name}</b></Trans>
     const other = { id: 'a', message: 'Hello {name}' }`
-  const code = compileMessages(expandMacros(source, 'page.tsx'), 'page.tsx')
+  const code = compileMessages(source, 'page.tsx')
   expect(code).toContain('message: ["Hello ", ["name"]]')
   expect(code).toContain('message: [["total", "plural", {')
   expect(code).toContain('message: ["Open <0>", ["name"], "</0>"]')

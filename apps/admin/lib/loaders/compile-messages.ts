@@ -1,36 +1,26 @@
 /**
- * A Turbopack loader that runs after locales/macros.ts and compiles the English messages, as locales/compile.ts does for the
+ * A Turbopack loader that expands Lingui's macros and compiles the English messages, as locales/compile.ts does for the
  * translations. The browser then needs no ICU message parser.
  */
-import { type PluginObj, transformSync, types } from '@babel/core'
+import { type PluginObj, types } from '@babel/core'
 import { compileMessageOrThrow } from '@lingui/message-utils/compileMessage'
+import { expandMacros } from '../../locales/macros.ts'
 
-const plugin: PluginObj = {
-  visitor: {
-    ObjectExpression({ node }) {
-      // Lingui's macros mark each message descriptor with this comment.
-      if (!node.leadingComments?.some(({ value }) => /^\*?\s*i18n\s*$/.test(value))) return
-      for (const property of node.properties) {
-        if (!types.isObjectProperty(property) || !types.isStringLiteral(property.value)) continue
-        if (types.isIdentifier(property.key, { name: 'message' }))
-          property.value = types.valueToNode(compileMessageOrThrow(property.value.value))
-      }
-    },
-  },
+function compileDescriptor(node: types.Node): void {
+  if (!types.isObjectExpression(node)) return
+  // Lingui's macros mark each message descriptor with this comment.
+  if (!node.leadingComments?.some(({ value }) => /^\*?\s*i18n\s*$/.test(value))) return
+  for (const property of node.properties) {
+    if (!types.isObjectProperty(property) || !types.isStringLiteral(property.value)) continue
+    if (types.isIdentifier(property.key, { name: 'message' }))
+      property.value = types.valueToNode(compileMessageOrThrow(property.value.value))
+  }
 }
 
-export function compileMessages(source: string, filename: string): string {
-  const result = transformSync(source, {
-    filename,
-    babelrc: false,
-    configFile: false,
-    browserslistConfigFile: false,
-    retainLines: true,
-    parserOpts: { plugins: filename.endsWith('.tsx') ? ['typescript', 'jsx'] : ['typescript'] },
-    plugins: [plugin],
-  })
-  return result?.code ?? source
-}
+const compiler: PluginObj = { visitor: {}, post: ({ ast }) => types.traverseFast(ast, compileDescriptor) }
+
+export const compileMessages = (source: string, filename: string): string =>
+  expandMacros(source, filename, compiler, 'message')
 
 export default function loader(this: { resourcePath: string }, source: string): string {
   return compileMessages(source, this.resourcePath)
