@@ -11,7 +11,7 @@ const command = join(root, 'bin/holdfast')
 const args = startArguments(process.argv.slice(2), { root, variables: process.env })
 
 try {
-  await prepare()
+  await prepare({ background: true })
 } catch (error) {
   console.error(error instanceof StepError ? error.message : error)
   process.exit(1)

@@ -1,29 +1,34 @@
 // Writes a Brotli and a gzip copy beside every file of the built admin UI that becomes smaller by it. The node sends the
 // copy that a browser takes, so that it compresses nothing while it runs.
-// node scripts/lib/compress-ui.mjs FOLDER
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+// node scripts/lib/compress-ui.mjs FOLDER [--gzip-only] [--fast]; existing copies are kept, so an interrupted run can continue.
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { extname, join } from 'node:path'
-import { promisify } from 'node:util'
+import { parseArgs, promisify } from 'node:util'
 import { brotliCompress, constants, gzip } from 'node:zlib'
 
 const texts = new Set(['.css', '.html', '.js', '.json', '.svg', '.txt', '.webmanifest'])
 /** Below this the headers weigh more than what is saved. */
 const smallestBytes = 512
 
+const { values: flags, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { 'gzip-only': { type: 'boolean' }, fast: { type: 'boolean' } },
+})
+
 const ways = {
   '.br': (bytes) =>
     promisify(brotliCompress)(bytes, {
       params: {
         [constants.BROTLI_PARAM_MODE]: constants.BROTLI_MODE_TEXT,
-        [constants.BROTLI_PARAM_QUALITY]: constants.BROTLI_MAX_QUALITY,
+        [constants.BROTLI_PARAM_QUALITY]: flags.fast ? 6 : constants.BROTLI_MAX_QUALITY,
         [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length,
       },
     }),
   '.gz': (bytes) => promisify(gzip)(bytes, { level: constants.Z_BEST_COMPRESSION }),
 }
 
-const [folder] = process.argv.slice(2)
+const [folder] = positionals
 const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).values()
 await Promise.all(Array.from({ length: availableParallelism() }, compressEntries))
 
@@ -34,8 +39,11 @@ async function compressEntries() {
     const bytes = readFileSync(path)
     if (bytes.length < smallestBytes) continue
     for (const [ending, compress] of Object.entries(ways)) {
+      if ((flags['gzip-only'] && ending !== '.gz') || existsSync(path + ending)) continue
       const copy = await compress(bytes)
-      if (copy.length < bytes.length) writeFileSync(path + ending, copy)
+      if (copy.length >= bytes.length) continue
+      writeFileSync(`${path}.partial`, copy)
+      renameSync(`${path}.partial`, path + ending)
     }
   }
 }

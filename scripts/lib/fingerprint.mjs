@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { dirname, join } from 'node:path'
 
 /** Folders that hold results, not sources. */
-const resultFolders = new Set(['node_modules', '.next', 'out', 'dist', 'generated', 'e2e'])
+const resultFolders = new Set(['node_modules', '.next', '.temp', 'out', 'dist', 'generated', 'e2e'])
 /** Files that change no result: tests and their helpers, and what a build writes beside its sources. */
 const ignoredFile = /(\.test|-fixture)\.tsx?$|\.tsbuildinfo$|^next-env\.d\.ts$/
 

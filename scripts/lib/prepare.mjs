@@ -1,11 +1,13 @@
 // Brings a checkout into the state in which it runs: packages, etcd, the daemon's bundle, admin UI. Each part is made only
 // when its sources changed, so that asking again costs milliseconds.
-import { cpSync, existsSync, readFileSync, rmSync, utimesSync } from 'node:fs'
+import { spawn } from 'node:child_process'
+import { existsSync, readFileSync, rmSync, utimesSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { cleanInstall } from './clean-install.mjs'
 import { installEtcd } from './etcd.mjs'
 import { fingerprint, Stamp } from './fingerprint.mjs'
-import { must, StepError, step } from './run.mjs'
+import { allFinished, must, StepError, step } from './run.mjs'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const binFolder = join(root, 'node_modules/.bin')
@@ -32,29 +34,19 @@ export function toolEnv() {
  * Makes whatever is missing or outdated.
  * @param options.admin build the admin UI too
  * @param options.etcd whether there must be an etcd; otherwise a line says what a node cannot do without it
+ * @param options.background return when a node can serve, and finish the UI in a process that ends with this one
  */
-export async function prepare({ admin = true, etcd = false } = {}) {
-  await installPackages()
-  await installEtcd(root, { required: etcd })
-  await bundleDaemon()
-  if (admin) await buildAdmin()
+export async function prepare({ admin = true, etcd = false, background = false } = {}) {
+  await allFinished([
+    installPackages().then(() => allFinished([bundleDaemon(), admin && exportUi()])),
+    installEtcd(root, { required: etcd }),
+  ])
+  if (admin) await finishUi({ background })
 }
 
 export async function installPackages() {
   if (packagesCurrent()) return
-  await step('Installing packages (1 to 2 minutes, first run only)', () =>
-    // Packages that only builds and tests need are wanted too, whatever NODE_ENV or npm's settings say.
-    // --ignore-scripts repeats .npmrc, which npm leaves out of a tarball.
-    must(
-      'npm',
-      ['ci', '--include=dev', '--include=optional', '--ignore-scripts', '--no-audit', '--no-fund'],
-      {
-        cwd: root,
-        env: npmEnv(),
-        advice: 'check that npm can reach its registry (npm ping), then run this again',
-      },
-    ),
-  )
+  await step('Installing packages (first run only)', () => cleanInstall(root, { env: npmEnv() }))
   if (!existsSync(pinnedNode)) {
     throw new StepError(
       `npm installed no Node binary for ${process.platform}-${process.arch}: Holdfast runs on linux-x64 and linux-arm64`,
@@ -96,6 +88,9 @@ function npmEnv() {
   return { ...process.env, PATH: path.join(delimiter) }
 }
 
+export const runNode = (...args) =>
+  must(pinnedNode, args, { cwd: root, env: toolEnv(), advice: 'fix the error above, then run this again' })
+
 async function bundleDaemon() {
   await whenChanged({
     name: 'daemon',
@@ -106,6 +101,7 @@ async function bundleDaemon() {
       'packages/db',
       'package-lock.json',
       'scripts/lib/bundle.mjs',
+      'scripts/lib/bundler',
       'scripts/lib/released-sdks.ts',
       'scripts/lib/result-schemas.mjs',
       'scripts/lib/sdk.mjs',
@@ -114,16 +110,16 @@ async function bundleDaemon() {
     ],
     results: ['apps/node/dist/bundle/main.mjs', 'apps/node/dist/sdk/index.html'],
     title: 'Bundling the daemon',
-    work: () =>
-      must(pinnedNode, ['scripts/lib/bundle.mjs', root], {
-        cwd: root,
-        env: toolEnv(),
-        advice: 'fix the error above, then run this again',
-      }),
+    work: () => runNode('scripts/lib/bundle.mjs', root),
   })
 }
 
 export async function buildAdmin() {
+  await exportUi()
+  await finishUi({ background: false })
+}
+
+async function exportUi() {
   await whenChanged({
     name: 'admin',
     sources: [
@@ -144,34 +140,36 @@ export async function buildAdmin() {
         advice: 'fix the error above, then run this again',
       }),
   })
-  await buildManual()
 }
 
-/** The node serves the manual as part of the UI. It is built in a folder of its own, because a UI build empties `out`. */
-async function buildManual() {
-  const [built, served] = ['apps/admin/manual/dist', 'apps/admin/out/manual']
-  const node = (...args) =>
-    must(pinnedNode, args, {
+export const manual = {
+  name: 'manual',
+  sources: ['apps/admin/manual', 'apps/admin/app/palette.css', 'docs', 'CHANGELOG.md', 'package-lock.json'],
+  withDocuments: true,
+  results: ['apps/admin/manual/dist/index.html'],
+}
+/** Exists only in a finished UI. */
+export const servedManual = join(root, 'apps/admin/out/manual')
+
+async function finishUi({ background }) {
+  const stamp = new Stamp(root, manual.name)
+  if (existsSync(servedManual) && stamp.matches(fingerprint(root, manual.sources, manual))) return
+  rmSync(servedManual, { recursive: true, force: true })
+  // `npm test` may arrive here while the background process of `npm start` still runs.
+  const locked = ['--no-fork', `${stamp.file}.lock`, pinnedNode, 'scripts/lib/finish-ui.mjs']
+  if (!background)
+    return must('flock', locked, {
       cwd: root,
-      env: toolEnv(),
+      show: true,
       advice: 'fix the error above, then run this again',
     })
-  await whenChanged({
-    name: 'manual',
-    sources: ['apps/admin/manual', 'apps/admin/app/palette.css', 'docs', 'CHANGELOG.md', 'package-lock.json'],
-    withDocuments: true,
-    results: [`${built}/index.html`],
-    title: 'Building the manual',
-    work: async () => {
-      rmSync(join(root, served), { recursive: true, force: true })
-      await node('apps/admin/manual/build.ts')
-      await node('scripts/lib/compress-ui.mjs', built)
-    },
-  })
-  if (!existsSync(join(root, served))) cpSync(join(root, built), join(root, served), { recursive: true })
+  spawn('setpriv', ['--pdeathsig=TERM', 'nice', '-n', '19', 'flock', ...locked], {
+    cwd: root,
+    stdio: ['ignore', process.stderr, process.stderr],
+  }).on('error', (error) => console.error(`Cannot build the manual (${error.message}): run npm run build.`))
 }
 
-async function whenChanged({ name, sources, withDocuments = false, results, title, work }) {
+export async function whenChanged({ name, sources, withDocuments = false, results, title, work }) {
   const stamp = new Stamp(root, name)
   const lookedAt = new Date()
   const sum = fingerprint(root, sources, { withDocuments })

@@ -7,18 +7,31 @@ const shownOutputChars = 6000
 /** A failure that explains itself: its message is all that a person needs to see. */
 export class StepError extends Error {}
 
-/** Does a piece of work and says in one line what it was and how long it took. */
+/** A running step repeats its title at this interval. */
+const progressMs = 15_000
+
+/** Reports the start, progress and duration of some work. Steps may overlap, so each report is a whole line. */
 export async function step(title, work) {
   const startedAt = performance.now()
-  process.stdout.write(`${title} … `)
+  const report = (state) => console.log(`${title}: ${state} after ${seconds(performance.now() - startedAt)}`)
+  console.log(`${title} …`)
+  const timer = process.stdout.isTTY ? setInterval(report, progressMs, 'still running').unref() : undefined
   try {
     const result = await work()
-    process.stdout.write(`${seconds(performance.now() - startedAt)}\n`)
+    report('done')
     return result
   } catch (error) {
-    process.stdout.write('failed\n')
+    report(error.interrupted ? 'interrupted' : 'failed')
     throw error
+  } finally {
+    clearInterval(timer)
   }
+}
+
+/** Like Promise.all, but rejects only when all have settled, so that no command outlives a failure. */
+export async function allFinished(promises) {
+  await Promise.allSettled(promises)
+  return Promise.all(promises)
 }
 
 /** A duration in milliseconds as text, for people. */
@@ -44,7 +57,9 @@ export function run(command, args, { cwd, env = process.env, show = false } = {}
     child.stdout?.on('data', keep)
     child.stderr?.on('data', keep)
     // A signal to this script alone must not leave the command running behind it.
+    let interrupted = false
     const stop = (signal) => {
+      interrupted = true
       child.kill(signal)
       process.exitCode = 1
     }
@@ -52,14 +67,17 @@ export function run(command, args, { cwd, env = process.env, show = false } = {}
     child.on('error', (error) => reject(new StepError(`cannot run ${command}: ${error.message}`)))
     child.on('close', (status, signal) => {
       process.removeListener('SIGTERM', stop)
-      resolve({ status: signal ? 1 : (status ?? 1), output })
+      resolve({ status: signal ? 1 : (status ?? 1), output, interrupted })
     })
   })
 }
 
 /** Runs a command whose failure ends the work; its output and the advice become the error. */
 export async function must(command, args, { advice, ...options }) {
-  const { status, output } = await run(command, args, options)
+  const { status, output, interrupted } = await run(command, args, options)
   if (status === 0) return
-  throw new StepError(`${output}\n${[command, ...args].join(' ')} exited with status ${status}: ${advice}`)
+  const error = new StepError(
+    `${output}\n${[command, ...args].join(' ')} exited with status ${status}: ${advice}`,
+  )
+  throw Object.assign(error, { interrupted })
 }

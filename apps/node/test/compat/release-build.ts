@@ -86,9 +86,8 @@ async function buildInto(folder: string, { commit }: Release): Promise<void> {
   // With the commit's own times a later file could look newer than the bundle, and bin/holdfast would run the sources.
   await run('tar', ['--extract', '--touch', '--no-same-owner', '--file', archive], folder)
   await rm(archive)
-  const workspaces = ['apps/node', 'packages/api', 'packages/db'].map((path) => `--workspace=${path}`)
-  const everyKind = ['--include-workspace-root', '--include=dev', '--include=optional']
-  await run('npm', ['ci', ...workspaces, ...everyKind, '--prefer-offline', '--no-audit', '--no-fund'], folder)
+  const { cleanInstall } = await import(join(repoRoot, 'scripts/lib/clean-install.mjs'))
+  await cleanInstall(folder, { env: inheritedEnv(), ui: false })
   const node = join(folder, nodePath)
   const path = [dirname(node), join(folder, 'node_modules/.bin'), process.env.PATH].join(delimiter)
   const database = join(folder, 'packages/db')
@@ -100,12 +99,16 @@ async function buildInto(folder: string, { commit }: Release): Promise<void> {
   await writeFile(join(folder, stampName), commit)
 }
 
+/** `npm run` exports its settings, among them the folder of this checkout as the one to install into. */
+const inheritedEnv = (): NodeJS.ProcessEnv =>
+  Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^npm_config_(local_)?prefix$/.test(name)),
+  )
+
 async function run(program: string, args: string[], cwd: string, env: NodeJS.ProcessEnv = {}): Promise<void> {
-  // `npm run` exports its settings, among them the folder of this checkout as the one to install into.
-  const inherited = Object.entries(process.env).filter(([name]) => !/^npm_config_(local_)?prefix$/.test(name))
   await promisify(execFile)(program, args, {
     cwd,
-    env: { ...Object.fromEntries(inherited), ...env },
+    env: { ...inheritedEnv(), ...env },
     maxBuffer: maxOutputBytes,
   })
 }

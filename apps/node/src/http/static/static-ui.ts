@@ -5,13 +5,21 @@ import { decodePath } from '../request.ts'
 import { answer, methodAllowed } from '../server/answers.ts'
 import { setSubresourceHeaders } from '../server/headers.ts'
 import { withFailoverTargets } from './csp.ts'
-import { type Encoding, encodings, type UiFile, type UiFiles } from './ui-files.ts'
+import { type Encoding, encodings, manualPrefix, type UiFile, type UiFiles } from './ui-files.ts'
 
 const notBuilt = `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>Holdfast</title></head>
 <body><h1>This node is running, but its admin UI has not been built</h1>
 <p>Run <code>npm start</code> in the repository: it builds the UI and starts the node.</p>
 <p>The API, the terminal and connected clients work without the admin UI.</p></body></html>
+`
+
+const manualRetrySeconds = 5
+const manualNotBuilt = `<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta http-equiv="refresh" content="${manualRetrySeconds}"><title>Holdfast manual</title></head>
+<body><h1>The manual is not built yet</h1>
+<p><code>npm start</code> builds it in about a minute after the node has started. This page reloads automatically.</p>
+<p>If the manual does not appear, run <code>npm run build</code> in the repository.</p></body></html>
 `
 
 const subresourceTypes = /^(text\/(javascript|css);|font\/)/
@@ -34,6 +42,10 @@ export async function serveUi(
   const file = await files.get(decodePath(path))?.()
   if (file === null) return answerRebuilt(response)
   if (file) return sendFile(forCluster(file, failoverTargets), request, response, 200)
+  if (`${path}/`.startsWith(manualPrefix) && files.get(manualPrefix) === undefined) {
+    response.setHeader('Retry-After', manualRetrySeconds)
+    return answer(response, { status: 503, type: 'text/html; charset=utf-8', body: manualNotBuilt })
+  }
   const page = (request.headers.accept ?? '').includes('text/html')
     ? await files.get('/404.html')?.()
     : undefined

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { extname, resolve } from 'node:path'
 import { httpBounds } from '../limits/bounds.ts'
@@ -34,7 +34,7 @@ export interface UiFile {
 type UiFileLoader = () => Promise<UiFile | null>
 
 /** Every file of the admin UI by the URL paths that lead to it. */
-export type UiFiles = ReadonlyMap<string, UiFileLoader>
+export type UiFiles = Pick<ReadonlyMap<string, UiFileLoader>, 'get'>
 
 const contentTypes: Record<string, string> = {
   '.html': 'text/html; charset=utf-8',
@@ -56,18 +56,33 @@ const contentTypes: Record<string, string> = {
 /** Names under these paths carry a hash of their content. */
 const hashedPrefixes = ['/_next/static/', '/locales/', '/manual/assets/']
 /** The manual's pages are large and seldom read, so they stay on disk. */
-const manualPrefix = '/manual/'
+export const manualPrefix = '/manual/'
 const serviceWorkerPath = '/sw.js'
 const cacheForever = 'public, max-age=31536000, immutable'
 const cacheWithCheck = 'no-cache'
 
 /**
- * Lists a Next export once, at start. Only what is listed is ever served, so no URL can lead out of the folder.
+ * Lists a Next export at start. Only what is listed is ever served, so no URL can lead out of the folder.
+ * `npm start` adds the Brotli copies and then the manual to a running node, so the manual's arrival causes a second listing.
  * A rebuilt UI needs a restart of the node.
  *
  * @throws Error when the folder cannot be read or is no UI build
  */
 export function listUiFiles(folder: string): UiFiles {
+  let files = list(folder)
+  let hasManual = files.get(manualPrefix) !== undefined
+  return {
+    get(url) {
+      if (!hasManual && existsSync(`${folder}${manualPrefix}index.html`)) {
+        hasManual = true
+        files = list(folder)
+      }
+      return files.get(url)
+    },
+  }
+}
+
+function list(folder: string): UiFiles {
   const root = resolve(folder)
   const found = readdirSync(root, { recursive: true, withFileTypes: true }).filter((e) => e.isFile())
   if (found.length > httpBounds.uiFiles) {

@@ -160,6 +160,22 @@ test('another content has another tag, though an installation gives every file t
   expect(new Set(tags).size).toBe(2)
 })
 
+test('a manual and compressed copies that are built after the start are served', async () => {
+  await using server = await startHttp({ uiFolder: ui })
+  const devices = () => server.call('/devices', { headers: { 'accept-encoding': 'br' } })
+  expect((await devices()).body).toContain('Devices')
+  const early = await server.call('/manual/backup')
+  expect(early).toMatchObject({ status: 503, headers: { 'retry-after': '5', 'cache-control': 'no-store' } })
+  expect(early.body).toContain('not built yet')
+
+  await put('devices.html.br', 'BR')
+  await put('manual/backup.html', page('Backup'))
+  await put('manual/index.html', page('Manual'))
+  expect((await server.call('/manual/backup')).body).toContain('<title>Backup</title>')
+  expect((await server.call('/manual/nowhere')).status).toBe(404)
+  expect((await devices()).body).toBe('BR')
+})
+
 test('no path leads out of the folder', async () => {
   await using server = await startHttp({ uiFolder: ui })
   for (const path of [
