@@ -9,6 +9,9 @@ import { stored } from './message-store.ts'
 import { startNode, type TestNode } from './node.ts'
 import { addChannel, chooseAction, message, openChannel, sendAll, write } from './talk.ts'
 
+/** A hang guard for the service worker's download of about 200 files, which takes up to 20 s on a busy machine. */
+const precache = { timeout: 90_000 }
+
 /** The builds whose chat page is cached. */
 const cachedBuilds = (page: Page) =>
   page.evaluate(async () => {
@@ -44,6 +47,7 @@ async function setPolicy(node: TestNode, version: number, browserStorage: boolea
 test('the chat opens offline, sends its outbox once and in order, and follows the node’s build', async ({
   launchOptions,
 }) => {
+  test.slow()
   const folder = await mkdtemp(join(tmpdir(), 'holdfast-offline-'))
   await using cleanup = new AsyncDisposableStack()
   cleanup.defer(() => rm(folder, { recursive: true, force: true }))
@@ -74,7 +78,7 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
   await openChannel(page, node, pumps)
   await write(page, pumps.name, 'Pump 3 is down.')
   const build = (await buildOf(page)) ?? ''
-  await expect.poll(() => cachedBuilds(page)).toEqual([build])
+  await expect.poll(() => cachedBuilds(page), precache).toEqual([build])
   await expect.poll(() => stored(page)).toMatch(/Pump 3 is down.*Ben Osei/)
   const devtools = await context.newCDPSession(page)
   expect((await devtools.send('Page.getAppManifest')).errors).toEqual([])
@@ -120,7 +124,7 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
     for (const tab of [page, second])
       await expect(tab.locator('article')).toHaveText([/Pump 3/, /First/, /Second/, /Third/])
     await second.close()
-    await expect(page.getByText('Holdfast was updated')).toBeVisible()
+    await expect(page.getByText('Holdfast was updated')).toBeVisible(precache)
     await expect.poll(() => cachedBuilds(page)).toEqual(['another-build'])
   })
 
@@ -133,7 +137,7 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
     await node.start()
     await page.goto(`${node.url}/messages?id=${pumps.id}`, { waitUntil: 'commit' })
     await expect(page.locator('meta[name="holdfast-build"]')).toHaveAttribute('content', build)
-    await expect.poll(() => cachedBuilds(page)).toEqual([build])
+    await expect.poll(() => cachedBuilds(page), precache).toEqual([build])
   })
 
   await test.step('a sign-out without a connection deletes the messages and ends the session later', async () => {

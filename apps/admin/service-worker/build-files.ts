@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { type BuildFiles, chatPath } from './routing.ts'
 
-/** The sign-in page is where a sign-out without a connection leads. */
-const pages = [chatPath, '/login']
+/** In download order. A sign-out without a connection leads to the sign-in page, so the chat is not cached without it. */
+const pages = ['/login', chatPath]
 const hashedFolder = '/_next/static/'
 /** How pages, scripts and style sheets name a chunk or font. */
 const reference = /\b(?:chunks\/[\w.~-]+\.(?:js|css)|media\/[\w.~-]+\.(?:woff2|json))\b/g

@@ -28,7 +28,8 @@ test('the cache list follows lazy imports and leaves out other pages and the man
     mkdirSync(dirname(join(folder, path)), { recursive: true })
     writeFileSync(join(folder, path), text)
   }
-  const { assets, optional } = listBuildFiles(folder, 'b1')
+  const { pages, assets, optional } = listBuildFiles(folder, 'b1')
+  expect(pages).toEqual(['/login', '/messages'])
   expect(assets).toEqual([
     '/_next/static/chunks/a.js',
     '/_next/static/chunks/lazy-1.js',

@@ -87,7 +87,9 @@ function fetchPage(event: FetchEvent): Promise<Response> {
     const key = pageKey(new URL(event.request.url).pathname)
     if (!(await isOfThisBuild(response.clone()))) await caches.delete(cacheName)
     // The page's content security policy names the cluster's members, which change within a build.
-    else if (await cached(key)) await (await caches.open(cacheName)).put(key, copy)
+    // Only a page in this build's own cache has its assets there.
+    else if (await caches.match(key, { cacheName, ignoreVary: true }))
+      await (await caches.open(cacheName)).put(key, copy)
   }
   event.waitUntil(network.then(checkBuild).catch(() => {}))
   return network
