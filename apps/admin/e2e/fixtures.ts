@@ -1,8 +1,10 @@
 /** What every spec stands on: a node that is set up, and a guard that watches the browser for what must never happen. */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { type BrowserContext, test as base, expect, type Page } from '@playwright/test'
+import { type BrowserContext, test as base, type Page } from '@playwright/test'
 import type * as Axe from 'axe-core'
+import { skipAnimations } from './animations.ts'
+import { expect } from './expect.ts'
 import { clusterAddress, startNode, type TestNode } from './node.ts'
 import { forgetEnded, nodeLogs } from './node-logs.ts'
 
@@ -53,9 +55,10 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
 
 const violationMark = 'Content Security Policy violated:'
 
-/** Collects what the pages of `context` do wrong, from now on. */
+/** Collects what the pages of `context` do wrong, from now on, and turns off their animations. */
 export async function watch(context: BrowserContext): Promise<string[]> {
   const faults: string[] = []
+  await context.addInitScript(skipAnimations)
   await context.addInitScript((mark) => {
     document.addEventListener('securitypolicyviolation', (event) => {
       console.error(`${mark} ${event.violatedDirective} ${event.blockedURI} ${event.sample}`)
@@ -75,7 +78,7 @@ export async function watch(context: BrowserContext): Promise<string[]> {
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 /** In the page. */
-declare const axe: typeof Axe
+declare const axe: typeof Axe & { _audit: { rules: Axe.Rule[] } }
 
 /** Fails when axe finds anything serious or critical (WCAG 2.2, levels A and AA) on the page, whose themes differ in colours only. */
 export async function expectAccessible(page: Page): Promise<void> {
@@ -92,8 +95,16 @@ export async function expectAccessible(page: Page): Promise<void> {
             .filter((each) => Number.isFinite(each.effect?.getComputedTiming().endTime))
         // The end of one can begin another, of a colour that is inherited.
         for (let left = running(); left.length > 0; left = running()) for (const each of left) each.finish()
+        // A violation has the impact of its rule, so these rules could not fail the check.
+        const rules = Object.fromEntries(
+          axe._audit.rules
+            .filter(({ impact }) => impact === 'minor' || impact === 'moderate')
+            .map(({ id }) => [id, { enabled: false }]),
+        )
         // Without `preload` it does not copy every style sheet, which only rules that are off or not grave would read.
-        return (await axe.run({ ...options, preload: false, resultTypes: ['violations'] })).violations
+        return (
+          await axe.run({ ...options, rules, selectors: false, preload: false, resultTypes: ['violations'] })
+        ).violations
       },
       theme === 'dark' ? { runOnly: ['color-contrast'] } : {},
     )

@@ -3,9 +3,9 @@
 import type { SendOptions } from '@holdfast/api/client'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch } from '@holdfast/api/client/node'
-import { type Browser, expect, type Locator, type Page, request } from '@playwright/test'
+import { type Browser, type Locator, type Page, request } from '@playwright/test'
 import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
-import { watch } from './fixtures.ts'
+import { expect, watch } from './fixtures.ts'
 import type { TestNode } from './node.ts'
 
 export interface Talker extends Credentials {
