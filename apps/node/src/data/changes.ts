@@ -4,7 +4,8 @@ import type { SettingKey } from '../state/settings/table.ts'
 type EffectOf<E extends Effect['e']> = Extract<Effect, { e: E }>
 
 /** What a commit can change: ids of records by their kind, and everything else by the kind of its effect. */
-export type Changes = Record<Exclude<RecordKind, 'setting'>, string> & {
+export type Changes = Record<Exclude<RecordKind, 'setting' | 'channel'>, string> & {
+  channel: EffectOf<'changed'>
   setting: SettingKey
   entries: EffectOf<'entries'>
   marks: EffectOf<'marks'>
@@ -26,7 +27,10 @@ export type Listeners = { readonly [Kind in keyof Changes]?: (changes: readonly 
 export function changesOf(effects: readonly Effect[]): { [kind: string]: readonly unknown[] | undefined } {
   const changes: { [kind: string]: unknown[] } = { any: [true] }
   for (const effect of effects) {
-    const [kind, change] = effect.e === 'changed' ? [effect.kind, effect.id] : [effect.e, effect]
+    const [kind, change] =
+      effect.e === 'changed'
+        ? [effect.kind, effect.kind === 'channel' ? effect : effect.id]
+        : [effect.e, effect]
     const known = changes[kind]
     if (known === undefined) changes[kind] = [change]
     else known.push(change)

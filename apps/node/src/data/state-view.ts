@@ -24,7 +24,7 @@ export function viewState(host: Host): StateView {
 export function follow({ directory, metrics }: StateView, { effects, commands, at }: Commit): void {
   metrics.commands += commands
   for (const effect of effects) {
-    if (effect.e === 'changed') directory.refresh(effect.kind, effect.id)
+    if (effect.e === 'changed') directory.refresh(effect.kind, effect.id, effect.members)
     else if (effect.e === 'entries') {
       const channel = directory.channelsByNo.get(effect.channelNo)
       if (channel === undefined) continue

@@ -13,11 +13,21 @@ export interface Audience {
   replies: Replies
 }
 
-/** Channel rows or membership changed: those who came and went are told, and those who stay. */
-export function tellMembership({ directory, channelViews, fanOut }: Audience, channelId: string): void {
-  const channelNo = directory.channels.get(channelId)?.no
-  if (channelNo === undefined) return
-  const { joined, left } = fanOut.membershipChanged(channelNo)
+/**
+ * Tells the clients of a changed channel, including those who joined or left.
+ * @param members IDs of the only people whose membership has changed; the others' frames would have nothing new
+ */
+export function tellMembership(
+  { directory, channelViews, fanOut }: Audience,
+  channelId: string,
+  members?: readonly string[],
+): void {
+  const channel = directory.channels.get(channelId)
+  if (channel === undefined) return
+  // The frame of a direct conversation names the other members.
+  const people =
+    channel.kind === 'direct' ? undefined : members?.flatMap((id) => directory.people.get(id)?.no ?? [])
+  const { joined, left } = fanOut.membershipChanged(channel.no, people)
   const goneText = JSON.stringify({
     t: 'channel',
     change: 'removed',
@@ -25,7 +35,9 @@ export function tellMembership({ directory, channelViews, fanOut }: Audience, ch
   } satisfies ServerFrame)
   for (const connection of left) connection.sendText(goneText)
   const came = new Set(joined)
-  for (const connection of fanOut.ofChannel(channelNo)) {
+  for (const connection of people
+    ? fanOut.ofPeople(channel.no, new Set(people))
+    : fanOut.ofChannel(channel.no)) {
     const state = channelViews.one(channelId, connection.personNo)
     if (state)
       connection.send({ t: 'channel', change: came.has(connection) ? 'added' : 'updated', channel: state })

@@ -70,18 +70,23 @@ export class FanOut {
     return this.byChannel.get(channelNo) ?? none
   }
 
-  /** Brings the channel's connections in line with its members; tells who came and who went. */
-  membershipChanged(channelNo: number): { joined: Connection[]; left: Connection[] } {
+  /** Brings the channel's connections in line with its members, or with these people; tells who came and who went. */
+  membershipChanged(
+    channelNo: number,
+    people?: readonly number[],
+  ): { joined: Connection[]; left: Connection[] } {
     // Those who come now may not read what was written before, and those who leave may.
     this.release(channelNo)
     this.slices.finish(ownerOf(channelNo))
     const channel = this.directory.channelsByNo.get(channelNo)
     const joined: Connection[] = []
     const left: Connection[] = []
-    for (const connection of this.ofChannel(channelNo))
+    // A connection that closed in the commit that removed its user is listed only by channel.
+    const hasLeavers = people?.some((no) => !mayRead(channel, no)) ?? true
+    for (const connection of hasLeavers ? this.ofChannel(channelNo) : none)
       if (!mayRead(channel, connection.personNo)) left.push(connection)
     for (const connection of left) removeFrom(this.byChannel, channelNo, connection)
-    for (const personNo of channel?.members.keys() ?? []) {
+    for (const personNo of people ?? channel?.members.keys() ?? []) {
       if (!mayRead(channel, personNo)) continue
       for (const connection of this.ofPerson(personNo))
         if (connection.listens && addTo(this.byChannel, channelNo, connection)) joined.push(connection)

@@ -20,6 +20,7 @@ import { randomToken } from '../platform/random.ts'
 import type { TimeSlices } from '../platform/time-slices.ts'
 import type { SecurityEvents } from '../services/audit/security-events.ts'
 import type { Presence } from '../services/devices/presence/presence.ts'
+import { everyone, revalidationListeners } from '../services/identity/auth/revalidation.ts'
 import type { SessionGuard } from '../services/identity/auth/session-guard.ts'
 import type { Budgets } from '../services/messaging/budgets/budgets.ts'
 import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
@@ -86,15 +87,14 @@ export class Gateway implements Part {
     this.replies = new Replies(this.fanOut)
     this.presenceFeed = new PresenceFeed({ ...options, pace: this.pace })
     const audience = { ...options, fanOut: this.fanOut, replies: this.replies }
-    const revalidate = () => this.revalidate()
     this.committed = {
       branch: () => this.otherBranch(),
       // Before the entries, like every other change that can end a session.
       setting: (keys) => {
-        if (keys.includes('policy')) revalidate()
+        if (keys.includes('policy')) this.revalidate()
       },
-      channel: (ids) => {
-        for (const id of ids) tellMembership(audience, id)
+      channel: (all) => {
+        for (const { id, members } of all) tellMembership(audience, id, members)
       },
       provisionalEnded: (all) => this.fanOut.endProvisional(all),
       entries: (all) => {
@@ -106,11 +106,7 @@ export class Gateway implements Part {
       ...queuedEntryListeners(audience),
       // Entries and acknowledgements leave together.
       any: () => this.replies.flush(),
-      session: (ids) => {
-        if (ids.some((id) => !options.directory.sessions.has(id))) revalidate()
-      },
-      device: revalidate,
-      person: revalidate,
+      ...revalidationListeners(options.directory, (isAffected) => this.revalidate(isAffected)),
     }
   }
 
@@ -204,9 +200,9 @@ export class Gateway implements Part {
   }
 
   /** Closes every connection that is not to go on as it is; at once, because a revocation must take effect within a second. */
-  private revalidate(): void {
+  private revalidate(isAffected = everyone): void {
     for (const connection of this.connections) {
-      if (connection.personNo === 0) continue
+      if (connection.personNo === 0 || !isAffected(connection)) continue
       const verdict = this.options.sessions.judge(connection)
       if (verdict === null) continue
       const { code, message } = verdict.error

@@ -14,6 +14,7 @@ import type { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
 import type { Processes } from '../services/cluster/processes/processes.ts'
 import type { Presence } from '../services/devices/presence/presence.ts'
+import { everyone, type IsAffected, revalidationListeners } from '../services/identity/auth/revalidation.ts'
 import type { SessionGuard } from '../services/identity/auth/session-guard.ts'
 import type { SetupService } from '../services/identity/auth/setup.ts'
 import type { Budgets } from '../services/messaging/budgets/budgets.ts'
@@ -88,15 +89,10 @@ export class Web implements Part {
     this.#routes = routes
     this.#scrapes = new ScrapeAlert(options.core.alerts, options.config.metricsTokenFile !== null)
     this.#refusedPosts = new RefusedPosts({ ...options.core, values: options.values })
-    const revalidate = () => this.#revalidate()
     this.committed = {
-      session: (ids) => {
-        if (ids.some((id) => !options.core.directory.sessions.has(id))) revalidate()
-      },
-      device: revalidate,
-      person: revalidate,
+      ...revalidationListeners(options.core.directory, (isAffected) => this.#revalidate(isAffected)),
       setting: (keys) => {
-        if (keys.includes('policy')) revalidate()
+        if (keys.includes('policy')) this.#revalidate()
       },
     }
   }
@@ -157,8 +153,8 @@ export class Web implements Part {
   }
 
   /** Subscriptions and downloads that are not to go on as they are end here; the others are not touched. */
-  #revalidate(): void {
-    this.#server?.closeSessions((caller) => this.#o.sessions.judge(caller) !== null)
+  #revalidate(isAffected: IsAffected = everyone): void {
+    this.#server?.closeSessions((caller) => isAffected(caller) && this.#o.sessions.judge(caller) !== null)
   }
 
   #build(metricsToken: Secret | null): HttpServer {

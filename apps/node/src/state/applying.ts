@@ -56,11 +56,11 @@ export class Applying {
   }
 
   /** Says that a record's rows changed: later commands of the batch and, after the commit, the node see it. */
-  changed(kind: RecordKind, id: string): void {
+  changed(kind: RecordKind, id: string, members?: readonly string[]): void {
     // The record is read from its row, which must not be older than memory.
     this.storeHeads()
-    this.directory.refresh(kind, id)
-    this.effects.push({ e: 'changed', kind, id })
+    this.directory.refresh(kind, id, members)
+    this.effects.push({ e: 'changed', kind, id, ...(members && { members }) })
   }
 
   /** Moves the channel's head on to an entry whose row is inserted, and gives the frame to its members. */

@@ -7,10 +7,13 @@ import type { MemberRole } from '@holdfast/api/contract/names'
 import { type Ability, allowed, type Role } from '@holdfast/api/contract/policy'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
+import { IndexedMap } from '../platform/indexed-map.ts'
 import { addressesOf } from '../platform/networks.ts'
-import { select } from './directory-queries.ts'
+import { byCategory, byPerson } from './directory-indexes.ts'
+import { select, selectMembers } from './directory-queries.ts'
 import type { RecordKind } from './effects.ts'
 import type { IdentityRecord } from './identities/identity.ts'
+import { MemberJournal } from './member-journal.ts'
 import { Settings } from './settings/settings.ts'
 
 export interface PersonRecord
@@ -49,7 +52,7 @@ export interface Membership {
 }
 export interface ChannelRecord extends Row<'channel'> {
   kind: ChannelFacts['kind']
-  /** Everybody who is in, by the person's number: by name or by a group. */
+  /** The members by name or through a group, by person number. It changes in place, and its order differs between nodes. */
   members: Map<number, Membership>
 }
 
@@ -88,21 +91,22 @@ type SettingRow = Row<'setting', 'key' | 'value' | 'version'>
  * memory never holds what the database does not.
  */
 export class Directory {
-  readonly people = new Map<string, PersonRecord>()
+  readonly people = new IndexedMap<PersonRecord>()
   readonly peopleByNo = new Map<number, PersonRecord>()
   /** By the name as it is stored; `personNamed` takes a name as it is typed. */
   readonly peopleByName = new Map<string, PersonRecord>()
   readonly groups = new Map<string, GroupRecord>()
   readonly channels = new Map<string, ChannelRecord>()
   readonly channelsByNo = new Map<number, ChannelRecord>()
-  readonly sessions = new Map<string, SessionRecord>()
+  readonly sessions = new IndexedMap<SessionRecord>()
   readonly sessionsByHash = new Map<string, SessionRecord>()
-  readonly devices = new Map<string, DeviceRecord>()
+  readonly devices = new IndexedMap<DeviceRecord>()
   readonly devicesByThumbprint = new Map<string, DeviceRecord>()
   readonly settings = new Settings()
   readonly nodes = new Map<string, NodeRecord>()
   readonly edges = new Map<string, EdgeRecord>()
   readonly edgesByNo = new Map<number, EdgeRecord>()
+  readonly memberJournal = new MemberJournal()
   /** People whose name 0.1.0 stored in another form than NFC. */
   private readonly unnormalised = new Set<PersonRecord>()
   private readonly peopleBySubject = new Map<string, PersonRecord>()
@@ -147,11 +151,14 @@ export class Directory {
     for (const row of this.all<EdgeRow>(select.edge)) this.putEdge(row)
   }
 
-  /** Reads one record again, or forgets it when its row is gone. */
-  refresh(kind: RecordKind, id: string): void {
+  /**
+   * Reloads 1 record, or forgets it when its row is gone.
+   * @param members of a channel or group: IDs of the only people whose membership has changed
+   */
+  refresh(kind: RecordKind, id: string, members?: readonly string[]): void {
     if (kind === 'person') this.refreshPerson(id)
-    else if (kind === 'group') this.refreshGroup(id)
-    else if (kind === 'channel') this.refreshChannel(id)
+    else if (kind === 'group') this.refreshGroup(id, members)
+    else if (kind === 'channel') this.refreshChannel(id, members)
     else if (kind === 'session') this.refreshSession(id)
     else if (kind === 'device') this.refreshDevice(id)
     else if (kind === 'setting')
@@ -171,6 +178,29 @@ export class Directory {
   /** Channels that the person is a member of. */
   channelsOf(personNo: number): ReadonlySet<ChannelRecord> {
     return this.channelsOfPerson.get(personNo) ?? emptyChannels
+  }
+
+  sessionsOf(personId: string): SessionRecord[] {
+    return this.sessions.where(byPerson, personId)
+  }
+
+  devicesOf(personId: string): DeviceRecord[] {
+    return this.devices.where(byPerson, personId)
+  }
+
+  /** The accounts with a role other than member, whatever their status. */
+  staff(): PersonRecord[] {
+    return this.people.where(byCategory, 'staff')
+  }
+
+  /** The accounts that use tokens, whatever their status. */
+  programs(): PersonRecord[] {
+    return this.people.where(byCategory, 'program')
+  }
+
+  /** The numbers of a channel's members, in an order that is the same on every node. It reads all their rows. */
+  orderedMembers({ id, members }: ChannelRecord): number[] {
+    return [...this.readMembers(id).keys()].filter((no) => members.has(no))
   }
 
   groupIdsOf(personId: string): string[] {
@@ -227,15 +257,31 @@ export class Directory {
     }
   }
 
-  private refreshGroup(id: string): void {
+  private refreshGroup(id: string, people?: readonly string[]): void {
+    const members = this.groups.get(id)?.members
+    if (members && people) {
+      const sql = 'SELECT 1 FROM group_member WHERE groupId = ? AND personId = ?'
+      for (const personId of people) {
+        if (this.all(sql, id, personId).length > 0) members.add(personId)
+        else members.delete(personId)
+        this.memberJournal.record(members, personId)
+      }
+      return
+    }
     const row = this.one<Row<'group'>>(`${select.group} WHERE id = ?`, id)
     this.groups.delete(id)
     if (row) this.putGroup(row)
   }
 
-  private refreshChannel(id: string): void {
+  private refreshChannel(id: string, people?: readonly string[]): void {
     const row = this.one<ChannelRow>(`${select.channel} WHERE id = ?`, id)
     const old = this.channels.get(id)
+    if (old && people && row?.no === old.no && old.kind !== 'direct') {
+      // A new member's first readable entry is relative to the stored head.
+      Object.assign(old, { head: row.head, lastAt: row.lastAt })
+      for (const personId of people) this.refreshMember(old, personId)
+      return
+    }
     if (old) {
       for (const personNo of old.members.keys()) this.channelsOfPerson.get(personNo)?.delete(old)
       this.channels.delete(id)
@@ -243,6 +289,20 @@ export class Directory {
       if (this.channelsByNo.get(old.no) === old) this.channelsByNo.delete(old.no)
     }
     if (row) this.putChannel(row)
+  }
+
+  private refreshMember(channel: ChannelRecord, personId: string): void {
+    const no = this.people.get(personId)?.no
+    if (no === undefined) return
+    const membership = this.readMembers(channel.id, personId).get(no)
+    if (membership) {
+      channel.members.set(no, membership)
+      this.addChannelOf(no, channel)
+    } else {
+      channel.members.delete(no)
+      this.channelsOfPerson.get(no)?.delete(channel)
+    }
+    this.memberJournal.record(channel.members, personId)
   }
 
   private refreshSession(id: string): void {
@@ -291,25 +351,19 @@ export class Directory {
     this.groups.set(row.id, { ...row, members: new Set(members.map((member) => member.personId)) })
   }
 
-  private putChannel(row: ChannelRow): void {
+  /** The stored members of a channel: all, or only 1 person. */
+  private readMembers(...key: [channelId: string, personId?: string]): Map<number, Membership> {
+    const { byGroup, byName, firstReadable } = key.length === 1 ? selectMembers.all : selectMembers.one
     const members = new Map<number, Membership>()
-    const byGroup =
-      'SELECT p.no, g.groupId FROM channel_group c JOIN group_member g ON g.groupId = c.groupId JOIN person p ON p.id = g.personId WHERE c.channelId = ? ORDER BY g.groupId DESC'
-    for (const m of this.all<{ no: number; groupId: string }>(byGroup, row.id))
+    for (const m of this.all<{ no: number; groupId: string }>(byGroup, ...key))
       members.set(m.no, { role: 'member', via: m.groupId, from: 1 })
-    for (const m of this.all<{ no: number; role: MemberRole; origin: string | null }>(
-      'SELECT p.no, m.role, m.origin FROM channel_member m JOIN person p ON p.id = m.personId WHERE m.channelId = ?',
-      row.id,
-    )) {
+    for (const m of this.all<{ no: number; role: MemberRole; origin: string | null }>(byName, ...key)) {
       const throughGroup = members.get(m.no)
       if (m.origin === null) members.set(m.no, { role: m.role, via: null, from: 1 })
       else if (throughGroup) throughGroup.role = m.role
     }
-    for (const table of ['reads_from', 'closed_past'])
-      for (const { no, seq } of this.all<{ no: number; seq: number }>(
-        `SELECT p.no, r.seq FROM ${table} r JOIN person p ON p.id = r.personId WHERE r.channelId = ?`,
-        row.id,
-      )) {
+    for (const sql of firstReadable)
+      for (const { no, seq } of this.all<{ no: number; seq: number }>(sql, ...key)) {
         const membership = members.get(no)
         if (membership) membership.from = Math.max(membership.from, seq)
       }
@@ -318,14 +372,20 @@ export class Directory {
       membership.isBarred = isBarred(person)
       if (readsNothing(person)) membership.from = afterAll
     }
-    const channel: ChannelRecord = { ...row, members }
+    return members
+  }
+
+  private putChannel(row: ChannelRow): void {
+    const channel: ChannelRecord = { ...row, members: this.readMembers(row.id) }
     this.channels.set(channel.id, channel)
     this.channelsByNo.set(channel.no, channel)
-    for (const personNo of members.keys()) {
-      const mine = this.channelsOfPerson.get(personNo)
-      if (mine) mine.add(channel)
-      else this.channelsOfPerson.set(personNo, new Set([channel]))
-    }
+    for (const personNo of channel.members.keys()) this.addChannelOf(personNo, channel)
+  }
+
+  private addChannelOf(personNo: number, channel: ChannelRecord): void {
+    const mine = this.channelsOfPerson.get(personNo)
+    if (mine) mine.add(channel)
+    else this.channelsOfPerson.set(personNo, new Set([channel]))
   }
 
   private putSession(session: SessionRecord): void {

@@ -6,7 +6,7 @@ import { isUnfinishedImport } from './imports/imported.ts'
 
 /** Whether an edge node gets a channel: one that was named, or one in which people of a named group are. */
 export function isInScope(
-  { groups, peopleByNo }: Pick<Directory, 'groups' | 'peopleByNo'>,
+  { groups, people, peopleByNo }: Pick<Directory, 'groups' | 'people' | 'peopleByNo'>,
   scope: Pick<EdgeRecord, 'channels' | 'groups'>,
   { id, members, archivedAt }: Pick<ChannelRecord, 'id' | 'members' | 'archivedAt'>,
 ): boolean {
@@ -14,11 +14,14 @@ export function isInScope(
   if (isUnfinishedImport({ archivedAt })) return false
   if (scope.channels === null && scope.groups === null) return true
   if (scope.channels?.has(id)) return true
-  const named = [...(scope.groups ?? [])].map((group) => groups.get(group)?.members)
-  return (
-    named.length > 0 &&
-    [...members.keys()].some((no) => named.some((people) => people?.has(peopleByNo.get(no)?.id ?? '')))
-  )
+  for (const groupId of scope.groups ?? []) {
+    const group = groups.get(groupId)?.members
+    if (group === undefined) continue
+    if (group.size < members.size) {
+      for (const personId of group) if (members.has(people.get(personId)?.no ?? 0)) return true
+    } else for (const no of members.keys()) if (group.has(peopleByNo.get(no)?.id ?? '')) return true
+  }
+  return false
 }
 
 /** Whether a member who is signed in at an edge node has the channel there. Direct conversations follow their members. */

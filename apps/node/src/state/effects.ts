@@ -5,8 +5,8 @@ import type { Operation } from './operations/codec.ts'
 /** What a committed batch asks its node to do; told in order. */
 export type Effect =
   | EntriesEffect
-  /** Rows that memory must read again. */
-  | { e: 'changed'; kind: RecordKind; id: string }
+  /** Rows that memory must reload. With `members`, only the membership of these people in a channel or group has changed. */
+  | { e: 'changed'; kind: RecordKind; id: string; members?: readonly string[] }
   | { e: 'marks'; marks: MovedMark[] }
   | { e: 'audit'; seq: number; event: string; hash: Uint8Array }
   /** Ids of files that are known now, and of those that are no more. */

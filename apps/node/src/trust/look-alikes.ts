@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { IndexedMap, IndexKeys } from '../platform/indexed-map.ts'
 
 /** Of names that were compared before; they go with the records that have them. */
 const known = new WeakMap<object, { name: string; skeleton: string }>()
@@ -30,6 +31,18 @@ export async function refuseLookAlike(
         `The name ${name} looks like ${record.name}, which is taken; choose another.`,
       )
   }
+}
+
+let bySkeleton: IndexKeys<{ name: string }> | undefined
+
+/** The records whose name equals or looks like this one, found through an index. */
+export async function lookAlikesIn<T extends { name: string }>(
+  records: IndexedMap<T>,
+  name: string,
+): Promise<T[]> {
+  const skeletonOf = await skeletons()
+  bySkeleton ??= (record) => [skeletonOf(record.name)]
+  return records.where(bySkeleton, skeletonOf(name))
 }
 
 /** What all names that look like this one have in common, and nobody can read it from: SHA-256, hex. */

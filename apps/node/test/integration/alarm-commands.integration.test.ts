@@ -121,6 +121,8 @@ test('the TypeScript and Python SDKs', async () => {
     { person: ann.name, acknowledgedAt: expect.any(Date) },
   ])
   expect(await program.alarms()).toMatchObject([{ seq, acknowledged: 1, closed: null }])
+  expect((await program.members(channel, { limit: 1 })).rows).toHaveLength(1)
+  expect((await program.receipts(channel, seq)).rows.map((each) => each.person)).toContain(ann.id)
   await program.cancelAlarm(channel, seq)
   expect(await program.alarms({ channel, all: true })).toMatchObject([{ seq, closed: 'cancelled' }])
   expect((await person.addPager('Phone')).url).toContain('/pager-')
@@ -133,6 +135,7 @@ seq = program.send(channel, "Hot", ack="10m", alarm_key="p4", roll_call=True)["s
 assert program.alarms(channel)[0]["ack"]["rollCall"]
 person.acknowledge(channel, seq)
 program.remind(channel, seq)
+assert program.members(channel, limit=1)["total"] > len(program.receipts(channel, seq)["rows"]) > 1
 acknowledged = [each["person"] for each in program.acks(channel, seq) if each["acknowledged"]]
 program.send(channel, "Dry", ack="10m", alarm_key="p5")
 program.send(channel, "Wet", alarm_key="p5", all_clear=True)

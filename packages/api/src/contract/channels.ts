@@ -22,6 +22,16 @@ export const channelsQuery = z
   .prefault({})
 export type ChannelsQuery = z.infer<typeof channelsQuery>
 
+export const channelGet = z.object({
+  id: idSchema,
+  /** If the channel has more members, `members` lists only the caller and the managers, up to this number. */
+  maxMembers: z.int().min(1).max(limits.listRows).optional(),
+})
+export type ChannelGet = z.infer<typeof channelGet>
+
+export const channelMembersQuery = listQuery.unwrap().extend({ id: idSchema, person: idSchema.optional() })
+export type ChannelMembersQuery = z.infer<typeof channelMembersQuery>
+
 export const channelCreate = z.object({
   name: nameSchema,
   kind: z.enum(['group', 'open', 'announcement']),
@@ -69,6 +79,8 @@ export const channelMembers = z.object({
   id: idSchema,
   members: references.default([]),
   groups: references.default([]),
+  /** Returns an empty `members`, whose cost would grow with their number. */
+  omitMembers: z.boolean().optional(),
 })
 export type ChannelMembers = z.infer<typeof channelMembers>
 
@@ -76,6 +88,8 @@ export const channelMemberRole = z.object({
   id: idSchema,
   person: idSchema,
   role: z.enum(memberRoles),
+  /** Returns an empty `members`, whose cost would grow with their number. */
+  omitMembers: z.boolean().optional(),
 })
 export type ChannelMemberRole = z.infer<typeof channelMemberRole>
 
@@ -108,22 +122,24 @@ export interface ChannelView extends ChannelFacts {
   createdAt: number
 }
 
+export interface ChannelMember {
+  id: string
+  name: string
+  displayName: string
+  role: MemberRole
+  /** Name of the group that brings the person in; null: added by name. */
+  via: string | null
+  /** A device or outgoing webhook that does not use this channel, until an owner or security officer adds it. */
+  isUnassigned?: true
+  isProgram?: true
+  /** The earliest time at which the membership can have begun. */
+  joinedAt?: number
+  delivered: number
+  read: number
+}
+
 export interface ChannelDetail extends ChannelView {
-  members: {
-    id: string
-    name: string
-    displayName: string
-    role: MemberRole
-    /** Name of the group that brings the person in; null: added by name. */
-    via: string | null
-    /** A device or outgoing webhook that does not use this channel, until an owner or security officer adds it. */
-    isUnassigned?: true
-    isProgram?: true
-    /** The earliest time at which the membership can have begun. */
-    joinedAt?: number
-    delivered: number
-    read: number
-  }[]
+  members: ChannelMember[]
   groups: { id: string; name: string }[]
   /** Set when the caller may archive and unarchive it. */
   mayArchive?: true
@@ -134,7 +150,8 @@ export interface ChannelsApi {
   list(query: ListQuery, caller: Caller): Promise<Page<ChannelView>>
   /** Every channel that is not direct. */
   listAll(query: ChannelsQuery, caller: Caller): Promise<Page<ChannelView>>
-  get(value: { id: string }, caller: Caller): Promise<ChannelDetail>
+  get(value: ChannelGet, caller: Caller): Promise<ChannelDetail>
+  members(query: ChannelMembersQuery, caller: Caller): Promise<Page<ChannelMember>>
   create(value: ChannelCreate, caller: Caller): Promise<ChannelView>
   mayCreate(caller: Caller): Promise<boolean>
   createOwn(value: ChannelCreateOwn, caller: Caller): Promise<ChannelView>

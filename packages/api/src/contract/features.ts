@@ -88,6 +88,8 @@ export const features = {
   /** The allowed addresses of equipment can be changed. */
   equipmentAddresses: '0.4.0',
   jobListing: '0.4.0',
+  /** An edge node receives the changed members of a channel or group instead of the whole list. */
+  memberDeltas: '0.4.0',
   /** Devices and outgoing webhooks have assigned channels, and a channel role does not outlast a membership through a group. */
   membershipOrigins: '0.4.0',
   /** Linking or unlinking an account revokes the credentials of its previous holder. */

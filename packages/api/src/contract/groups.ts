@@ -18,7 +18,12 @@ export const groupUpdate = z.object({
 })
 export type GroupUpdate = z.infer<typeof groupUpdate>
 
-export const membersInput = z.object({ id: idSchema, members: references.min(1) })
+export const membersInput = z.object({
+  id: idSchema,
+  members: references.min(1),
+  /** Returns an empty `members`, whose cost would grow with their number. */
+  omitMembers: z.boolean().optional(),
+})
 export type MembersInput = z.infer<typeof membersInput>
 
 export interface GroupView {

@@ -41,6 +41,8 @@ export const limits = {
   batchCharacters: 256 * 1024,
   /** Rows in one page of a list. */
   listRows: 500,
+  /** Messages in 1 request for receipt counts. */
+  receiptMessages: 50,
   /** People in one part of an import: each password costs some 25 ms, and the answer has to be there in time. */
   importPeople: 25,
   /** People in one call of an import's dry run. */

@@ -1,6 +1,6 @@
 /** Messages: inputs, views, and the service behind the procedures. */
 import * as z from 'zod'
-import { type Caller, reference } from './calls.ts'
+import { type Caller, listQuery, type Page, reference } from './calls.ts'
 import { bodySchema, type Entry, kindsSchema, messageFilesSchema, type ThreadSummary } from './frames.ts'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
@@ -16,6 +16,37 @@ export const messagesPage = z.object({
   kinds: kindsSchema.optional(),
 })
 export type MessagesPage = z.infer<typeof messagesPage>
+
+export const receiptsQuery = listQuery
+  .unwrap()
+  .omit({ text: true })
+  .extend({
+    channel: reference,
+    /** Selects this message's recipients: the people who were members when it was sent, except its sender. */
+    seq: seqSchema.optional(),
+    /** Needs `seq`. `delivered` excludes those who have read the message. */
+    state: z.enum(['read', 'delivered', 'waiting']).optional(),
+  })
+export type ReceiptsQuery = z.infer<typeof receiptsQuery>
+export type ReceiptState = NonNullable<ReceiptsQuery['state']>
+
+export const receiptCountsQuery = z.object({
+  channel: reference,
+  seqs: z.array(seqSchema).min(1).max(limits.receiptMessages),
+})
+export type ReceiptCountsQuery = z.infer<typeof receiptCountsQuery>
+
+export interface ReceiptCounts extends Record<ReceiptState, number> {
+  seq: number
+}
+
+/** The highest sequence numbers that a member has received and read. */
+export interface MemberReceipt {
+  person: string
+  name: string
+  delivered: number
+  read: number
+}
 
 /** `before` and `after` select replies, as they select entries in a page. */
 export const messagesThread = messagesPage.omit({ kinds: true }).extend({
@@ -210,6 +241,8 @@ export interface MessagesApi {
     value: { channel: string },
     caller: Caller,
   ): Promise<{ person: string; name: string; delivered: number; read: number }[]>
+  receipts(query: ReceiptsQuery, caller: Caller): Promise<Page<MemberReceipt>>
+  receiptCounts(query: ReceiptCountsQuery, caller: Caller): Promise<ReceiptCounts[]>
   post(value: MessagePost, caller: Caller): Promise<PostedView>
   /** Notes in the audit log that the caller takes a copy, and says of what. */
   export(value: MessagesExport, caller: Caller): Promise<ExportView>

@@ -4,8 +4,10 @@ import {
   channelCreate,
   channelCreateOwn,
   channelDefault,
+  channelGet,
   channelMemberRole,
   channelMembers,
+  channelMembersQuery,
   channelsQuery,
   channelTopic,
   channelUpdate,
@@ -19,7 +21,11 @@ export const channels = router({
   listAll: procedure
     .input(channelsQuery)
     .query(({ ctx, input }) => ctx.services.channels.listAll(input, ctx.caller)),
-  get: procedure.input(idInput).query(({ ctx, input }) => ctx.services.channels.get(input, ctx.caller)),
+  get: procedure.input(channelGet).query(({ ctx, input }) => ctx.services.channels.get(input, ctx.caller)),
+  /** A page of the members, ordered by login name. */
+  members: procedure
+    .input(channelMembersQuery)
+    .query(({ ctx, input }) => ctx.services.channels.members(input, ctx.caller)),
   create: procedure
     .input(channelCreate)
     .mutation(({ ctx, input }) => ctx.services.channels.create(input, ctx.caller)),

@@ -12,6 +12,8 @@ import {
   programFilter,
   programSettle,
   quietHoursInput,
+  receiptCountsQuery,
+  receiptsQuery,
 } from '../contract/messages.ts'
 import { procedure, router } from './trpc.ts'
 
@@ -31,6 +33,14 @@ export const messages = router({
   marks: procedure
     .input(channelInput)
     .query(({ ctx, input }) => ctx.services.messages.marks(input, ctx.caller)),
+  /** A page of the members' delivery and read receipts, ordered by login name. */
+  receipts: procedure
+    .input(receiptsQuery)
+    .query(({ ctx, input }) => ctx.services.messages.receipts(input, ctx.caller)),
+  /** The number of recipients in each state, for those of the messages that the caller can read. */
+  receiptCounts: procedure
+    .input(receiptCountsQuery)
+    .query(({ ctx, input }) => ctx.services.messages.receiptCounts(input, ctx.caller)),
   sent: procedure.input(messageSent).query(({ ctx, input }) => ctx.services.messages.sent(input, ctx.caller)),
   post: procedure
     .input(messagePost)

@@ -7,6 +7,23 @@ export type Priority = 'normal' | 'high' | 'urgent'
 /** Which messages of a channel notify the account's devices. Urgent messages always do. */
 export type NotifyLevel = 'all' | 'mentions' | 'none'
 
+export interface PageOptions extends CancelOptions {
+  offset?: number
+  /** 50 by default, at most 500. */
+  limit?: number
+}
+
+export interface ReceiptsOptions extends PageOptions {
+  /** `delivered` excludes those who have read the message. */
+  state?: 'read' | 'delivered' | 'waiting'
+}
+
+export interface MemberPage {
+  /** Each member's ID, display name, and highest delivered and read `seq`. */
+  rows: { person: string; name: string; delivered: number; read: number }[]
+  total: number
+}
+
 export interface Channel {
   id: string
   /** Of a direct channel `@` and the other person's name. */
@@ -282,6 +299,10 @@ export interface Holdfast {
     emoji: string,
     options?: CancelOptions & { remove?: boolean },
   ): Promise<Stored>
+  /** A page of a channel's members, ordered by login name. */
+  members(channel: string, options?: PageOptions): Promise<MemberPage>
+  /** A page of a message's recipients: the people who were members when it was sent, except its sender. */
+  receipts(channel: string, seq: number, options?: ReceiptsOptions): Promise<MemberPage>
   /** Acknowledges an alarm. Only people are recipients, so this needs a `user` instead of a program's token. */
   acknowledge(channel: string, seq: number, options?: AcknowledgeOptions): Promise<void>
   /** The recipients of an alarm. Like `remind` and `cancelAlarm`, it is for the sender and the channel's managers. */

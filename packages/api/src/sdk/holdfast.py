@@ -147,6 +147,16 @@ class Client:
         value = {"state": "all" if all else "open"} | ({"channel": channel.lstrip("#")} if channel else {})
         return self._insist(lambda node: self._call(node, "alarms.list", value, "GET"), timeout)["alarms"]
 
+    def members(self, channel, offset=0, limit=50, timeout=None):
+        """A page of a channel's members: {"rows": [{"person": …, "name": …, "delivered": …, "read": …}], "total": …}."""
+        return self.receipts(channel, None, None, offset, limit, timeout)
+
+    def receipts(self, channel, seq, state=None, offset=0, limit=50, timeout=None):
+        """A page of a message's recipients, as from members(). state: "read", "delivered" or "waiting"."""
+        given = {"channel": channel.lstrip("#"), "seq": seq, "state": state, "offset": offset, "limit": limit}
+        value = {key: each for key, each in given.items() if each is not None}
+        return self._insist(lambda node: self._call(node, "messages.receipts", value, "GET"), timeout)
+
     def add_pager(self, name):
         """Registers a phone with the ntfy app: {"url": …, "user": …, "password": …, …}. Needs a person's session token.
 

@@ -28,10 +28,13 @@ import type {
   EditOptions,
   HistoryOptions,
   Holdfast,
+  MemberPage,
   MentionsOptions,
   Message,
   NotifyLevel,
+  PageOptions,
   Pager,
+  ReceiptsOptions,
   Recipient,
   SearchOptions,
   SendOptions,
@@ -227,6 +230,20 @@ class ProgramClient implements Holdfast {
   async alarms({ channel, all, signal }: AlarmsOptions = {}): Promise<Alarm[]> {
     const input = { channel: channel && this.#find(channel).id, state: all ? 'all' : 'open' }
     return ((await this.#query('alarms.list', input, signal)) as { alarms: AlarmView[] }).alarms.map(alarmOf)
+  }
+
+  async members(channel: string, { signal, ...page }: PageOptions = {}): Promise<MemberPage> {
+    const input = { ...page, channel: this.#find(channel).id }
+    return (await this.#query('messages.receipts', input, signal)) as MemberPage
+  }
+
+  async receipts(
+    channel: string,
+    seq: number,
+    { signal, ...page }: ReceiptsOptions = {},
+  ): Promise<MemberPage> {
+    const input = { ...page, channel: this.#find(channel).id, seq }
+    return (await this.#query('messages.receipts', input, signal)) as MemberPage
   }
 
   async addPager(name: string, { signal }: CancelOptions = {}): Promise<Pager> {

@@ -33,6 +33,11 @@ export type WireRecord =
   /** A channel of the edge that it does not get any more. */
   | [kind: 'left', channelNo: number]
   | [kind: 'gone', of: ReplicatedKind, id: string]
+  /** Changes to a member list that this link has already carried. */
+  | [kind: 'members', of: 'channel' | 'group', id: string, deltas: MemberDelta[]]
+
+/** Without a role, the person is not a member. */
+export type MemberDelta = [personNo: number, role?: string, firstReadable?: number]
 
 /** Channel number, sequence of the first, entries without a gap. */
 export type WireEntries = [channelNo: number, first: number, entries: WireEntry[]]

@@ -3,16 +3,18 @@ import { type ReplicatedKind, replicatedKinds } from '../link/replicated-tables.
 
 /** What a transaction has changed. */
 export class Changed {
-  /** The kinds in the order in which memory can read them. */
-  readonly #ids = new Map<ReplicatedKind | 'branch', Set<string>>(
-    [...replicatedKinds, 'branch' as const].map((kind) => [kind, new Set()]),
+  /** The kinds in the order in which memory can read them. Each ID has its changed members; null: the whole record. */
+  readonly #ids = new Map<ReplicatedKind | 'branch', Map<string, string[] | null>>(
+    [...replicatedKinds, 'branch' as const].map((kind) => [kind, new Map()]),
   )
   readonly more: Effect[] = []
   /** Messages have become stale. */
   hasStale = false
 
-  note(kind: ReplicatedKind | 'branch', id: string): void {
-    this.#ids.get(kind)?.add(id)
+  note(kind: ReplicatedKind | 'branch', id: string, members?: readonly string[]): void {
+    const ids = this.#ids.get(kind)
+    const known = ids?.get(id)
+    ids?.set(id, members === undefined || known === null ? null : [...(known ?? []), ...members])
   }
 
   noteAll(kind: ReplicatedKind, rows: readonly { id: string }[]): void {
@@ -21,7 +23,7 @@ export class Changed {
 
   effects(): Effect[] {
     const changes = [...this.#ids].flatMap(([kind, ids]) =>
-      [...ids].map((id): Effect => ({ e: 'changed', kind, id })),
+      [...ids].map(([id, members]): Effect => ({ e: 'changed', kind, id, ...(members && { members }) })),
     )
     return [...changes, ...this.more]
   }

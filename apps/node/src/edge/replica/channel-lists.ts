@@ -1,6 +1,6 @@
 /**
  * Tables that belong to a channel, and come to an edge node with its record, each as a whole list. Whatever changes one at home
- * says `changed('channel', id)`.
+ * says `changed('channel', id)`. Changes to single members come as deltas instead (`member-deltas.ts`).
  */
 import type Database from 'better-sqlite3'
 import type { ChannelRecord } from '../../state/directory.ts'

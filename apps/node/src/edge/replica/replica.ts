@@ -28,6 +28,7 @@ import { invalidatePassword } from '../sessions/session-store.ts'
 import { Changed } from './changed.ts'
 import { channelLists } from './channel-lists.ts'
 import { clearGroupSql, fillGroupSql } from './group-members.ts'
+import { storeMemberDeltas } from './member-deltas.ts'
 import { StaleEntries } from './stale-entries.ts'
 
 const lostNodeSql = `SELECT ${lostNodeOf('message')} AS name FROM message WHERE key = ?`
@@ -234,6 +235,11 @@ export class Replica implements RowReader {
       const sql =
         'DELETE FROM channel_member WHERE channelId = (SELECT id FROM channel WHERE no = ?) RETURNING channelId AS id'
       changed.noteAll('channel', this.all(sql, record[1]))
+      return
+    }
+    if (record[0] === 'members') {
+      const people = storeMemberDeltas((sql) => this.#statement(sql), record)
+      changed.note(record[1], record[2], people)
       return
     }
     if (record[0] === 'gone') {

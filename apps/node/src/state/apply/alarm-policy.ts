@@ -76,7 +76,7 @@ function prepareChannel({ applying, actor, sender, kept }: Saving, id: string): 
     channel.kind === 'announcement' ? 'poster' : 'member',
     applying.at,
   )
-  applying.changed('channel', id)
+  applying.changed('channel', id, [sender.id])
   const detail = { name: channel.name, members: [sender.id], groups: [] }
   applying.audit(actor, { action: 'channel.members-added', target: id, detail })
   return id

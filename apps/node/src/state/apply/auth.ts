@@ -40,8 +40,9 @@ export function lockLeftMs(person: Pick<PersonRecord, 'lockedUntil'> | undefined
 }
 
 function insertSession(applying: Applying, s: SessionPayload, provenAt: number | null = null): void {
-  const mine = [...applying.directory.sessions.values()]
-    .filter((other) => other.personId === s.personId && !isPagerSession(other))
+  const mine = applying.directory
+    .sessionsOf(s.personId)
+    .filter((other) => !isPagerSession(other))
     .sort((a, b) => a.createdAt - b.createdAt)
   for (const old of mine.slice(0, Math.max(0, mine.length - maxSessionsPerPerson + 1)))
     removeSession(applying, old.id)

@@ -256,12 +256,14 @@ interface MembersPayload {
   byRole: boolean
 }
 
+const affectedBy = ({ members, groups }: MembersPayload) => (groups.length === 0 ? members : undefined)
+
 export const addMembers: Handler<MembersPayload> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
   demandManager(applying, channel, { actor, byRole: p.byRole })
   // A member added now would read the history that is still to be imported.
   refuseUnfinishedImport(channel)
-  changeMembers(applying, { channels: [p.id], actor, named: p.members }, () => {
+  changeMembers(applying, { channels: [p.id], actor, named: p.members, people: affectedBy(p) }, () => {
     for (const member of p.members) insertMember(applying, p.id, member, 'member')
     for (const group of p.groups) insertGroup(applying, p.id, group)
   })
@@ -299,7 +301,7 @@ const removeMembers: Handler<MembersPayload> = (applying, p, actor) => {
     keepAlertSender(applying.directory, p.id, member)
     refuseGroupMember(applying, channel, member, p.groups)
   }
-  changeMembers(applying, { channels: [p.id], actor }, () => {
+  changeMembers(applying, { channels: [p.id], actor, people: affectedBy(p) }, () => {
     for (const member of p.members)
       applying.run('DELETE FROM channel_member WHERE channelId = ? AND personId = ?', p.id, member)
     for (const group of p.groups)
@@ -332,7 +334,7 @@ export const setMemberRole: Handler<{ id: string; person: string; role: MemberRo
     applying.at,
     coreSupports(applying.directory, 'membershipOrigins') ? 'group' : null,
   )
-  applying.changed('channel', p.id)
+  applying.changed('channel', p.id, [p.person])
   applying.audit(actor, {
     action: 'channel.member-role',
     target: p.id,
@@ -345,7 +347,9 @@ const join: Handler<{ id: string }> = (applying, p, actor) => {
   if (channel.kind !== 'open')
     refuse('forbidden', 'Only open channels can be joined; ask a manager of the channel.')
   if (channel.archivedAt !== null) refuse('channel-archived', 'This channel is archived.')
-  changeMembers(applying, { channels: [p.id], actor }, () => insertMember(applying, p.id, actor.id, 'member'))
+  changeMembers(applying, { channels: [p.id], actor, people: [actor.id] }, () =>
+    insertMember(applying, p.id, actor.id, 'member'),
+  )
   applying.audit(actor, { action: 'channel.joined', target: p.id, detail: { name: channel.name } })
 }
 
@@ -355,7 +359,7 @@ const leave: Handler<{ id: string }> = (applying, p, actor) => {
   admit('read', channel, person)
   if (channel.members.get(person.no)?.via)
     refuse('conflict', 'You are in this channel through a group; ask to be removed from the group.')
-  changeMembers(applying, { channels: [p.id], actor }, () => {
+  changeMembers(applying, { channels: [p.id], actor, people: [actor.id] }, () => {
     applying.run('DELETE FROM channel_member WHERE channelId = ? AND personId = ?', p.id, actor.id)
   })
   applying.audit(actor, { action: 'channel.left', target: p.id, detail: { name: channel.name } })

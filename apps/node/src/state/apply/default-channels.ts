@@ -17,10 +17,9 @@ function insertMember(applying: Applying, channelId: string, personId: string): 
 /**
  * Adds a new person to the default channels, without a notice: an import would post one per person. Only an open channel shows its
  * history, because the administrator who creates an account can sign in to it.
- * @param deferred collects the channels instead of reloading each; the caller then reports them as changed
  * @returns the ids of the channels
  */
-export function joinDefaultChannels(applying: Applying, personId: string, deferred?: Set<string>): string[] {
+export function joinDefaultChannels(applying: Applying, personId: string): string[] {
   const { directory } = applying
   const person = directory.people.get(personId)
   if (person === undefined || !joinsDefaultChannels(person)) return []
@@ -29,8 +28,7 @@ export function joinDefaultChannels(applying: Applying, personId: string, deferr
     if (channel === undefined || channel.archivedAt !== null) return []
     insertMember(applying, channelId, personId)
     if (channel.kind !== 'open') readFrom(applying, { channelId, personId, seq: channel.head + 1 })
-    if (deferred) deferred.add(channelId)
-    else applying.changed('channel', channelId)
+    applying.changed('channel', channelId, [personId])
     return [channelId]
   })
 }

@@ -49,9 +49,7 @@ export function insertDevice(
   const person = personOf(applying, p.personId)
   if (applying.directory.devicesByThumbprint.has(p.thumbprint))
     refuse('conflict', 'A device with this key is already enrolled.')
-  const mine = [...applying.directory.devices.values()].filter(
-    (d) => d.personId === p.personId && d.status !== 'revoked',
-  )
+  const mine = applying.directory.devicesOf(p.personId).filter((d) => d.status !== 'revoked')
   if (mine.length >= maxDevicesPerPerson)
     refuse('too-many', `${person.name} has ${maxDevicesPerPerson} devices; revoke one first.`)
   countDevicesFromNow(applying, person)
@@ -106,7 +104,10 @@ function demandApprover(applying: Applying, device: DeviceRecord, actor: Actor):
     status === 'active' && allowed('devices.approve', role) && mayDecideDeviceOf(role, holder.role)
   if (!mayApprove(by))
     refuse('forbidden', `You may not approve a device of ${holder.name}, whose role is ${holder.role}.`)
-  if (by.id === holder.id && [...people.values()].some((other) => other.id !== by.id && mayApprove(other)))
+  if (
+    by.id === holder.id &&
+    applying.directory.staff().some((other) => other.id !== by.id && mayApprove(other))
+  )
     refuse('forbidden', 'You cannot approve your own device; ask an owner or a security officer.')
 }
 

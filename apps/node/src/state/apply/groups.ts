@@ -55,7 +55,7 @@ function enterGroup(applying: Applying, { id, members }: { id: string; members: 
       member,
     )
   }
-  applying.changed('group', id)
+  applying.changed('group', id, members)
 }
 
 const createGroup: Handler<{ id: string; name: string; description: string; members: string[] }> = (
@@ -110,7 +110,7 @@ const addToGroup: Handler<{ id: string; members: string[] }> = (applying, p, act
   const group = groupOf(applying, p.id)
   changeMembers(
     applying,
-    { channels: channelsHeldBy(applying, p.id, actor), actor, grouped: p.members },
+    { channels: channelsHeldBy(applying, p.id, actor), actor, grouped: p.members, people: p.members },
     () => enterGroup(applying, p),
   )
   applying.audit(actor, {
@@ -123,11 +123,15 @@ const addToGroup: Handler<{ id: string; members: string[] }> = (applying, p, act
 const removeFromGroup: Handler<{ id: string; members: string[] }> = (applying, p, actor) => {
   const group = groupOf(applying, p.id)
   demandRuler(applying, p.id, actor)
-  changeMembers(applying, { channels: channelsHeldBy(applying, p.id, actor), actor }, () => {
-    for (const member of p.members)
-      applying.run('DELETE FROM group_member WHERE groupId = ? AND personId = ?', p.id, member)
-    applying.changed('group', p.id)
-  })
+  changeMembers(
+    applying,
+    { channels: channelsHeldBy(applying, p.id, actor), actor, people: p.members },
+    () => {
+      for (const member of p.members)
+        applying.run('DELETE FROM group_member WHERE groupId = ? AND personId = ?', p.id, member)
+      applying.changed('group', p.id, p.members)
+    },
+  )
   applying.audit(actor, {
     action: 'group.members-removed',
     target: p.id,

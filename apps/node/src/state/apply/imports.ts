@@ -69,7 +69,6 @@ export interface ImportMatch {
 
 const addPeople: Handler<{ importId: string; people: ImportedPerson[] }> = (applying, p, actor) => {
   demandImporter(applying, actor)
-  const joined = new Set<string>()
   for (const { id, name, displayName, look, isSuspended } of p.people) {
     if (applying.directory.people.has(id)) continue
     const account = { name, displayName, role: 'member', kind: 'person' } as const
@@ -78,7 +77,7 @@ const addPeople: Handler<{ importId: string; people: ImportedPerson[] }> = (appl
       applying.run("UPDATE person SET status = 'suspended' WHERE id = ?", id)
       applying.changed('person', id)
     }
-    const channels = isSuspended ? [] : joinDefaultChannels(applying, id, joined)
+    const channels = isSuspended ? [] : joinDefaultChannels(applying, id)
     applying.audit(actor, {
       action: 'person.added',
       target: id,
@@ -90,7 +89,6 @@ const addPeople: Handler<{ importId: string; people: ImportedPerson[] }> = (appl
       },
     })
   }
-  for (const id of joined) applying.changed('channel', id)
 }
 
 /** Remembered, so that a later import gives the user's messages to the same person and does not double them. */

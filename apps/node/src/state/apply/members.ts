@@ -7,7 +7,7 @@ import { allowed, roleTitles } from '@holdfast/api/contract/policy'
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { isManager } from '../conversation.ts'
-import type { ChannelRecord, PersonRecord } from '../directory.ts'
+import type { ChannelRecord, Membership, PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { closeCompleteAlarms } from './alarms.ts'
 import { append } from './entries.ts'
@@ -35,6 +35,8 @@ export const groupsBringing = (applying: Applying, channelId: string, personId: 
 
 interface Change {
   actor: Actor
+  /** IDs of all people whose membership can change. Without them, the whole channel is reloaded and compared. */
+  people?: readonly string[] | undefined
   /** Ids of people who are added by name; those who are in already may see more of the past then. */
   named?: readonly string[]
   /** Ids of people who are added to a group by name. */
@@ -47,24 +49,41 @@ export function changeMembers(
   { channels, ...rest }: Change & { channels: readonly string[] },
   change: () => void,
 ): void {
-  const before = channels.flatMap((id) => applying.directory.channels.get(id) ?? [])
+  const before = channels
+    .flatMap((id) => applying.directory.channels.get(id) ?? [])
+    .map((channel) => ({ ...channel, members: affectedMembers(applying, channel.id, rest) }))
   change()
-  for (const channel of before) applying.changed('channel', channel.id)
+  for (const channel of before) applying.changed('channel', channel.id, rest.people)
   // Before, everybody read everything.
   if (!coreSupports(applying.directory, 'accessRules')) return
   for (const channel of before) settle(applying, channel, rest)
 }
 
-function settle(
-  applying: Applying,
-  before: ChannelRecord,
-  { actor, named = [], grouped = [] }: Change,
-): void {
+/** The current memberships of the affected people and the actor. Applying the change leaves the result as it is. */
+function affectedMembers(
+  { directory }: Applying,
+  channelId: string,
+  { actor, people }: Change,
+): Map<number, Membership> {
+  const all = directory.channels.get(channelId)?.members ?? new Map<number, Membership>()
+  if (people === undefined) return all
+  const affected = new Map<number, Membership>()
+  for (const id of [...people, actor.id]) {
+    const no = directory.people.get(id)?.no ?? 0
+    const membership = all.get(no)
+    if (membership) affected.set(no, membership)
+  }
+  return affected
+}
+
+/** @param before has only the affected members */
+function settle(applying: Applying, before: ChannelRecord, change: Change): void {
+  const { actor, people, named = [], grouped = [] } = change
   const { directory } = applying
   const by = directory.people.get(actor.id)
   const from = opened(before, by)
   const came: PersonRecord[] = []
-  for (const no of directory.channels.get(before.id)?.members.keys() ?? []) {
+  for (const no of affectedMembers(applying, before.id, change).keys()) {
     const person = directory.peopleByNo.get(no)
     const was = before.members.get(no)
     if (person === undefined || (was !== undefined && !named.includes(person.id))) continue
@@ -87,11 +106,17 @@ function settle(
   }
   if (left.length > 0) closeCompleteAlarms(applying, actor)
   // The change has been told; what was settled since is read again.
-  directory.refresh('channel', before.id)
+  applying.storeHeads()
+  directory.refresh('channel', before.id, people)
   announceFormerMembers(applying, before.id, left)
   const channel = directory.channels.get(before.id)
   if (channel === undefined || by === undefined || came.length === 0) return
   if (channel.kind === 'open' || isManager(before, by)) return
+  if (people !== undefined && came.length > 1) {
+    // Nodes of every version must store the same text.
+    const ranks = new Map(directory.orderedMembers(channel).map((no, rank) => [no, rank]))
+    came.sort((a, b) => (ranks.get(a.no) ?? 0) - (ranks.get(b.no) ?? 0))
+  }
   // The numbers of the named people let an erasure tell namesakes apart.
   const shown = came.filter(({ no }) => no !== by.no).slice(0, namesTold)
   const personNos = coreSupports(directory, 'nameScrubbing') ? shown.map(({ no }) => no) : []

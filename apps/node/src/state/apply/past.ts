@@ -21,10 +21,12 @@ import { dropGivenPowers } from './given-powers.ts'
 import { revokeDevice, wasShownOn } from './places.ts'
 
 const confirmers = ({ directory }: Applying, person: PersonRecord, except: string | null): PersonRecord[] =>
-  [...directory.people.values()].filter(
-    ({ id, status, role }) =>
-      id !== person.id && id !== except && status === 'active' && mayConfirm(role, person.role),
-  )
+  directory
+    .staff()
+    .filter(
+      ({ id, status, role }) =>
+        id !== person.id && id !== except && status === 'active' && mayConfirm(role, person.role),
+    )
 
 const importedSql = `SELECT 1 FROM message WHERE key > ? AND key <= ? AND NOT ${notImportedSql} LIMIT 1`
 
@@ -66,7 +68,7 @@ export function closePast(applying: Applying, person: PersonRecord, actor: Actor
     person.id,
   )
   applying.changed('person', person.id)
-  for (const { id } of channels) applying.changed('channel', id)
+  for (const { id } of channels) applying.changed('channel', id, [person.id])
 }
 
 /** The last entry that is closed. What another server has yet to be sent is not: nobody would send it later. */
@@ -80,7 +82,8 @@ function openPast(applying: Applying, person: PersonRecord): void {
   applying.run('DELETE FROM closed_past WHERE personId = ?', person.id)
   applying.run('UPDATE person SET pastClosedAt = NULL, pastClosedBy = NULL WHERE id = ?', person.id)
   applying.changed('person', person.id)
-  for (const { id } of [...applying.directory.channelsOf(person.no)]) applying.changed('channel', id)
+  for (const { id } of [...applying.directory.channelsOf(person.no)])
+    applying.changed('channel', id, [person.id])
 }
 
 function changeHands(applying: Applying, { id }: PersonRecord, since: number): void {
@@ -121,7 +124,7 @@ export function passwordChosen(
 ): void {
   const { directory } = applying
   const session = directory.sessions.get(sessionId ?? '')
-  const devices = [...directory.devices.values()].filter(({ personId }) => personId === person.id)
+  const devices = directory.devicesOf(person.id)
   const isHere = ({ id }: DeviceRecord) =>
     session !== undefined && (session.deviceId === id || wasShownOn(session, id))
   const others = devices.filter((each) => !isHere(each))

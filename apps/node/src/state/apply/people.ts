@@ -51,7 +51,7 @@ export const personOf = (applying: Applying, id: string): PersonRecord => {
 /** The last owner stays: without one nobody could appoint another. */
 function keepAnOwner(applying: Applying, person: PersonRecord): void {
   if (person.role !== 'owner') return
-  for (const other of applying.directory.people.values()) {
+  for (const other of applying.directory.staff()) {
     if (other.id !== person.id && other.role === 'owner' && other.status === 'active') return
   }
   refuse('conflict', `${person.name} is the last active owner; give someone else the owner role first.`)
@@ -242,8 +242,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   keepAnOwner(applying, person)
   endSessions(applying, id)
   dropConnectionRecords(applying, id)
-  for (const device of [...applying.directory.devices.values()]) {
-    if (device.personId !== id) continue
+  for (const device of applying.directory.devicesOf(id)) {
     endSessionsOn(applying, device.id)
     applying.run('DELETE FROM device WHERE id = ?', device.id)
     applying.changed('device', device.id)
@@ -275,16 +274,16 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
     id,
   )
   applying.changed('person', id)
-  for (const { groupId } of groups) applying.changed('group', groupId)
-  for (const channel of channels) applying.changed('channel', channel.id)
+  for (const { groupId } of groups) applying.changed('group', groupId, [id])
+  for (const channel of channels) applying.changed('channel', channel.id, [id])
   applying.audit(actor, { action: 'person.erased', target: id, detail: {} })
 }
 
 /** Pagers keep working. */
 export function endSessions(applying: Applying, personId: string, exceptId?: string): number {
   let ended = 0
-  for (const session of [...applying.directory.sessions.values()]) {
-    if (session.personId !== personId || session.id === exceptId || isPagerSession(session)) continue
+  for (const session of applying.directory.sessionsOf(personId)) {
+    if (session.id === exceptId || isPagerSession(session)) continue
     removeSession(applying, session.id)
     ended += 1
   }

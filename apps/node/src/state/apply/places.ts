@@ -3,6 +3,7 @@
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { DeviceRecord, SessionRecord } from '../directory.ts'
+import { byBrowser, byDevice } from '../directory-indexes.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
@@ -36,8 +37,8 @@ export function rememberPlace(applying: Applying, s: SessionPayload): void {
   const { id, personId, browser = null, shownOn } = s
   const isExpected = isKnownPlace(applying, s) || isFirst(applying, s)
   if (browser !== null) {
-    for (const old of [...applying.directory.sessions.values()])
-      if (old.browser === browser && old.id !== id) removeSession(applying, old.id)
+    for (const old of applying.directory.sessions.where(byBrowser, browser))
+      if (old.id !== id) removeSession(applying, old.id)
     rememberBrowser(applying, personId, browser)
   }
   const shown = shownOn === undefined ? '' : `${shownOn} `
@@ -86,9 +87,7 @@ function isFirst(applying: Applying, s: SessionPayload): boolean {
 }
 
 const sessionsOf = ({ directory }: Applying, { id, personId }: SessionPayload): SessionRecord[] =>
-  [...directory.sessions.values()].filter(
-    (old) => old.personId === personId && old.id !== id && !isPagerSession(old),
-  )
+  directory.sessionsOf(personId).filter((old) => old.id !== id && !isPagerSession(old))
 
 /** Notes that a session was shown on a device, or that the device was enrolled in it. */
 export function noteShown(applying: Applying, sessionId: string, deviceId: string): void {
@@ -115,8 +114,8 @@ export const wasShownOn = ({ shownOn }: Pick<SessionRecord, 'shownOn'>, deviceId
 
 /** Ends every session that was opened or shown on a device. */
 export function endSessionsOn(applying: Applying, deviceId: string): void {
-  for (const session of [...applying.directory.sessions.values()])
-    if (session.deviceId === deviceId || wasShownOn(session, deviceId)) removeSession(applying, session.id)
+  for (const session of applying.directory.sessions.where(byDevice, deviceId))
+    removeSession(applying, session.id)
 }
 
 /** Revokes the pagers among these sessions. A pager's session never ends alone, so the registry shows why it stopped ringing. */
@@ -137,8 +136,7 @@ export function revokePagersOf(
   personId: string,
   cause: { actor: Actor; reason: string },
 ): void {
-  const sessions = [...applying.directory.sessions.values()].filter((each) => each.personId === personId)
-  revokePagers(applying, sessions, cause)
+  revokePagers(applying, applying.directory.sessionsOf(personId), cause)
 }
 
 export function revokeDevice(

@@ -23,8 +23,6 @@ interface Batch {
   applying: Applying
   provider: IdentityProvider
   actor: Actor
-  /** Default channels with new members. Each is reloaded once per batch, because that reads all its members. */
-  joined: Set<string>
 }
 
 /** Each change is checked before its first write, so that a refusal leaves nothing behind. */
@@ -33,7 +31,7 @@ export const provisionAccounts: Handler<{ provider: IdentityProvider; changes: A
   { provider, changes },
   actor,
 ): RefusedChange[] => {
-  const batch: Batch = { applying, provider, actor, joined: new Set() }
+  const batch: Batch = { applying, provider, actor }
   const refused: RefusedChange[] = []
   const applied = changes.filter((change) => {
     try {
@@ -49,7 +47,6 @@ export const provisionAccounts: Handler<{ provider: IdentityProvider; changes: A
       return false
     }
   })
-  for (const id of batch.joined) applying.changed('channel', id)
   changeGroups(batch, applied)
   const countsRoles = coreSupports(applying.directory, 'alarmLifecycle')
   if (applied.some((change) => change.kind === 'suspend' || (countsRoles && change.role !== undefined)))
@@ -66,7 +63,7 @@ export function requireUnlinkedSubject(
   if (holder !== undefined) refuse('conflict', `This identity is already linked to ${holder.name}.`)
 }
 
-function create({ applying, provider, actor, joined }: Batch, change: AccountCreate): void {
+function create({ applying, provider, actor }: Batch, change: AccountCreate): void {
   const { personId: id, name, look, displayName, role } = change
   requireUnlinkedSubject(applying, provider, change.subject)
   if (applying.directory.people.has(id)) refuse('conflict', `The ID ${id} is taken.`)
@@ -90,7 +87,7 @@ function create({ applying, provider, actor, joined }: Batch, change: AccountCre
     applying.at,
   )
   applying.changed('person', id)
-  const channels = joinDefaultChannels(applying, id, joined)
+  const channels = joinDefaultChannels(applying, id)
   applying.audit(actor, {
     action: 'person.added',
     target: id,
@@ -186,8 +183,9 @@ function changeGroups({ applying, provider, actor }: Batch, changes: AccountChan
       JSON.stringify([...edits.keys()]),
     )
     .map(({ channelId }) => channelId)
+  const people = [...new Set([...edits.values()].flatMap(({ added, removed }) => [...added, ...removed]))]
   // The provider chose these members. An owner who only started the sync must not open a channel's history to them.
-  changeMembers(applying, { channels, actor: systemActor }, () => {
+  changeMembers(applying, { channels, actor: systemActor, people }, () => {
     for (const [id, { name, added, removed }] of edits) {
       for (const member of added)
         applying.run(
@@ -197,7 +195,7 @@ function changeGroups({ applying, provider, actor }: Batch, changes: AccountChan
         )
       for (const member of removed)
         applying.run('DELETE FROM group_member WHERE groupId = ? AND personId = ?', id, member)
-      applying.changed('group', id)
+      applying.changed('group', id, [...added, ...removed])
       for (const [action, members] of [
         ['group.members-added', added],
         ['group.members-removed', removed],

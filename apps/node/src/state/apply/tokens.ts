@@ -44,8 +44,7 @@ function programOf(applying: Applying, id: string): PersonRecord {
   return person.can === null ? refuse('conflict', `${person.name} is not a program with tokens.`) : person
 }
 
-const tokensOf = ({ directory }: Applying, { id }: Pick<PersonRecord, 'id'>) =>
-  [...directory.sessions.values()].filter(({ personId }) => personId === id)
+const tokensOf = ({ directory }: Applying, { id }: Pick<PersonRecord, 'id'>) => directory.sessionsOf(id)
 
 /** @returns when it ends, ms since 1970; null: never */
 function insertToken(applying: Applying, personId: string, { id, hash, lifeMs }: NewToken): number | null {

@@ -42,12 +42,12 @@ export const actions: Coverage = {
       frame.cancelAlarm frame.prefer frame.sign frame.mark`),
     'is empty while the node can write; the isolation test checks its readers': words('alarms.unstored'),
     'returns receipts, presence or reachability': words(`
-      alarms.health alarms.delivery
+      alarms.health alarms.delivery messages.receipts messages.receiptCounts
       messages.marks alarms.unreachable presence.list presence.live presence.here frame.presence frame.watch frame.typing frame.ping`),
     'returns the settings and members of channels and groups': words(`
       channels.list channels.listAll channels.get channels.create channels.direct channels.directGroup channels.setDefault
       channels.update channels.archive channels.unarchive channels.addMembers channels.removeMembers channels.setMemberRole
-      channels.mayCreate channels.createOwn channels.setTopic channels.setArchived
+      channels.members channels.mayCreate channels.createOwn channels.setTopic channels.setArchived
       channels.join channels.leave alarmPolicy.get alarmPolicy.set alarmPolicy.templates groups.list groups.create groups.update
       groups.remove groups.addMembers groups.removeMembers`),
     'signs in, or manages sign-in methods': words(`

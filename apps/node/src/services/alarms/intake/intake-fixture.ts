@@ -8,6 +8,7 @@ import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import Database from 'better-sqlite3'
 import { onTestFinished } from 'vitest'
 import { Alerts } from '../../../platform/alerts.ts'
+import { IndexedMap } from '../../../platform/indexed-map.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { Metrics } from '../../../platform/metrics.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
@@ -89,7 +90,7 @@ export class TestFacility {
       return { seq: seqOf(key), ...(earlier && { duplicate: true }) }
     }
     const token = { id: 't_1', personId: 'p_1', createdAt: 1, expiresAt: clock.now() + tokenLifeMs }
-    const sessions = new Map([[token.id, token]])
+    const sessions = new IndexedMap<typeof token>().set(token.id, token)
     const used: string[] = []
     const logged: Record<string, unknown>[] = []
     const destination = { write: (line: string) => void logged.push(JSON.parse(line)) }
@@ -115,6 +116,7 @@ export class TestFacility {
       budgets: new Budgets({ clock, logger, factorOf: () => 1 }),
       directory: {
         ...{ sessions, nodes: this.nodes, people: new Map([['p_1', this.program]]) },
+        programs: () => [this.program],
         channelsOf: () => this.channels,
         settings: { get: (key: string) => (key === 'alarms.rule.p_1' ? this.rule : null) },
       },

@@ -239,7 +239,8 @@ export class Intake implements Part {
   #devicePrograms(): Map<string, DeviceProgram> {
     const { directory, clock } = this.#o
     this.#programs ??= new Map(
-      [...directory.people.values()]
+      directory
+        .programs()
         .filter(({ can, status }) => status !== 'erased' && can?.includes('device'))
         .map((program) => {
           const token = newestToken(directory.sessions, program.id, clock.now())

@@ -59,9 +59,15 @@ interface Connections {
 /** Authenticates pagers, tracks their connections to this process and acknowledges for them. */
 export class PagerRegistry {
   readonly committed: Listeners = {
-    session: () => this.#review(),
-    device: () => this.#review(),
-    person: () => this.#review(),
+    session: (ids) => {
+      const sessions = ids.map((id) => this.#o.directory.sessions.get(id))
+      // The device of an ended session is unknown.
+      this.#review(
+        sessions.includes(undefined) ? this.#open.keys() : sessions.flatMap((each) => each?.deviceId ?? []),
+      )
+    },
+    device: (ids) => this.#review(ids),
+    person: (ids) => this.#review(ids.flatMap((id) => this.#o.directory.devicesOf(id)).map(({ id }) => id)),
   }
   readonly #o: PagerRegistryOptions
   readonly #failures: RateLimiter
@@ -236,8 +242,10 @@ export class PagerRegistry {
     if (tokenHash !== undefined) home?.proven({ personNo, tokenHash, proof: null, nonce: '' }, deviceId)
   }
 
-  #review(): void {
-    for (const [deviceId, open] of this.#open) {
+  #review(deviceIds: Iterable<string> = this.#open.keys()): void {
+    for (const deviceId of deviceIds) {
+      const open = this.#open.get(deviceId)
+      if (open === undefined) continue
       const session = this.#records(deviceId)?.session
       if (session === undefined) for (const end of open.ends) end()
       else if (session.provenAt !== open.testedAt) {

@@ -72,7 +72,8 @@ class PagersService implements PagersApi {
 
   async mine(caller: Caller, origin: Origin): Promise<PagerView[]> {
     const { directory, presence, home } = this.#o
-    return [...directory.devices.values()]
+    return directory
+      .devicesOf(caller.personId)
       .filter((device) => this.#isOwn(device, caller))
       .sort((a, b) => (a.id < b.id ? -1 : 1))
       .map((device) => ({

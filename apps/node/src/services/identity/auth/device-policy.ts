@@ -41,11 +41,14 @@ export const lacksDevice = (directory: Directory, session: SessionRecord, device
   !isOnDevice(directory, session, deviceId) &&
   ownerHasDevice(directory)
 
-export function ownerHasDevice({ devices, people }: Directory): boolean {
-  for (const device of devices.values())
-    if (device.status === 'approved' && !isPager(device) && people.get(device.personId)?.role === 'owner')
-      return true
-  return false
+export function ownerHasDevice(directory: Directory): boolean {
+  return directory
+    .staff()
+    .some(
+      ({ id, role }) =>
+        role === 'owner' &&
+        directory.devicesOf(id).some((device) => device.status === 'approved' && !isPager(device)),
+    )
 }
 
 /** @throws HoldfastError `device-required` */

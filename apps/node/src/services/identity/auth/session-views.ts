@@ -8,8 +8,9 @@ export function sessionViews(
   personId: string,
   currentId: string | null,
 ): SessionView[] {
-  return [...directory.sessions.values()]
-    .filter((session) => session.personId === personId && !isToken(directory, session))
+  return directory
+    .sessionsOf(personId)
+    .filter((session) => !isToken(directory, session))
     .sort((a, b) => b.createdAt - a.createdAt)
     .map((session) => sessionView(directory, session, currentId))
 }

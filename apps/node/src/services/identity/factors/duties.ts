@@ -5,6 +5,7 @@ import { Job } from '../../../platform/jobs/job.ts'
 import { isFactorTimeRight, maxAsked } from '../../../state/apply/factors.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { facilitySettings } from '../../../state/facility-settings.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import type { FactorsService } from './factors.ts'
 
@@ -24,8 +25,15 @@ export class FactorDuties {
   readonly service = 'auth'
   readonly hears = { certificates: () => this.lookSoon() }
   readonly committed: Listeners = {
-    person: () => this.lookSoon(),
-    group: () => this.lookSoon(),
+    person: (ids) => {
+      const { directory, clock } = this.o
+      const people = ids.flatMap((id) => directory.people.get(id) ?? [])
+      if (people.some((person) => !isFactorTimeRight(directory, person, clock.now()))) this.lookSoon()
+    },
+    group: (ids) => {
+      const { factorRules } = facilitySettings(this.o.directory)
+      if (ids.some((id) => Object.hasOwn(factorRules, id))) this.lookSoon()
+    },
     setting: () => this.lookSoon(),
   }
   private readonly o: {
@@ -47,7 +55,6 @@ export class FactorDuties {
     for (const job of this.jobs) job.wake(gatherMs)
   }
 
-  /** What is noted is a change itself, by which the rest gets its turn. */
   async look(): Promise<void> {
     const { directory, proposer, clock } = this.o
     if (!coreSupports(directory, 'factors')) return
@@ -56,5 +63,6 @@ export class FactorDuties {
       .slice(0, maxAsked)
       .map(({ id }) => id)
     if (people.length > 0) await proposer.propose('factor.ask', systemActor, { people })
+    if (people.length === maxAsked) this.lookSoon()
   }
 }

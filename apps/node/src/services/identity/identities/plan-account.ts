@@ -1,4 +1,5 @@
 /** Decides what a provider's user means for the accounts. Sign-in, the sync and its preview all use this plan. */
+
 import {
   type ExternalUser,
   type IdentityProvider,
@@ -11,6 +12,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { plainName } from '@holdfast/api/contract/name-text'
 import { nameSchema } from '@holdfast/api/contract/names'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
+import { byPendingLink } from '../../../state/directory-indexes.ts'
 import type { AccountCreate, AccountUpdate } from '../../../state/identities/account-change.ts'
 import { type IdentityRecord, identityOf, loginKey } from '../../../state/identities/identity.ts'
 
@@ -145,9 +147,5 @@ function roleChange(
 function awaitingLink(state: State, provider: IdentityProvider, loginName: string): PersonRecord | undefined {
   // A directory link has its subject from the start.
   if (provider === 'ldap') return undefined
-  for (const person of state.people.values()) {
-    const identity = identityOf(person, provider)
-    if (identity?.subject === null && loginKey(identity.name) === loginKey(loginName)) return person
-  }
-  return undefined
+  return state.people.where(byPendingLink, `${provider} ${loginKey(loginName)}`)[0]
 }

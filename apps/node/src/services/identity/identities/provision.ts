@@ -11,7 +11,7 @@ import { demandUnusedName } from '../../../state/apply/people.ts'
 import { type Actor, systemActor } from '../../../state/commands.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
 import type { AccountChange, RefusedChange } from '../../../state/identities/account-change.ts'
-import { lookHash } from '../../../trust/look-alikes.ts'
+import { lookAlikesIn, lookHash } from '../../../trust/look-alikes.ts'
 import { type AccountPlan, planAccount } from './plan-account.ts'
 
 export type ProvisionOptions = Pick<Authority, 'directory' | 'db' | 'proposer'>
@@ -25,28 +25,24 @@ export async function planAccounts(
 ): Promise<AccountPlan[]> {
   const rows = { get: (sql: string, ...values: string[]) => db.prepare(sql).get(...values) }
   const plans: AccountPlan[] = []
-  let taken: Map<string, string> | undefined
+  const planned = new Map<string, string>()
   for (const user of users) {
     const plan = planAccount(directory, provider, user, mappings)
     if (plan.kind !== 'create') {
       plans.push(plan)
       continue
     }
-    taken ??= new Map(
-      await Promise.all(
-        [...directory.peopleByName.keys()].map(async (name) => [await lookHash(name), name] as const),
-      ),
-    )
     const { name } = plan.change
     const look = await lookHash(name)
+    const taken = planned.get(look) ?? (await lookAlikesIn(directory.people, name)).at(-1)?.name
     try {
-      if (taken.has(look))
+      if (taken !== undefined)
         throw new HoldfastError(
           'name-taken',
-          `The account name ${name} is too similar to ${taken.get(look)}, which is taken.`,
+          `The account name ${name} is too similar to ${taken}, which is taken.`,
         )
       demandUnusedName(rows, { name, look })
-      taken.set(look, name)
+      planned.set(look, name)
       plans.push({ kind: 'create', change: { ...plan.change, personId: newId('p'), look } })
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error

@@ -26,9 +26,10 @@ import { demandUnusedName } from '../../../state/apply/people.ts'
 import { isBuiltInSender } from '../../../state/built-in-programs.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory, GroupRecord, PersonRecord } from '../../../state/directory.ts'
+import { nameOrder } from '../../../state/directory-indexes.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 import { providersOf } from '../../../state/identities/identity.ts'
-import { lookHash, refuseLookAlike } from '../../../trust/look-alikes.ts'
+import { lookAlikesIn, lookHash, refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { checkPassword } from '../../../trust/password-rules.ts'
 import type { Passwords } from '../../../trust/passwords.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
@@ -36,6 +37,7 @@ import { DeviceQueries } from '../../devices/registry/queries.ts'
 import type { Attempts } from '../auth/attempts.ts'
 import { sessionViews } from '../auth/session-views.ts'
 import { importCsv } from './import-csv.ts'
+import { nameFilter } from './name-filter.ts'
 
 export interface PeopleOptions {
   db: Database.Database
@@ -56,18 +58,17 @@ export class PeopleService {
   }
 
   async list(query: PeopleQuery, caller: Caller): Promise<Page<PersonView>> {
-    const text = withoutAccents(query.text ?? '')
-    const found = [...this.o.directory.people.values()]
-      .filter((p) => (query.status ? p.status === query.status : p.status !== 'erased'))
-      .filter((p) => query.role === undefined || p.role === query.role)
-      .filter((p) => query.isProgram === undefined || (p.can !== null) === query.isProgram)
+    const { status, role, isProgram } = query
+    const hasName = matchName(query.text ?? '')
+    const found = this.o.directory.people
+      .sorted(nameOrder)
       .filter(
         (p) =>
-          text === '' ||
-          withoutAccents(p.name).includes(text) ||
-          withoutAccents(p.displayName).includes(text),
+          (status ? p.status === status : p.status !== 'erased') &&
+          (role === undefined || p.role === role) &&
+          (isProgram === undefined || (p.can !== null) === isProgram) &&
+          hasName(p),
       )
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
     return {
       rows: found.slice(query.offset, query.offset + query.limit).map((p) => this.view(p, caller)),
       total: found.length,
@@ -117,7 +118,7 @@ export class PeopleService {
   private async checkNew(value: PersonAdd, caller: Caller): Promise<void> {
     if (!mayGrant(caller.role, value.role))
       throw new HoldfastError('forbidden', `You may not grant the role ${value.role}.`)
-    await refuseLookAlike(value.name, this.o.directory.people.values())
+    await refuseLookAlike(value.name, await lookAlikesIn(this.o.directory.people, value.name))
     if (value.password !== undefined)
       this.checkPassword(value.password, [value.name, value.displayName ?? value.name])
   }
@@ -227,7 +228,7 @@ export class PeopleService {
     const db = { get: (sql: string, ...values: string[]) => this.o.db.prepare(sql).get(...values) }
     const results: PersonCheck[] = []
     for (const person of people) {
-      // The look-alike check scans all names, so other requests get a turn in between.
+      // Other requests get a turn during a long list.
       await setImmediate()
       const look = await lookHash(person.name)
       try {
@@ -343,26 +344,26 @@ export class GroupsService {
     await this.proposer.propose('group.remove', callerActor(caller), value)
   }
 
-  async addMembers({ id, members }: MembersInput, caller: Caller): Promise<GroupView> {
+  async addMembers({ id, members, omitMembers }: MembersInput, caller: Caller): Promise<GroupView> {
     await this.proposer.propose('group.addMembers', callerActor(caller), {
       id,
       members: personIds(this.directory, members),
     })
-    return this.find(id)
+    return this.find(id, omitMembers)
   }
 
-  async removeMembers({ id, members }: MembersInput, caller: Caller): Promise<GroupView> {
+  async removeMembers({ id, members, omitMembers }: MembersInput, caller: Caller): Promise<GroupView> {
     await this.proposer.propose('group.removeMembers', callerActor(caller), {
       id,
       members: personIds(this.directory, members),
     })
-    return this.find(id)
+    return this.find(id, omitMembers)
   }
 
-  private find(id: string): GroupView {
+  private find(id: string, omitMembers = false): GroupView {
     const group = this.directory.groups.get(id)
     if (group === undefined) throw new HoldfastError('not-found', 'There is no such group.')
-    return this.view(group)
+    return this.view(omitMembers ? { ...group, members: new Set() } : group)
   }
 
   private view(group: GroupRecord): GroupView {
@@ -416,3 +417,4 @@ const withoutAccents = (text: string): string =>
     .normalize('NFD')
     .replace(/[\u0300-\u036f]/g, '')
     .normalize('NFC')
+const matchName = nameFilter(withoutAccents)

@@ -1,6 +1,7 @@
 import type { ChannelFacts, ChannelView } from '@holdfast/api/contract/channels'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import type { MemberReceipt } from '@holdfast/api/contract/messages'
 import { searchText } from '@holdfast/api/contract/name-text'
 import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
 import { type ChannelPreferences, isUnreadReply } from '@holdfast/api/contract/preferences'
@@ -51,6 +52,7 @@ export class ChannelViews {
   private readonly db: Database.Database
   private readonly ofPerson: Database.Statement
   private readonly ofChannel: Database.Statement
+  private readonly ofMembers: Database.Statement<[string, number], [number, number, number]>
   private readonly groups: Database.Statement
   private readonly newer: Database.Statement
   private readonly lastMessages: LastMessages
@@ -66,6 +68,9 @@ export class ChannelViews {
     this.ofPerson = db.prepare('SELECT channelNo, delivered, read FROM mark WHERE personNo = ?')
     this.ofChannel = db.prepare(
       'SELECT channelNo, delivered, read FROM mark WHERE personNo = ? AND channelNo = ?',
+    )
+    this.ofMembers = db.prepare(
+      'SELECT personNo, delivered, read FROM json_each(?) CROSS JOIN mark ON personNo = value AND channelNo = ?',
     )
     this.newer = db.prepare(
       `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ? AND ${notImportedSql} AND ${inChannelSql}) AS messages
@@ -146,6 +151,16 @@ export class ChannelViews {
 
   mark(channelNo: number, personNo: number): MarkRow | undefined {
     return this.ofChannel.get(personNo, channelNo) as MarkRow | undefined
+  }
+
+  /** The delivery and read positions of these people, in their order. */
+  receipts(channelNo: number, people: readonly PersonRecord[]): MemberReceipt[] {
+    const rows = this.ofMembers.raw().all(JSON.stringify(people.map(({ no }) => no)), channelNo)
+    const byNo = new Map(rows.map((row) => [row[0], row]))
+    return people.map(({ id, no, displayName }) => {
+      const row = byNo.get(no)
+      return { person: id, name: displayName, delivered: row?.[1] ?? 0, read: row?.[2] ?? 0 }
+    })
   }
 
   channelPreferences(personId: string, channelId: string): ChannelPreferences {

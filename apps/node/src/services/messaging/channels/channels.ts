@@ -5,8 +5,11 @@ import type {
   ChannelCreateOwn,
   ChannelDefault,
   ChannelDetail,
+  ChannelGet,
+  ChannelMember,
   ChannelMemberRole,
   ChannelMembers,
+  ChannelMembersQuery,
   ChannelsQuery,
   ChannelTopic,
   ChannelUpdate,
@@ -25,11 +28,11 @@ import { demandDirectSize } from '../../../state/apply/channels.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
-import { isUnassigned } from '../../../state/program-channels.ts'
 import { refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { groupIds, personIds } from '../../identity/people/people.ts'
 import { type ChannelViews, isFound } from './channel-views.ts'
 import { demandProvisional, findDirectGroup, openDirect } from './direct-channels.ts'
+import { callerAndManagers, matchMember, memberViews, sortedMembers } from './member-list.ts'
 import { archiveRefusal, demandCreator, demandTopicEditor, mayCreate } from './self-service.ts'
 
 /** Channels: who talks with whom, and for how long it is kept. */
@@ -80,36 +83,38 @@ export class ChannelsService implements Part {
     )
   }
 
-  async get({ id }: { id: string }, caller: Caller): Promise<ChannelDetail> {
+  async get({ id, maxMembers = Infinity }: ChannelGet, caller: Caller): Promise<ChannelDetail> {
     const channel = this.visible(id, caller)
-    const joinTimes = this.views.joinTimes.of(channel.id)
-    const members = [...channel.members].flatMap(([no, { role, via }]) => {
-      const person = this.directory.peopleByNo.get(no)
-      if (person === undefined) return []
-      const mark = this.views.mark(channel.no, no)
-      const viaName = via === null ? null : (this.directory.groups.get(via)?.name ?? via)
-      return [
-        {
-          id: person.id,
-          name: person.name,
-          displayName: person.displayName,
-          role,
-          via: viaName,
-          ...(isUnassigned(this.directory, person, channel) && { isUnassigned: true as const }),
-          ...(person.kind !== 'person' && { isProgram: true as const }),
-          joinedAt: joinTimes.get(person.id) ?? 0,
-          delivered: mark?.delivered ?? 0,
-          read: mark?.read ?? 0,
-        },
-      ]
-    })
-    const groups = this.views.groupsOf(id).flatMap((groupId) => {
+    const people =
+      channel.members.size <= maxMembers
+        ? sortedMembers(this.directory, channel)
+        : callerAndManagers(this.directory, channel, this.person(caller)).slice(0, maxMembers)
+    return this.detail(channel, people, caller)
+  }
+
+  async members(
+    { id, person, text = '', offset, limit }: ChannelMembersQuery,
+    caller: Caller,
+  ): Promise<Page<ChannelMember>> {
+    const channel = this.visible(id, caller)
+    const hasName = matchMember(text)
+    const found = sortedMembers(this.directory, channel).filter(
+      (each) => (person === undefined || each.id === person) && hasName(each),
+    )
+    return {
+      rows: memberViews(this.directory, this.views, channel, found.slice(offset, offset + limit)),
+      total: found.length,
+    }
+  }
+
+  private detail(channel: ChannelRecord, people: readonly PersonRecord[], caller: Caller): ChannelDetail {
+    const groups = this.views.groupsOf(channel.id).flatMap((groupId) => {
       const group = this.directory.groups.get(groupId)
       return group ? [{ id: group.id, name: group.name }] : []
     })
     return {
       ...this.view(channel, caller),
-      members: members.sort((a, b) => (a.name < b.name ? -1 : 1)),
+      members: memberViews(this.directory, this.views, channel, people),
       groups,
       ...(archiveRefusal(this.directory, channel, caller, this.alarms) === null && { mayArchive: true }),
     }
@@ -214,7 +219,7 @@ export class ChannelsService implements Part {
       ...this.membersPayload(value, caller),
       members: this.newMembers(value.members),
     })
-    return this.detailOrView(value.id, caller)
+    return this.detailOrView(value.id, caller, value.omitMembers)
   }
 
   async removeMembers(value: ChannelMembers, caller: Caller): Promise<ChannelDetail> {
@@ -223,10 +228,13 @@ export class ChannelsService implements Part {
       callerActor(caller),
       this.membersPayload(value, caller),
     )
-    return this.detailOrView(value.id, caller)
+    return this.detailOrView(value.id, caller, value.omitMembers)
   }
 
-  async setMemberRole({ id, person, role }: ChannelMemberRole, caller: Caller): Promise<ChannelDetail> {
+  async setMemberRole(
+    { id, person, role, omitMembers }: ChannelMemberRole,
+    caller: Caller,
+  ): Promise<ChannelDetail> {
     this.visible(id, caller)
     await this.proposer.propose('channel.setMemberRole', callerActor(caller), {
       id,
@@ -234,7 +242,7 @@ export class ChannelsService implements Part {
       role,
       byRole: managesAll(caller),
     })
-    return this.detailOrView(id, caller)
+    return this.detailOrView(id, caller, omitMembers)
   }
 
   async join({ id }: { id: string }, caller: Caller): Promise<ChannelView> {
@@ -278,9 +286,9 @@ export class ChannelsService implements Part {
   }
 
   /** Managers who removed themselves get the channel once more, as they left it. */
-  private async detailOrView(id: string, caller: Caller): Promise<ChannelDetail> {
+  private async detailOrView(id: string, caller: Caller, omitMembers = false): Promise<ChannelDetail> {
     try {
-      return await this.get({ id }, caller)
+      return omitMembers ? this.detail(this.visible(id, caller), [], caller) : await this.get({ id }, caller)
     } catch {
       return { ...this.view(this.find(id), caller), members: [], groups: [] }
     }

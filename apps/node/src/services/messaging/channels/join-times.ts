@@ -13,18 +13,19 @@ type AuditHead = Row<'audit_event', 'seq' | 'at'>
  */
 export class JoinTimes {
   readonly #memberships: Database.Statement<[{ channelId: string }], Membership>
+  readonly #ofPerson: Database.Statement<[{ channelId: string; personId: string }], Membership>
   readonly #events: Database.Statement<[string, number, number], GroupEvent>
   readonly #head: Database.Statement<[], AuditHead>
   /** By group ID: its members' entry times up to the audit event `seq`, so that each event is read once. */
   readonly #groups = new Map<string, { seq: number; enteredAt: Map<string, number> }>()
 
   constructor(db: Database.Database) {
-    this.#memberships = db.prepare(
-      `SELECT personId, groupId, max(addedAt, p.createdAt) FROM (
+    const memberships = `SELECT personId, groupId, max(addedAt, p.createdAt) FROM (
          SELECT personId, NULL AS groupId, addedAt FROM channel_member WHERE channelId = @channelId AND origin IS NULL
          UNION ALL SELECT personId, groupId, addedAt FROM channel_group JOIN group_member USING (groupId) WHERE channelId = @channelId
-       ) JOIN person p ON p.id = personId`,
-    )
+       ) JOIN person p ON p.id = personId`
+    this.#memberships = db.prepare(memberships)
+    this.#ofPerson = db.prepare(`${memberships} WHERE personId = @personId`)
     this.#events = db.prepare(
       `SELECT action, at, value AS personId FROM audit_event, json_each(iif(json_valid(event), event, NULL), '$.detail.members')
        WHERE target = ? AND seq > ? AND seq <= ? AND +action IN ('group.created', 'group.members-added', 'group.members-removed')
@@ -33,11 +34,14 @@ export class JoinTimes {
     this.#head = db.prepare('SELECT seq, at FROM audit_event ORDER BY seq DESC LIMIT 1')
   }
 
-  /** By person ID. */
-  of(channelId: string): Map<string, number> {
+  /** By person ID, for these people or all members. */
+  of(channelId: string, people?: readonly string[]): Map<string, number> {
     const head = this.#head.get() ?? { seq: 0, at: 0 }
     const times = new Map<string, number>()
-    for (const [personId, groupId, since] of this.#memberships.raw().all({ channelId })) {
+    const rows =
+      people?.flatMap((personId) => this.#ofPerson.raw().all({ channelId, personId })) ??
+      this.#memberships.raw().all({ channelId })
+    for (const [personId, groupId, since] of rows) {
       const enteredAt = groupId === null ? 0 : (this.#enteredAt(groupId, head.seq).get(personId) ?? 0)
       // Audit events keep their times when a clock that was ahead is corrected.
       const joinedAt = enteredAt > head.at ? since : Math.max(since, enteredAt)

@@ -61,6 +61,6 @@ export function archiveRefusal(
     if (alarms.openIn(channel.no).length > 0) return `${onlyStaff} a channel with open alarms.`
     if (isEscalationTarget(directory, channel.id)) return `${onlyStaff} an escalation target.`
   }
-  const hasProgram = [...channel.members.keys()].some((no) => directory.peopleByNo.get(no)?.can)
+  const hasProgram = directory.programs().some(({ no }) => channel.members.has(no))
   return hasProgram ? `${onlyStaff} a channel with equipment or programs.` : null
 }

@@ -17,6 +17,8 @@ import type {
   ProgramFilter,
   ProgramSettle,
   QuietHoursInput,
+  ReceiptCountsQuery,
+  ReceiptsQuery,
   SearchHit,
   ThreadView,
 } from '@holdfast/api/contract/messages'
@@ -39,6 +41,7 @@ import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { Conversations } from './conversations.ts'
 import type { MentionInbox } from './mention-inbox.ts'
+import { Receipts } from './receipts.ts'
 import { type SearchScope, searchScope, withSpacedFilters } from './search-scope.ts'
 import type { Searches } from './searches.ts'
 import { Undelivered } from './undelivered.ts'
@@ -58,11 +61,13 @@ interface MessagesOptions {
 
 /** Messages outside the client protocol: pages, search, marks, pins, and what was set aside. Only what the caller is a member of. */
 export class MessagesService {
+  private readonly receiptLists: Receipts
   private readonly options: MessagesOptions
   private readonly undelivered: Undelivered
 
   constructor(options: MessagesOptions) {
     this.options = options
+    this.receiptLists = new Receipts(options)
     this.undelivered = new Undelivered({
       ...options,
       isEdge: options.home !== null,
@@ -183,19 +188,18 @@ export class MessagesService {
   ): Promise<{ person: string; name: string; delivered: number; read: number }[]> {
     const { directory, views, conversations } = this.options
     const channel = conversations.joined(this.channelId(reference), this.personNo(caller))
-    return [...channel.members.keys()].flatMap((no) => {
-      const person = directory.peopleByNo.get(no)
-      if (person === undefined) return []
-      const mark = views.mark(channel.no, no)
-      return [
-        {
-          person: person.id,
-          name: person.displayName,
-          delivered: mark?.delivered ?? 0,
-          read: mark?.read ?? 0,
-        },
-      ]
-    })
+    const members = directory.orderedMembers(channel).flatMap((no) => directory.peopleByNo.get(no) ?? [])
+    return views.receipts(channel.no, members)
+  }
+
+  async receipts({ channel, ...query }: ReceiptsQuery, caller: Caller) {
+    const no = this.personNo(caller)
+    return this.receiptLists.page(this.options.conversations.joined(this.channelId(channel), no), no, query)
+  }
+
+  async receiptCounts({ channel, seqs }: ReceiptCountsQuery, caller: Caller) {
+    const no = this.personNo(caller)
+    return this.receiptLists.counts(this.options.conversations.joined(this.channelId(channel), no), no, seqs)
   }
 
   /** Resolves when the message is stored, or queued on an edge node's disk. */

@@ -136,7 +136,7 @@ export class Outgoing implements Part {
       void jobRunner.stop([job])
       client.close()
     }
-    for (const program of directory.people.values()) {
+    for (const program of directory.programs()) {
       if (this.#isStopped || program.pushTo === null) continue
       const line = this.#lines.get(program.id) ?? this.#open(program)
       if (program.pushCa === line.pushCa) line.job.wake()

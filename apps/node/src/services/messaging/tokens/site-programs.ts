@@ -33,13 +33,12 @@ export class SitePrograms {
   dueWith(channel: ChannelRecord): { kind: 'session' | 'setting'; id: string }[] {
     const { directory } = this.#o
     const added = new Set<string>()
-    for (const no of channel.members.keys()) {
-      const person = directory.peopleByNo.get(no)
-      if (person && isPostingProgram(person) && !this.#sent.has(person.id)) added.add(person.id)
-    }
+    for (const program of directory.programs())
+      if (channel.members.has(program.no) && isPostingProgram(program) && !this.#sent.has(program.id))
+        added.add(program.id)
     if (added.size === 0) return []
     for (const id of added) this.#sent.add(id)
-    const tokens = [...directory.sessions.values()].filter(({ personId }) => added.has(personId))
+    const tokens = [...added].flatMap((id) => directory.sessionsOf(id))
     const withUser = [...added].filter((id) => snmpUserOf(directory, id) !== null)
     const settings = [...added]
       .flatMap((id) => [`alarms.rule.${id}`, `program.channels.${id}`] as const)

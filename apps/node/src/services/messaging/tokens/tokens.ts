@@ -22,7 +22,7 @@ import type { Directory, PersonRecord } from '../../../state/directory.ts'
 import { assignedChannels, isUnassigned } from '../../../state/program-channels.ts'
 import { endless } from '../../../state/session-life.ts'
 import { snmpUserOf } from '../../../state/snmp-user.ts'
-import { refuseLookAlike } from '../../../trust/look-alikes.ts'
+import { lookAlikesIn, refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { newProgramToken } from '../../../trust/tokens.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import { parsePushCa } from './push-ca.ts'
@@ -51,7 +51,8 @@ export class TokensService implements Part, TokensApi {
   }
 
   list(): ProgramView[] {
-    return [...this.#directory.people.values()]
+    return this.#directory
+      .programs()
       .flatMap((person) => (person.status === 'erased' ? [] : (this.#view(person) ?? [])))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }
@@ -69,7 +70,7 @@ export class TokensService implements Part, TokensApi {
         "Specify the device's addresses. Nodes identify a device by its address.",
       )
     const pushCa = value.pushCa === undefined ? null : parsePushCa(value.pushCa, pushTo ?? null)
-    await refuseLookAlike(name, this.#directory.people.values())
+    await refuseLookAlike(name, await lookAlikesIn(this.#directory.people, name))
     const channels = new Set(value.channels.map((reference) => this.#channelId(reference)))
     const id = newId('p')
     const { token, hash } = newProgramToken()
@@ -161,8 +162,8 @@ export class TokensService implements Part, TokensApi {
       const mark = isUnassigned(this.#directory, program, channel) && { isUnassigned: true as const }
       return [{ id: channel.id, name: channel.name, ...mark }]
     })
-    const tokens = [...this.#directory.sessions.values()]
-      .filter(({ personId }) => personId === id)
+    const tokens = this.#directory
+      .sessionsOf(id)
       .sort((a, b) => b.createdAt - a.createdAt)
       .map(({ id: token, createdAt, expiresAt, usedAt }) => ({
         id: token,

@@ -117,6 +117,11 @@ export class Feed {
     return inOrder(rows.filter(({ kind }) => kind === 'messages' || kind in replicated))
   }
 
+  /** The records to send for a range of indexes, with people before the member lists that name them. */
+  due(after: number, until: number): Change[] {
+    return inOrder([...this.changes(after, until), ...this.accessChangedAgain(until)])
+  }
+
   /**
    * Known records that decide access, and that the writer thread has changed after `index`. The table keeps only a record's last
    * change, so `changes` misses them: an edge node would refuse a valid token, or get entries before an earlier revocation.

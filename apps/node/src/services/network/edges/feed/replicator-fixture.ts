@@ -17,6 +17,8 @@ export class TestEdge implements Disposable {
   room = 100_000
   /** Commits that the core's database has and its main thread has not heard of yet. */
   unheard = 0
+  /** The effects of the stored frames. */
+  readonly effects: Effect[] = []
   #follower: Replicator | null = null
   #parts: StateFrame[] = []
 
@@ -50,7 +52,8 @@ export class TestEdge implements Disposable {
       const frame = this.#next(this.#follower)
       if (frame === null) return true
       this.#parts.push(JSON.parse(JSON.stringify(frame)) as StateFrame)
-      if (frame.index !== undefined) this.state.store(this.#parts.splice(0))
+      if (frame.index !== undefined)
+        for (const effect of this.state.store(this.#parts.splice(0)).effects) this.effects.push(effect)
     }
     return false
   }

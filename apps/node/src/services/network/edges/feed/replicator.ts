@@ -27,6 +27,7 @@ import { SitePrograms, type SiteProgramsOptions } from '../../../messaging/token
 import { AlarmRecords, isAlarmKind } from './alarm-records.ts'
 import { ChannelCursors } from './channel-cursors.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
+import { MemberDeltas } from './member-deltas.ts'
 import { ProfileFeed } from './profile-feed.ts'
 
 /** In one frame: reading them stops everybody else at this node. */
@@ -74,6 +75,7 @@ export class Replicator {
   readonly #programs: SitePrograms
   readonly #profiles: ProfileFeed
   readonly #alarms: AlarmRecords
+  readonly #members: MemberDeltas
   #edgeVersion = ''
   /** The edge node's heads of channels that are empty there or have returned to its scope, until their backfill starts. */
   readonly #dormant = new Map<number, number>()
@@ -104,6 +106,7 @@ export class Replicator {
     const serves = (channel: ChannelRecord) => !this.edge?.isGateway && this.#isInScope(channel)
     this.#programs = new SitePrograms({ ...options, serves })
     this.#entries = new ChannelCursors(options)
+    this.#members = new MemberDeltas(options.directory)
     this.#profiles = new ProfileFeed(options.feed)
     this.#alarms = new AlarmRecords(options.feed, (no) => this.has(no))
   }
@@ -123,13 +126,12 @@ export class Replicator {
       feed.knowsSince(place.branch, place.index)
     const since = isKnown ? place.index : -1
     this.#until = log.index
+    this.#members.checkpoint()
     this.#edgeVersion = edgeVersionOf(place)
     const isNew = place.index === 0 && place.heads.length === 0
     this.#looked = { at: clock.now(), before: isNew ? clock.now() : (place.at ?? 0) }
     this.#since = Math.max(0, since)
-    this.#due = isKnown
-      ? [...feed.changes(since, log.index), ...feed.accessChangedAgain(log.index)]
-      : feed.everything()
+    this.#due = isKnown ? feed.due(since, log.index) : feed.everything()
     this.#marksAfter = { index: since + 1, row: 0 }
     const due = new Set(this.#due.map(({ id }) => id))
     for (const session of directory.sessions.values()) {
@@ -254,8 +256,9 @@ export class Replicator {
     this.#due.splice(0, taken)
     const { feed, log } = this.#o
     if (this.#due.length === 0 && (this.#until < log.index || this.#isRescoped)) {
-      this.#due = [...feed.changes(this.#until, log.index), ...feed.accessChangedAgain(log.index)]
+      this.#due = feed.due(this.#until, log.index)
       this.#until = log.index
+      this.#members.checkpoint()
       this.#looked = { at, before: this.#looked.at }
       // Behind the people who are in them.
       if (this.#isRescoped) this.#due.push(...this.#rescoped())
@@ -325,7 +328,7 @@ export class Replicator {
 
   /** An edge node fails on a record with more columns than its version has. */
   #forVersion(record: WireRecord): WireRecord {
-    if (record[0] !== 'gone' && record[0] !== 'left')
+    if (record[0] !== 'gone' && record[0] !== 'left' && record[0] !== 'members')
       record[1].length = columnsOf(record[0], this.#edgeVersion).length
     return record
   }
@@ -357,6 +360,10 @@ export class Replicator {
       if (session !== undefined && !wasShownOn(session, edgeId)) return this.#programs.token(session)
       if (session !== undefined && !this.#met.has(session.personId)) this.#meet(session.personId)
     }
+    if ((kind === 'channel' || kind === 'group') && supports(this.#edgeVersion, 'memberDeltas')) {
+      const deltas = this.#members.take(kind, id)
+      if (deltas !== null) return deltas
+    }
     const record = feed.record(kind, id)
     if (record === null) return []
     const owners = scope === 'signedIn' ? this.#met : scope === 'siteUsers' ? this.#people : null
@@ -385,8 +392,7 @@ export class Replicator {
     const { directory } = this.#o
     this.#people.add(personId)
     this.#met.add(personId)
-    for (const device of directory.devices.values())
-      if (device.personId === personId) this.#due.push({ kind: 'device', id: device.id })
+    for (const device of directory.devicesOf(personId)) this.#due.push({ kind: 'device', id: device.id })
     for (const scope of ['signedIn', 'siteUsers'] as const)
       this.#due.push(...this.#o.feed.recordsOf(scope, personId))
     for (const channel of directory.channelsOf(directory.people.get(personId)?.no ?? 0))
@@ -417,6 +423,7 @@ export class Replicator {
     const { feed, clock } = this.#o
     const head = this.#dormant.get(channel.no)
     this.#dormant.delete(channel.no)
+    this.#members.forget(channel.members)
     this.#unmarked.push(channel.no)
     const policy = `alarms.policy.${channel.id}` as const
     if (this.#o.directory.settings.has(policy)) this.#due.push({ kind: 'setting', id: policy })

@@ -28,6 +28,7 @@ import {
   operationOf,
 } from '../../../../state/operations/codec.ts'
 import { isPagerSession } from '../../../../state/pager-session.ts'
+import { everyone } from '../../../identity/auth/revalidation.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../../../messaging/messages/conversations.ts'
 import { isPostingProgram } from '../../../messaging/tokens/site-programs.ts'
@@ -185,8 +186,9 @@ export class ForwardedWrites {
   }
 
   /** Ends to speak for people who may not any more. */
-  revalidate(): void {
+  revalidate(isAffected = everyone): void {
     for (const [no, { proofs }] of this.#speakers) {
+      if (!isAffected({ personId: this.#o.directory.peopleByNo.get(no)?.id ?? '' })) continue
       for (const [id, isGood] of proofs) if (!isGood()) proofs.delete(id)
       if (proofs.size === 0) this.#speakers.delete(no)
     }

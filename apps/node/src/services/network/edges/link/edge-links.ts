@@ -22,6 +22,7 @@ import { type UnstoredAlarms, unstoredKind } from '../../../alarms/runtime/unsto
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import { presenceKind, typingSchema } from '../../../devices/presence/presence-peers.ts'
+import { everyone, revalidationListeners } from '../../../identity/auth/revalidation.ts'
 import type { Budgets } from '../../../messaging/budgets/budgets.ts'
 import type { Conversations } from '../../../messaging/messages/conversations.ts'
 import type { LostEntries } from '../../../messaging/messages/lost-entries.ts'
@@ -119,8 +120,8 @@ export class EdgeLinks implements Part {
     this.accept = (socket, origin, wire) => handshake.accept(socket, origin, wire)
     this.#relays = new RelayLinks({ ...options, authorities: () => this.#authorities() })
     const lines = () => [...this.#links.values()].map(({ line }) => line)
-    const revalidate = () => {
-      for (const { speakers } of lines()) speakers.revalidate()
+    const revalidate = (isAffected = everyone) => {
+      for (const { speakers } of lines()) speakers.revalidate(isAffected)
     }
     this.committed = {
       // The edges come back at once, and learn what both have in common.
@@ -142,15 +143,11 @@ export class EdgeLinks implements Part {
         for (const { line } of this.#links.values()) if (line.follower.edge === undefined) line.remove()
         if (this.#copies.isOver((id) => options.directory.edges.has(id))) options.alerts.clear('edge-copy')
       },
-      // One that begins ends nobody's right to speak, and thousands may begin at once.
-      session: (ids) => {
-        if (ids.some((id) => !options.directory.sessions.has(id))) revalidate()
-      },
-      device: revalidate,
-      person: revalidate,
+      ...revalidationListeners(options.directory, revalidate),
       // Their people's channels may be new to an edge node.
-      group: () => {
-        for (const { follower } of lines()) follower.rescope()
+      group: (ids) => {
+        for (const { follower } of lines())
+          if (ids.some((id) => follower.edge?.groups?.has(id))) follower.rescope()
       },
       setting: (keys) => {
         revalidate()
