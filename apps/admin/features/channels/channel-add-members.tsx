@@ -21,7 +21,7 @@ export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail
     schema,
     values: { id: channel.id, members: nobody, groups: [] },
     send: async (added) => {
-      await api.channels.addMembers.mutate(added)
+      await api.channels.addMembers.mutate({ ...added, omitMembers: true })
       onClose()
       await refreshChannels()
     },

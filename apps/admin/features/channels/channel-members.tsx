@@ -19,7 +19,6 @@ import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Column } from '../../components/data-table.tsx'
-import { SearchedTable } from '../../components/searched-table.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
@@ -28,6 +27,7 @@ import { ChannelAddMembers } from './channel-add-members.tsx'
 import { ChannelRemoveMember, type Removal } from './channel-remove-member.tsx'
 import css from './channels.module.css'
 import { type Member, roleWords } from './member-roles.ts'
+import { MemberTable } from './member-table.tsx'
 import { refreshChannels } from './refresh.ts'
 
 /** Who is in a channel and as what, with what may be changed there. */
@@ -73,7 +73,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
                   variant="link"
                   isInline
                   isDisabled={assign.isPending}
-                  onClick={() => assign.mutate({ id: channel.id, members: [member.id] })}
+                  onClick={() => assign.mutate({ id: channel.id, members: [member.id], omitMembers: true })}
                 >
                   <Trans>Assign</Trans>
                 </Button>
@@ -94,7 +94,12 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
           value={member.role}
           isDisabled={!mayChange || setRole.isPending}
           onChange={(_event, role) =>
-            setRole.mutate({ id: channel.id, person: member.id, role: role as Member['role'] })
+            setRole.mutate({
+              id: channel.id,
+              person: member.id,
+              role: role as Member['role'],
+              omitMembers: true,
+            })
           }
         >
           {memberRoles.map((role) => (
@@ -116,7 +121,14 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
             size="sm"
             icon={<TimesIcon />}
             aria-label={t`Remove ${{ name: member.displayName }}`}
-            onClick={() => setRemoving({ kind: 'members', id: member.id, name: member.displayName })}
+            onClick={() =>
+              setRemoving({
+                kind: 'members',
+                id: member.id,
+                name: member.displayName,
+                isProgram: member.isProgram,
+              })
+            }
           />
         ),
     },
@@ -126,7 +138,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
     <Stack hasGutter>
       <StackItem>
         <Title headingLevel="h3" size="md">
-          {plural({ count: channel.members.length }, { one: '# member', other: '# members' })}
+          {plural({ count: channel.memberCount }, { one: '# member', other: '# members' })}
         </Title>
       </StackItem>
       {channel.groups.length > 0 && (
@@ -157,14 +169,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
           </Button>
         </StackItem>
       )}
-      <SearchedTable
-        label={t`Members`}
-        columns={columns}
-        rows={channel.members}
-        rowKey={(member) => member.id}
-        textOf={({ name, displayName }) => `${name} ${displayName}`}
-        empty={{ title: t`No members`, body: t`Add people or groups to this channel.` }}
-      />
+      <MemberTable key={channel.id} channel={channel} columns={columns} />
       {isAdding && <ChannelAddMembers channel={channel} onClose={() => setIsAdding(false)} />}
       {removing !== null && (
         <ChannelRemoveMember channel={channel} removal={removing} onClose={() => setRemoving(null)} />

@@ -4,6 +4,7 @@ import { t } from '@lingui/core/macro'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
+import { isPaged } from './member-pages.ts'
 import { refreshChannels } from './refresh.ts'
 
 /** A person or a group that is about to be removed. */
@@ -11,6 +12,7 @@ export interface Removal {
   kind: 'members' | 'groups'
   id: string
   name: string
+  isProgram?: true | undefined
 }
 
 interface RemoveProps {
@@ -19,11 +21,19 @@ interface RemoveProps {
   onClose: () => void
 }
 
-export function ChannelRemoveMember({ channel, removal: { kind, id, name }, onClose }: RemoveProps) {
+export function ChannelRemoveMember({
+  channel,
+  removal: { kind, id, name, isProgram },
+  onClose,
+}: RemoveProps) {
   const toasts = useToasts()
-  const isProgram = channel.members.some((member) => member.id === id && member.isProgram)
   const remove = async () => {
-    const { members } = await api.channels.removeMembers.mutate({ id: channel.id, [kind]: [id] })
+    const omitMembers = isPaged(channel)
+    const after = await api.channels.removeMembers.mutate({ id: channel.id, [kind]: [id], omitMembers })
+    const members =
+      omitMembers && after.groups.length > 0
+        ? (await api.channels.members.query({ id: channel.id, person: id })).rows
+        : after.members
     const group = members.find((member) => member.id === id)?.via
     if (group)
       toasts.failure({

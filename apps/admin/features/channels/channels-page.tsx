@@ -45,6 +45,7 @@ import { ChannelExport } from './channel-export.tsx'
 import { ChannelMembers } from './channel-members.tsx'
 import { channelActions, channelCsv } from './channels-bulk.tsx'
 import { KindLabel } from './kind-label.tsx'
+import { detailInput } from './member-pages.ts'
 import { refreshChannels } from './refresh.ts'
 
 const kinds = ['group', 'open', 'announcement'] as const
@@ -121,7 +122,7 @@ export function ChannelsPage() {
     trpc.channels.listAll.queryOptions({ ...query, ...wanted }, { placeholderData: keepPreviousData }),
   )
   const detail = useQuery(
-    trpc.channels.get.queryOptions({ id: selectedId ?? '' }, { enabled: selectedId !== null }),
+    trpc.channels.get.queryOptions(detailInput(selectedId ?? ''), { enabled: selectedId !== null }),
   )
   const unarchive = useMutation(
     trpc.channels.unarchive.mutationOptions({

@@ -154,7 +154,7 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
           title={t`Remove ${{ name: leaving.displayName }} from ${{ group: group.name }}?`}
           confirm={t`Remove`}
           run={async () => {
-            await api.groups.removeMembers.mutate({ id: group.id, members: [leaving.id] })
+            await api.groups.removeMembers.mutate({ id: group.id, members: [leaving.id], omitMembers: true })
             void refreshPeople()
           }}
           onClose={() => setLeaving(null)}

@@ -87,7 +87,7 @@ export function GroupAddMembers({ group, onClose }: GroupDialogProps) {
     schema: addSchema,
     values: { id: group.id, members: nobody },
     send: async (added) => {
-      await api.groups.addMembers.mutate(added)
+      await api.groups.addMembers.mutate({ ...added, omitMembers: true })
       toasts.success(t`People added to ${{ group: group.name }}`)
       onClose()
       await refreshPeople()

@@ -53,7 +53,7 @@ export function ConversationView(props: ConversationViewProps) {
   const waiting = useLive((state) => state.waiting.get(id) ?? noneWaiting)
   const presence = useLive((state) => presenceOf(state, channel.peer?.id))
   const authorOf = useAuthorOf()
-  const { byId } = useDirectory()
+  const { byId } = useDirectory({ forLabels: channel.peer === undefined })
   const isSuspended = byId.get(channel.peer?.id ?? '')?.status === 'suspended'
   const { detail, marks } = useMembers(id)
   const [failure, setFailure] = useState<unknown>(null)

@@ -6,11 +6,11 @@ import { formatNumber } from '../../lib/format.ts'
 import { IconButton } from './ui/icon-button.tsx'
 import { openPanel } from './ui/panel-address.ts'
 
-export function MembersButton({ detail: { members } }: { detail: ChannelDetail }) {
-  const label = plural(members.length, { one: 'Show # member', other: 'Show # members' })
+export function MembersButton({ detail }: { detail: ChannelDetail }) {
+  const label = plural(detail.memberCount, { one: 'Show # member', other: 'Show # members' })
   return (
     <IconButton label={label} icon={<UsersIcon />} onClick={() => openPanel('channel', { tab: 'members' })}>
-      {formatNumber(members.length)}
+      {formatNumber(detail.memberCount)}
     </IconButton>
   )
 }

@@ -19,7 +19,7 @@ import { QueuedMarks, useRevised } from './queued.tsx'
 import { ReplyQuote } from './quote.tsx'
 import { ReactionBar } from './reactions.tsx'
 import { ReceiptMark } from './receipt-mark.tsx'
-import { type MemberMark, receipts } from './receipts.ts'
+import type { ChannelMarks } from './receipts.ts'
 import { ThreadLink, ThreadRoot } from './threads/thread-links.tsx'
 import { MessageTools, type MessageToolsProps } from './tools.tsx'
 import { Tag } from './ui/tag.tsx'
@@ -33,7 +33,7 @@ interface MessageProps extends MessageToolsProps {
   mine: boolean
   highlighted: boolean
   /** The members' marks, where the message says how far it has come. */
-  marks: readonly MemberMark[] | null
+  marks: ChannelMarks | null
 }
 
 export function PriorityLabel({ priority }: { priority: Entry['priority'] }) {
@@ -116,7 +116,7 @@ export const Message = memo(function Message(stored: MessageProps) {
   // A toolbar has more elements than its message. Focus, also in an open menu, makes a message the active one.
   const hasTools = (active || isHovered) && entry.deleted !== true
   const receipt = marks !== null && entry.deleted !== true && (
-    <ReceiptMark receipts={receipts(marks, entry)} tabIndex={active ? 0 : -1} />
+    <ReceiptMark entry={entry} marks={marks} tabIndex={active ? 0 : -1} />
   )
   const time = clockTime(entry.at)
   const title = active || isHovered ? fullTime(entry.at) : undefined

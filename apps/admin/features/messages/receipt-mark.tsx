@@ -1,19 +1,42 @@
 'use client'
+import type { Entry } from '@holdfast/api/contract/frames'
+import type { ReceiptState } from '@holdfast/api/contract/messages'
 import { t } from '@lingui/core/macro'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { CheckDoubleIcon } from '@patternfly/react-icons/dist/esm/icons/check-double-icon'
 import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
+import { useInfiniteQuery } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import { api } from '../../lib/api.ts'
+import { failureOf } from '../../lib/errors.ts'
 import css from './messages.module.css'
-import { type MemberMark, type Receipts, receiptText } from './receipts.ts'
+import {
+  type ChannelMarks,
+  type Counts,
+  countsOf,
+  type MemberMark,
+  receipts,
+  receiptText,
+} from './receipts.ts'
 import { Popup } from './ui/popup.tsx'
 import { useLive } from './use-messaging.tsx'
+import { useReceiptCounts } from './use-receipt-counts.ts'
 
-function Names({ title, people }: { title: string; people: MemberMark[] }) {
+const pageRows = 100
+
+interface NamesProps {
+  title: string
+  people: MemberMark[]
+  total?: number | undefined
+  onMore?: (() => void) | undefined
+}
+
+function Names({ title, people, total = people.length, onMore }: NamesProps) {
   if (people.length === 0) return null
   return (
     <div className={css.receiptPart}>
       <strong>
-        {title} ({people.length})
+        {title} ({total})
       </strong>
       <ul>
         {people.map((mark) => (
@@ -22,17 +45,93 @@ function Names({ title, people }: { title: string; people: MemberMark[] }) {
           </li>
         ))}
       </ul>
+      {onMore && <button type="button" className={css.receipt} onClick={onMore}>{t`Show more`}</button>}
     </div>
   )
 }
 
+function PagedNames({
+  title,
+  entry: { channel, seq },
+  state,
+}: {
+  title: string
+  entry: Entry
+  state: ReceiptState
+}) {
+  const { data, error, hasNextPage, fetchNextPage } = useInfiniteQuery({
+    queryKey: ['receipts', channel, seq, state],
+    queryFn: ({ pageParam: offset }) =>
+      api.messages.receipts.query({ channel, seq, state, offset, limit: pageRows }),
+    initialPageParam: 0,
+    getNextPageParam: ({ total }, _pages, offset) => (offset + pageRows < total ? offset + pageRows : null),
+    gcTime: 0,
+  })
+  if (data === undefined)
+    return (
+      <p>
+        {title}: {error ? failureOf(error).title : t`Loading…`}
+      </p>
+    )
+  // Receipts that arrive between 2 requests shift the pages.
+  const people = new Map(data.pages.flatMap(({ rows }) => rows).map((row) => [row.person, row]))
+  return (
+    <Names
+      title={title}
+      people={[...people.values()]}
+      total={data.pages.at(-1)?.total}
+      onMore={hasNextPage ? () => void fetchNextPage() : undefined}
+    />
+  )
+}
+
 /** How far a message has come; the popover answers "who has not received this?". */
-export function ReceiptMark({ receipts, tabIndex }: { receipts: Receipts; tabIndex: number }) {
+export function ReceiptMark({
+  entry,
+  marks,
+  tabIndex,
+}: {
+  entry: Entry
+  marks: ChannelMarks
+  tabIndex: number
+}) {
+  if (marks === 'paged') return <PagedReceipts entry={entry} tabIndex={tabIndex} />
+  const lists = receipts(marks, entry)
+  return (
+    <ReceiptPopup
+      counts={countsOf(lists)}
+      tabIndex={tabIndex}
+      names={(title, state) => <Names title={title} people={lists[state]} />}
+    />
+  )
+}
+
+/** Shown as "Sent" until the counts are known. */
+const uncounted: Counts = { read: 0, delivered: 0, waiting: 1 }
+
+function PagedReceipts({ entry, tabIndex }: { entry: Entry; tabIndex: number }) {
+  const counts = useReceiptCounts(entry) ?? uncounted
+  return (
+    <ReceiptPopup
+      counts={counts}
+      tabIndex={tabIndex}
+      names={(title, state) => <PagedNames title={title} entry={entry} state={state} />}
+    />
+  )
+}
+
+interface PopupProps {
+  counts: Counts
+  tabIndex: number
+  names: (title: string, state: ReceiptState) => ReactNode
+}
+
+function ReceiptPopup({ counts, tabIndex, names }: PopupProps) {
   const isAtEdge = useLive((state) => state.home !== null)
-  const text = receiptText(receipts, isAtEdge)
-  const allRead = receipts.audience > 0 && receipts.read.length === receipts.audience
-  const Icon =
-    receipts.read.length > 0 ? CheckCircleIcon : receipts.delivered.length > 0 ? CheckDoubleIcon : CheckIcon
+  const text = receiptText(counts, isAtEdge)
+  const audience = counts.read + counts.delivered + counts.waiting
+  const allRead = audience > 0 && counts.read === audience
+  const Icon = counts.read > 0 ? CheckCircleIcon : counts.delivered > 0 ? CheckDoubleIcon : CheckIcon
   return (
     <Popup
       label={t`Delivery and read receipts`}
@@ -47,14 +146,14 @@ export function ReceiptMark({ receipts, tabIndex }: { receipts: Receipts; tabInd
       {() => (
         <div className={css.details}>
           <h2>{t`Delivery and read receipts`}</h2>
-          {receipts.audience === 0 ? (
+          {audience === 0 ? (
             t`No one else was in this channel at the time.`
           ) : (
             // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls it
             <div className={css.members} tabIndex={0}>
-              <Names title={t`Not delivered yet`} people={receipts.waiting} />
-              <Names title={t`Delivered, not read`} people={receipts.delivered} />
-              <Names title={t`Read`} people={receipts.read} />
+              {names(t`Not delivered yet`, 'waiting')}
+              {names(t`Delivered, not read`, 'delivered')}
+              {names(t`Read`, 'read')}
             </div>
           )}
         </div>

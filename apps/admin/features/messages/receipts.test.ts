@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
-import { receipts, receiptText } from './receipts.ts'
+import { countsOf, type Receipts, receipts, receiptText } from './receipts.ts'
 
+const textOf = (lists: Receipts) => receiptText(countsOf(lists))
 const mark = (person: string, delivered: number, read: number) => ({ person, name: person, delivered, read })
 const sent = (seq: number) => ({ seq, from: 'me', at: 100 })
 
@@ -9,16 +10,16 @@ test('splits the audience, without the sender, by how far each has come', () => 
   expect(split.read.map((m) => m.person)).toEqual(['a'])
   expect(split.delivered.map((m) => m.person)).toEqual(['b'])
   expect(split.waiting.map((m) => m.person)).toEqual(['c'])
-  expect(receiptText(split)).toBe('Read by 1 of 3')
+  expect(textOf(split)).toBe('Read by 1 of 3')
 })
 
 test('says it in one line', () => {
-  expect(receiptText(receipts([mark('me', 1, 1)], sent(1)))).toBe('Stored')
-  expect(receiptText(receipts([mark('a', 0, 0)], sent(1)))).toBe('Sent')
-  expect(receiptText(receipts([mark('a', 1, 0)], sent(1)))).toBe('Delivered')
-  expect(receiptText(receipts([mark('a', 1, 1)], sent(1)))).toBe('Read')
-  expect(receiptText(receipts([mark('a', 1, 1), mark('b', 2, 2)], sent(1)))).toBe('Read by all 2')
-  expect(receiptText(receipts([mark('a', 1, 0), mark('b', 0, 0)], sent(1)))).toBe('Delivered to 1 of 2')
+  expect(textOf(receipts([mark('me', 1, 1)], sent(1)))).toBe('Stored')
+  expect(textOf(receipts([mark('a', 0, 0)], sent(1)))).toBe('Sent')
+  expect(textOf(receipts([mark('a', 1, 0)], sent(1)))).toBe('Delivered')
+  expect(textOf(receipts([mark('a', 1, 1)], sent(1)))).toBe('Read')
+  expect(textOf(receipts([mark('a', 1, 1), mark('b', 2, 2)], sent(1)))).toBe('Read by all 2')
+  expect(textOf(receipts([mark('a', 1, 0), mark('b', 0, 0)], sent(1)))).toBe('Delivered to 1 of 2')
 })
 
 test('regression: a later joiner does not change the receipt', () => {
@@ -26,5 +27,5 @@ test('regression: a later joiner does not change the receipt', () => {
     { ...mark('a', 1, 1), joinedAt: 100 },
     { ...mark('b', 0, 0), joinedAt: 101 },
   ]
-  expect(receiptText(receipts(marks, sent(1)))).toBe('Read')
+  expect(textOf(receipts(marks, sent(1)))).toBe('Read')
 })

@@ -24,7 +24,7 @@ import { Message } from './message.tsx'
 import type { MessageActions } from './message-actions.ts'
 import css from './messages.module.css'
 import { PendingMessage, WaitingMessage } from './pending-message.tsx'
-import type { MemberMark } from './receipts.ts'
+import type { ChannelMarks } from './receipts.ts'
 import type { PendingSend } from './sends.ts'
 import { closesGroup, timeline } from './timeline.ts'
 import bars from './timeline-bars.module.css'
@@ -58,7 +58,7 @@ interface TimelineViewProps {
   waiting: readonly Waiting[]
   me: string
   authorOf: (id: string) => Author
-  marks: readonly MemberMark[]
+  marks: ChannelMarks
   unreadAfter: number | null
   unread: number
   /** The number of new messages that the user skipped on the way to the end. */

@@ -6,7 +6,7 @@ import type { Author } from './author.tsx'
 
 /** Looks up who wrote an entry. The same id gives the same object until the names are loaded again. */
 export function useAuthorOf(): (id: string) => Author {
-  const { byId, isLoaded } = useDirectory()
+  const { byId, isLoaded } = useDirectory({ forLabels: true })
   return useMemo(() => {
     const strangers = new Map<string, Author>()
     return (id: string) => {

@@ -2,7 +2,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
 import { trpc } from '../../lib/api.ts'
-import type { MemberMark } from './receipts.ts'
+import { detailInput, isPaged } from '../channels/member-pages.ts'
+import type { ChannelMarks, MemberMark } from './receipts.ts'
 import { useLive } from './use-messaging.tsx'
 
 /** Members come and go rarely, and their marks come live; this corrects what a lost connection hid. */
@@ -10,7 +11,7 @@ const refetchMs = 60_000
 
 /** A channel's members with how far each has received and read. */
 export function useMembers(channel: string) {
-  const query = useQuery(trpc.channels.get.queryOptions({ id: channel }, { refetchInterval: refetchMs }))
+  const query = useQuery(trpc.channels.get.queryOptions(detailInput(channel), { refetchInterval: refetchMs }))
   const live = useLive((state) => state.marks.get(channel))
   const members = query.data?.members
   const marks = useMemo(
@@ -29,5 +30,6 @@ export function useMembers(channel: string) {
         }),
     [members, live],
   )
-  return { detail: query.data, error: query.error, marks }
+  const source: ChannelMarks = query.data && isPaged(query.data) ? 'paged' : marks
+  return { detail: query.data, error: query.error, marks: source }
 }

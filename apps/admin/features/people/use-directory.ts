@@ -10,6 +10,8 @@ import { useAllowed } from '../session/use-session.ts'
 
 const directoryPagesMax = 20
 const directoryFreshMs = 60_000
+/** For the labels of a large facility, which every conversation mounts. `requestName` loads new people earlier. */
+const labelsFreshMs = 15 * 60_000
 
 async function loadPages(signal: AbortSignal): Promise<PersonName[]> {
   const people: PersonName[] = []
@@ -49,8 +51,12 @@ const directoryOptions = queryOptions({
   staleTime: directoryFreshMs,
 })
 
-const subscribe = (listener: () => void) =>
-  new QueryObserver(queryClient, directoryOptions).subscribe(listener)
+const labelOptions = queryOptions({
+  ...directoryOptions,
+  staleTime: ({ state }) => ((state.data?.length ?? 0) > limits.listRows ? labelsFreshMs : directoryFreshMs),
+})
+
+const subscribe = (listener: () => void) => new QueryObserver(queryClient, labelOptions).subscribe(listener)
 const subscribeToNothing = () => () => {}
 const loaded = () => queryClient.getQueryData(directoryOptions.queryKey)
 const none = () => undefined
@@ -85,9 +91,9 @@ interface Directory {
 }
 
 /** Everybody's names by id: entries of channels and presence carry ids only. Empty for roles that may not know. */
-export function useDirectory(): Directory {
+export function useDirectory({ forLabels = false } = {}): Directory {
   const may = useAllowed()
-  const query = useQuery({ ...directoryOptions, enabled: may('people.list') })
+  const query = useQuery({ ...(forLabels ? labelOptions : directoryOptions), enabled: may('people.list') })
   const people = query.data
   return useMemo(
     () => ({

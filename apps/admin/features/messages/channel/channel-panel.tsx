@@ -7,6 +7,7 @@ import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { formatNumber } from '../../../lib/format.ts'
 import { changeQuery, usePageQuery } from '../../../lib/page-query.ts'
+import { detailInput } from '../../channels/member-pages.ts'
 import { roleIn } from '../../channels/member-roles.ts'
 import { useAllowed, useSession } from '../../session/use-session.ts'
 import { channelTitle } from '../channel-looks.tsx'
@@ -52,7 +53,7 @@ function Details({ channel }: { channel: ChannelState }) {
   const wanted = usePageQuery().get('tab')
   const tab = tabs.find((each) => each === wanted) ?? 'about'
   const query = useQuery(
-    trpc.channels.get.queryOptions({ id: channel.id }, { staleTime: 0, refetchInterval: refetchMs }),
+    trpc.channels.get.queryOptions(detailInput(channel.id), { staleTime: 0, refetchInterval: refetchMs }),
   )
   const detail = query.data && { ...query.data, topic: channel.topic, archived: channel.archived }
   const mayManage =
@@ -74,8 +75,7 @@ function Details({ channel }: { channel: ChannelState }) {
             tabIndex={each === tab ? 0 : -1}
             onClick={() => selectTab(each)}
           >
-            {titles[each]}{' '}
-            {each === 'members' && detail && <small>{formatNumber(detail.members.length)}</small>}
+            {titles[each]} {each === 'members' && detail && <small>{formatNumber(detail.memberCount)}</small>}
           </button>
         ))}
       </div>

@@ -34,7 +34,9 @@ export function MemberMenu({ detail, member }: { detail: ChannelDetail; member: 
   const choose = (role: Member['role']) => {
     if (role === member.role) return
     const save = () =>
-      api.channels.setMemberRole.mutate({ id: detail.id, person: id, role }).then(refreshChannels)
+      api.channels.setMemberRole
+        .mutate({ id: detail.id, person: id, role, omitMembers: true })
+        .then(refreshChannels)
     if (isSelf && member.role === 'manager')
       showDialog((close) => (
         <Confirm
@@ -64,7 +66,7 @@ export function MemberMenu({ detail, member }: { detail: ChannelDetail; member: 
       {member.via === null && !isSelf && (
         <MenuItem
           icon={<UserMinusIcon />}
-          onSelect={() => askToRemove(detail, { kind: 'members', id, name })}
+          onSelect={() => askToRemove(detail, { kind: 'members', id, name, isProgram: member.isProgram })}
         >{t`Remove from channel`}</MenuItem>
       )}
     </Menu>

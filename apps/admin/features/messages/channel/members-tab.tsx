@@ -6,6 +6,8 @@ import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { UserPlusIcon } from '@patternfly/react-icons/dist/esm/icons/user-plus-icon'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { lazy, useState } from 'react'
+import { FailureAlert } from '../../../components/failure-alert.tsx'
+import { isPaged, useMemberPage } from '../../channels/member-pages.ts'
 import { roleWords } from '../../channels/member-roles.ts'
 import { useDirectory } from '../../people/use-directory.ts'
 import { useAllowed } from '../../session/use-session.ts'
@@ -40,17 +42,21 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
   const isStaff = useAllowed()('channels.update')
   const [text, setText] = useState('')
   const wanted = foldText(text.trim())
-  const found = detail.members
+  const query = useMemberPage(detail, text, { offset: 0, limit: maxShown })
+  const page = isPaged(detail) ? query.data : undefined
+  const loaded = new Map([...detail.members, ...(page?.rows ?? [])].map((member) => [member.id, member]))
+  const found = [...loaded.values()]
     .filter(({ name, displayName }) => wanted === '' || foldText(`${displayName} ${name}`).includes(wanted))
     .sort(
       (a, b) =>
         Number(b.role === 'manager') - Number(a.role === 'manager') ||
         a.displayName.localeCompare(b.displayName),
     )
-  const hidden = found.length - maxShown
+  const total = page?.total ?? (isPaged(detail) ? detail.memberCount : found.length)
+  const hidden = total - maxShown
   return (
     <>
-      {(detail.members.length >= searchFrom || text !== '') && (
+      {(detail.memberCount >= searchFrom || text !== '') && (
         <input
           type="search"
           className={css.search}
@@ -97,7 +103,8 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
           </li>
         ))}
       </ul>
-      {found.length === 0 && <p className={css.note}>{t`No people match “${text}”`}</p>}
+      {query.isError && <FailureAlert error={query.error} onRetry={() => void query.refetch()} />}
+      {total === 0 && <p className={css.note}>{t`No people match “${text}”`}</p>}
       {hidden > 0 && (
         <p className={css.note}>
           {plural(hidden, { one: 'Search to find # more member.', other: 'Search to find # more members.' })}

@@ -95,7 +95,7 @@ function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: 
   const author = useAuthorOf()(last.from)
   const text = usePlainText(last.source ?? { body: last.text, data: last.format && { format: last.format } })
   // Equipment often differs only in its last word.
-  const isPerson = useDirectory().byId.get(last.from)?.kind === 'person'
+  const isPerson = useDirectory({ forLabels: true }).byId.get(last.from)?.kind === 'person'
   const name = isPerson ? shortName(author.displayName) : author.displayName
   const sender = last.from === me ? t`You` : last.from === peerId ? undefined : name
   return (

@@ -7,6 +7,7 @@ import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { useQuery } from '@tanstack/react-query'
 import { type RefObject, useEffect, useId, useLayoutEffect, useMemo, useState } from 'react'
 import { trpc } from '../../../lib/api.ts'
+import { isPaged } from '../../channels/member-pages.ts'
 import { useDirectory } from '../../people/use-directory.ts'
 import { AuthorDisc } from '../author.tsx'
 import { isInputMethodKey } from '../input-method.ts'
@@ -20,15 +21,20 @@ import { type Suggestion, useShortcuts } from './use-shortcuts.tsx'
 
 type FieldRef = RefObject<HTMLTextAreaElement | null>
 
-const groupsFreshMs = 60_000
+const freshMs = 60_000
 const shownWarnings = 3
 
-/** Null until the members are known. */
-function useAudience(channel: string): Audience | null {
+/** Null until the members are known. Those of a large channel are loaded only for a draft with a mention. */
+function useAudience(channel: string, hasMention: boolean): Audience | null {
   const me = useLive((state) => state.me?.id)
-  const members = useMembers(channel).detail?.members
-  const { people } = useDirectory()
-  const query = trpc.groups.list.queryOptions({ limit: limits.listRows }, { staleTime: groupsFreshMs })
+  const { detail } = useMembers(channel)
+  const isLarge = detail !== undefined && isPaged(detail)
+  const whole = useQuery(
+    trpc.channels.get.queryOptions({ id: channel }, { enabled: isLarge && hasMention, staleTime: freshMs }),
+  )
+  const members = (isLarge ? whole.data : detail)?.members
+  const { people } = useDirectory({ forLabels: true })
+  const query = trpc.groups.list.queryOptions({ limit: limits.listRows }, { staleTime: freshMs })
   const groups = useQuery(query).data?.rows
   return useMemo(
     () => (members === undefined ? null : { me, members, people, groups: groups ?? [] }),
@@ -71,7 +77,7 @@ export function Completion({
   inputRef: FieldRef
 }) {
   const listId = useId()
-  const audience = useAudience(channel)
+  const audience = useAudience(channel, text.includes('@'))
   const caret = useCaret(inputRef, text)
   const mention = caret === null ? null : mentionAt(text, caret)
   const shortcut = caret === null ? null : shortcutAt(text, caret)

@@ -93,6 +93,6 @@ function Mention({ text, target }: { text: string; target: string }) {
   const isMine = useLive(
     ({ me }) => target === channelMention || target === me?.id || (me?.groups?.includes(target) ?? false),
   )
-  const title = useDirectory().byId.get(target)?.displayName
+  const title = useDirectory({ forLabels: true }).byId.get(target)?.displayName
   return createElement(isMine ? 'mark' : 'span', { className: css.mention, dir: 'auto', title }, text)
 }
