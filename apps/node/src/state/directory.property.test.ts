@@ -66,15 +66,15 @@ test('incremental updates equal a full reload, on the writer and on a thread tha
         expect(contentOf(core.machine.directory)).toEqual(reloaded)
         expectIndexesToEqualScans(core.machine.directory, keys)
         if (lags) continue
+        incremental += commits.flatMap(({ effects }) => effects).filter((each) => 'members' in each).length
         for (const commit of commits.splice(0)) follow(follower, commit, core.machine.directory)
         expect(contentOf(follower)).toEqual(reloaded)
         expectIndexesToEqualScans(follower, keys)
       }
-      incremental += follower.memberJournal.position
     }),
     { numRuns: cases(30, 10), seed: 20_000, endOnFailure: true },
   )
-  expect(incremental).toBeGreaterThan(100)
+  expect(incremental).toBeGreaterThan(50)
 })
 
 test('a notice lists new members in the stored order, not in that of the command', () => {

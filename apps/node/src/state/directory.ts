@@ -270,7 +270,7 @@ export class Directory {
     }
     const row = this.one<Row<'group'>>(`${select.group} WHERE id = ?`, id)
     this.groups.delete(id)
-    if (row) this.putGroup(row)
+    if (row) this.memberJournal.restart(this.putGroup(row).members)
   }
 
   private refreshChannel(id: string, people?: readonly string[]): void {
@@ -288,7 +288,7 @@ export class Directory {
       // After a restore, an edge node may already have another channel under this number.
       if (this.channelsByNo.get(old.no) === old) this.channelsByNo.delete(old.no)
     }
-    if (row) this.putChannel(row)
+    if (row) this.memberJournal.restart(this.putChannel(row).members)
   }
 
   private refreshMember(channel: ChannelRecord, personId: string): void {
@@ -343,12 +343,14 @@ export class Directory {
     if (person.name !== plainName(person.name)) this.unnormalised.add(person)
   }
 
-  private putGroup(row: Row<'group'>): void {
+  private putGroup(row: Row<'group'>): GroupRecord {
     const members = this.all<{ personId: string }>(
       'SELECT personId FROM group_member WHERE groupId = ?',
       row.id,
     )
-    this.groups.set(row.id, { ...row, members: new Set(members.map((member) => member.personId)) })
+    const group = { ...row, members: new Set(members.map((member) => member.personId)) }
+    this.groups.set(row.id, group)
+    return group
   }
 
   /** The stored members of a channel: all, or only 1 person. */
@@ -375,11 +377,12 @@ export class Directory {
     return members
   }
 
-  private putChannel(row: ChannelRow): void {
+  private putChannel(row: ChannelRow): ChannelRecord {
     const channel: ChannelRecord = { ...row, members: this.readMembers(row.id) }
     this.channels.set(channel.id, channel)
     this.channelsByNo.set(channel.no, channel)
     for (const personNo of channel.members.keys()) this.addChannelOf(personNo, channel)
+    return channel
   }
 
   private addChannelOf(personNo: number, channel: ChannelRecord): void {

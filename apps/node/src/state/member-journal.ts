@@ -10,6 +10,12 @@ export class MemberJournal {
   position = 0
   readonly #lists = new WeakMap<object, { floor: number; changes: [position: number, personId: string][] }>()
 
+  /** The list has replaced another, so nothing is known of earlier changes. */
+  restart(list: object): void {
+    this.position += 1
+    this.#lists.set(list, { floor: this.position, changes: [] })
+  }
+
   record(list: object, personId: string): void {
     const journal = this.#lists.get(list) ?? { floor: 0, changes: [] }
     this.#lists.set(list, journal)

@@ -53,16 +53,16 @@ test("an edge node's memory and rows have the core's members, however slowly it 
         edge.room = room
         if (isCut) edge.cut()
         const isCaughtUp = edge.follow(frames)
+        deltas += edge.effects.filter((each) => 'members' in each).length
         for (const effect of edge.effects.splice(0))
           if (effect.e === 'changed') memory.refresh(effect.kind, effect.id, effect.members)
         expect(access(memory)).toEqual(access(storedDirectory(edge.machine.db)))
         if (isCaughtUp) expect(access(memory)).toEqual(access(storedDirectory(core.db)))
       }
-      deltas += memory.memberJournal.position
     }),
-    { numRuns: cases(40, 10), seed: 20_000, endOnFailure: true },
+    { numRuns: cases(40, 20), seed: 20_000, endOnFailure: true },
   )
-  expect(deltas).toBeGreaterThan(30)
+  expect(deltas).toBeGreaterThan(10)
 })
 
 test.each([
