@@ -90,13 +90,11 @@ export class Receipts {
     if (cached) return cached.recipients
     const people = sortedMembers(directory, channel).filter(({ kind }) => kind === 'person')
     const joinTimes = views.joinTimes.of(channel.id)
-    const recipients = views
-      .receipts(channel.no, people)
-      .map((receipt, index) => ({
-        no: people[index]?.no ?? 0,
-        joinedAt: joinTimes.get(receipt.person) ?? 0,
-        receipt,
-      }))
+    const recipients = views.receipts(channel.no, people).map((receipt, index) => ({
+      no: people[index]?.no ?? 0,
+      joinedAt: joinTimes.get(receipt.person) ?? 0,
+      receipt,
+    }))
     if (channel.members.size > limits.listRows && this.#cached.size < cache.channels)
       this.#cached.set(channel.id, { at, recipients })
     return recipients
