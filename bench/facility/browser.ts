@@ -191,6 +191,7 @@ export class Browser implements FrameListener, Disposable {
           kinds: [...operationKinds],
           client: `holdfast-browser/${version}`,
           previews: true,
+          memberChanges: false,
           branch: this.#branch,
         })
         break

@@ -27,11 +27,19 @@ export async function checkMemberPages({ node, anna, ben, channel, a, b }: Pair)
   await expect(eve.api.messages.receiptCounts.query({ channel, seqs: [1] })).rejects.toEqual(
     refusedWith('not-member'),
   )
+  const chat = await node.raw()
+  await chat.next('hello')
+  chat.send({ t: 'auth', token: ben.token, memberChanges: false })
+  await chat.next('ready')
   const added = await node.owner.api.channels.addMembers.mutate({
     id: channel,
     members: [eve.id],
     omitMembers: true,
   })
+  await b.next('channel', (frame) => frame.change === 'updated' && frame.channel.head >= 2)
+  await a.say(channel, 'third')
+  await chat.next('entry', ({ body }) => body === 'third')
+  expect(chat.all('channel')).toEqual([])
   const { members } = await channels.get.query({ id: channel })
   const total = members.length
   expect(added).toMatchObject({ members: [], memberCount: total })

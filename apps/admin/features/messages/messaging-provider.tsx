@@ -100,6 +100,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       setTimer: setUnthrottledTimer,
       begin: 'now',
       previews: true,
+      memberChanges: false,
       program: `holdfast-browser/${packageJson.version}`,
       ...(key === null ? {} : { deviceKey: key }),
     })

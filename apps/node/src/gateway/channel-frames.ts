@@ -15,7 +15,7 @@ export interface Audience {
 
 /**
  * Tells the clients of a changed channel, including those who joined or left.
- * @param members IDs of the only people whose membership has changed; the others' frames would have nothing new
+ * @param members IDs of the only people whose membership has changed
  */
 export function tellMembership(
   { directory, channelViews, fanOut }: Audience,
@@ -35,9 +35,10 @@ export function tellMembership(
   } satisfies ServerFrame)
   for (const connection of left) connection.sendText(goneText)
   const came = new Set(joined)
-  for (const connection of people
-    ? fanOut.ofPeople(channel.no, new Set(people))
-    : fanOut.ofChannel(channel.no)) {
+  const changed = people && new Set(people)
+  for (const connection of fanOut.ofChannel(channel.no)) {
+    // Programs may reload the members on this frame, although it has nothing new for them.
+    if (changed && !connection.watchesMembers && !changed.has(connection.personNo)) continue
     const state = channelViews.one(channelId, connection.personNo)
     if (state)
       connection.send({ t: 'channel', change: came.has(connection) ? 'added' : 'updated', channel: state })

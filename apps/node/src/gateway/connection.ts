@@ -62,6 +62,7 @@ export class Connection {
   away = false
   watchesPresence = false
   watchesDevices = true
+  watchesMembers = true
   /** Everybody's presence is due at the end of this message. */
   wantsPresence = false
   closed = false

@@ -70,6 +70,7 @@ export class SessionFrames {
       connection.deviceId = caller.deviceId
       connection.client = frame.client ?? connection.meta.userAgent
       if (frame.ordered) connection.order = new WriteOrder()
+      connection.watchesMembers = frame.memberChanges ?? true
       connection.kinds = knownKinds(frame.kinds)
       connection.role = caller.role
       connection.isOffline = caller.accountRole !== undefined

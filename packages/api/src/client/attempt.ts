@@ -32,6 +32,8 @@ export interface Credentials {
   program?: string
   /** Asks for each channel's last message (`ChannelState.last`). */
   previews?: boolean
+  /** `false` asks for no `channel` frame when another member joins or leaves. */
+  memberChanges?: boolean
   openSocket?: OpenSocket
 }
 
@@ -180,6 +182,7 @@ export class Attempt {
     if (token !== undefined) frame.token = token
     if (program !== undefined) frame.client = program
     if (this.#o.credentials.previews) frame.previews = true
+    if (this.#o.credentials.memberChanges === false) frame.memberChanges = false
     const branch = this.#o.branch()
     if (branch !== null) frame.branch = branch
     if (deviceKey) {

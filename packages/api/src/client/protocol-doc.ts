@@ -24,6 +24,8 @@ const meanings: {
       'DPoP proof of the device key over the nonce from `hello`; required for sessions bound to a device.',
     client: 'Client name and version.',
     branch: 'Timeline of the client’s stored positions, from `ready`; see [timelines](#timelines-branches).',
+    memberChanges:
+      'With `false`, the node can omit the `channel` frame when another member joins or leaves. Nodes before 0.4.0 ignore it.',
     previews: 'Asks for each channel’s last message (`last`) in `ready`. Nodes before 0.3.0 ignore it.',
     ordered: 'Stops later writes from overtaking a write that failed temporarily; see [order](#order).',
     kinds: 'Entry kinds that the client knows; it gets a `notice` in place of any other added after 0.2.0.',

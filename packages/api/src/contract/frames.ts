@@ -36,6 +36,8 @@ export const clientFrames = {
     branch: z.string().max(limits.branchLength).optional(),
     /** Asks for `last` in the channels of `ready`. */
     previews: z.boolean().optional(),
+    /** `false` asks for no `channel` frame when another member joins or leaves. */
+    memberChanges: z.boolean().optional(),
     /** No write is to be stored before an earlier one that was refused for now. */
     ordered: z.boolean().optional(),
     kinds: kindsSchema.optional(),
