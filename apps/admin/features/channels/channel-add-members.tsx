@@ -2,12 +2,14 @@
 
 import { type ChannelDetail, channelMembers } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
+import { useQuery } from '@tanstack/react-query'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
-import { api } from '../../lib/api.ts'
+import { api, trpc } from '../../lib/api.ts'
 import { nobody, PeopleField, pickedPeople } from '../people/people-field.tsx'
 import { useSession } from '../session/use-session.ts'
 import { GroupsField } from './groups-field.tsx'
+import { isPaged } from './member-pages.ts'
 import { roleIn } from './member-roles.ts'
 import { refreshChannels } from './refresh.ts'
 
@@ -17,6 +19,9 @@ const schema = channelMembers.extend({ members: pickedPeople })
 export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail; onClose: () => void }) {
   const { personId } = useSession()
   const isManager = roleIn(channel, personId) === 'manager'
+  const isLarge = isPaged(channel)
+  const whole = useQuery(trpc.channels.get.queryOptions({ id: channel.id }, { enabled: isLarge }))
+  const { members } = (isLarge && whole.data) || channel
   const form = useSchemaForm({
     schema,
     values: { id: channel.id, members: nobody, groups: [] },
@@ -45,7 +50,7 @@ export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail
         closesOnPick
         field={form.field('members')}
         label={t`People`}
-        without={channel.members.filter((member) => member.via === null)}
+        without={members.filter((member) => member.via === null)}
       />
       <GroupsField field={form.field('groups')} label={t`Groups`} without={channel.groups} />
     </FormDialog>
