@@ -1,8 +1,8 @@
 // The last part of a build, which a running node does not need at once: the manual and the UI's Brotli copies.
 // prepare.mjs runs it under a file lock. An interrupted run continues with the next one.
-import { cpSync, existsSync, renameSync, rmSync } from 'node:fs'
+import { cpSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { manual, root, runNode, servedManual, whenChanged } from './prepare.mjs'
+import { isUiFinished, manual, root, runNode, servedManual, whenChanged } from './prepare.mjs'
 import { allFinished, StepError, step } from './run.mjs'
 
 /** Outside `out`, which a UI build empties. */
@@ -10,7 +10,7 @@ const built = join(root, 'apps/admin/manual/dist')
 const compress = (...args) => runNode('scripts/lib/compress-ui.mjs', ...args)
 
 // The previous holder of the lock has done the work.
-if (existsSync(servedManual)) process.exit(0)
+if (isUiFinished()) process.exit(0)
 try {
   await allFinished([
     step('Compressing the admin UI', () => compress('apps/admin/out')),
@@ -24,10 +24,13 @@ try {
       },
     }),
   ])
+  // The UI may have been rebuilt meanwhile.
+  await compress('apps/admin/out')
   // The manual appears last and atomically: a running node then lists the UI's files again.
   const staged = join(root, 'apps/admin/generated/manual')
   rmSync(staged, { recursive: true, force: true })
   cpSync(built, staged, { recursive: true })
+  rmSync(servedManual, { recursive: true, force: true })
   renameSync(staged, servedManual)
 } catch (error) {
   if (!error.interrupted) console.error(error instanceof StepError ? error.message : error)

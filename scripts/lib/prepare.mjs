@@ -151,9 +151,12 @@ export const manual = {
 /** Exists only in a finished UI. */
 export const servedManual = join(root, 'apps/admin/out/manual')
 
+export const isUiFinished = () =>
+  existsSync(servedManual) && new Stamp(root, manual.name).matches(fingerprint(root, manual.sources, manual))
+
 async function finishUi({ background }) {
   const stamp = new Stamp(root, manual.name)
-  if (existsSync(servedManual) && stamp.matches(fingerprint(root, manual.sources, manual))) return
+  if (isUiFinished()) return
   rmSync(servedManual, { recursive: true, force: true })
   // `npm test` may arrive here while the background process of `npm start` still runs.
   const locked = ['--no-fork', `${stamp.file}.lock`, pinnedNode, 'scripts/lib/finish-ui.mjs']
