@@ -41,6 +41,7 @@ export class Browser implements FrameListener, Disposable {
   readonly #loaded = new Set<string>()
   readonly #receiptsDue = new Set<string>()
   readonly #alarms = new Set<string>()
+  readonly #unacknowledged = new Map<unknown, ClientFrame>()
   #socket: TLSSocket | null = null
   #branch: string | undefined
   #isAway: boolean
@@ -91,6 +92,7 @@ export class Browser implements FrameListener, Disposable {
 
   /** Resolves with the time of the node's acknowledgement. */
   perform(operation: ClientFrame & { id: string }): Promise<number> {
+    this.#unacknowledged.set(operation.id, operation)
     this.send(operation)
     return this.#ledger.expect(`ack ${operation.id}`, [this])
   }
@@ -202,6 +204,7 @@ export class Browser implements FrameListener, Disposable {
         this.#ledger.arrived(`sync ${this.#name}`, this)
         break
       case 'ack':
+        this.#unacknowledged.delete(frame.id)
         this.#ledger.check(frame)
         this.#ledger.arrived(`ack ${frame.id}`, this)
         break
@@ -216,9 +219,21 @@ export class Browser implements FrameListener, Disposable {
         this.#ring(frame.alarm, this.isLive)
         break
       case 'error':
+        this.#retry(frame)
+        break
       case 'resync':
         throw new BenchError(`${this.#name} got ${JSON.stringify(frame)}`)
     }
+  }
+
+  #retry(error: Extract<ServerFrame, { t: 'error' }>): void {
+    const operation = this.#unacknowledged.get(error.id)
+    if (operation === undefined || (error.code !== 'no-quorum' && error.code !== 'busy'))
+      throw new BenchError(`${this.#name} got ${JSON.stringify(error)}`)
+    const waitMs = error.retryAfterMs ?? clientBounds.busyMs
+    const now = performance.now()
+    this.#ledger.time(`retry after ${error.code}`, now, now + waitMs)
+    setTimeout(() => this.send(operation), waitMs)
   }
 
   #sync({ channels, branch }: Extract<ServerFrame, { t: 'ready' }>): void {

@@ -8,6 +8,7 @@ import { ResponseReader } from './response-reader.ts'
 export const opcodes = { text: 1, close: 8, ping: 9, pong: 10 }
 /** The certificates were created for this run. */
 const trust = { secureContext: createSecureContext(), rejectUnauthorized: false }
+const retryMs = 1_000
 const readBuffer = Buffer.allocUnsafe(64 * 1024)
 
 export interface Request {
@@ -87,6 +88,8 @@ export class Transport implements Disposable {
           if (!response.read(bytes)) return
           this.#pending = null
           if (response.status < 300) resolve(response.head)
+          else if (response.status === 503)
+            setTimeout(() => resolve(this.#exchange(request, onBody)), retryMs)
           else reject(new BenchError(`${request.path} answered ${response.status}: ${refusal}`))
         },
         closed: (reason) => {
