@@ -41,6 +41,7 @@ export const sweep: Probe = {
         {
           channel,
           seq: message.seq,
+          seqs: [message.seq],
           id: message.file ?? (message.alarm ? facility.id(message.sender) : channel),
         },
       ]
