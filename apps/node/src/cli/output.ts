@@ -120,10 +120,15 @@ function pad(text: string, to: number, right: boolean): string {
 const wide =
   /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|\p{Emoji_Presentation}/u
 
+/** Created on first use, which loads Unicode's tables. */
+let graphemes: Intl.Segmenter | undefined
+
 /** Columns that a text takes on a terminal. */
 export function width(text: string): number {
+  if (/^[ -~]*$/.test(text)) return text.length
+  graphemes ??= new Intl.Segmenter()
   let columns = 0
-  for (const { segment } of new Intl.Segmenter().segment(text)) columns += wide.test(segment) ? 2 : 1
+  for (const { segment } of graphemes.segment(text)) columns += wide.test(segment) ? 2 : 1
   return columns
 }
 
