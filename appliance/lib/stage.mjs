@@ -53,8 +53,6 @@ export async function stage({ to, epochSeconds, etcd = null, units = true }) {
     env: toolEnv(),
     advice: 'fix the error above, then run this again',
   })
-  for (const name of readdirSync(join(to, product, 'app/bundle')))
-    if (name.endsWith('.map')) rmSync(join(to, product, 'app/bundle', name))
   for (const { name, files } of nativePackages) {
     const from = join(root, 'node_modules', name)
     if (!existsSync(from)) throw new StepError(`the package ${name} is not installed: run npm ci`)

@@ -60,7 +60,8 @@ const options = {
   format: 'esm',
   platform: 'node',
   target: 'node24',
-  sourcemap: 'linked',
+  // Only the checkout's own bundle is debugged.
+  sourcemap: positionals.length < 2 && 'linked',
   sourcesContent: false,
   // V8 keeps the source text in memory. Names stay, for stack traces.
   minifyWhitespace: true,
