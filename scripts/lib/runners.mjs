@@ -28,7 +28,7 @@ const quickEffort = '0.1'
  * @param {import('./selection.mjs').Group} group
  */
 export function runGroup({ runner, files, tier }) {
-  const env = { ...(tier === 'quick' && { TEST_EFFORT: quickEffort }), ...toolEnv() }
+  const env = { ...(tier === 'quick' && { TEST_EFFORT: quickEffort }), TEST_BUNDLED_ROOT: root, ...toolEnv() }
   switch (runner) {
     case 'lint':
       return check('biome', ['check', '--error-on-warnings', '.'])

@@ -21,7 +21,9 @@ export function runCommand(
   } = {},
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { env: { ...process.env, ...options.env } })
+    const child = spawn(command, args, {
+      env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...options.env },
+    })
     let out = ''
     let err = ''
     child.stdout.on('data', (chunk) => (out += chunk))

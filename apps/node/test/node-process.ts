@@ -53,7 +53,8 @@ function spawnHoldfast(args: readonly string[], options: RunOptions = {}): Child
   const before = options.unprivileged && process.getuid?.() === 0 ? withoutRights : []
   const own = options.program ?? [command]
   const [program = command, ...rest] = [...(options.within ?? []), ...before, ...own, ...args]
-  const env = { ...process.env, NODE_ENV: 'production', ...options.env }
+  // Each process would parse the machine's extra CAs, which no test needs.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined, NODE_ENV: 'production', ...options.env }
   // A benchmark starts its nodes like the servers that it compares them with.
   const child =
     args[0] === 'serve' && (process.env.VITEST ?? process.env.TEST_DRILL) !== undefined
