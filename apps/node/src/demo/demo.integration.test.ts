@@ -7,7 +7,9 @@ import { connectNode, createNodeFetch, fetchUntrustedCa } from '@holdfast/api/cl
 import { idSchema } from '@holdfast/api/contract/names'
 import { afterAll, expect, it } from 'vitest'
 import { runDemo } from './demo.ts'
+import { DemoKeys } from './demo-keys.ts'
 import { channels, demoPassword, facilityName, groups, ownerName, people } from './facility.ts'
+import { deviceNames, fillDataFolder } from './fill.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-demo-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -91,4 +93,11 @@ it('does not touch a folder that holds something else', async () => {
   const dataDir = mkdtempSync(join(folder, 'other-'))
   writeFileSync(join(dataDir, 'thesis.txt'), 'years of work')
   await expect(visit(dataDir)).rejects.toThrow('contains data that is not from a demo')
+})
+
+it('regression: fills a facility when a password reset falls between a message and its edit', async () => {
+  const dataDir = mkdtempSync(join(folder, 'reset-'))
+  const keys = await DemoKeys.create(dataDir, deviceNames)
+  const now = new Date(2027, 0, 1, 9, 52, 50).getTime()
+  await expect(fillDataFolder(dataDir, keys, now)).resolves.toBeUndefined()
 })

@@ -4,6 +4,7 @@ import type { Authority } from '../data/authority.ts'
 import type { MachineClock } from '../platform/clock.ts'
 import type { Stored } from '../state/apply/entries.ts'
 import { type Actor, type Command, commandTypes } from '../state/commands.ts'
+import { firstReadable } from '../state/conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../state/directory.ts'
 import type { ControlName, ControlPayload } from '../state/handlers.ts'
 import type { MarkRow } from '../state/mark-row.ts'
@@ -107,11 +108,13 @@ export class History {
   }
 
   edit(channelId: string, from: string, seq: number, text: string): Promise<unknown> {
+    if (!this.mayRewrite(channelId, from, seq)) return Promise.resolve()
     const { no } = this.channelById(channelId)
     return this.propose([commandTypes.edit, no, this.person(from).no, this.nextId(), seq, text])
   }
 
   delete(channelId: string, from: string, seq: number): Promise<unknown> {
+    if (!this.mayRewrite(channelId, from, seq)) return Promise.resolve()
     const { no } = this.channelById(channelId)
     return this.propose([commandTypes.delete, no, this.person(from).no, this.nextId(), seq])
   }
@@ -128,6 +131,11 @@ export class History {
     const channel = this.core.directory.channels.get(id)
     if (channel === undefined) throw new Error(`The demo has no channel ${id}.`)
     return channel
+  }
+
+  /** A password reset closes the author's history, and can fall between a message and its edit at some times of day. */
+  private mayRewrite(channelId: string, from: string, seq: number): boolean {
+    return seq >= firstReadable(this.channelById(channelId), this.person(from).no)
   }
 
   private propose(command: Command): Promise<unknown> {
