@@ -147,10 +147,11 @@ print(Client(sys.argv[2], sys.stdin.read(), ca=sys.argv[3]).search("has:file aft
 test('during an outage an edge node applies the filters to stored and queued messages', async () => {
   await using edge = await startEdge(node)
   const [annaThere, benThere] = [await edge.node.signIn('anna'), await edge.node.signIn('ben')]
-  await eventually('the edge node has indexed', async () => (await find('pump', annaThere)).length === 3)
   const client = await edge.node.connect(benThere)
   edge.line.cut()
   await client.next('notice', ({ code }) => code === 'home')
+  // Until the outage, the core answers searches from its own index.
+  await eventually('the edge node has indexed', async () => (await find('pump', annaThere)).length === 3)
   client.send({ t: 'send', channel: ops, id: 'queued', body: 'valve queued' })
   await eventually('the message is queued', async () => (await find('valve', annaThere)).length === 1)
   expect(await find('from:ben in:ops after:2020-01-01', annaThere)).toEqual(['valve queued', 'pump plan'])
