@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { build } from 'esbuild'
-import { onlyCommands } from './bundler/only-commands.ts'
+import { dispatcher, onlyNodeCommands, withoutNode } from './bundler/node-commands.ts'
 import { plainImports } from './bundler/plain-imports.ts'
 import { pureContract } from './bundler/pure-contract.ts'
 import { otherVersion } from './other-version.mjs'
@@ -87,20 +87,22 @@ try {
   const main = 'apps/node/src/main.ts'
   await Promise.all([
     build({ ...options, entryPoints: threads }),
-    build({ ...options, entryPoints: { command: main }, splitting: true }),
+    build({
+      ...options,
+      entryPoints: { command: main },
+      splitting: true,
+      plugins: [...options.plugins, withoutNode],
+    }),
     // Split among all subcommands, a node's code would be hundreds of chunks.
     build({
       ...options,
       entryPoints: { serve: main },
       chunkNames: 'serve-[hash]',
       splitting: true,
-      plugins: [...options.plugins, onlyCommands(['./node/serve.ts'])],
+      plugins: [...options.plugins, onlyNodeCommands],
     }),
   ])
-  writeFileSync(
-    join(bundle, 'main.mjs'),
-    "await import(process.argv[2] === 'serve' ? './serve.mjs' : './command.mjs')\n",
-  )
+  writeFileSync(join(bundle, 'main.mjs'), dispatcher)
   if (other.version === undefined) await buildSdk(root, dist)
 } catch (error) {
   if (!('errors' in error)) console.error(error.message)
