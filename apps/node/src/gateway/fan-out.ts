@@ -139,8 +139,10 @@ export class FanOut {
     this.deliveries += connections.size * count
     // A sending that is not over is not overtaken.
     const isLarge = connections.size >= largeChannel || this.gathering.has(channelNo)
-    if (isLarge) this.deliverInSlices(channelNo, send)
-    else
+    if (isLarge) {
+      this.deliverInSlices(channelNo, send)
+      if (text.includes(urgent)) this.slices.expedite(ownerOf(channelNo))
+    } else
       for (const connection of connections) {
         this.cork(connection)
         send(connection)
@@ -214,6 +216,7 @@ export class FanOut {
     this.slices.each(ownerOf(channelNo), groups, (group) => {
       for (const connection of group) send(connection)
     })
+    this.slices.expedite(ownerOf(channelNo))
   }
 
   /** The connections of those of these people who are in the channel. */

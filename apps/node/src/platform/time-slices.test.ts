@@ -2,7 +2,7 @@ import { setImmediate as nextRound } from 'node:timers/promises'
 import fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { TestClock } from '../trust/clock-fixture.ts'
-import { maxRestingPieces, sliceMs, TimeSlices } from './time-slices.ts'
+import { busyRound, expeditedSliceMs, maxRestingPieces, sliceMs, TimeSlices } from './time-slices.ts'
 
 /** Slices by a clock that only work moves on, and what was done, by whose work it was. */
 function start() {
@@ -42,6 +42,35 @@ test('what is short is done at once, and what is long in slices, between which o
   expect(text()).toBe('aabb.')
   await nextRound()
   expect(text()).toBe('aaa.')
+})
+
+test('a long round earns more slices, but only 1 turn for each owner', async () => {
+  const { clock, slices, work, done, text } = start()
+  for (const owner of 'ab') work(owner, 10, 1)
+  for (let i = 0; i < 5; i++) void slices.turn('c').then(() => done.push('c'))
+  clock.advance((6 * sliceMs) / busyRound.share)
+  await nextRound()
+  expect(text()).toBe('abcababc')
+  await nextRound()
+  expect(text()).toBe('a')
+})
+
+test('expedited owners take turns at a longer slice, beside the others and only until their queue is empty', async () => {
+  const { slices, work, text } = start()
+  const long = expeditedSliceMs / sliceMs
+  for (const owner of 'abcd') work(owner, 3, 1)
+  for (const owner of 'xy') {
+    work(owner, long + 2, 1)
+    slices.expedite(owner)
+  }
+  expect(text()).toBe('abcdxy')
+  for (const round of [`a${'x'.repeat(long)}`, `b${'y'.repeat(long)}`, 'cxx.', 'dyy.']) {
+    await nextRound()
+    expect(text()).toBe(round)
+  }
+  work('x', 3, 1)
+  await nextRound()
+  expect(text()).toBe('xaa.')
 })
 
 test('somebody’s work on many connections has no more slices than on one', async () => {

@@ -2,6 +2,10 @@ import type { Clock } from './clock.ts'
 
 /** What one has of a round at once, and what those who need more have together in each round after it. */
 export const sliceMs = 0.5
+/** The extra slice that expedited owners share in each round. A busy node's round takes tens of milliseconds. */
+export const expeditedSliceMs = 10
+/** After a long round, the next has more slices: this share of its time. Otherwise a busy node's queues would hardly advance. */
+export const busyRound = { share: 0.25, maxSlices: 64 } as const
 /** Who has more pieces waiting does not rest: what is sent and left behind, again and again, would fill the memory. */
 export const maxRestingPieces = 2000
 
@@ -19,7 +23,7 @@ interface Work {
  * Shares out the time of this thread, so that nobody's work holds up everybody else's. A round is one of the event loop: sockets are
  * read, commits are told, timers run.
  *
- * 1. Work that fits into its owner's slice of a round is done at once · 2. what is left goes on in the next rounds, one slice in each,
+ * 1. Work that fits into its owner's slice of a round is done at once · 2. what is left goes on in the next rounds,
  * and those who have something left take turns · 3. an owner who rests has no turn · 4. the work of one owner keeps its order, and all of it
  * is done.
  */
@@ -33,6 +37,9 @@ export class TimeSlices {
   readonly #pieces = new Map<string, number>()
   /** Milliseconds that each has had in this round. */
   readonly #had = new Map<string, number>()
+  /** In the order of their turns. */
+  readonly #expedited = new Set<string>()
+  #scheduledAt = 0
   #nextRound: NodeJS.Immediate | null = null
 
   constructor(clock: Pick<Clock, 'monotonic'>) {
@@ -67,12 +74,18 @@ export class TimeSlices {
     })
   }
 
+  /** Gives the owner priority until its queue is empty, so that an alarm does not take turns with every waiting request. */
+  expedite(owner: string): void {
+    if (this.#left.has(owner)) this.#expedited.add(owner)
+  }
+
   /** Does at once what is left of this owner's work, because others must not come before it. */
   finish(owner: string): void {
     const works = this.#left.get(owner) ?? this.#resting.get(owner)
     while (works?.[0] !== undefined) if (works[0].next() !== 'more') works.shift()
     this.#left.delete(owner)
     this.#pieces.delete(owner)
+    this.#expedited.delete(owner)
   }
 
   /** Returns how many pieces the owner has left then. */
@@ -93,30 +106,47 @@ export class TimeSlices {
   #takeUp(owner: string, works: Work[]): void {
     this.#left.set(owner, works)
     this.#serve(owner)
-    this.#nextRound ??= setImmediate(() => this.#begin())
+    this.#schedule()
+  }
+
+  #schedule(): void {
+    if (this.#nextRound !== null) return
+    this.#scheduledAt = this.#clock.monotonic()
+    this.#nextRound = setImmediate(() => this.#begin())
   }
 
   #begin(): void {
     this.#nextRound = null
     this.#had.clear()
-    const [owner] = this.#left.keys()
-    if (owner === undefined) return
-    this.#serve(owner)
-    this.#nextRound = setImmediate(() => this.#begin())
+    if (this.#left.size === 0) return
+    const earned = ((this.#clock.monotonic() - this.#scheduledAt) * busyRound.share) / sliceMs
+    let slices = Math.min(busyRound.maxSlices, Math.floor(earned))
+    // An owner with work left moves to the end, and so comes again.
+    for (const owner of this.#left.keys()) {
+      this.#serve(owner, (this.#had.get(owner) ?? 0) + sliceMs)
+      if (--slices <= 0) break
+    }
+    const [expedited] = this.#expedited
+    if (expedited !== undefined) {
+      this.#expedited.delete(expedited)
+      this.#serve(expedited, expeditedSliceMs)
+      this.expedite(expedited)
+    }
+    this.#schedule()
   }
 
   /** Goes on with an owner's work for as long as there is time left for them in this round. */
-  #serve(owner: string): void {
+  #serve(owner: string, maxMs = sliceMs): void {
     const works = this.#left.get(owner) ?? []
     const had = this.#had.get(owner) ?? 0
     const startedAt = this.#clock.monotonic()
     let has = had
     let restMs = 0
-    while (works[0] !== undefined && has < sliceMs && restMs === 0) {
+    while (works[0] !== undefined && has < maxMs && restMs === 0) {
       const { next, rest } = works[0]
       const state = next()
       if (state !== 'more') works.shift()
-      has = state === 'turn' ? sliceMs : had + this.#clock.monotonic() - startedAt
+      has = state === 'turn' ? Number.POSITIVE_INFINITY : had + this.#clock.monotonic() - startedAt
       if (this.#count(owner, -1) <= maxRestingPieces) restMs = rest()
     }
     this.#had.set(owner, has)
@@ -124,6 +154,7 @@ export class TimeSlices {
     if (restMs > 0) this.#rest(owner, works, restMs)
     // Behind the others.
     else if (works.length > 0) this.#left.set(owner, works)
+    else this.#expedited.delete(owner)
   }
 
   #rest(owner: string, works: Work[], ms: number): void {

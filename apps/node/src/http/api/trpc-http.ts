@@ -124,7 +124,11 @@ export async function handleTrpc(
   const name = names.join()
   const isQuery = Object.hasOwn(procedures, name) && procedures[name]?._def.type === 'query'
   const query = isQuery ? plainQueryOf(request) : null
-  if (query !== null) return answerQuery(response, { ...query, path: name, createContext, onError })
+  if (query !== null) {
+    // The request's turn covers its only call.
+    const inThisTurn = () => Object.assign(createContext(), { turn: () => Promise.resolve() })
+    return answerQuery(response, { ...query, path: name, createContext: inThisTurn, onError })
+  }
   await nodeHTTPRequestHandler({
     router: appRouter,
     req: request,

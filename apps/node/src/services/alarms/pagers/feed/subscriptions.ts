@@ -59,6 +59,7 @@ export class Subscriptions {
       if (subscription.flush()) this.#pending.add(subscription)
     }
     this.#slices.each(sliceOwner, subscriptions, work, { done })
+    this.#slices.expedite(sliceOwner)
     if (this.#queuedDeliveries > maxQueuedDeliveries) this.#slices.finish(sliceOwner)
   }
 
