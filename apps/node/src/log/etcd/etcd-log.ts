@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks'
 import { Job } from '../../platform/jobs/job.ts'
 import type { LogPosition } from '../../state/sequencer.ts'
 import type { Commit, Log, Settle } from '../log.ts'
@@ -99,6 +100,7 @@ export class EtcdLog implements Log {
     this.probe = new EtcdProbe({
       client: this.client,
       electionMs: options.process.electionMs,
+      busyMs: () => performance.eventLoopUtilization().active,
       isCalm: () => this.blocked === null && this.proposals.oldestMs < calmProbeMs,
       onLook: () => {
         if (!this.stopping && !this.restoreAsked) this.block(this.whyNot())

@@ -8,20 +8,26 @@ afterEach(() => void vi.useRealTimers())
 function probed(electionMs = 1000) {
   const told: string[] = []
   const etcd = { leader: 'a' as string | null, term: 3, answers: true, looks: 0, calm: true, latencyMs: 0 }
+  const thread = { busyMs: 0, stalls: 0 }
   const status = async (deadlineMs = 1000): Promise<EtcdStatus> => {
     etcd.looks += 1
+    if (thread.stalls-- > 0) {
+      thread.busyMs += deadlineMs
+      throw new Error('deadline exceeded')
+    }
     if (!etcd.answers || etcd.latencyMs > deadlineMs) throw new Error('no answer')
     return { leader: etcd.leader, term: etcd.term, memberId: 'a' } as EtcdStatus
   }
   const probe = new EtcdProbe({
     client: { status },
     electionMs,
+    busyMs: () => thread.busyMs,
     isCalm: () => etcd.calm,
     onLook: () => void told.push('look'),
     onNewLeader: () => void told.push(`leader of ${etcd.term}`),
   })
   probe.start()
-  return { etcd, probe, leaders: () => told.filter((word) => word !== 'look') }
+  return { etcd, thread, probe, leaders: () => told.filter((word) => word !== 'look') }
 }
 
 test('another leader is told once, also the same node in another term; the first one and its loss are not', async () => {
@@ -57,6 +63,22 @@ test.each([
     etcd.latencyMs = latencyMs
     await vi.advanceTimersByTimeAsync(calmProbeMs)
     expect(probe.latest !== null).toBe(isConnected)
+    probe.stop()
+  },
+)
+
+test.each([
+  { stalls: 1, answers: true, looks: 2, isConnected: true },
+  { stalls: 5, answers: true, looks: 2, isConnected: false },
+  { stalls: 0, answers: false, looks: 1, isConnected: false },
+])(
+  'only a timeout on a busy thread is retried, once: %o',
+  async ({ stalls, answers, looks, isConnected }) => {
+    const { etcd, thread, probe } = probed()
+    thread.stalls = stalls
+    etcd.answers = answers
+    await vi.advanceTimersByTimeAsync(calmProbeMs)
+    expect([etcd.looks, probe.latest !== null]).toEqual([looks, isConnected])
     probe.stop()
   },
 )

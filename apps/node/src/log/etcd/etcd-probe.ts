@@ -11,6 +11,8 @@ export interface EtcdProbeOptions {
   client: Pick<EtcdClient, 'status'>
   /** The Raft election timeout. A member that Raft still waits for must not count itself as disconnected. */
   electionMs: number
+  /** The total time for which this thread has been busy. */
+  busyMs: () => number
   /** Whether all is well. */
   isCalm: () => boolean
   /** Told after each look. */
@@ -58,7 +60,7 @@ export class EtcdProbe {
 
   async look(): Promise<void> {
     const askedAt = performance.now()
-    const latest = await this.o.client.status(Math.max(minTimeoutMs, this.o.electionMs)).catch(() => null)
+    const latest = await this.status()
     this.times.push(performance.now() - askedAt)
     if (this.times.length > keptAnswers) this.times.shift()
     if (this.stopped) return
@@ -70,5 +72,14 @@ export class EtcdProbe {
       if (!isFirst) this.o.onNewLeader()
     }
     this.o.onLook()
+  }
+
+  /** A busy thread may miss an answer that came in time. It asks once more, or a load peak would make the node read-only. */
+  private async status(): Promise<EtcdStatus | null> {
+    const timeoutMs = Math.max(minTimeoutMs, this.o.electionMs)
+    const ask = () => this.o.client.status(timeoutMs).catch(() => null)
+    const before = this.o.busyMs()
+    const status = await ask()
+    return status === null && !this.stopped && this.o.busyMs() - before > timeoutMs / 2 ? ask() : status
   }
 }
