@@ -47,6 +47,8 @@ export const httpBounds = {
   handshakeSlotMs: 1_000,
   /** While connections keep arriving, so many are accepted between 2 handshakes. */
   acceptsPerHandshake: 64,
+  /** The longest time for that. A busy node has few event loop iterations, and a connection arrives in each. */
+  acceptYieldMs: 20,
   /** With so many unfinished handshakes, handshake timeouts are extended. It exceeds the `openConnections` of 1 address. */
   stormHandshakes: 256,
   /** Addresses whose handshakes have priority because they requested `/readyz`; the most recent ones are kept. */

@@ -14,7 +14,7 @@ const round = () => {
   vi.advanceTimersByTime(httpBounds.handshakeRestMs)
   return iteration()
 }
-beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }))
 afterEach(() => void vi.useRealTimers())
 
 const atOnce = httpBounds.handshakesPerAddress
@@ -84,6 +84,17 @@ test('handshakes yield to accepts, but do not starve', async () => {
     await iteration()
   }
   expect(begun.length).toBe(2)
+})
+
+test('a busy node starts a handshake in every iteration, although it also accepts in each', async () => {
+  const { handshakes, begun, storm } = start()
+  storm(10)
+  for (let i = 0; i < 1 + 5; i++) {
+    handshakes.accepted()
+    vi.advanceTimersByTime(httpBounds.acceptYieldMs)
+    await iteration()
+  }
+  expect(begun.length).toBe(5)
 })
 
 test('stalled handshakes delay only their own address, and lose their slots', async () => {

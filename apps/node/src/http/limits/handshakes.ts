@@ -59,6 +59,7 @@ export class Handshakes {
   #wasCheckersTurn = false
   #hasAccepted = false
   #yieldedTurns = 0
+  #lastStartAt = performance.now()
   #next: NodeJS.Immediate | null = null
 
   /** Takes over the new connections of `server`; `takes` says when a connection is taken, if at all. */
@@ -175,7 +176,10 @@ export class Handshakes {
 
   #turn(): void {
     this.#next = null
-    const yields = this.#hasAccepted && this.#yieldedTurns < httpBounds.acceptsPerHandshake
+    const yields =
+      this.#hasAccepted &&
+      this.#yieldedTurns < httpBounds.acceptsPerHandshake &&
+      performance.now() - this.#lastStartAt < httpBounds.acceptYieldMs
     this.#hasAccepted = false
     this.#yieldedTurns = yields ? this.#yieldedTurns + 1 : 0
     if (!yields) this.#startNext()
@@ -220,6 +224,7 @@ export class Handshakes {
       this.#update(address)
       if (!isOpen) continue
       this.#wasCheckersTurn = isCheckersTurn
+      this.#lastStartAt = performance.now()
       next.start()
       return
     }
