@@ -19,7 +19,7 @@ export interface SocketMeta {
 
 /** The part of a TLS socket that holds writes back, so that several frames leave in one record, and tells when they left. */
 interface RawSocket {
-  write(bytes: Buffer): boolean
+  write(bytes: Buffer, done?: () => void): boolean
   cork(): void
   uncork(): void
   on(event: 'drain' | 'close', listener: () => void): unknown
@@ -114,8 +114,9 @@ export class Connection {
   }
 
   /** A frame that is the same for many connections; left out while this one lags. It goes past ws, which would make it again for each. */
-  sendFrame(frame: Buffer): void {
-    if (this.keepsUp() && this.socket.readyState === this.socket.OPEN) this.raw?.write(frame)
+  sendFrame(frame: Buffer, done?: () => void): void {
+    if (this.keepsUp() && this.socket.readyState === this.socket.OPEN) this.raw?.write(frame, done)
+    else done?.()
   }
 
   /** Whether it takes what everybody gets; once it does not, that is left out until it has drained. */

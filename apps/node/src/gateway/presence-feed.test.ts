@@ -3,7 +3,7 @@ import { afterEach, expect, test, vi } from 'vitest'
 import { systemClock } from '../platform/clock.ts'
 import { TimeSlices } from '../platform/time-slices.ts'
 import type { Connection } from './connection.ts'
-import { PresenceFeed, presenceBytesPerSecond } from './presence-feed.ts'
+import { PresenceFeed, peoplePerFrame, presenceBytesPerSecond } from './presence-feed.ts'
 
 afterEach(() => void vi.useRealTimers())
 
@@ -16,7 +16,10 @@ const stateOf = (person: string, state: PresenceState['state']): PresenceState =
 
 function watcher() {
   const frames: Buffer[] = []
-  const sendFrame = (frame: Buffer) => frames.push(frame)
+  const sendFrame = (frame: Buffer, done?: () => void) => {
+    frames.push(frame)
+    if (done) setTimeout(done, 10)
+  }
   return {
     frames,
     connection: { watchesPresence: true, watchesDevices: true, sendFrame } as unknown as Connection,
@@ -77,6 +80,28 @@ test('a client that declines devices gets none, while others do', () => {
     [false, false],
     [true, true],
   ])
+})
+
+test('a long list without devices leaves in parts, which a change does not overtake', async () => {
+  const all = Array.from({ length: 2 * peoplePerFrame + 1 }, (_, i) => stateOf(`p${i}`, 'online'))
+  const { feed, watchers, connections } = watchedFeed(2, () => all)
+  const lists = () =>
+    watchers.map(({ frames }) =>
+      frames.map((frame) => JSON.parse(String(frame.subarray(frame.indexOf('{"t"')))).people),
+    )
+  connections[0]!.watchesDevices = false
+  for (const connection of connections) feed.send(connection)
+  const change = stateOf(all.at(-1)!.person, 'away')
+  feed.changed([change], connections)
+  expect(lists()).toEqual([[all.slice(0, peoplePerFrame)], [all, [change]]])
+  await vi.runAllTimersAsync()
+  expect(lists()[0]!.flat()).toEqual([...all, change])
+
+  // The cached list is older than the change.
+  watchers[0]!.frames.length = 0
+  feed.send(connections[0]!)
+  await vi.runAllTimersAsync()
+  expect(lists()[0]!.flat()).toEqual([...all, change])
 })
 
 test('many clients get changes in groups, and none misses a change during the round', async () => {

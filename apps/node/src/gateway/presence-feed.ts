@@ -7,6 +7,8 @@ import type { Pace } from './pace.ts'
 
 /** How long a list of everybody's presence is good for the next who asks, unless it changes. */
 const presenceMs = 1000
+/** A list of several frames is reused despite changes, which follow it. */
+const longListMs = 10_000
 /** Presence data that a node sends to all clients together, with a burst of `burstMs` at that rate. */
 export const presenceBytesPerSecond = 32 * 1024 * 1024
 const burstMs = 500
@@ -14,13 +16,30 @@ const retryMs = 100
 /**
  * Changes go to the watchers in rounds, a group at each step, so that thousands of writes do not delay messages. A round is
  * shorter than the chat's idle time of 2 s: a heartbeat would cost more than the frame that makes it unnecessary.
+ * Steps are not time-sliced, because a busy node would fall behind, and the heartbeats would make it busier.
  */
-const round = { maxMs: 1600, stepMs: 20, minGroup: 25 } as const
+const round = { maxMs: 1600, stepMs: 20, minGroup: 25, maxGroup: 200 } as const
 
 type People = Extract<ServerFrame, { t: 'presence' }>['people']
 
-function presenceFrame(people: People): Buffer {
-  return textFrame(JSON.stringify({ t: 'presence', people } satisfies ServerFrame))
+/**
+ * A TLS socket keeps a buffer as large as its largest write, so lists leave in frames of about 12 KB, one after the other. Clients that
+ * get devices may be of an earlier release, and expect everybody in 1 frame.
+ */
+export const peoplePerFrame = 128
+
+function presenceFrames(all: People, withDevices: boolean): Buffer[] {
+  const size = withDevices ? Math.max(1, all.length) : peoplePerFrame
+  return Array.from({ length: Math.max(1, Math.ceil(all.length / size)) }, (_, i) => {
+    const people = all.slice(i * size, (i + 1) * size)
+    return textFrame(JSON.stringify({ t: 'presence', people } satisfies ServerFrame))
+  })
+}
+
+/** The frames that bring a client to this version. */
+interface Update {
+  version: number
+  frames: Buffer[]
 }
 
 interface Options {
@@ -32,12 +51,12 @@ interface Options {
 
 /**
  * Sends presence to the clients that watch it. After a reconnection storm, each of them needs everybody's presence: gigabytes in
- * a large facility. Clients over the node's rate therefore wait in order, and then get the changes that they missed in 1 frame.
+ * a large facility. Clients over the node's rate therefore wait in order, and then get the changes that they missed together.
  */
 export class PresenceFeed {
   private readonly options: Options
   /** With and without devices, like `deltas`. */
-  private readonly everybody = new Map<boolean, { at: number; frame: Buffer }>()
+  private readonly everybody = new Map<boolean, Update & { at: number }>()
   /** Counts the calls of `changed`. */
   private version = 0
   /** Each person's latest change. */
@@ -45,7 +64,9 @@ export class PresenceFeed {
   /** The version that a client has. A client without one needs everybody's presence. */
   private readonly versions = new WeakMap<Connection, number>()
   /** The most recent frame of changes; neighbours in the queue mostly need the same one. */
-  private readonly deltas = new Map<boolean, { since: number; frame: Buffer }>()
+  private readonly deltas = new Map<boolean, Update & { since: number }>()
+  /** Clients in the middle of a list, which newer changes must not overtake. */
+  private readonly receiving = new WeakSet<Connection>()
   private isInRound = false
   private readonly waiting = new Set<Connection>()
   /** The time at which the rate has paid for all bytes sent. */
@@ -65,7 +86,6 @@ export class PresenceFeed {
 
   /** @param connections a live collection, which each round reads again */
   changed(people: People, connections: Iterable<Connection>): void {
-    this.everybody.clear()
     this.deltas.clear()
     this.version += 1
     for (const state of people) this.changes.set(state.person, { version: this.version, state })
@@ -73,18 +93,17 @@ export class PresenceFeed {
   }
 
   private startRound(connections: Iterable<Connection>): void {
-    const { clock, slices } = this.options
+    const { clock } = this.options
     const [version, startedAt] = [this.version, clock.monotonic()]
     const watching = [...connections].filter(({ watchesPresence }) => watchesPresence)
     const perStep = Math.max(round.minGroup, (watching.length * round.stepMs) / round.maxMs)
     const step = (from: number) => {
-      const to = Math.ceil(perStep * (1 + (clock.monotonic() - startedAt) / round.stepMs))
-      const done = () => {
-        if (to < watching.length) setTimeout(step, round.stepMs, to).unref()
-        else if (version === this.version) this.isInRound = false
-        else setTimeout(() => this.startRound(connections), round.stepMs).unref()
-      }
-      slices.each('presence', watching.slice(from, to), (connection) => this.offer(connection), { done })
+      const due = Math.ceil(perStep * (1 + (clock.monotonic() - startedAt) / round.stepMs))
+      const to = Math.min(due, from + round.maxGroup)
+      for (const connection of watching.slice(from, to)) this.offer(connection)
+      if (to < watching.length) setTimeout(step, to < due ? 0 : round.stepMs, to).unref()
+      else if (version === this.version) this.isInRound = false
+      else setTimeout(() => this.startRound(connections), round.stepMs).unref()
     }
     this.isInRound = true
     step(0)
@@ -118,32 +137,48 @@ export class PresenceFeed {
   private deliver(connection: Connection): void {
     const since = this.versions.get(connection)
     if (connection.closed || !connection.watchesPresence || since === this.version) return
+    if (this.receiving.has(connection)) return
     const { watchesDevices } = connection
-    const frame =
-      since === undefined ? this.everybodyFrame(watchesDevices) : this.deltaFrame(since, watchesDevices)
-    if (since === undefined) this.options.pace.answered(connection, frame.length)
-    this.versions.set(connection, this.version)
+    const { frames, version } =
+      since === undefined ? this.everybodyFrames(watchesDevices) : this.deltaFrames(since, watchesDevices)
+    const bytes = frames.reduce((sum, { length }) => sum + length, 0)
+    if (since === undefined) this.options.pace.answered(connection, bytes)
+    this.versions.set(connection, version)
     const now = this.options.clock.monotonic()
-    this.paidAt = Math.max(this.paidAt, now) + (1000 * frame.length) / presenceBytesPerSecond
-    connection.sendFrame(frame)
+    this.paidAt = Math.max(this.paidAt, now) + (1000 * bytes) / presenceBytesPerSecond
+    if (frames.length === 1) connection.sendFrame(frames[0]!)
+    else this.sendInTurn(connection, frames.values())
   }
 
-  /** The same bytes serve all who ask within a second. */
-  private everybodyFrame(withDevices: boolean): Buffer {
+  private sendInTurn(connection: Connection, frames: Iterator<Buffer, undefined>): void {
+    const { value: frame } = frames.next()
+    if (frame !== undefined && connection.watchesPresence) {
+      this.receiving.add(connection)
+      connection.sendFrame(frame, () => this.sendInTurn(connection, frames))
+    } else {
+      this.receiving.delete(connection)
+      this.offer(connection)
+    }
+  }
+
+  private everybodyFrames(withDevices: boolean): Update {
     const now = this.options.clock.monotonic()
     const cached = this.everybody.get(withDevices)
-    if (cached !== undefined && now - cached.at <= presenceMs) return cached.frame
-    const frame = presenceFrame(this.options.presence.list(withDevices))
-    this.everybody.set(withDevices, { at: now, frame })
-    return frame
+    if (cached?.version === this.version && now - cached.at <= presenceMs) return cached
+    if (cached !== undefined && cached.frames.length > 1 && now - cached.at <= longListMs) return cached
+    const frames = presenceFrames(this.options.presence.list(withDevices), withDevices)
+    const update = { at: now, version: this.version, frames }
+    this.everybody.set(withDevices, update)
+    return update
   }
 
-  private deltaFrame(since: number, withDevices: boolean): Buffer {
+  private deltaFrames(since: number, withDevices: boolean): Update {
     const cached = this.deltas.get(withDevices)
-    if (cached?.since === since) return cached.frame
+    if (cached?.since === since) return cached
     const missed = [...this.changes.values()].filter(({ version }) => version > since)
-    const frame = presenceFrame(missed.map(({ state }) => (withDevices ? state : { ...state, devices: [] })))
-    this.deltas.set(withDevices, { since, frame })
-    return frame
+    const people = missed.map(({ state }) => (withDevices ? state : { ...state, devices: [] }))
+    const update = { since, version: this.version, frames: presenceFrames(people, withDevices) }
+    this.deltas.set(withDevices, update)
+    return update
   }
 }

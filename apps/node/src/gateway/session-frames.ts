@@ -8,11 +8,14 @@ import type { SessionGuard } from '../services/identity/auth/session-guard.ts'
 import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
 import type { Directory } from '../state/directory.ts'
 import { knownKinds } from '../state/operations/placeholders.ts'
-import type { Connection } from './connection.ts'
+import { type Connection, textFrame } from './connection.ts'
 import { asRefusal, type FrameOf, type Frames, listens, takesPart } from './frames.ts'
 import type { Gateway } from './gateway.ts'
 import { knowsPreferences, preferencesFrame } from './preference-frames.ts'
 import { WriteOrder } from './write-order.ts'
+
+/** In a cluster, each idle browser asks for one every 2 s. */
+const pong = textFrame(JSON.stringify({ t: 'pong' }))
 
 export interface SessionFramesOptions {
   gateway: Gateway
@@ -26,7 +29,10 @@ export interface SessionFramesOptions {
 /** Frames about the connection itself. */
 export class SessionFrames {
   readonly frames: Frames = {
-    ping: (connection, { id }) => connection.send(id === undefined ? { t: 'pong' } : { t: 'pong', id }),
+    ping: (connection, { id }) =>
+      id === undefined && connection.keepsUp()
+        ? connection.sendFrame(pong)
+        : connection.send({ t: 'pong', ...(id !== undefined && { id }) }),
     auth: (connection, frame) => void this.auth(connection, frame),
   }
   private readonly o: SessionFramesOptions

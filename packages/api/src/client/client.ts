@@ -234,7 +234,7 @@ export class Client {
     return await answer
   }
 
-  /** Begins or ends the `presence` events; the first one names everybody. With `devices: false`, the node may leave the device lists empty. */
+  /** Begins or ends the `presence` events; the first one names everybody. With `devices: false`, the node may leave the device lists empty, and split the users over several events. */
   watchPresence(watching: boolean, options?: { devices?: boolean }): void {
     this.#watch = { t: 'watch', presence: watching, ...(options?.devices === false && { devices: false }) }
     this.#tell(this.#watch)

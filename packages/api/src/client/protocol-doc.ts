@@ -129,7 +129,7 @@ const meanings: {
   watch: {
     presence: 'Starts or stops `presence` frames.',
     devices:
-      'With `false`, each user’s `devices` list is empty, which saves most of the data. Nodes before 0.4.0 ignore it.',
+      'With `false`, each user’s `devices` list is empty, which saves most of the data, and a long list of users comes in several frames. Nodes before 0.4.0 ignore it.',
   },
   typing: { channel: 'Channel ID.' },
   ping: { id: 'Echoed in the `pong`.' },
