@@ -101,4 +101,6 @@ export interface ReaderData {
 export interface Dirty {
   t: 'dirty'
   busy: boolean
+  /** Numbers of the only channels that have changed; null: any may have. */
+  channels: number[] | null
 }

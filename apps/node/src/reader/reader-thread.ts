@@ -31,6 +31,8 @@ let stepping = false
 let closing = false
 let busy = false
 let paused = false
+/** The channels with new entries since the index was last complete; null: all must be compared. */
+let changed: Set<number> | null = null
 
 function openIndex(): SearchIndex {
   const db = openDatabase(searchFile, { role: 'writer', synchronous: 'NORMAL', checkpointPages })
@@ -67,6 +69,7 @@ function withRepair<T>(use: () => T): T {
     index.close()
     removeIndex()
     index = openIndex()
+    changed = null
     stepSoon()
     return use()
   }
@@ -84,7 +87,10 @@ function step(): void {
   if (closing || paused) return
   const startedAt = performance.now()
   if (busy && indexPauseMs(index.lag(), 0) === null) return
-  if (!withRepair(() => index.step())) return
+  if (!withRepair(() => index.step(changed))) {
+    changed = new Set()
+    return
+  }
   stepSoon(busy ? (indexPauseMs(index.lag(), performance.now() - startedAt) ?? 0) : 0)
 }
 
@@ -115,17 +121,22 @@ answerCalls<ReaderCalls>({
       searchLag: index.lag(),
     }),
     maintainIndex: () => {
+      changed = null
       if (!stepping) step()
       return null
     },
     pauseIndex: (wanted) => {
       paused = wanted
+      changed = null
       stepSoon()
       return null
     },
   },
   onTold: (message) => {
-    busy = (message as Dirty).busy
+    const dirty = message as Dirty
+    busy = dirty.busy
+    if (dirty.channels === null) changed = null
+    else for (const no of dirty.channels) changed?.add(no)
     stepSoon()
   },
   close: () => {

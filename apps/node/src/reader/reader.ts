@@ -23,6 +23,7 @@ export class Reader extends ThreadCalls<ReaderCalls> {
     new Job({ name: 'search-index', everyMs: 5000, run: () => this.ask('maintainIndex', null) }),
   ]
   private entries = 0
+  private channels: Set<number> | null = new Set()
   private timer: NodeJS.Timeout | null = null
   private asked = 0
   private readonly turns = new FairQueue<() => void>(() => 1)
@@ -54,7 +55,9 @@ export class Reader extends ThreadCalls<ReaderCalls> {
   }
 
   /** Says that entries were stored; the index follows when the node has time. */
-  entriesStored(count: number): void {
+  entriesStored(count: number, channelNo?: number): void {
+    if (channelNo === undefined) this.channels = null
+    else this.channels?.add(channelNo)
     this.entries += count
     this.timer ??= setTimeout(() => this.tellIndex(), indexEveryMs)
   }
@@ -72,7 +75,8 @@ export class Reader extends ThreadCalls<ReaderCalls> {
   private tellIndex(): void {
     const busy = this.entries > busyEntries
     this.entries = 0
-    void this.tell({ t: 'dirty', busy } satisfies Dirty)
+    void this.tell({ t: 'dirty', busy, channels: this.channels && [...this.channels] } satisfies Dirty)
+    this.channels = new Set()
     // Indexing was postponed while the node was busy: the index is told again, so that it catches up when the load ends.
     this.timer = busy ? setTimeout(() => this.tellIndex(), indexEveryMs) : null
   }

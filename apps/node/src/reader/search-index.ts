@@ -81,11 +81,11 @@ export class SearchIndex {
     return this.behind().reduce((sum, p) => sum + p.head - Math.max(p.seq ?? 0, p.floor - 1), 0)
   }
 
-  /** Indexes up to chunkEntries entries; false when there was nothing to do. */
-  step(): boolean {
+  /** Indexes up to chunkEntries entries, of these channels or all; false when there was nothing to do. */
+  step(channels: ReadonlySet<number> | null = null): boolean {
     this.followBranch()
     if (this.followErasures()) return true
-    const positions = this.behind()
+    const positions = this.behind(channels)
     if (positions.length === 0) {
       const hasPurged = this.purge.step()
       if (hasPurged) this.stored = new Set()
@@ -151,9 +151,10 @@ export class SearchIndex {
     })()
   }
 
-  private behind(): Position[] {
-    const indexed = columnsOf(this.index, ['channelNo', 'seq', 'floor'], 'position')
-    const stored = columnsOf(this.cluster, ['no', 'head', 'floor'], 'channel WHERE head > 0')
+  private behind(channels: ReadonlySet<number> | null = null): Position[] {
+    const only = channels === null ? 'IS NOT NULL' : `IN (${[...channels].join()})`
+    const indexed = columnsOf(this.index, ['channelNo', 'seq', 'floor'], `position WHERE channelNo ${only}`)
+    const stored = columnsOf(this.cluster, ['no', 'head', 'floor'], `channel WHERE head > 0 AND no ${only}`)
     const rowOf = new Map(indexed.channelNo.map((no, row) => [no, row]))
     const positions: Position[] = []
     for (const [i, no] of stored.no.entries()) {
@@ -173,7 +174,7 @@ export class SearchIndex {
   private advance(positions: readonly Position[]): Set<string> {
     const { cluster, index } = this
     const read = cluster.prepare(
-      `SELECT ${entryColumns}, m.sender FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ? ORDER BY m.key LIMIT ?`,
+      `SELECT ${entryColumns}, m.sender FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ? ORDER BY m.key LIMIT +?`,
     )
     // A moderator who deletes a file edits somebody else's message.
     const senderOf = cluster.prepare<[number], number>('SELECT sender FROM message WHERE key = ?').pluck()
@@ -238,7 +239,7 @@ export class SearchIndex {
   }
 }
 
-/** Every step and search reads all channels, and 1 JSON text costs far less than thousands of row objects. */
+/** Every search reads all channels, and 1 JSON text costs far less than thousands of row objects. */
 function columnsOf<Name extends string>(
   db: Database.Database,
   names: Name[],

@@ -12,7 +12,9 @@ export function indexPart({ reader, disk }: Pick<StateView, 'reader' | 'disk'>):
     start: () => reader.start(),
     jobs: reader.jobs,
     committed: {
-      entries: (all) => reader.entriesStored(all.reduce((sum, { count }) => sum + count, 0)),
+      entries: (all) => {
+        for (const { count, channelNo } of all) reader.entriesStored(count, channelNo)
+      },
       messages: (all) => reader.entriesStored(all.length),
       expired: (all) => reader.entriesStored(all.length),
     },
