@@ -47,7 +47,7 @@ export class Browser implements FrameListener, Disposable {
   #isAway: boolean
   #hasPresence = false
   #pingAt = Number.POSITIVE_INFINITY
-  #directoryAt = performance.now() - chat.directoryFreshMs
+  #directoryAt: number
   readonly #name: string
 
   constructor(person: Person, device: number, port: number, ledger: Ledger) {
@@ -56,6 +56,8 @@ export class Browser implements FrameListener, Disposable {
     this.#ledger = ledger
     this.#name = `${person.name}/${device}`
     this.#isAway = device > 0
+    // The tabs were loaded at different times.
+    this.#directoryAt = performance.now() - ((person.index % 97) / 97) * chat.labelsFreshMs
   }
 
   /** Resolves when the device has synced and has everybody's presence. */
@@ -132,7 +134,7 @@ export class Browser implements FrameListener, Disposable {
       loads.push(this.#ledger.expect(`page ${id}`, [this]))
     }
     const isLarge = this.person.channels.some(({ members }) => members.length > chat.maxMembers)
-    const freshMs = isLarge && channel.kind !== 'direct' ? chat.labelsFreshMs : chat.directoryFreshMs
+    const freshMs = isLarge ? chat.labelsFreshMs : chat.directoryFreshMs
     if (performance.now() - this.#directoryAt > freshMs) {
       this.#directoryAt = performance.now()
       this.#ledger.track(this.call('people.names'))

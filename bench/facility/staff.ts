@@ -10,7 +10,7 @@ import { alarmText, Pager } from './pager.ts'
 import { sleepUntil } from './until.ts'
 
 const concurrentConnects = 32
-const heartbeatCheckMs = 20
+const heartbeatCheckMs = 100
 const typing = { frames: 3, everyMs: 2_000 }
 const visitMs = 15_000
 const offlineMs = 2_000

@@ -6,8 +6,11 @@ import { type FrameListener, FrameReader } from './frame-reader.ts'
 import { ResponseReader } from './response-reader.ts'
 
 export const opcodes = { text: 1, close: 8, ping: 9, pong: 10 }
-/** The certificates were created for this run. */
-const trust = { secureContext: createSecureContext(), rejectUnauthorized: false }
+/** The certificates were created for this run. The key shares are a browser's; OpenSSL's default adds a slow one. */
+const trust = {
+  secureContext: createSecureContext({ ecdhCurve: 'X25519MLKEM768:X25519' }),
+  rejectUnauthorized: false,
+}
 const retryMs = 1_000
 const readBuffer = Buffer.allocUnsafe(64 * 1024)
 

@@ -6,7 +6,7 @@ import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
-import { useDirectory } from '../people/use-directory.ts'
+import { useLabelRefresh } from '../people/use-directory.ts'
 import { BackButton } from './back-button.tsx'
 import { ChannelMark, channelTitle, kindTexts, stateWords } from './channel-looks.tsx'
 import { hasRow } from './conversation.ts'
@@ -53,9 +53,10 @@ export function ConversationView(props: ConversationViewProps) {
   const waiting = useLive((state) => state.waiting.get(id) ?? noneWaiting)
   const presence = useLive((state) => presenceOf(state, channel.peer?.id))
   const authorOf = useAuthorOf()
-  const { byId } = useDirectory({ forLabels: channel.peer === undefined })
-  const isSuspended = byId.get(channel.peer?.id ?? '')?.status === 'suspended'
   const { detail, marks } = useMembers(id)
+  const isSuspended =
+    detail?.members.some((member) => member.id === channel.peer?.id && member.isSuspended) ?? false
+  useLabelRefresh()
   const [failure, setFailure] = useState<unknown>(null)
   /** On the way back to the unread line, at which the timeline then begins again. */
   const [isGoingBack, setIsGoingBack] = useState(false)

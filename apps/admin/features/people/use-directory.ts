@@ -51,10 +51,24 @@ const directoryOptions = queryOptions({
   staleTime: directoryFreshMs,
 })
 
+const isLarge = (people: readonly PersonName[] = []): boolean => people.length > limits.listRows
+
 const labelOptions = queryOptions({
   ...directoryOptions,
-  staleTime: ({ state }) => ((state.data?.length ?? 0) > limits.listRows ? labelsFreshMs : directoryFreshMs),
+  staleTime: ({ state }) => (isLarge(state.data) ? labelsFreshMs : directoryFreshMs),
+  // An alarm for everyone mounts labels in thousands of browsers at once.
+  refetchOnMount: ({ state }) => state.isInvalidated || !isLarge(state.data),
 })
+
+/** Reloads outdated labels when a view mounts. Only for views that the user opens. */
+export function useLabelRefresh(): void {
+  useQuery({
+    ...labelOptions,
+    refetchOnMount: true,
+    enabled: useAllowed()('people.list'),
+    notifyOnChangeProps: [],
+  })
+}
 
 const subscribe = (listener: () => void) => new QueryObserver(queryClient, labelOptions).subscribe(listener)
 const subscribeToNothing = () => () => {}

@@ -132,6 +132,7 @@ export interface ChannelMember {
   /** A device or outgoing webhook that does not use this channel, until an owner or security officer adds it. */
   isUnassigned?: true
   isProgram?: true
+  isSuspended?: true
   /** The earliest time at which the membership can have begun. */
   joinedAt?: number
   delivered: number

@@ -191,7 +191,7 @@ function Heading({ count, sender, channel, time }: HeadingProps) {
 
 /** Reloads the directory once for a sender who was added after it was loaded. */
 function useSenderName(id: string): string | undefined {
-  const { byId, isLoaded } = useDirectory()
+  const { byId, isLoaded } = useDirectory({ forLabels: true })
   const name = byId.get(id)?.displayName
   const unknownId = isLoaded && name === undefined ? id : null
   useEffect(() => {

@@ -52,6 +52,7 @@ export function memberViews(
       via: via === null ? null : (directory.groups.get(via)?.name ?? via),
       ...(isUnassigned(directory, person, channel) && { isUnassigned: true as const }),
       ...(person.kind !== 'person' && { isProgram: true as const }),
+      ...(person.status === 'suspended' && { isSuspended: true as const }),
       joinedAt: joinTimes.get(person.id) ?? 0,
       delivered: receipts[index]?.delivered ?? 0,
       read: receipts[index]?.read ?? 0,
