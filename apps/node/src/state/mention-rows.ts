@@ -24,7 +24,7 @@ export class MentionRows {
   constructor(db: Database.Database) {
     this.#newest = db.prepare(
       `SELECT m.key, m.at, p.id AS "from", m.data FROM message m INDEXED BY message_mention CROSS JOIN person p ON p.no = m.sender
-       WHERE instr(m.data, '"mentions":') > 0 AND m.kind = 0 AND m.key > ? AND m.key < ? ORDER BY m.key DESC LIMIT ?`,
+       WHERE instr(m.data, '"mentions":') > 0 AND m.kind = 0 AND m.key > ? AND m.key < ? ORDER BY m.key DESC LIMIT +?`,
     )
   }
 

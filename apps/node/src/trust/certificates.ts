@@ -17,10 +17,17 @@ export function fingerprint(certificatePem: string): Fingerprint {
   return { colons, hex: colons.replaceAll(':', '').toLowerCase() }
 }
 
+/** By PEM text: periodic jobs ask for the same few certificates, which are slow to parse. */
+const keyHashes = new Map<string, string>()
+const maxKeyHashes = 64
+
 /** SHA-256 of the certificate's public key (SPKI, DER), hex: the same for every certificate of one key. */
 export function keyHash(certificate: X509Certificate | string): string {
-  const { publicKey } = typeof certificate === 'string' ? new X509Certificate(certificate) : certificate
-  return publicKeyHash(publicKey)
+  if (typeof certificate !== 'string') return publicKeyHash(certificate.publicKey)
+  const hash = keyHashes.get(certificate) ?? keyHash(new X509Certificate(certificate))
+  if (keyHashes.size >= maxKeyHashes) keyHashes.clear()
+  keyHashes.set(certificate, hash)
+  return hash
 }
 
 /** The same of a key by itself. */

@@ -28,11 +28,15 @@ export const bodySchema = z
 const queuedSchema = z.object({ from: idSchema, id: clientIdSchema })
 export type QueuedTarget = z.infer<typeof queuedSchema>
 
-export const emojiSchema = z
-  .string()
-  .max(32)
+let emojiPattern: RegExp | undefined
+
+function isEmoji(text: string): boolean {
   // biome-ignore lint/complexity/useRegexLiterals: browsers before 2023 could not parse a literal with this flag
-  .refine((text) => new RegExp('^\\p{RGI_Emoji}$', 'v').test(text), 'use exactly one emoji')
+  emojiPattern ??= new RegExp('^\\p{RGI_Emoji}$', 'v')
+  return emojiPattern.test(text)
+}
+
+export const emojiSchema = z.string().max(32).refine(isEmoji, 'use exactly one emoji')
 
 export const formatSchema = z.literal('markdown')
 

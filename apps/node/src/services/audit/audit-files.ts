@@ -14,7 +14,7 @@ export class AuditFiles implements Part {
     { db, folder, directory, clock, alerts, logger }: StateView,
     onRestored: NonNullable<AuditSegmentsOptions['onRestored']> = () => {},
   ) {
-    const rows = db.prepare('SELECT seq, event, hash FROM audit_event WHERE seq >= ? ORDER BY seq LIMIT ?')
+    const rows = db.prepare('SELECT seq, event, hash FROM audit_event WHERE seq >= ? ORDER BY seq LIMIT +?')
     this.segments = new AuditSegments({
       folder: folder.auditFolder,
       readRows: (fromSeq, limit) => rows.all(fromSeq, limit) as AuditRow[],

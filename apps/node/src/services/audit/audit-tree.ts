@@ -12,7 +12,7 @@ export class AuditTree {
 
   constructor(db: Database.Database) {
     this.#rows = db.prepare<[number, number], Row>(
-      'SELECT seq, CAST(event AS BLOB) FROM audit_event WHERE seq >= ? ORDER BY seq LIMIT ?',
+      'SELECT seq, CAST(event AS BLOB) FROM audit_event WHERE seq >= ? ORDER BY seq LIMIT +?',
     )
     this.#rows.raw()
   }

@@ -55,7 +55,11 @@ function alarmOf(row: AlarmRow): Alarm {
   }
 }
 
-const openOfOrigin = 'closeReason IS NULL AND channelNo = ? AND senderNo = ?'
+/** With a plain `?`, SQLite plans many sorted queries again on every call. */
+const openOfOrigin = 'closeReason IS NULL AND channelNo = +? AND senderNo = +?'
+
+/** Every answer to a roll call reads the same long list. */
+let parsedRecipients: { text: string; people: readonly number[] } = { text: '[]', people: [] }
 
 export class AlarmRows implements AlarmSource {
   readonly #rows: RowReader
@@ -145,7 +149,7 @@ export class AlarmRows implements AlarmSource {
 
   escalationsOf(id: string, state: 'all' | 'open' = 'all'): Alarm[] {
     const filter = state === 'open' ? 'AND closeReason IS NULL' : ''
-    return this.#select(`escalates = ? ${filter} ORDER BY step, channelNo, seq`, id)
+    return this.#select(`escalates = +? ${filter} ORDER BY step, channelNo, seq`, id)
   }
 
   positionOf({ channelNo, senderNo }: Origin, clientId: string): number | undefined {
@@ -194,7 +198,7 @@ export class AlarmRows implements AlarmSource {
   files({ channelNo, senderNo }: Origin, seq: number): FileView[] {
     const sql = `SELECT files FROM message WHERE key = ? AND files IS NOT NULL UNION ALL SELECT * FROM (
       SELECT files FROM message INDEXED BY message_reply
-       WHERE kind = 0 AND target = ? AND key > ? AND key < ? AND +sender = ? AND files IS NOT NULL LIMIT ?)`
+       WHERE kind = 0 AND target = ? AND key > ? AND key < ? AND +sender = ? AND files IS NOT NULL LIMIT +?)`
     const [key, end] = [messageKey(channelNo, seq), messageKey(channelNo + 1, 0)]
     return this.#rows
       .all<{ files: string }>(sql, key, seq, key, end, senderNo, limits.messageFiles)
@@ -203,7 +207,9 @@ export class AlarmRows implements AlarmSource {
 
   recipients(id: string): readonly number[] {
     const [row] = this.#rows.all<{ people: string }>('SELECT people FROM alarm_recipients WHERE id = ?', id)
-    return JSON.parse(row?.people ?? '[]')
+    const text = row?.people ?? '[]'
+    if (text !== parsedRecipients.text) parsedRecipients = { text, people: JSON.parse(text) }
+    return parsedRecipients.people
   }
 
   acknowledgements(id: string): Acknowledgement[] {

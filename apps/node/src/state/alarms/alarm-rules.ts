@@ -272,7 +272,10 @@ class AlarmRules implements Rules {
     const { id, channelNo, help } = alarm
     // Every answer comes here, and a roll call waits for its recipients whether or not they are still members.
     const members = new Set(alarm.ack.rollCall ? [] : this.#audience.members(channelNo))
-    const expected = this.#store.recipients(id).filter((no) => isAwaited(alarm, members, no))
+    const recipients = this.#store.recipients(id)
+    const expected = alarm.ack.rollCall
+      ? recipients
+      : recipients.filter((no) => isAwaited(alarm, members, no))
     return (
       help.length === 0 &&
       this.#store.countAcknowledged(id) >= expected.length &&

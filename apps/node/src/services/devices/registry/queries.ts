@@ -60,7 +60,7 @@ export class DeviceQueries {
     this.offlinePage = ids(lastSeenFirst)
     this.listed = db.prepare(`SELECT ${view} ${from} WHERE device.id = ?`)
     this.newest = db.prepare(newestConnections)
-    this.held = db.prepare(`SELECT ${view}, certificate ${from} WHERE personId = ? ${newestFirst}`)
+    this.held = db.prepare(`SELECT ${view}, certificate ${from} WHERE personId = +? ${newestFirst}`)
     this.one = db.prepare(`SELECT ${view}, certificate, publicKey ${from} WHERE device.id = ?`)
     this.presence = presence
   }

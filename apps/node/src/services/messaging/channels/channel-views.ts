@@ -74,7 +74,7 @@ export class ChannelViews {
     )
     this.newer = db.prepare(
       `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ? AND ${notImportedSql} AND ${inChannelSql}) AS messages
-       FROM (SELECT sender, kind, data FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT ?)`,
+       FROM (SELECT sender, kind, data FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT +?)`,
     )
     this.mentionRows = new MentionRows(db)
     this.pins = db.prepare('SELECT key FROM pin WHERE key > ? AND key < ? ORDER BY key').pluck()

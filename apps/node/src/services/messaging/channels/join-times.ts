@@ -21,11 +21,11 @@ export class JoinTimes {
 
   constructor(db: Database.Database) {
     const memberships = `SELECT personId, groupId, max(addedAt, p.createdAt) FROM (
-         SELECT personId, NULL AS groupId, addedAt FROM channel_member WHERE channelId = @channelId AND origin IS NULL
-         UNION ALL SELECT personId, groupId, addedAt FROM channel_group JOIN group_member USING (groupId) WHERE channelId = @channelId
+         SELECT personId, NULL AS groupId, addedAt FROM channel_member WHERE channelId = +@channelId AND origin IS NULL
+         UNION ALL SELECT personId, groupId, addedAt FROM channel_group JOIN group_member USING (groupId) WHERE channelId = +@channelId
        ) JOIN person p ON p.id = personId`
     this.#memberships = db.prepare(memberships)
-    this.#ofPerson = db.prepare(`${memberships} WHERE personId = @personId`)
+    this.#ofPerson = db.prepare(`${memberships} WHERE personId = +@personId`)
     this.#events = db.prepare(
       `SELECT action, at, value AS personId FROM audit_event, json_each(iif(json_valid(event), event, NULL), '$.detail.members')
        WHERE target = ? AND seq > ? AND seq <= ? AND +action IN ('group.created', 'group.members-added', 'group.members-removed')

@@ -223,11 +223,11 @@ export class Undelivered {
   }
 
   #ownRows({ personId }: Caller): Row[] {
-    return this.#rows('personId = ? AND at > ?', personId, closedAt(this.#person(personId)))
+    return this.#rows('personId = +? AND at > +?', personId, closedAt(this.#person(personId)))
   }
 
   #rows(where: string, ...args: unknown[]): Row[] {
-    const sql = `SELECT *, clientId AS id FROM set_aside WHERE ${where} ORDER BY at, rowid LIMIT ?`
+    const sql = `SELECT *, clientId AS id FROM set_aside WHERE ${where} ORDER BY at, rowid LIMIT +?`
     return this.#o.db.prepare<unknown[], Row>(sql).all(...args, limits.listRows)
   }
 
