@@ -159,7 +159,7 @@ async function finishUi({ background }) {
   if (isUiFinished()) return
   rmSync(servedManual, { recursive: true, force: true })
   // `npm test` may arrive here while the background process of `npm start` still runs.
-  const locked = ['--no-fork', `${stamp.file}.lock`, pinnedNode, 'scripts/lib/finish-ui.mjs']
+  const locked = ['--no-fork', `${stamp.file}.lock`, pinnedNode, 'scripts/lib/finish-ui.ts']
   if (!background)
     return must('flock', locked, {
       cwd: root,

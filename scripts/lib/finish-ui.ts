@@ -7,7 +7,7 @@ import { allFinished, StepError, step } from './run.mjs'
 
 /** Outside `out`, which a UI build empties. */
 const built = join(root, 'apps/admin/manual/dist')
-const compress = (...args) => runNode('scripts/lib/compress-ui.mjs', ...args)
+const compress = (...args: string[]): Promise<unknown> => runNode('scripts/lib/compress-ui.mjs', ...args)
 
 // The previous holder of the lock has done the work.
 if (isUiFinished()) process.exit(0)
@@ -33,6 +33,7 @@ try {
   rmSync(servedManual, { recursive: true, force: true })
   renameSync(staged, servedManual)
 } catch (error) {
-  if (!error.interrupted) console.error(error instanceof StepError ? error.message : error)
+  if (!(error as { interrupted?: boolean }).interrupted)
+    console.error(error instanceof StepError ? error.message : error)
   process.exit(1)
 }

@@ -1,0 +1,14 @@
+// The exports that TypeScript files use. prepare.mjs itself must run on Node.js 20, before the packages are installed.
+interface Target {
+  name: string
+  sources: string[]
+  withDocuments?: boolean
+  results: string[]
+}
+
+export const root: string
+export const manual: Target
+export const servedManual: string
+export function isUiFinished(): boolean
+export function runNode(...args: string[]): Promise<void>
+export function whenChanged(task: Target & { title: string; work(sum: string): Promise<void> }): Promise<void>
