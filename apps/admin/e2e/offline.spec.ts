@@ -158,6 +158,35 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
   expect(faults.flat()).toEqual([])
 })
 
+test('an unsent message is sent when the store opens after the chat has started', async ({
+  page,
+  context,
+  node,
+}) => {
+  const ana = await addPerson(node)
+  const pumps = await addChannel(node, { members: [ana.id] })
+  await signIn(context, node, ana)
+  await page.routeWebSocket('**/client/v1', (socket) => {
+    const server = socket.connectToServer()
+    socket.onMessage((frame) => frame.includes('Pump 3') || server.send(frame))
+  })
+  await openChannel(page, node, pumps)
+  await queue(page, pumps, 'Pump 3 is down.')
+  await expect.poll(() => stored(page)).toMatch(/"send":.*Pump 3 is down/)
+  const next = await context.newPage()
+  await page.close()
+  await next.addInitScript(() => {
+    const open = indexedDB.open.bind(indexedDB)
+    indexedDB.open = (name, version) => {
+      if (name === 'holdfast-messages' && !('isUnlocked' in window)) throw new Error('locked')
+      return open(name, version)
+    }
+  })
+  await openChannel(next, node, pumps)
+  await next.evaluate(() => void Object.assign(window, { isUnlocked: true }))
+  await expect(message(next, 'Pump 3 is down.')).toBeVisible()
+})
+
 test('the stored copy follows deletions, membership, policy, expiry and revocation', async ({
   page,
   context,

@@ -8,6 +8,8 @@ export type StoreStatus = 'on' | 'off' | 'failed'
 
 /** Some browsers never answer while their storage is locked. */
 const openTimeoutMs = 3_000
+/** The store of a device that has just started may open late, with unsent messages in it. */
+export const readAgainMs = 2_000
 
 let connection: Promise<IDBDatabase> | null = null
 const failures = new Set<Kind | 'session'>()

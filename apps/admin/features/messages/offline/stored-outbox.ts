@@ -23,6 +23,8 @@ interface DraftRow extends SavedDraft {
 export interface OutboxContents {
   sends: readonly SendRow[]
   drafts: readonly DraftRow[]
+  /** The store could not be read, so it may hold further messages. */
+  isIncomplete?: boolean
 }
 
 export async function readOutbox(person: string): Promise<OutboxContents> {
@@ -30,7 +32,7 @@ export async function readOutbox(person: string): Promise<OutboxContents> {
     readRows<SendRow>(person, 'send'),
     readRows<DraftRow>(person, 'draft'),
   ])
-  return { sends: sends ?? [], drafts: drafts ?? [] }
+  return { sends: sends ?? [], drafts: drafts ?? [], isIncomplete: sends === null }
 }
 
 export class StoredOutbox {
@@ -59,11 +61,11 @@ export class StoredOutbox {
     }
   }
 
-  /** What other tabs have changed: new or retried messages, and the ids of those that were sent or discarded. */
-  async changes(): Promise<{ added: SendRow[]; removed: string[] }> {
+  /** What other tabs have changed: new or retried messages, and the ids of those that were sent or discarded. Null: the store cannot be read. */
+  async changes(): Promise<{ added: SendRow[]; removed: string[] } | null> {
     const before = new Map(this.#known)
     const rows = await readRows<SendRow>(this.#person, 'send')
-    if (rows === null) return { added: [], removed: [] }
+    if (rows === null) return null
     const ids = new Set(rows.map(({ send }) => send.id))
     const added = rows.filter(({ send }) => {
       const known = before.get(send.id)

@@ -3,7 +3,7 @@
 import type { Client } from '@holdfast/api/client'
 import { useEffect, useState, useSyncExternalStore } from 'react'
 import type { Messaging } from '../messaging.ts'
-import { type StoreStatus, storeStatus, subscribeStoreStatus } from './message-store.ts'
+import { readAgainMs, type StoreStatus, storeStatus, subscribeStoreStatus } from './message-store.ts'
 import { loadOutbox } from './retention.ts'
 import { type History, readHistory, StoredHistory } from './stored-history.ts'
 import { StoredOutbox } from './stored-outbox.ts'
@@ -48,8 +48,11 @@ export function connectStore({ person, client, messaging, outbox, history }: Par
   const adopt = async () => {
     timer = undefined
     const changes = await outbox.changes()
-    if (!isStopped) messaging.adopt(changes)
+    if (isStopped) return
+    if (changes === null) timer ??= setTimeout(adopt, readAgainMs)
+    else messaging.adopt(changes)
   }
+  if (outbox.initial.isIncomplete) void adopt()
   const endings = [
     () => clearTimeout(timer),
     outbox.watch(() => {

@@ -272,3 +272,15 @@ test('an alarm leaves the banner when its channel is archived or left', () => {
   emit('channel')
   expect(store.state.all).toEqual([])
 })
+
+test('an older answer from a store that opens late does not withdraw a request for help', async () => {
+  const { store, emit, answer, sent } = tab()
+  emit('alarm', { alarm: view(1) })
+  answer('help')
+  await vi.advanceTimersByTimeAsync(0)
+  sent[0]?.resolve({})
+  await vi.advanceTimersByTimeAsync(0)
+  store.answers.adopt({ id: '0', alarm: message(1), answer: 'safe', shown: undefined })
+  await vi.advanceTimersByTimeAsync(0)
+  expect(sent.map(({ operation }) => operation)).toMatchObject([{ answer: 'help' }])
+})

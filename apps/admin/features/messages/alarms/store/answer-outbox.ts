@@ -28,6 +28,8 @@ interface AnswerListener {
   refused(answer: UnsentAnswer, error: unknown): void
 }
 
+const givenMax = 1_000
+
 export class AnswerOutbox {
   storage: AnswerStorage | undefined
   readonly #client: AnswerClient
@@ -35,6 +37,8 @@ export class AnswerOutbox {
   readonly #nextId = createMessageIds()
   /** By alarm key. The client's outbox limits their number. */
   readonly #unsent = new Map<string, UnsentAnswer>()
+  /** By alarm key: the ID of this tab's latest answer, which an older one from a late store must not replace. */
+  readonly #given = new Map<string, string>()
 
   constructor(client: AnswerClient, listener: AnswerListener) {
     this.#client = client
@@ -49,13 +53,16 @@ export class AnswerOutbox {
   send(displayed: Alarm, answer: Answer): void {
     const { channel, from, id, seq, revision: shown } = displayed
     const unsent = { id: this.#nextId(), alarm: { channel, from, id, seq }, answer, shown }
+    if (this.#given.size >= givenMax) this.#given.clear()
+    this.#given.set(alarmId(displayed), unsent.id)
     this.storage?.add(unsent)
     void this.#submit(unsent)
   }
 
   /** Sends an answer of another tab or an earlier page load, unless a later one has replaced it. */
   adopt(answer: UnsentAnswer): void {
-    const latestId = this.#unsent.get(alarmId(answer.alarm))?.id ?? ''
+    const key = alarmId(answer.alarm)
+    const latestId = this.#unsent.get(key)?.id ?? this.#given.get(key) ?? ''
     if (answer.id > latestId) void this.#submit(answer)
     else if (answer.id < latestId) this.storage?.remove(answer.id)
   }

@@ -1,7 +1,7 @@
 /** Keeps open alarms and unsent answers in the browser under the rules of offline/retention.ts, and shares the user's actions between tabs. */
 import type { Client } from '@holdfast/api/client'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
-import { readRows, writeRows } from '../../offline/message-store.ts'
+import { readAgainMs, readRows, writeRows } from '../../offline/message-store.ts'
 import { mayStore } from '../../offline/stored-session.ts'
 import { tabAnswersKey } from '../../unsent.ts'
 import type { AlarmStore, AlarmsState, TabAction } from './alarm-store.ts'
@@ -121,11 +121,17 @@ export function storeAnswers({ person, alarms }: Omit<Parts, 'client'>): () => v
   const own = readTabAnswers(person)
   // Removes the answers of the tab's previous user.
   writeTabAnswers(person, own)
-  void readRows<UnsentAnswer>(person, 'answer').then((stored) => {
-    const latestFirst = [...own, ...(stored ?? [])].sort((a, b) => (a.id < b.id ? 1 : -1))
-    if (alarms.answers.storage) for (const answer of latestFirst) alarms.answers.adopt(answer)
-  })
+  let retry: ReturnType<typeof setTimeout> | undefined
+  const adopt = async (known: readonly UnsentAnswer[]) => {
+    const stored = await readRows<UnsentAnswer>(person, 'answer')
+    if (!alarms.answers.storage) return
+    const latestFirst = [...known, ...(stored ?? [])].sort((a, b) => (a.id < b.id ? 1 : -1))
+    for (const answer of latestFirst) alarms.answers.adopt(answer)
+    if (stored === null) retry = setTimeout(adopt, readAgainMs, [])
+  }
+  void adopt(own)
   return () => {
+    clearTimeout(retry)
     alarms.answers.storage = undefined
     alarms.tellOtherTabs = undefined
     tabs.close()
