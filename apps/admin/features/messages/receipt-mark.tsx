@@ -9,6 +9,7 @@ import { useInfiniteQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { api } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
+import { formatNumber } from '../../lib/format.ts'
 import css from './messages.module.css'
 import {
   type ChannelMarks,
@@ -36,7 +37,7 @@ function Names({ title, people, total = people.length, onMore }: NamesProps) {
   return (
     <div className={css.receiptPart}>
       <strong>
-        {title} ({total})
+        {title} ({formatNumber(total)})
       </strong>
       <ul>
         {people.map((mark) => (

@@ -22,7 +22,7 @@ export const channels = router({
     .input(channelsQuery)
     .query(({ ctx, input }) => ctx.services.channels.listAll(input, ctx.caller)),
   get: procedure.input(channelGet).query(({ ctx, input }) => ctx.services.channels.get(input, ctx.caller)),
-  /** A page of the members, ordered by login name. */
+  /** A page of the members, ordered by display name. */
   members: procedure
     .input(channelMembersQuery)
     .query(({ ctx, input }) => ctx.services.channels.members(input, ctx.caller)),

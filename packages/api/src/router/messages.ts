@@ -33,7 +33,7 @@ export const messages = router({
   marks: procedure
     .input(channelInput)
     .query(({ ctx, input }) => ctx.services.messages.marks(input, ctx.caller)),
-  /** A page of the members' delivery and read receipts, ordered by login name. */
+  /** A page of the members' delivery and read receipts, ordered by display name. */
   receipts: procedure
     .input(receiptsQuery)
     .query(({ ctx, input }) => ctx.services.messages.receipts(input, ctx.caller)),

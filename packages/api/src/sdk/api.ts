@@ -299,7 +299,7 @@ export interface Holdfast {
     emoji: string,
     options?: CancelOptions & { remove?: boolean },
   ): Promise<Stored>
-  /** A page of a channel's members, ordered by login name. */
+  /** A page of a channel's members, ordered by display name. */
   members(channel: string, options?: PageOptions): Promise<MemberPage>
   /** A page of a message's recipients: the people who were members when it was sent, except its sender. */
   receipts(channel: string, seq: number, options?: ReceiptsOptions): Promise<MemberPage>

@@ -41,8 +41,9 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
   const { byId } = useDirectory()
   const isStaff = useAllowed()('channels.update')
   const [text, setText] = useState('')
-  const wanted = foldText(text.trim())
-  const query = useMemberPage(detail, text, { offset: 0, limit: maxShown })
+  const typed = text.trim().replace(/^@/, '')
+  const wanted = foldText(typed)
+  const query = useMemberPage(detail, typed, { offset: 0, limit: maxShown })
   const page = isPaged(detail) ? query.data : undefined
   const loaded = new Map([...detail.members, ...(page?.rows ?? [])].map((member) => [member.id, member]))
   const found = [...loaded.values()]

@@ -27,6 +27,7 @@ import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { demandDirectSize } from '../../../state/apply/channels.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
+import { nameOrder } from '../../../state/directory-indexes.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 import { refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { groupIds, personIds } from '../../identity/people/people.ts'
@@ -87,7 +88,7 @@ export class ChannelsService implements Part {
     const channel = this.visible(id, caller)
     const people =
       channel.members.size <= maxMembers
-        ? sortedMembers(this.directory, channel)
+        ? sortedMembers(this.directory, channel, nameOrder)
         : callerAndManagers(this.directory, channel, this.person(caller)).slice(0, maxMembers)
     return this.detail(channel, people, caller)
   }

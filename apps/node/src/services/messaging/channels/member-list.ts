@@ -12,11 +12,17 @@ const sortCost = 10
 
 export const matchMember = nameFilter(foldText)
 
-/** Ordered by login name. */
-export function sortedMembers({ people, peopleByNo }: Directory, { members }: ChannelRecord): PersonRecord[] {
+const displayOrder = (a: PersonRecord, b: PersonRecord): number =>
+  a.displayName.localeCompare(b.displayName, 'en') || nameOrder(a, b)
+
+export function sortedMembers(
+  { people, peopleByNo }: Directory,
+  { members }: ChannelRecord,
+  order = displayOrder,
+): PersonRecord[] {
   return members.size * sortCost > people.size
-    ? people.sorted(nameOrder).filter(({ no }) => members.has(no))
-    : [...members.keys()].flatMap((no) => peopleByNo.get(no) ?? []).sort(nameOrder)
+    ? people.sorted(order).filter(({ no }) => members.has(no))
+    : [...members.keys()].flatMap((no) => peopleByNo.get(no) ?? []).sort(order)
 }
 
 /** The caller, if a member, and then the managers. */
