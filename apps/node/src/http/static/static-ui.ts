@@ -16,9 +16,9 @@ const notBuilt = `<!doctype html>
 
 const manualRetrySeconds = 5
 const manualNotBuilt = `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta http-equiv="refresh" content="${manualRetrySeconds}"><title>Holdfast manual</title></head>
+<html lang="en"><head><meta charset="utf-8"><title>Holdfast manual</title></head>
 <body><h1>The manual is not built yet</h1>
-<p><code>npm start</code> builds it in about a minute after the node has started. This page reloads automatically.</p>
+<p><code>npm start</code> builds it in about a minute after the node has started. Reload this page then.</p>
 <p>If the manual does not appear, run <code>npm run build</code> in the repository.</p></body></html>
 `
 
