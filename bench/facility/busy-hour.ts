@@ -20,6 +20,7 @@ const renewFailover = {
 /** The periodic calls of a visible tab. */
 const polls: [everyMs: number, poll: (tab: Browser) => Promise<unknown>][] = [
   [30_000, (tab) => tab.call('auth.me')],
+  [30_000, (tab) => tab.call('notices.list')],
   [60_000, (tab) => tab.call('devices.mine')],
   [60_000, (tab) => tab.call('alarmPolicy.templates')],
   [60_000, (tab) => tab.loadMembers()],

@@ -185,7 +185,13 @@ export class Staff implements Disposable {
     this.#ledger.time('open a conversation', at)
     if (!wasHidden) return
     // A tab that becomes visible refetches its stale queries.
-    for (const procedure of ['auth.me', 'devices.mine', 'alarmPolicy.templates', 'messages.setAside'])
+    for (const procedure of [
+      'auth.me',
+      'notices.list',
+      'devices.mine',
+      'alarmPolicy.templates',
+      'messages.setAside',
+    ])
       await tab.call(procedure)
     await sleepUntil(at + visitMs)
     tab.shown = null
