@@ -52,7 +52,13 @@ export const queryClient = new QueryClient({
   },
 })
 
-onRecovery(() => void queryClient.invalidateQueries())
+onRecovery(
+  () =>
+    void queryClient.invalidateQueries({
+      predicate: ({ meta, state }) =>
+        !(typeof meta?.survivesOutage === 'function' && meta.survivesOutage(state)),
+    }),
+)
 
 /** The one socket for subscriptions: opened by the first, closed after the last. The session cookie speaks for it. */
 const socket = createWSClient({

@@ -27,7 +27,7 @@ import { Tag } from './ui/tag.tsx'
 import { useUrgent, useUrgentCount } from './urgent/use-urgent.ts'
 import { useIsAttended } from './urgent/use-urgent-opening.ts'
 import { useAuthorOf } from './use-authors.tsx'
-import { useMembers } from './use-members.ts'
+import { useIsSuspended, useMembers } from './use-members.ts'
 import { useIsWatched, useLive, useMessaging } from './use-messaging.tsx'
 import { useWriting } from './use-writing.tsx'
 import { markMentionsSeen } from './writing/seen-mentions.ts'
@@ -54,8 +54,7 @@ export function ConversationView(props: ConversationViewProps) {
   const presence = useLive((state) => presenceOf(state, channel.peer?.id))
   const authorOf = useAuthorOf()
   const { detail, marks } = useMembers(id)
-  const isSuspended =
-    detail?.members.some((member) => member.id === channel.peer?.id && member.isSuspended) ?? false
+  const isSuspended = useIsSuspended(detail, channel.peer?.id, presence)
   useLabelRefresh()
   const [failure, setFailure] = useState<unknown>(null)
   /** On the way back to the unread line, at which the timeline then begins again. */

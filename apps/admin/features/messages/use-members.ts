@@ -1,7 +1,9 @@
 'use client'
+import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { PresenceState } from '@holdfast/api/contract/frames'
 import { useQuery } from '@tanstack/react-query'
-import { useMemo } from 'react'
-import { trpc } from '../../lib/api.ts'
+import { useEffect, useMemo, useRef } from 'react'
+import { queryClient, trpc } from '../../lib/api.ts'
 import { detailInput, isPaged } from '../channels/member-pages.ts'
 import type { ChannelMarks, MemberMark } from './receipts.ts'
 import { useLive } from './use-messaging.tsx'
@@ -32,4 +34,21 @@ export function useMembers(channel: string) {
   )
   const source: ChannelMarks = query.data && isPaged(query.data) ? 'paged' : marks
   return { detail: query.data, error: query.error, marks: source }
+}
+
+/** Whether the other person of a direct conversation is suspended. No frame announces that, but it ends their connections. */
+export function useIsSuspended(
+  detail: ChannelDetail | undefined,
+  peer: string | undefined,
+  presence: PresenceState['state'] | undefined,
+): boolean {
+  const isConnected = presence === 'online' || presence === 'away'
+  const wasConnected = useRef(false)
+  const channel = detail?.id
+  useEffect(() => {
+    if (wasConnected.current && presence === 'offline' && channel !== undefined)
+      void queryClient.invalidateQueries(trpc.channels.get.queryFilter(detailInput(channel)))
+    wasConnected.current = isConnected
+  }, [channel, presence, isConnected])
+  return !isConnected && (detail?.members.some(({ id, isSuspended }) => id === peer && isSuspended) ?? false)
 }

@@ -2,13 +2,15 @@
 
 import { limits } from '@holdfast/api/contract/limits'
 import type { PersonName } from '@holdfast/api/contract/people'
-import { QueryObserver, queryOptions, useQuery } from '@tanstack/react-query'
+import { QueryObserver, type QueryState, queryOptions, useQuery } from '@tanstack/react-query'
 import { useEffect, useMemo, useSyncExternalStore } from 'react'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { useAllowed } from '../session/use-session.ts'
 
 const directoryPagesMax = 20
+/** The IDs travel in the URL. */
+const lookupIdsMax = 100
 const directoryFreshMs = 60_000
 /** For the labels of a large facility, which every conversation mounts. `requestName` loads new people earlier. */
 const labelsFreshMs = 15 * 60_000
@@ -26,9 +28,9 @@ async function loadPages(signal: AbortSignal): Promise<PersonName[]> {
   return people
 }
 
-async function loadEverybody(signal: AbortSignal): Promise<PersonName[]> {
+async function loadNames(signal: AbortSignal, ids?: string[]): Promise<PersonName[]> {
   try {
-    return await api.people.names.query(undefined, { signal })
+    return await api.people.names.query(ids && { ids }, { signal })
   } catch (error) {
     if (signal.aborted || failureOf(error).code === 'unreachable') throw error
     // An edge node may forward the call to a core before 0.4.0, which has only the paged list.
@@ -45,19 +47,22 @@ function indexOf(people: readonly PersonName[]): ReadonlyMap<string, PersonName>
   return index
 }
 
+const isLarge = (people: readonly PersonName[] = []): boolean => people.length > limits.listRows
+
+/** An alarm or an outage must not make thousands of browsers reload a large directory at once. */
+const isKept = ({ data, isInvalidated }: QueryState<PersonName[]>): boolean => isLarge(data) && !isInvalidated
+
 const directoryOptions = queryOptions({
   queryKey: [...trpc.people.list.queryKey(), 'directory'],
-  queryFn: ({ signal }) => loadEverybody(signal),
+  queryFn: ({ signal }) => loadNames(signal),
   staleTime: directoryFreshMs,
+  meta: { survivesOutage: isKept },
 })
-
-const isLarge = (people: readonly PersonName[] = []): boolean => people.length > limits.listRows
 
 const labelOptions = queryOptions({
   ...directoryOptions,
   staleTime: ({ state }) => (isLarge(state.data) ? labelsFreshMs : directoryFreshMs),
-  // An alarm for everyone mounts labels in thousands of browsers at once.
-  refetchOnMount: ({ state }) => state.isInvalidated || !isLarge(state.data),
+  refetchOnMount: ({ state }) => !isKept(state),
 })
 
 /** Reloads outdated labels when a view mounts. Only for views that the user opens. */
@@ -76,14 +81,35 @@ const loaded = () => queryClient.getQueryData(directoryOptions.queryKey)
 const none = () => undefined
 
 const requested = new Set<string>()
-let reloading: ReturnType<typeof setTimeout> | undefined
+const wanted: string[] = []
 
-/** Reloads the directory, once per id, for a user or program that was added after it was loaded. */
+/** Adds a user or program to a directory that was loaded earlier, once per id. */
 export function requestName(id: string): void {
   if (requested.has(id)) return
   requested.add(id)
-  clearTimeout(reloading)
-  reloading = setTimeout(() => void queryClient.invalidateQueries({ queryKey: directoryOptions.queryKey }))
+  if (wanted.push(id) === 1) setTimeout(() => void addNames(wanted.splice(0)))
+}
+
+async function addNames(ids: string[]): Promise<void> {
+  const { queryKey } = directoryOptions
+  const isLookup = isLarge(loaded()) && ids.length <= lookupIdsMax
+  const added = isLookup ? await api.people.names.query({ ids }).catch(() => null) : null
+  const state = queryClient.getQueryState(queryKey)
+  if (added === null || state?.data === undefined || !isKept(state))
+    return queryClient.invalidateQueries({ queryKey })
+  const people = [...state.data.filter(({ id }) => !ids.includes(id)), ...added]
+  queryClient.setQueryData(queryKey, people, { updatedAt: state.dataUpdatedAt })
+}
+
+/** The display name of 1 user or program, without loading the directory. */
+export function useDisplayName(id: string): string | undefined {
+  const known = indexOf(loaded() ?? []).get(id)
+  const { data } = useQuery({
+    queryKey: [...trpc.people.list.queryKey(), 'name', id],
+    queryFn: ({ signal }) => loadNames(signal, [id]),
+    enabled: useAllowed()('people.list') && known === undefined,
+  })
+  return (known ?? indexOf(data ?? []).get(id))?.displayName
 }
 
 /** Looks up 1 user or program. Without an ID, it loads nothing. */

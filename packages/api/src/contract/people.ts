@@ -16,6 +16,9 @@ import {
 } from './names.ts'
 import type { Role } from './policy.ts'
 
+export const namesQuery = z.object({ ids: z.array(idSchema).max(limits.listRows) }).optional()
+export type NamesQuery = z.infer<typeof namesQuery>
+
 export const peopleQuery = z
   .object({
     ...listQuery.unwrap().shape,
@@ -125,7 +128,7 @@ export type PersonName = Pick<
 >
 
 export interface PeopleApi {
-  names(): Promise<PersonName[]>
+  names(query?: NamesQuery): Promise<PersonName[]>
   list(query: PeopleQuery, caller: Caller): Promise<Page<PersonView>>
   get(value: { id: string }, caller: Caller): Promise<PersonDetail>
   add(value: PersonAdd, caller: Caller): Promise<PersonView>

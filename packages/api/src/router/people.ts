@@ -3,6 +3,7 @@ import {
   addManyInput,
   checkManyInput,
   importCsvInput,
+  namesQuery,
   peopleQuery,
   personAdd,
   personConfirm,
@@ -14,8 +15,8 @@ import { procedure, router } from './trpc.ts'
 
 export const people = router({
   list: procedure.input(peopleQuery).query(({ ctx, input }) => ctx.services.people.list(input, ctx.caller)),
-  /** The names of everybody in `presence.list`, unsorted. */
-  names: procedure.query(({ ctx }) => ctx.services.people.names()),
+  /** The names of everybody in `presence.list`, or of those in `ids`, unsorted. */
+  names: procedure.input(namesQuery).query(({ ctx, input }) => ctx.services.people.names(input)),
   get: procedure.input(idInput).query(({ ctx, input }) => ctx.services.people.get(input, ctx.caller)),
   add: procedure.input(personAdd).mutation(({ ctx, input }) => ctx.services.people.add(input, ctx.caller)),
   update: procedure

@@ -7,7 +7,7 @@ import { useNow } from '../../../components/use-now.ts'
 import { formatDateTime, formatTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useEntryText } from '../../../lib/use-server-text.ts'
-import { requestName, useDirectory } from '../../people/use-directory.ts'
+import { useDisplayName } from '../../people/use-directory.ts'
 import { AlarmBanner, AlarmBar } from '../alarms/banner/alarm-banner.tsx'
 import { AlarmNotices, hasNotices } from '../alarms/banner/alarm-notices.tsx'
 import { NoConnectionNotice, useIsCutOff } from '../alarms/banner/no-connection.tsx'
@@ -85,7 +85,7 @@ function UrgentBanner({
   const count = useUrgent(({ messages }) => messages.length)
   const isSounding = useUrgent(({ sounding }) => sounding !== null)
   const channel = useLiveOr(undefined, (state) => state.channels.get(message.channel))
-  const sender = useSenderName(message.from)
+  const sender = useDisplayName(message.from)
   const now = useNow()
   const openButton = useRef<HTMLButtonElement>(null)
   const title = channel === undefined ? '' : channelTitle(channel)
@@ -187,15 +187,4 @@ function Heading({ count, sender, channel, time }: HeadingProps) {
       {time}
     </Trans>
   )
-}
-
-/** Reloads the directory once for a sender who was added after it was loaded. */
-function useSenderName(id: string): string | undefined {
-  const { byId, isLoaded } = useDirectory({ forLabels: true })
-  const name = byId.get(id)?.displayName
-  const unknownId = isLoaded && name === undefined ? id : null
-  useEffect(() => {
-    if (unknownId !== null) requestName(unknownId)
-  }, [unknownId])
-  return name
 }

@@ -24,13 +24,13 @@ type FieldRef = RefObject<HTMLTextAreaElement | null>
 const freshMs = 60_000
 const shownWarnings = 3
 
-/** Null until the members are known. Those of a large channel are loaded only for a draft. */
-function useAudience(channel: string, hasDraft: boolean): Audience | null {
+/** Null until the members are known. Those of a large channel are loaded only for a draft with a mention. */
+function useAudience(channel: string, hasMention: boolean): Audience | null {
   const me = useLive((state) => state.me?.id)
   const { detail } = useMembers(channel)
   const isLarge = detail !== undefined && isPaged(detail)
   const whole = useQuery(
-    trpc.channels.get.queryOptions({ id: channel }, { enabled: isLarge && hasDraft, staleTime: freshMs }),
+    trpc.channels.get.queryOptions({ id: channel }, { enabled: isLarge && hasMention, staleTime: freshMs }),
   )
   const { people } = useDirectory({ forLabels: true })
   // Until the list arrives everyone is suggested, so that Enter completes a name instead of sending half of it.
@@ -78,7 +78,7 @@ export function Completion({
   inputRef: FieldRef
 }) {
   const listId = useId()
-  const audience = useAudience(channel, text !== '')
+  const audience = useAudience(channel, /[@＠]/.test(text))
   const caret = useCaret(inputRef, text)
   const mention = caret === null ? null : mentionAt(text, caret)
   const shortcut = caret === null ? null : shortcutAt(text, caret)

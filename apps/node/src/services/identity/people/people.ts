@@ -5,6 +5,7 @@ import type { GroupCreate, GroupUpdate, GroupView, MembersInput } from '@holdfas
 import { findByName, searchText } from '@holdfast/api/contract/name-text'
 import type {
   CsvImport,
+  NamesQuery,
   PeopleQuery,
   PersonAdd,
   PersonCheck,
@@ -75,8 +76,9 @@ export class PeopleService {
     }
   }
 
-  async names(): Promise<PersonName[]> {
-    return [...this.o.directory.people.values()]
+  async names(query?: NamesQuery): Promise<PersonName[]> {
+    const { people } = this.o.directory
+    return (query?.ids.flatMap((id) => people.get(id) ?? []) ?? [...people.values()])
       .filter(({ status }) => status !== 'erased')
       .map(({ id, name, displayName, kind, role, status, can }) => ({
         id,
