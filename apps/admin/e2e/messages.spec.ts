@@ -262,9 +262,7 @@ test('an open conversation shows a suspension at once', async ({ page, context, 
   await ben.page.goto(`${node.url}/messages`)
   await signIn(context, node)
   await page.goto(`${node.url}/messages?person=${ben.id}`)
-  await expect(
-    page.getByRole('region', { name: 'Conversation' }).getByRole('img', { name: 'online' }).first(),
-  ).toBeVisible()
+  await expect(page.getByRole('heading', { name: /online Ben Osei/ })).toBeVisible()
   await asOwner(node, (call) => call('people.suspend', { id: ben.id }))
   await expect(page.getByText('Suspended', { exact: true })).toBeVisible()
   await ben.page.context().close()

@@ -40,11 +40,15 @@ export async function checkMemberPages({ node, anna, ben, channel, a, b }: Pair)
   await a.say(channel, 'third')
   await chat.next('entry', ({ body }) => body === 'third')
   expect(chat.all('channel')).toEqual([])
+  await node.owner.api.people.update.mutate({ id: eve.id, displayName: 'Aaron Abel' })
   const { members } = await channels.get.query({ id: channel })
+  const names = members.map(({ name }) => name)
+  expect(names).toEqual(names.toSorted())
+  expect((await channels.members.query({ id: channel, limit: 1 })).rows).toMatchObject([{ id: eve.id }])
   const total = members.length
   expect(added).toMatchObject({ members: [], memberCount: total })
   expect(await channels.members.query({ id: channel, offset: 1, limit: 2 })).toEqual({
-    rows: members.slice(1, 3),
+    rows: members.toSorted((x, y) => x.displayName.localeCompare(y.displayName)).slice(1, 3),
     total,
   })
   expect(await channels.members.query({ id: channel, text: eve.name })).toMatchObject({
