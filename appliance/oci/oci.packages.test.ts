@@ -162,7 +162,7 @@ describe('a bundle, opened by the image that runs', () => {
   it('gives the new image, whole, and says what to do with it', async () => {
     const { stdout, stderr } = await unpack(await makeRelease(releases.next))
     expect(stderr).toBe('')
-    expect(stdout).toContain(`podman load -i /media/out/holdfast_${releases.next}_amd64.oci.tar`)
+    expect(stdout).toContain(`docker load -i /media/out/holdfast_${releases.next}_amd64.oci.tar`)
     expect(stdout).toMatch(pattern`HOLDFAST_VERSION=${releases.next} .*\.env.*\n +docker compose up -d`)
     const taken = readFileSync(join(to, `out/holdfast_${releases.next}_amd64.oci.tar`))
     expect(taken.equals(readFileSync(archive))).toBe(true)

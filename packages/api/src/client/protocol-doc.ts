@@ -24,11 +24,11 @@ const meanings: {
       'DPoP proof of the device key over the nonce from `hello`; required for sessions bound to a device.',
     client: 'Client name and version.',
     branch: 'Timeline of the client’s stored positions, from `ready`; see [timelines](#timelines-branches).',
-    memberChanges:
-      'With `false`, the node can omit the `channel` frame when another member joins or leaves. Nodes before 0.4.0 ignore it.',
-    previews: 'Asks for each channel’s last message (`last`) in `ready`. Nodes before 0.3.0 ignore it.',
+    memberChanges: 'With `false`, the node can omit the `channel` frame when another member joins or leaves.',
+    previews: 'Asks for each channel’s last message (`last`) in `ready`.',
     ordered: 'Stops later writes from overtaking a write that failed temporarily; see [order](#order).',
-    kinds: 'Entry kinds that the client knows; it gets a `notice` in place of any other added after 0.2.0.',
+    kinds:
+      'Entry kinds that the client knows; it gets a `notice` in place of any [newer kind](compatibility.md) that it does not list.',
   },
   sync: {
     id: 'Echoed in the `synced` or `error`.',
@@ -123,13 +123,13 @@ const meanings: {
     after: 'The oldest entries with a sequence above this.',
     limit: 'Maximum number of entries; 50 when absent.',
     unreadUrgent:
-      'Only urgent messages from other people that are unread and not deleted, among the newest 50,000 entries. Nodes before 0.3.0 ignore it.',
+      'Only urgent messages from other people that are unread and not deleted, among the newest 50,000 entries.',
   },
   presence: { state: 'Whether the user is active on this device.' },
   watch: {
     presence: 'Starts or stops `presence` frames.',
     devices:
-      'With `false`, each user’s `devices` list is empty, which saves most of the data, and a long list of users comes in several frames. Nodes before 0.4.0 ignore it.',
+      'With `false`, each user’s `devices` list is empty, which saves most of the data, and a long list of users comes in several frames.',
   },
   typing: { channel: 'Channel ID.' },
   ping: { id: 'Echoed in the `pong`.' },

@@ -38,7 +38,7 @@ export function verifyCommand(): Command {
     .option('--work <dir>', 'folder for the decrypted copy; default: the system’s temporary folder')
     .option('--no-record', 'do not record the successful test in the facility')
     .option('--without-files', 'succeed even if attached files are missing, as in a download without files')
-    .option('--allow-unsigned', 'test an unsigned backup, such as one from version 0.1')
+    .option('--allow-unsigned', 'test an unsigned backup')
     .addHelpText(
       'after',
       '\nExits with 1 if a restore would lack anything, unless the schedule excluded the attached files.\nWithout the key, the command only checks for corruption: an intact file may still fail to restore.\nThe decrypted copy needs free space of 1.5 times the database size, and is deleted afterwards.',
@@ -61,7 +61,7 @@ export function restoreCommand(): Command {
       '--drill',
       'the live node keeps running: pause backup copies, alert mail, webhooks, audit forwarding and discovery',
     )
-    .option('--allow-unsigned', 'restore an unsigned backup, such as one from version 0.1')
+    .option('--allow-unsigned', 'restore an unsigned backup')
     .addHelpText(
       'after',
       '\nNext step: holdfast serve --data DIR. The node gets a new id and a new certificate from the same CA. All sessions end; devices stay enrolled.\nExcept in a drill, never start the replaced node again. To rebuild a cluster, run holdfast cluster create, then invite the other nodes.',

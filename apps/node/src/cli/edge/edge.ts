@@ -86,7 +86,7 @@ export function edgeCommand(): Command {
         .option('--files <KB>', `hourly quota for files, or ${noBound}`, bound)
         .addHelpText(
           'after',
-          '\nTraffic is always sent in order of priority. When the text quota is exhausted, urgent messages are still sent and others are queued until the next hour. Each user may use only part of the text quota.',
+          '\nTraffic is always sent in order of priority. When the text quota is exhausted, urgent messages are still sent and others are queued. Quotas count the last 60 minutes. Each user may use only part of the text quota.',
         )
         .action(line),
     )

@@ -33,7 +33,7 @@ test('the container image comes out with its sum and the next steps; other parts
   const done = await unpack('out', '--release-root', root)
   expect([done.code, done.stderr]).toEqual([0, ''])
   expect(done.stdout).toMatch(new RegExp(`^[0-9a-f]{64}  .*/out/${image}\n`))
-  expect(done.stdout).toContain(`podman load -i ${workshop.path('out')}/${image}`)
+  expect(done.stdout).toContain(`docker load -i ${workshop.path('out')}/${image}`)
   // The version lasts only in a file: a variable of the shell is gone at the next start.
   expect(done.stdout).toMatch(
     /^ {2}HOLDFAST_VERSION=0\.2\.0 +# replace this line in the \.env file .*\n {2}docker compose up -d /m,

@@ -153,7 +153,7 @@ function nextSteps(steps: {
     '',
     "A container cannot update itself. Create a backup, then run this on the container's host:",
     ...(loaded === null
-      ? [`  podman load -i ${image}        # or docker load -i, or push it to the site's registry`]
+      ? [`  docker load -i ${image}        # or podman load -i, or push it to the site's registry`]
       : []),
     `  HOLDFAST_VERSION=${version}     # replace this line in the .env file next to the Compose file`,
     '  docker compose up -d       # in a cluster, one node at a time, each once holdfast cluster status shows all voters',
