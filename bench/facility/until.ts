@@ -20,5 +20,5 @@ export async function until(
 /** @param at on the clock of `performance.now()` */
 export async function sleepUntil(at: number): Promise<void> {
   // A timer may fire early, which would shorten a latency.
-  while (performance.now() < at) await sleep(Math.ceil(at - performance.now()))
+  while (performance.now() < at) await sleep(Math.max(1, Math.ceil(at - performance.now())))
 }
