@@ -81,6 +81,15 @@ describe('a history that is whole', () => {
     })
   })
 
+  it('verifies a checkpoint that ends before its key was published, after a restore removed the node', async () => {
+    await using folder = await tampered((db) => {
+      db.exec('UPDATE checkpoint SET size = 1 WHERE size = (SELECT min(size) FROM checkpoint)')
+      resign(db, [['n_2', cluster.node(1).signer]])
+      db.exec('DELETE FROM node')
+    })
+    expect((await verify(folder)).faults).toEqual([])
+  })
+
   it('verifies when the database knows no checkpoints yet', async () => {
     await using folder = await tampered((db) => db.exec('DROP TABLE checkpoint'))
     expect(await verify(folder)).toMatchObject({ ok: true, checkpoints: 0 })

@@ -75,6 +75,11 @@ export class CheckpointCheck {
       if (auditKey !== null) this.#keys.add(auditKey)
       if (id === options.key?.node) this.#checkKey(options.key.file, auditKey)
     }
+    // A node that catches up signs checkpoints that end before its key's event, and a restore removes the node's row.
+    const keyEvents = db.prepare<[string], Buffer>(
+      'SELECT CAST(event AS BLOB) FROM audit_event WHERE action = ? ORDER BY seq',
+    )
+    for (const event of keyEvents.pluck().all(keyAction)) this.#learnKey(event)
     this.#step()
   }
 
@@ -92,7 +97,6 @@ export class CheckpointCheck {
 
   /** The next row. */
   take(row: { seq: number; event: Buffer; at: number; action: string }): void {
-    if (row.action === keyAction) this.#learnKey(row.event)
     if (setBackActions.has(row.action)) this.#setBack = { seq: row.seq, action: row.action }
     if (this.#adrift) return
     if (row.seq !== this.#tree.size + 1) {
