@@ -16,7 +16,7 @@ import {
 } from './names.ts'
 import type { Role } from './policy.ts'
 
-export const namesQuery = z.object({ ids: z.array(idSchema).max(limits.listRows) }).optional()
+export const namesQuery = z.object({ ids: z.array(idSchema).max(limits.listRows).optional() }).optional()
 export type NamesQuery = z.infer<typeof namesQuery>
 
 export const peopleQuery = z

@@ -78,7 +78,7 @@ export class PeopleService {
 
   async names(query?: NamesQuery): Promise<PersonName[]> {
     const { people } = this.o.directory
-    return (query?.ids.flatMap((id) => people.get(id) ?? []) ?? [...people.values()])
+    return (query?.ids?.flatMap((id) => people.get(id) ?? []) ?? [...people.values()])
       .filter(({ status }) => status !== 'erased')
       .map(({ id, name, displayName, kind, role, status, can }) => ({
         id,
