@@ -23,9 +23,10 @@ interface Work {
  * Shares out the time of this thread, so that nobody's work holds up everybody else's. A round is one of the event loop: sockets are
  * read, commits are told, timers run.
  *
- * 1. Work that fits into its owner's slice of a round is done at once · 2. what is left goes on in the next rounds,
- * and those who have something left take turns · 3. an owner who rests has no turn · 4. the work of one owner keeps its order, and all of it
- * is done.
+ * 1. Work that fits into its owner's slice runs immediately.
+ * 2. Remaining work is queued for later rounds, round-robin between owners.
+ * 3. A rate-limited owner is skipped.
+ * 4. Each owner's work runs in order, and none is dropped.
  */
 export class TimeSlices {
   readonly #clock: Pick<Clock, 'monotonic'>
