@@ -67,6 +67,14 @@ function watchedFeed(count: number, list: (withDevices?: boolean) => PresenceSta
   return { feed, watchers, connections: watchers.map(({ connection }) => connection) }
 }
 
+test('a change between a request and its answer does not send the list twice', () => {
+  const { feed, watchers, connections } = watchedFeed(1)
+  connections[0]!.wantsPresence = true
+  feed.changed([stateOf('ada', 'online')], connections)
+  feed.send(connections[0]!)
+  expect(watchers[0]?.frames).toHaveLength(1)
+})
+
 test('a client that declines devices gets none, while others do', () => {
   const device = { id: null, name: 'Tablet', platform: '', state: 'online', site: '', since: 0 } as const
   const ada = { ...stateOf('ada', 'online'), devices: [device] }

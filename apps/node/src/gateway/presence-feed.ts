@@ -137,7 +137,7 @@ export class PresenceFeed {
   private deliver(connection: Connection): void {
     const since = this.versions.get(connection)
     if (connection.closed || !connection.watchesPresence || since === this.version) return
-    if (this.receiving.has(connection)) return
+    if (connection.wantsPresence || this.receiving.has(connection)) return
     const { watchesDevices } = connection
     const { frames, version } =
       since === undefined ? this.everybodyFrames(watchesDevices) : this.deltaFrames(since, watchesDevices)
