@@ -25,6 +25,7 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
   const ben = await addTalker(browser, node, 'Ben Osei')
   const cy = await addTalker(browser, node, 'Cy Nakamura')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
+  const elsewhere = await addChannel(node, { members: [ana.id] })
   const { page } = ana
   for (const each of [page, ben.page]) await openChannel(each, node, channel)
   await page
@@ -86,6 +87,9 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     await microphone.press('Enter')
     await recorded()
     await page.keyboard.press('Enter')
+    await page.getByRole('button', { name: elsewhere.name }).click()
+    await expect(bar).toBeHidden()
+    await page.goBack()
     await bar.getByRole('button', { name: 'Play voice note' }).click()
     await expect
       .poll(() => bar.locator('audio').evaluate((audio: HTMLAudioElement) => audio.played.length))

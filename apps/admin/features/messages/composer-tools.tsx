@@ -1,5 +1,4 @@
 'use client'
-import type { ChannelState } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { CameraIcon } from '@patternfly/react-icons/dist/esm/icons/camera-icon'
 import { PaperclipIcon } from '@patternfly/react-icons/dist/esm/icons/paperclip-icon'
@@ -13,7 +12,8 @@ import { Menu, MenuGroup, MenuItem } from './ui/menu.tsx'
 import { VoiceButton } from './voice/voice-button.tsx'
 
 interface ComposerToolsProps {
-  channel: ChannelState
+  /** Identifies the draft of a channel or thread. */
+  draftKey: string
   /** Inserts text at the caret and focuses the field. */
   insert: (text: string) => void
   attach: (files: File[]) => void
@@ -53,7 +53,7 @@ export function ComposerTools(props: ComposerToolsProps) {
       )}
       {files.input}
       {camera.input}
-      <VoiceButton onSend={props.sendFile} />
+      <VoiceButton draftKey={props.draftKey} onSend={props.sendFile} />
     </>
   )
 }

@@ -184,7 +184,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
             attached.length === 0 ? null : <UploadList uploads={messaging.uploads} place={place} isDraft />
           }
           tools={(insert) => (
-            <ComposerTools channel={channel} insert={insert} attach={attach} sendFile={sendFile} />
+            <ComposerTools draftKey={place} insert={insert} attach={attach} sendFile={sendFile} />
           )}
           onText={mode.kind === 'edit' ? setChanged : (text) => onDraft({ text })}
           onSend={send}

@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { useEffect, useRef, useState } from 'react'
 import { useToasts } from '../../../components/toasts.tsx'
+import { useMessaging } from '../use-messaging.tsx'
 import { microphoneFailure, type Recording, record } from './recorder.ts'
 
 export type RecorderState =
@@ -9,11 +10,18 @@ export type RecorderState =
   | { phase: 'recording'; startedAt: number }
   | { phase: 'stopped'; file: File }
 
-/** One voice note at a time. The microphone is released on cancel and on unmount, also if it is granted only afterwards. */
-export function useRecorder(onSend: (file: File) => void) {
+/** The recordings of closed composers, by signed-in client and draft key. */
+const unsent = new WeakMap<object, Map<string, Recording>>()
+
+/**
+ * One voice note at a time. The microphone is released on cancel and on unmount, also if it is granted only afterwards.
+ * An unsent recording returns with the next composer of the same draft.
+ */
+export function useRecorder(draftKey: string, onSend: (file: File) => void) {
+  const messaging = useMessaging()
   const toasts = useToasts()
   const [state, setState] = useState<RecorderState>({ phase: 'idle' })
-  const attempt = useRef<{ recording?: Recording } | null>(null)
+  const attempt = useRef<{ recording: Recording | undefined } | null>(null)
   const fail = (failure: { title: string; text: string }) =>
     toasts.failure({ code: 'bad-request', retryAfterMs: null, ...failure })
   const failEmpty = () =>
@@ -24,18 +32,16 @@ export function useRecorder(onSend: (file: File) => void) {
     attempt.current = null
     setState({ phase: 'idle' })
   }
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `cancel` uses only a ref and a setter
-  useEffect(() => cancel, [])
 
-  const start = async () => {
-    const own: { recording?: Recording } = {}
+  const start = async (restored?: Recording) => {
+    const own = { recording: restored }
     attempt.current = own
     setState({ phase: 'starting' })
     try {
-      const recording = await record()
+      const recording = restored ?? (await record())
       if (attempt.current !== own) return recording.stop()
       own.recording = recording
-      setState({ phase: 'recording', startedAt: recording.startedAt })
+      if (!restored) setState({ phase: 'recording', startedAt: recording.startedAt })
       const file = await recording.result
       if (attempt.current !== own) return
       if (file !== null) return setState({ phase: 'stopped', file })
@@ -46,6 +52,18 @@ export function useRecorder(onSend: (file: File) => void) {
     }
     cancel()
   }
+
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `start` and `cancel` use no state
+  useEffect(() => {
+    const recordings = unsent.get(messaging) ?? new Map<string, Recording>()
+    unsent.set(messaging, recordings)
+    const restored = recordings.get(draftKey)
+    if (recordings.delete(draftKey)) void start(restored)
+    return () => {
+      if (attempt.current?.recording) recordings.set(draftKey, attempt.current.recording)
+      cancel()
+    }
+  }, [messaging, draftKey])
 
   const send = async () => {
     const recording = attempt.current?.recording

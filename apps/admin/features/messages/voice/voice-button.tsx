@@ -13,8 +13,8 @@ const holdMs = 700
 const slideToCancelPx = 80
 
 /** Hold to record and release to send; a short press or the keyboard starts and stops instead. */
-export function VoiceButton({ onSend }: { onSend: (file: File) => void }) {
-  const { state, toggle, send, cancel } = useRecorder(onSend)
+export function VoiceButton({ draftKey, onSend }: { draftKey: string; onSend: (file: File) => void }) {
+  const { state, toggle, send, cancel } = useRecorder(draftKey, onSend)
   const [press, setPress] = useState<{ x: number; y: number } | null>(null)
   const button = useRef<HTMLButtonElement>(null)
   const isActive = state.phase !== 'idle'
