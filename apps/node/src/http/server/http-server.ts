@@ -204,7 +204,8 @@ export class HttpServer implements AsyncDisposable {
       server = createServer({
         ...secureContextOptions(this.#tls),
         SNICallback: (name, answerWith) => answerWith(null, this.#byName(name)),
-        ALPNProtocols: ['http/1.1'],
+        // Node copies `ALPNProtocols` into the buffer pool for each socket, which then retains a whole slab of 64 KB.
+        ALPNCallback: ({ protocols }) => protocols.find((protocol) => protocol === 'http/1.1'),
         // `Handshakes` applies `headersTimeoutMs`, which a storm extends up to this.
         handshakeTimeout: config.requestTimeoutMs,
         headersTimeout: config.headersTimeoutMs,
