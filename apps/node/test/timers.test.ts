@@ -10,6 +10,7 @@ const exceptions = {
   'log/writer-thread.ts': 'paces one task in a worker thread',
   'peer/peer-links.ts': 'heartbeat of the peer link',
   'peer/snapshot-sender.ts': 'progress and timeout of one transfer',
+  'platform/memory-reducer.ts': 'runs in worker threads, which have no scheduler',
   'platform/sd-notify.ts': "systemd's watchdog",
   'services/network/discovery/discovery.ts': 'beacons and mDNS queries',
   'services/network/edges/link/link-watch.ts': 'heartbeat of the edge link',
