@@ -87,8 +87,12 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     await microphone.press('Enter')
     await recorded()
     await page.keyboard.press('Enter')
+    const warnsOnUnload = () =>
+      page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })))
+    await expect.poll(warnsOnUnload).toBe(true)
     await page.getByRole('button', { name: elsewhere.name }).click()
     await expect(bar).toBeHidden()
+    await expect.poll(warnsOnUnload).toBe(true)
     await page.goBack()
     await bar.getByRole('button', { name: 'Play voice note' }).click()
     await expect
@@ -97,6 +101,7 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     await expectAccessible(page)
     await bar.getByRole('button', { name: 'Send' }).click()
     await expect(notes).toHaveCount(2)
+    await expect.poll(warnsOnUnload).toBe(false)
     await notes.first().click()
     const played = ben.page.locator('audio').first()
     await expect

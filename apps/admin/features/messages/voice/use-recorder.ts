@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { useEffect, useRef, useState } from 'react'
 import { useToasts } from '../../../components/toasts.tsx'
+import { useUnloadWarning } from '../../../components/unsaved-changes.ts'
 import { useMessaging } from '../use-messaging.tsx'
 import { microphoneFailure, type Recording, record } from './recorder.ts'
 
@@ -21,6 +22,8 @@ export function useRecorder(draftKey: string, onSend: (file: File) => void) {
   const messaging = useMessaging()
   const toasts = useToasts()
   const [state, setState] = useState<RecorderState>({ phase: 'idle' })
+  const [hasOthers, setHasOthers] = useState(false)
+  useUnloadWarning(state.phase !== 'idle' || hasOthers)
   const attempt = useRef<{ recording: Recording | undefined } | null>(null)
   const fail = (failure: { title: string; text: string }) =>
     toasts.failure({ code: 'bad-request', retryAfterMs: null, ...failure })
@@ -59,6 +62,7 @@ export function useRecorder(draftKey: string, onSend: (file: File) => void) {
     unsent.set(messaging, recordings)
     const restored = recordings.get(draftKey)
     if (recordings.delete(draftKey)) void start(restored)
+    setHasOthers(recordings.size > 0)
     return () => {
       if (attempt.current?.recording) recordings.set(draftKey, attempt.current.recording)
       cancel()
