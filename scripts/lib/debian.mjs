@@ -41,6 +41,8 @@ const programs = [
   { program: 'xvfb-run', package: 'xvfb', runners: ['browsers'] },
   { program: 'xauth', package: 'xauth', runners: ['browsers'] },
   { program: 'clamd', package: 'clamav-daemon', runners: ['integration', 'e2e'] },
+  // An ACME server.
+  { program: 'pebble', package: 'pebble', runners: ['integration'] },
   // Backup targets.
   { program: 'smbd', package: 'samba', runners: ['integration'] },
   { program: 'smbclient', package: 'smbclient', runners: ['integration'] },

@@ -17,6 +17,7 @@ export const machineRequestSchema = z.discriminatedUnion('do', [
   z.strictObject({ do: z.enum(['confirm', 'revert']), id }),
   z.strictObject({ do: z.literal('time'), id, version, servers: timeServersSchema }),
   z.strictObject({ do: z.literal('power'), id, action: powerActionSchema }),
+  z.strictObject({ do: z.literal('boot-loader'), id }),
 ])
 export type MachineRequest = z.infer<typeof machineRequestSchema>
 
@@ -34,7 +35,7 @@ const statusSchema = z.object({
       problem: z.string().nullable(),
     })
     .optional(),
-  /** The result of the latest time or power request. */
+  /** The result of the latest time, power or boot loader request. */
   answer: z.object({ id, problem: z.string().nullable() }).optional(),
 })
 export type MachineStatus = z.infer<typeof statusSchema>

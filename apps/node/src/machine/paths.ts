@@ -7,6 +7,11 @@ export interface AppliancePaths {
   data: string
   /** The device that it is opened as, if it is encrypted. */
   encryptedData: string
+  /** The disk's recovery key. The daemon may add files; joins, restores and backups leave the folder alone. */
+  disk: string
+  /** See `boot/boot-status.ts`; in memory. */
+  bootStatus: string
+  bootLoaderState: string
   /** The node's own data folder. */
   node: string
   /** State and history of updates, copies of databases, packages to go back to; root's. */
@@ -61,6 +66,9 @@ export function appliancePaths(root = '/'): AppliancePaths {
   return {
     data: at('data'),
     encryptedData: at('dev/mapper/data'),
+    disk: at('data/disk'),
+    bootStatus: at('run/holdfast-boot.json'),
+    bootLoaderState: at('run/holdfast-boot-loader'),
     node: at('var/lib/holdfast'),
     update: at(isPackage(release) ? 'var/lib/holdfast-update' : 'data/update'),
     trial: at('run/holdfast-update/trial'),
