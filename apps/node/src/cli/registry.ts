@@ -223,6 +223,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: "print the DNS records for the facility's nodes",
     load: async () => (await import('./node/discovery.ts')).discoveryCommand(),
   },
+  security: {
+    summary: 'show the security report and the disk recovery keys',
+    load: async () => (await import('./node-admin/security.ts')).securityCommand(),
+  },
   ca: {
     summary: "show and replace the facility's certificate authority (CA)",
     load: async () => (await import('./node/ca.ts')).caCommand(),

@@ -84,6 +84,8 @@ export interface Status {
   peopleOnline: number
   /** The listening port of each input, by its setting; 0: off. */
   inputPorts: Record<string, number>
+  /** The HTTPS port from socket activation; null: none. */
+  managedPort: number | null
   /** Open alerts about unreachable nodes and disconnected sites, which are not in the node's own list. */
   absenceAlerts: number
   disk: DiskSpace
@@ -100,6 +102,7 @@ const nothing: Status = {
   deliveries: 0,
   peopleOnline: 0,
   inputPorts: {},
+  managedPort: null,
   absenceAlerts: 0,
   disk: { freeBytes: 0, totalBytes: 0 },
   audit: { seq: 0, hash: '' },

@@ -109,6 +109,10 @@ export class Web implements Part {
     this.port = port
   }
 
+  status() {
+    return { managedPort: this.managedPort }
+  }
+
   async stop(): Promise<void> {
     await this.#server?.[Symbol.asyncDispose]()
     this.#scrapes.clear()

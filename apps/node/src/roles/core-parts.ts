@@ -47,6 +47,9 @@ import { machinePart } from '../services/operations/machine/machine-part.ts'
 import { nodeConfigPart } from '../services/operations/node-config/node-config.ts'
 import { diagnosticsParts } from '../services/operations/node-logs/node-logs.ts'
 import { overviewPart } from '../services/operations/overview/overview.ts'
+import { nodeNetwork } from '../services/operations/security/node-network.ts'
+import { nodeSecurityPart } from '../services/operations/security/node-security.ts'
+import { SecurityService } from '../services/operations/security/security.ts'
 import { SettingsService } from '../services/operations/settings/settings.ts'
 import { isRestoreDrill } from '../state/restore-drill.ts'
 import type { NodeRoleOptions } from './node-role.ts'
@@ -97,6 +100,8 @@ export function coreParts(
     new GrantsService(shared),
     new NoticesService(core),
     new NodeRestart(shared, options),
+    nodeSecurityPart(shared, () => nodeNetwork(shared)),
+    new SecurityService(shared),
     new AlertsService({ ...shared, edges: edges.registry, isReachable }),
     new CertificateExpiry(shared),
     shared.use,

@@ -44,6 +44,8 @@ import { nodeConfigPart } from '../services/operations/node-config/node-config.t
 import { diagnosticsParts } from '../services/operations/node-logs/node-logs.ts'
 import { loadTeller } from '../services/operations/overview/loads.ts'
 import { overviewPart } from '../services/operations/overview/overview.ts'
+import { nodeNetwork } from '../services/operations/security/node-network.ts'
+import { nodeSecurityPart } from '../services/operations/security/node-security.ts'
 import { SiteUpdater } from '../services/operations/updates/sites/site-updater.ts'
 import { syncCall } from '../services/operations/updates/sites/sync-call.ts'
 import { updatePaths } from '../services/operations/updates/update-paths.ts'
@@ -146,6 +148,7 @@ export async function edge(
     profilesPart(shared),
     shared.marks,
     new NodeRestart(shared, service),
+    nodeSecurityPart(shared, () => nodeNetwork(shared, urls())),
     accessPart(shared),
     localPart(core, edgeCourier({ dataDir: folder.path, edgeId, log })),
     signInPart(shared),

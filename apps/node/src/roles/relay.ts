@@ -1,3 +1,4 @@
+import { RelayCalls } from '../data/calls/relay-calls.ts'
 import { Parts } from '../data/part.ts'
 import { RelayLink } from '../edge/link/relay-link.ts'
 import { PassThrough } from '../http/proxy/pass-through.ts'
@@ -8,7 +9,12 @@ import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
 import { edgeCallsPart } from '../services/cluster/nodes/edge-calls.ts'
 import { RelayCore, type RelayPlace } from '../services/network/enrolment/relay-core.ts'
 import { EdgeWays } from '../services/network/topology/edge-ways.ts'
+import { shareRelayAlerts } from '../services/operations/alerts/node-alerts.ts'
+import { handleRelayMachine } from '../services/operations/machine/machine-part.ts'
+import { relayNetwork } from '../services/operations/security/node-network.ts'
+import { nodeSecurityPart } from '../services/operations/security/node-security.ts'
 import { SiteUpdater } from '../services/operations/updates/sites/site-updater.ts'
+import { syncCall } from '../services/operations/updates/sites/sync-call.ts'
 import { updatePaths } from '../services/operations/updates/update-paths.ts'
 import { fingerprint } from '../trust/certificates.ts'
 import { loadEdgeKey, loadProver } from '../trust/edge-key.ts'
@@ -55,9 +61,14 @@ export async function relay(
     openStream: (about) => line.stream(about),
     isOpen: () => true,
   })
-  const calls = edgeCallsPart({ nodeCalls: updater, logger }, line)
+  const nodeCalls = new RelayCalls()
+  nodeCalls.handle(syncCall, ({ order }) => updater.sync(order))
+  shareRelayAlerts(nodeCalls, host.alerts)
+  handleRelayMachine(nodeCalls, host.machineClock)
+  const security = nodeSecurityPart({ ...host, nodeCalls }, () => relayNetwork(pass, urls()))
+  const calls = edgeCallsPart({ nodeCalls, logger }, line)
   const parts = new Parts(new JobRunner(host))
-  parts.use([home, updater, calls, line, ways, ready, pass])
+  parts.use([home, updater, security, calls, line, ways, ready, pass])
   return {
     role: {
       core: { folder },

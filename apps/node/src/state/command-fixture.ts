@@ -325,6 +325,11 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     lifeMs: fc.constantFrom(-1, 0, retentionMs),
   }),
   'ca.end': fc.record({ lifeMs: fc.constantFrom(-1, 0, retentionMs) }),
+  'node.diskKey': fc.record({
+    node: line,
+    name: line,
+    event: fc.constantFrom('shown' as const, 'saved' as const),
+  }),
   'node.power': fc.record({
     node: line,
     name: line,

@@ -12,6 +12,7 @@ import { clusterHandlers } from './apply/cluster.ts'
 import { copyHandlers } from './apply/copies.ts'
 import { defaultChannelHandlers } from './apply/default-channels.ts'
 import { deviceHandlers } from './apply/devices.ts'
+import { diskHandlers } from './apply/disks.ts'
 import { edgeHandlers } from './apply/edges.ts'
 import { erasedNameHandlers } from './apply/erased-names.ts'
 import { factorHandlers } from './apply/factors.ts'
@@ -80,6 +81,7 @@ const table = {
   ...sharedAddressHandlers,
   ...topologyHandlers,
   ...restartHandlers,
+  ...diskHandlers,
   ...rotationHandlers,
   ...auditHandlers,
   ...auditForwardingHandlers,

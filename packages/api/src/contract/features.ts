@@ -75,6 +75,7 @@ export const features = {
   /** A node hashes the backup copy that it has received. */
   backupReadBack: '0.4.0',
   backupSshKeyRotation: '0.4.0',
+  bootLoaderUpdates: '0.4.0',
   /** A member accepts the failover tokens and the origins of the other members' pages. */
   browserFailover: '0.4.0',
   /** The programs that post alerts and escalations cannot be disabled. */
@@ -96,7 +97,11 @@ export const features = {
   linkRevocation: '0.4.0',
   /** The audit events of failed updates have the outcome `refused`. */
   failedUpdateOutcomes: '0.4.0',
+  /** A relay reports its alerts, and accepts power and boot loader requests. */
+  relayCalls: '0.4.0',
   restoreDrills: '0.4.0',
+  /** A node reports its security state and its disk recovery key. */
+  securityReport: '0.4.0',
   sharedAddress: '0.4.0',
   /** The core sends update bundles to edge nodes and relays. */
   siteUpdates: '0.4.0',

@@ -122,4 +122,6 @@ export interface MachineApi {
   setTimeServers(change: z.infer<typeof timeServersChange>, caller: Caller): Promise<TimeServersView>
   platform(target: NodeTarget): Promise<MachinePlatform>
   power(input: z.infer<typeof powerInput>, caller: Caller): Promise<void>
+  /** On UEFI, the next boot tries the new loader once. */
+  updateBootLoader(target: NodeTarget, caller: Caller): Promise<void>
 }

@@ -10,7 +10,7 @@ export type GraveResult =
   | 'admits'
   /** Somebody has another role, or a password or token that the caller knows. */
   | 'appoints'
-  /** Keys that protect data are replaced. */
+  /** Keys that protect data are shown or replaced. */
   | 'keys'
   /** What is asked of everybody is changed: passwords, devices, how long sessions and messages last. */
   | 'rules'

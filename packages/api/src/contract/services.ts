@@ -42,6 +42,7 @@ import type { PeopleApi } from './people.ts'
 import type { PresenceApi } from './presence.ts'
 import type { ProfilesApi } from './profiles.ts'
 import type { RestoreApi } from './restore.ts'
+import type { SecurityApi } from './security.ts'
 import type { SettingsApi } from './settings.ts'
 import type { SetupApi } from './setup.ts'
 import type { SharedAddressApi } from './shared-address.ts'
@@ -117,6 +118,7 @@ export interface Services {
   backupTarget: BackupTargetApi
   restore: RestoreApi
   machine: MachineApi
+  security: SecurityApi
   updates: UpdatesApi
   siteUpdates: SiteUpdatesApi
   time: TimeApi

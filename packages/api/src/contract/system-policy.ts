@@ -35,6 +35,12 @@ export const systemPolicy = {
   // Like `time.set`: retention deletes messages by the server's time.
   'machine.setTimeServers': { who: ['owner', 'operator'], result: 'erases' },
   'machine.power': { who: nodeAdmins, result: 'runs' },
+  'machine.updateBootLoader': { who: nodeAdmins, result: 'runs' },
+  // The security report and disk recovery keys.
+  'security.report': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'security.diskKeys': { who: ['owner'], result: 'keys' },
+  // Needs the key's hash, which only `security.diskKeys` returns.
+  'security.markDiskKeysSaved': { who: ['owner'], result: 'runs' },
   // Backup targets.
   'backupTarget.status': { who: ['owner', 'security', 'operator'], result: 'shows' },
   'backupTarget.test': { who: ['owner', 'operator'], result: 'runs' },

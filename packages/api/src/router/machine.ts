@@ -32,4 +32,7 @@ export const machine = router({
   power: procedure
     .input(powerInput)
     .mutation(({ ctx, input }) => ctx.services.machine.power(input, ctx.caller)),
+  updateBootLoader: procedure
+    .input(target)
+    .mutation(({ ctx, input }) => ctx.services.machine.updateBootLoader(input, ctx.caller)),
 })

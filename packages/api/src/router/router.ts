@@ -37,6 +37,7 @@ import { people } from './people.ts'
 import { presence } from './presence.ts'
 import { profiles } from './profiles.ts'
 import { restore } from './restore.ts'
+import { security } from './security.ts'
 import { settings } from './settings.ts'
 import { setup } from './setup.ts'
 import { sharedAddress } from './shared-address.ts'
@@ -97,6 +98,7 @@ export const appRouter = router({
   backupTarget,
   restore,
   machine,
+  security,
   updates,
   siteUpdates,
   time,

@@ -5,14 +5,16 @@ import { userInfo } from 'node:os'
 import { join, resolve } from 'node:path'
 import { acquireLock, errorMessage, LockedError, openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
+import { readEnvironment } from '../../config/env.ts'
 import { keptTime } from '../../data/kept-time.ts'
 import { MembershipFile } from '../../data/membership.ts'
 import { NodeValues } from '../../data/node-values.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { diskLevel, diskSpace, isShortOfFiles } from '../../platform/disk.ts'
-import { diskEncryption, diskEncryptionText } from '../../platform/disk-encryption.ts'
 import { doubtedOffMs } from '../../services/cluster/time/clock-alert.ts'
 import { alertMs as wentBackAlertMs } from '../../services/messaging/messages/lost-entries.ts'
+import { encryptionVerdict } from '../../services/operations/security/findings.ts'
+import { machineSecurity } from '../../services/operations/security/machine-security.ts'
 import { wentBackAction } from '../../state/apply/went-back.ts'
 import { fingerprint, renewalDue, validity } from '../../trust/certificates.ts'
 import { trustPaths } from '../../trust/files.ts'
@@ -53,9 +55,11 @@ export async function* checkData(folder: string): AsyncGenerator<Finding> {
   yield await checkOwner(path)
   yield await checkSecrets(path)
   yield await checkDisk(path)
-  const encryption = diskEncryptionText[await diskEncryption(path)]
-  // Not a warning: encryption is optional, and the storage may provide it unseen.
-  if (encryption !== null) yield ok('disk encryption', `Encryption is ${encryption}.`)
+  const encryption = encryptionVerdict(await machineSecurity(readEnvironment().machineRoot, path))
+  // Never a failure: encryption is optional, and the storage may provide it unseen.
+  if (encryption.level === 'ok') yield ok('disk encryption', encryption.summary)
+  if (encryption.level === 'warning')
+    yield warning('disk encryption', encryption.summary, encryption.remedy ?? '')
   yield checkLock(path)
   for (const name of ['authority', 'node'] as const) yield await checkCertificate(path, name)
   const hasPeers = (db: Database.Database) => (new MembershipFile(db).read()?.peers.length ?? 0) > 0

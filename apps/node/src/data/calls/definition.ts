@@ -9,6 +9,8 @@ type Target = 'node' | 'member' | 'leader'
 interface CallOptions {
   /** Nothing is sent to a node whose version lacks it. */
   feature?: Feature
+  /** A node call that relays also answer; others are refused for a relay. */
+  reachesRelays?: true
   /** Of a member or leader call; default: 5 s. */
   timeoutMs?: number
 }

@@ -15,7 +15,12 @@ export interface NodeRef {
 }
 
 /** Carries a node call to another node, which passes it to its `NodeCalls.answer`. */
-export type NodeTransport = (node: NodeRef, operation: string, input: unknown) => Promise<unknown>
+export type NodeTransport = (
+  node: NodeRef,
+  operation: string,
+  input: unknown,
+  reachesRelays: boolean,
+) => Promise<unknown>
 
 /** Runs a call on the named node; without a name, on this one. */
 export type NodeOperation<Input, Result> = (node: string | undefined, input: Input) => Promise<Result>
@@ -110,7 +115,7 @@ export class NodeCalls {
 
   async #transmit<I, R>(call: AnyCall<I, R>, node: NodeRef, input: I, peer?: PeerAddress): Promise<unknown> {
     if (call.target === 'node' && this.#transport !== null)
-      return await this.#transport(node, call.name, input)
+      return await this.#transport(node, call.name, input, call.reachesRelays === true)
     const member = peer ?? this.#cluster?.peers().find(({ nodeId }) => nodeId === node.id)
     if (call.target === 'node' || this.#cluster === null || member === undefined)
       throw new HoldfastError('busy', `The node ${node.name} cannot be reached from this node.`)

@@ -81,7 +81,7 @@ export const actions: Coverage = {
       nodeConfig.inputs nodeConfig.set nodeConfig.createMetricsToken nodeConfig.revokeMetricsToken nodeJobs.list nodeStatus.get
       nodeStatus.charts machine.platform machine.network machine.changeNetwork machine.confirmNetwork machine.confirmNetworkByToken
       machine.revertNetwork machine.timeServers machine.setTimeServers machine.power files.renewKey storedFiles.usage
-      storedFiles.nodes`),
+      storedFiles.nodes machine.updateBootLoader security.report security.diskKeys security.markDiskKeysSaved`),
     'handles encrypted backups and courier files': words(`
       backups.status backups.list backups.create backups.download backups.remove backups.configure backups.setKey backups.proven
       backupTarget.status backupTarget.test backupTarget.set backupTarget.retry backupTarget.sshKey restore.upload restore.sticks

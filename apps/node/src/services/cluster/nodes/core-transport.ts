@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { ClusterNode } from '../../../cluster/cluster-node.ts'
-import { memberCall } from '../../../data/calls/definition.ts'
+import { demandFeature, memberCall } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
@@ -48,7 +48,9 @@ export class CoreTransport implements Part {
   constructor(options: Options, cluster: Cluster | null) {
     this.#o = options
     this.#cluster = cluster
-    options.nodeCalls.use((node, operation, input) => this.#send(node, { operation, input }))
+    options.nodeCalls.use((node, operation, input, reachesRelays) =>
+      this.#send(node, { operation, input }, reachesRelays),
+    )
     options.nodeCalls.handle(envelopeCall, (call) => replyTo(() => this.#answer(call), options.logger))
   }
 
@@ -60,16 +62,17 @@ export class CoreTransport implements Part {
     this.#isRunning = false
   }
 
-  async #send(node: NodeRef, call: Call): Promise<unknown> {
+  async #send(node: NodeRef, call: Call, reachesRelays: boolean): Promise<unknown> {
     const { directory, edgeCalls, folder } = this.#o
     demandSize(call.input, 'request')
     const edge = directory.edges.get(node.id)
     if (edge === undefined) return await this.#callMember(node.id, node, call)
-    if (edge.isRelay)
+    if (edge.isRelay && !reachesRelays)
       throw new HoldfastError(
         'conflict',
         `The node ${node.name} is a relay, which cannot be managed from another node. Configure it on its own machine.`,
       )
+    if (edge.isRelay) demandFeature(edge, 'relayCalls')
     if (edge.key === null) throw unreachable(node, 'it has not joined yet')
     if (edgeCalls.has(edge.id) || edge.node === null || edge.node === folder.identity.nodeId)
       return await edgeCalls.call(node, call)

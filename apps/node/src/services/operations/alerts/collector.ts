@@ -10,6 +10,7 @@ import type { Alert } from '@holdfast/api/contract/overview'
 import * as z from 'zod'
 import type { Clock } from '../../../platform/clock.ts'
 import { within } from '../../../platform/within.ts'
+import { supports } from '../../../state/feature-gates.ts'
 
 export const collectorLimits = {
   /** A node may be away for this long, as during a restart, before that is an alert. */
@@ -61,7 +62,7 @@ export interface CollectorOptions {
   own: () => { name: string; alerts: Alert[] }
   /** The other cluster members. */
   members: () => { id: string; name: string; isReachable: boolean }[]
-  edges: () => Pick<EdgeView, 'id' | 'name' | 'state' | 'since' | 'isRelay' | 'isGateway'>[]
+  edges: () => Pick<EdgeView, 'id' | 'name' | 'state' | 'since' | 'version' | 'isRelay' | 'isGateway'>[]
   fetch: (nodeId: string) => Promise<Alert[]>
 }
 
@@ -132,7 +133,12 @@ export class AlertCollector {
   #sources(): Source[] {
     const { memberMaxAgeMs, edgeMaxAgeMs, alertsPerNode, alertsPerEdge } = collectorLimits
     const members = this.#o.members().filter(({ isReachable }) => isReachable)
-    const edges = this.#o.edges().filter(({ state, isRelay }) => state === 'connected' && !isRelay)
+    const edges = this.#o
+      .edges()
+      .filter(
+        ({ state, isRelay, version }) =>
+          state === 'connected' && (!isRelay || supports(version, 'relayCalls')),
+      )
     return [
       ...members.map(({ id, name }) => ({ id, name, maxAgeMs: memberMaxAgeMs, maxAlerts: alertsPerNode })),
       ...edges.map(({ id, name }) => ({ id, name, maxAgeMs: edgeMaxAgeMs, maxAlerts: alertsPerEdge })),

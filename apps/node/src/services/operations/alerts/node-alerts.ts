@@ -1,6 +1,7 @@
 import type { Alert } from '@holdfast/api/contract/overview'
 import { nodeCall, noInput } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeOperation } from '../../../data/calls/node-calls.ts'
+import type { CallHandlers } from '../../../data/calls/relay-calls.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import { collectorLimits, reported } from './collector.ts'
 
@@ -9,16 +10,20 @@ export interface NodeAlertsOptions {
   alerts: Pick<Alerts, 'list'>
 }
 
-const openCall = nodeCall('alerts.open', noInput, reported)
+const openCall = nodeCall('alerts.open', noInput, reported, { reachesRelays: true })
 
 /** Lets other nodes fetch this node's open alerts, and returns the function that fetches theirs. */
 export const shareAlerts = ({
   nodeCalls,
   alerts,
 }: NodeAlertsOptions): NodeOperation<Record<string, never>, Alert[]> =>
-  nodeCalls.handle(openCall, () =>
-    alerts
-      .list()
-      .slice(0, collectorLimits.alertsPerNode)
-      .map((alert) => ({ ...alert, message: alert.message.slice(0, collectorLimits.messageChars) })),
-  )
+  nodeCalls.handle(openCall, () => openAlerts(alerts))
+
+export const shareRelayAlerts = (calls: CallHandlers, alerts: NodeAlertsOptions['alerts']): void =>
+  void calls.handle(openCall, () => openAlerts(alerts))
+
+const openAlerts = (alerts: NodeAlertsOptions['alerts']): Alert[] =>
+  alerts
+    .list()
+    .slice(0, collectorLimits.alertsPerNode)
+    .map((alert) => ({ ...alert, message: alert.message.slice(0, collectorLimits.messageChars) }))

@@ -21,7 +21,7 @@ export function testSite() {
   let report = new EdgeReport({ alerts, clock, values, canReport })
   let recorded: Record<string, Notified> = {}
   const core = startJobs({}, { clock })
-  const pier = { id: 'pier', name: 'pier', since: null, isRelay: false, isGateway: false }
+  const pier = { id: 'pier', name: 'pier', since: null, version: '', isRelay: false, isGateway: false }
   const collector = new AlertCollector({
     clock,
     own: () => ({ name: 'core', alerts: [] }),

@@ -152,6 +152,8 @@ export class LocalMachine {
   check(request: MachineRequest, client: string | null): void {
     const { paths } = this.#o
     const conflict = (message: string) => new HoldfastError('conflict', message)
+    if (request.do === 'boot-loader' && this.platform() !== 'appliance')
+      throw conflict('Only the appliance can update its boot loader. Use the host system.')
     if (this.platform() !== 'appliance')
       throw conflict(
         'Only the appliance can change its network, time servers and power state. Use the host system.',
@@ -164,7 +166,7 @@ export class LocalMachine {
       throw conflict('This network change is no longer pending. Check the current settings.')
     if (request.do === 'confirm' && change?.isApplied !== true)
       throw new HoldfastError('busy', 'The new settings are not in effect yet. Try again in a few seconds.')
-    if (request.do === 'power' && isBeingInstalled(paths))
+    if ((request.do === 'power' || request.do === 'boot-loader') && isBeingInstalled(paths))
       throw conflict('An update is being installed. Wait until it has finished.')
     let fault: string | null = null
     if (request.do === 'time') {

@@ -11,8 +11,9 @@ import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
 import { readEnvironment } from '../../../config/env.ts'
 import type { Authority } from '../../../data/authority.ts'
-import { nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
+import { demandFeature, nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
+import type { CallHandlers } from '../../../data/calls/relay-calls.ts'
 import type { Part, Parts } from '../../../data/part.ts'
 import { type MachineRequest, machineRequestSchema, monotonicMs } from '../../../machine/machine-request.ts'
 import { appliancePaths } from '../../../machine/paths.ts'
@@ -37,8 +38,8 @@ const tokenLifeMs = 2 * confirmWithinMs
 const platformCall = nodeCall('machine.platform', noInput, machinePlatformSchema)
 const networkCall = nodeCall('machine.network', noInput, networkViewSchema)
 const timeServersCall = nodeCall('machine.timeServers', noInput, timeServersViewSchema)
-const checkCall = nodeCall('machine.check', submission, noResult)
-const submitCall = nodeCall('machine.submit', submission, noResult)
+const checkCall = nodeCall('machine.check', submission, noResult, { reachesRelays: true })
+const submitCall = nodeCall('machine.submit', submission, noResult, { reachesRelays: true })
 
 function machineOperations({ folder, directory, machineClock, nodeCalls, parts }: MachineOptions) {
   const { machineRoot, inherited } = readEnvironment()
@@ -73,12 +74,32 @@ function auditDetail(request: MachineRequest): Record<string, unknown> {
       return { timeServers: request.servers }
     case 'power':
       return { power: request.action }
+    case 'boot-loader':
+      return { bootLoader: 'update requested' }
   }
 }
 
 /** An edge node only runs the operations; its core answers the API. */
 export function edgeMachinePart(options: MachineOptions): Part {
   return { name: 'machine', jobs: machineOperations(options).jobs }
+}
+
+/** A relay accepts only the requests that a boot loader update needs. */
+export function handleRelayMachine(calls: CallHandlers, clock: MachineOptions['machineClock']): void {
+  const local = new LocalMachine({
+    paths: appliancePaths(readEnvironment().machineRoot),
+    run: runTool,
+    clock,
+    isKubernetes: false,
+    clusterAddress: () => null,
+    onNewAddresses: () => {},
+  })
+  const accepted = (request: MachineRequest): MachineRequest => {
+    if (request.do === 'power' || request.do === 'boot-loader') return request
+    throw new HoldfastError('conflict', 'This node is a relay. Configure it on its own machine.')
+  }
+  calls.handle(checkCall, ({ request }) => local.check(accepted(request), null))
+  calls.handle(submitCall, ({ request }) => local.submit(accepted(request), null))
 }
 
 /** Network, time servers and power of any node's machine. */
@@ -159,6 +180,13 @@ export function machinePart(options: MachineOptions): Part {
     },
     power: ({ node, action }, caller) =>
       submit(node, { do: 'power', id: randomToken(idBytes), action }, caller),
+
+    async updateBootLoader({ node }, caller) {
+      const { id } = nodeCalls.find(node)
+      const known = options.directory.nodes.get(id) ?? options.directory.edges.get(id)
+      if (known !== undefined && id !== folder.identity.nodeId) demandFeature(known, 'bootLoaderUpdates')
+      await submit(id, { do: 'boot-loader', id: randomToken(idBytes) }, caller)
+    },
   }
   return { name: 'machine', api: { machine }, jobs: operations.jobs }
 }

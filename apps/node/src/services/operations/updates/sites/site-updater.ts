@@ -2,7 +2,6 @@
 import { linkSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
-import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Part } from '../../../../data/part.ts'
 import type { StreamAbout } from '../../../../edge/link/link-streams.ts'
 import { BundleError } from '../../../../machine/bundle/bundle-errors.ts'
@@ -16,7 +15,7 @@ import { compareVersions } from '../../../../platform/versions.ts'
 import { maxReasonChars, type SiteProgress } from '../../../../state/site-update.ts'
 import { BundleStore, whyNotTaken } from '../bundle-store.ts'
 import { UpdateRun } from '../update-run.ts'
-import { type SiteOrder, type SiteReport, syncCall } from './sync-call.ts'
+import type { SiteOrder, SiteReport } from './sync-call.ts'
 
 const damaged = 'The bundle arrived damaged and was deleted. Send it again; if this repeats, upload it again.'
 
@@ -56,12 +55,6 @@ export class SiteUpdater implements Part {
 
   stop(): void {
     this.#work?.stream?.destroy()
-  }
-
-  /** Answers for a relay, which has no other calls. */
-  async answer(operation: string, input: unknown): Promise<SiteReport> {
-    if (operation !== syncCall.name) throw new HoldfastError('not-found', 'A relay does not support this.')
-    return await this.sync(syncCall.input.parse(input).order)
   }
 
   /** Orders run one after another, because a link that was held up delivers several at once. */
