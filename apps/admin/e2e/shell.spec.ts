@@ -46,11 +46,12 @@ test.describe('navigation', () => {
         ...system,
         'Backups',
         'Updates',
+        'Security',
         'Audit',
         'Settings',
       ],
       operator: [...daily, ...messaging, ...system, 'Backups', 'Updates', 'Settings'],
-      auditor: [...status, ...providers, ...system, 'Updates', 'Audit', 'Settings'],
+      auditor: [...status, ...providers, ...system, 'Updates', 'Security', 'Audit', 'Settings'],
       installer: [...status, ...system, 'Updates', 'Settings'],
     }
     for (const [role, titles] of Object.entries(pages)) {

@@ -1,4 +1,5 @@
 /** The sections of the manual that pages and alerts link to. */
+import type { SecurityFinding } from '@holdfast/api/contract/security'
 import { paths, type SettingsTab } from './paths.ts'
 
 export const pageHelp: Readonly<Record<string, string>> = {
@@ -13,6 +14,7 @@ export const pageHelp: Readonly<Record<string, string>> = {
   [paths.channels()]: 'concepts/channels',
   [paths.storedFiles()]: 'concepts/channels',
   [paths.alerts()]: 'operating/monitoring#alerts',
+  [paths.security()]: 'operating/security#security-report',
   [paths.audit()]: 'concepts/audit',
   [paths.directory()]: 'operating/directory',
   [paths.singleSignOn()]: 'operating/single-sign-on',
@@ -27,6 +29,21 @@ export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
   certificates: 'operating/names',
   grants: 'concepts/roles#grants-for-scripts',
   account: 'using/account',
+}
+
+export const securityHelp: Readonly<Record<SecurityFinding['check'], string>> = {
+  ca: 'operating/names#replace-the-ca',
+  'second-factors': 'operating/sign-in#second-factor',
+  'audit-forwarding': 'operating/audit-forwarding',
+  report: 'operating/security#security-report',
+  encryption: 'operating/encryption',
+  'disk-key': 'operating/security#disk-recovery-keys',
+  'secure-boot': 'operating/secure-boot',
+  'boot-loader': 'operating/secure-boot',
+  certificate: 'operating/names',
+  ports: 'reference/ports',
+  outgoing: 'reference/ports#outgoing-connections',
+  version: 'operating/update',
 }
 
 /** The table of all alerts, with the cause and remedy of each. */
@@ -59,6 +76,8 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'directory-sync-failing': 'operating/directory-sync#failures',
   'directory-sync-held': 'operating/directory-sync#confirm-a-held-sync',
   disk: 'operating/troubleshooting#disk-full',
+  'disk-key-unsaved': 'operating/security#disk-recovery-keys',
+  'disk-unlock': 'operating/encryption',
   'entries-left-out': 'operating/disaster-recovery#undelivered-messages',
   'foreign-names': 'operating/names#what-the-ca-may-sign',
   'former-keys': 'operating/cluster#remove-a-node',

@@ -18,6 +18,7 @@ export const paths = {
   /** Singular, because the node serves backup files below `/backups/`. */
   backups: () => '/backup',
   updates: () => '/updates',
+  security: () => '/security',
   /** `replaced`: for somebody who was signed in at this address, to another node. */
   setup: (reason?: 'replaced') => (reason === undefined ? '/setup' : `/setup?reason=${reason}`),
   login: (options: { next?: string; reason?: string } = {}) => {

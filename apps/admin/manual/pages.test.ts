@@ -1,6 +1,6 @@
 import { globSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { alertHelp, alertTable, jobTable, pageHelp, settingsHelp } from '../lib/help.ts'
+import { alertHelp, alertTable, jobTable, pageHelp, securityHelp, settingsHelp } from '../lib/help.ts'
 import { anchorOf } from './anchor.ts'
 import { pages, repositoryRoot, targetOf } from './pages.ts'
 
@@ -24,7 +24,7 @@ test('every help link of the console leads to a page and heading that exist', ()
   const targets = [
     alertTable,
     jobTable,
-    ...[pageHelp, settingsHelp, alertHelp].flatMap((table) => Object.values(table)),
+    ...[pageHelp, settingsHelp, securityHelp, alertHelp].flatMap((table) => Object.values(table)),
   ]
   const broken = targets.filter((target) => {
     const [page, anchor] = target.split('#')

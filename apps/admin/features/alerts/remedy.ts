@@ -43,6 +43,9 @@ function remedyPage({ code, node }: Subject): PageLink {
       return { label: t`Open device`, path: paths.devices(code.split(':')[1]) }
     case 'devices-offline':
       return { label: t`Open devices`, path: `${paths.devices()}?filter=offline` }
+    case 'disk-key-unsaved':
+    case 'disk-unlock':
+      return { label: t`Open security`, path: paths.security() }
     case 'input-delayed':
     case 'input-dropped':
     case 'input-port':

@@ -143,6 +143,14 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Topology diagram changed`,
     meaning: t`Node positions, network names or the background image changed.`,
   },
+  'settings.disk-key-shown': {
+    title: t`Disk recovery key shown`,
+    meaning: t`An owner retrieved the recovery key of the node’s disk.`,
+  },
+  'settings.disk-key-saved': {
+    title: t`Disk recovery key saved`,
+    meaning: t`An owner confirmed having stored the recovery key of the node’s disk.`,
+  },
   'settings.node-rebooted': {
     title: t`Reboot requested`,
     meaning: t`A user requested a reboot of the node’s machine.`,

@@ -2,15 +2,20 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Title } from '@patternfly/react-core'
+import { Spinner, Title } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
+import { FailureAlert } from '../../components/failure-alert.tsx'
 import { printAlone } from '../../components/print-alone.ts'
 import { PrintOrDownload } from '../../components/print-or-download.tsx'
 import { formatDateTime } from '../../lib/format.ts'
+import { DiskKeyList } from './disk-key-list.tsx'
 import { kitText, type RecoveryKit } from './kit-text.ts'
+import type { useKitDiskKeys } from './use-disk-keys.ts'
 
 /** The recovery kit as a sheet to print or download; printing a page that shows it prints nothing else. */
-export function KitSheet({ kit }: { kit: RecoveryKit }) {
+export function KitSheet({ kit, disks }: { kit: RecoveryKit; disks: ReturnType<typeof useKitDiskKeys> }) {
+  const { diskKeys } = disks
+  const hasDisks = diskKeys.keys.length + diskKeys.unreachable.length > 0
   return (
     <>
       <section ref={printAlone} className="hf-kit-sheet" aria-label={t`Recovery kit`}>
@@ -42,13 +47,24 @@ export function KitSheet({ kit }: { kit: RecoveryKit }) {
           </Trans>
         </p>
         <CopyableText text={kit.caFingerprint} label={t`CA fingerprint`} isWrapped />
+        {(hasDisks || disks.error) && (
+          <Title headingLevel="h2" size="md">
+            <Trans>Disk recovery keys</Trans>
+          </Title>
+        )}
+        {hasDisks && <DiskKeyList {...diskKeys} />}
+        <FailureAlert error={disks.error} onRetry={disks.retry} />
       </section>
 
-      <PrintOrDownload
-        download={t`Download as text`}
-        file={`holdfast-recovery-kit-${kit.nodeName}.txt`}
-        text={() => kitText(kit)}
-      />
+      {disks.isLoading ? (
+        <Spinner size="lg" aria-label={t`Loading`} />
+      ) : (
+        <PrintOrDownload
+          download={t`Download as text`}
+          file={`holdfast-recovery-kit-${kit.nodeName}.txt`}
+          text={() => kitText(kit, diskKeys)}
+        />
+      )}
     </>
   )
 }

@@ -1,5 +1,7 @@
+import type { DiskKeys } from '@holdfast/api/contract/security'
 import { t } from '@lingui/core/macro'
 import { formatDateTime } from '../../lib/format.ts'
+import { diskKeyLines } from './disk-key-text.ts'
 
 /** What an owner keeps under lock: the codes are shown once, and nobody can show them again. */
 export interface RecoveryKit {
@@ -15,7 +17,7 @@ export interface RecoveryKit {
 }
 
 /** The recovery kit as plain text with CR LF line ends, so that any program on any machine shows it properly. */
-export function kitText(kit: RecoveryKit): string {
+export function kitText(kit: RecoveryKit, diskKeys: DiskKeys): string {
   const row = (label: string, value: string) => `${label.padEnd(10)} ${value}`
   return [
     t`HOLDFAST RECOVERY KIT`,
@@ -35,6 +37,7 @@ export function kitText(kit: RecoveryKit): string {
     '',
     `  ${kit.caFingerprint}`,
     '',
+    ...diskKeyLines(diskKeys),
     t`Keep this kit where only you can access it.`,
     t`Anyone who has it can take over the account, with all its permissions.`,
     '',

@@ -14,9 +14,10 @@ import { api, trpc } from '../../lib/api.ts'
 import { nodeNow } from '../../lib/clock.ts'
 import { refreshFactors } from '../factors/refresh.ts'
 import { useOwnProviders } from '../people/identities/providers.ts'
-import { useSession } from '../session/use-session.ts'
+import { useAllowed, useSession } from '../session/use-session.ts'
 import { KitSheet } from './kit-sheet.tsx'
 import type { RecoveryKit } from './kit-text.ts'
+import { useKitDiskKeys } from './use-disk-keys.ts'
 
 const schema = renewRecoveryCodesInput.required()
 /** Who has no password shows a passkey instead. */
@@ -53,20 +54,7 @@ export function RenewCodes() {
     },
   })
 
-  if (kit !== null)
-    return (
-      <div className="hf-kit">
-        <Alert variant="warning" isInline title={t`These codes are shown only once`}>
-          <Trans>Your previous codes are no longer valid. Destroy any copies of them.</Trans>
-        </Alert>
-        <KitSheet kit={kit} />
-        <div>
-          <Button onClick={() => setKit(null)}>
-            <Trans>I have printed or saved them</Trans>
-          </Button>
-        </div>
-      </div>
-    )
+  if (kit !== null) return <RenewedKit kit={kit} onDone={() => setKit(null)} />
 
   return (
     <SchemaForm
@@ -98,5 +86,27 @@ export function RenewCodes() {
       <input type="text" name="username" autoComplete="username" value={session.name} readOnly hidden />
       {hasPassword && <PasswordField field={form.field('password')} label={t`Your password`} />}
     </SchemaForm>
+  )
+}
+
+function RenewedKit({ kit, onDone }: { kit: RecoveryKit; onDone: () => void }) {
+  const may = useAllowed()
+  const disks = useKitDiskKeys(may('security.diskKeys'))
+  const finish = () => {
+    void disks.markSaved()
+    onDone()
+  }
+  return (
+    <div className="hf-kit">
+      <Alert variant="warning" isInline title={t`These codes are shown only once`}>
+        <Trans>Your previous codes are no longer valid. Destroy any copies of them.</Trans>
+      </Alert>
+      <KitSheet kit={kit} disks={disks} />
+      <div>
+        <Button onClick={finish}>
+          <Trans>I have printed or saved them</Trans>
+        </Button>
+      </div>
+    </div>
   )
 }

@@ -13,6 +13,7 @@ import { KeyIcon } from '@patternfly/react-icons/dist/esm/icons/key-icon'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { PlugIcon } from '@patternfly/react-icons/dist/esm/icons/plug-icon'
 import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
+import { ShieldAltIcon } from '@patternfly/react-icons/dist/esm/icons/shield-alt-icon'
 import { SyncAltIcon } from '@patternfly/react-icons/dist/esm/icons/sync-alt-icon'
 import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachometer-alt-icon'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
@@ -63,6 +64,7 @@ const groups: { title: string | null; entries: Entry[] }[] = [
       { path: paths.nodes(), title: t`Nodes`, icon: ServerIcon, action: 'cluster.status' },
       { path: paths.backups(), title: t`Backups`, icon: DatabaseIcon, action: 'backups.list' },
       { path: paths.updates(), title: t`Updates`, icon: SyncAltIcon, action: 'updates.status' },
+      { path: paths.security(), title: t`Security`, icon: ShieldAltIcon, action: 'security.report' },
       { path: paths.audit(), title: t`Audit`, icon: HistoryIcon, action: 'audit.search' },
       { path: paths.settings(), title: t`Settings`, icon: CogIcon, action: 'auth.me' },
     ],

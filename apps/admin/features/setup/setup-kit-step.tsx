@@ -9,6 +9,7 @@ import { SchemaForm } from '../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { KitSheet } from '../recovery/kit-sheet.tsx'
 import type { RecoveryKit } from '../recovery/kit-text.ts'
+import { useKitDiskKeys } from '../recovery/use-disk-keys.ts'
 
 const schema = z.object({
   isSaved: z
@@ -23,10 +24,12 @@ interface SetupKitStepProps {
 
 /** Step 4: the only time that the recovery codes are shown. */
 export function SetupKitStep({ kit, onDone }: SetupKitStepProps) {
+  const disks = useKitDiskKeys(true)
   const form = useSchemaForm({
     schema,
     values: { isSaved: false },
     send: async () => {
+      await disks.markSaved()
       onDone()
     },
   })
@@ -38,12 +41,9 @@ export function SetupKitStep({ kit, onDone }: SetupKitStepProps) {
           Without a code, a forgotten password cannot be reset.
         </Trans>
       </Alert>
-      <KitSheet kit={kit} />
+      <KitSheet kit={kit} disks={disks} />
       <SchemaForm form={form} submit={t`Open the overview`}>
-        <CheckboxField
-          field={form.field('isSaved')}
-          label={t`I have printed or saved the codes and the fingerprint`}
-        />
+        <CheckboxField field={form.field('isSaved')} label={t`I have printed or saved the recovery kit`} />
       </SchemaForm>
     </div>
   )

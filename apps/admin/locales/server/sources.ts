@@ -49,6 +49,7 @@ export const staffSources = [
   'services/{operations/alerts/{tls-peers,mail/smtp},audit/forwarding/deliver,identity/ldap/connection}#noun',
   'services/operations/backup/protection-alerts',
   'services/operations/overview/slowness',
+  'services/operations/security/findings',
   // Node settings and network paths
   'services/operations/node-config/{locks,change-checks,local-settings}',
   'config/load-config#explain',

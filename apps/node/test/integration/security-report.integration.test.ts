@@ -13,7 +13,9 @@ import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
 const expectDiskAlerts = (api: Api, expected: string[]) =>
   eventually(`the disk alerts are [${expected}]`, async () => {
     const { alerts, unknownNodes } = await api.alerts.list.query()
-    const open = alerts.filter(({ code }) => code.startsWith('disk-')).map(({ node, code }) => `${node} ${code}`)
+    const open = alerts
+      .filter(({ code }) => code.startsWith('disk-'))
+      .map(({ node, code }) => `${node} ${code}`)
     return unknownNodes.length === 0 && String(open.sort()) === String(expected)
   })
 
@@ -44,14 +46,23 @@ test('members, an edge node and a relay report their state and hand out their ke
   expect(nodes).toMatchObject([
     { name: 'node1', kind: 'member', facts: { isAppliance: false, diskKey: null } },
     { name: 'node2', kind: 'member', facts: { encryption: 'tpm', secureBoot: 'on', diskKey: 'unsaved' } },
-    { name: 'gate', kind: 'relay', facts: { encryption: 'recovery-key', ports: [{ port: relay.node.port }] } },
+    {
+      name: 'gate',
+      kind: 'relay',
+      facts: { encryption: 'recovery-key', ports: [{ port: relay.node.port }] },
+    },
     { name: 'pier', kind: 'edge', facts: { bootLoader: 'outdated' } },
   ])
   const tcpServices = nodes.map(({ facts }) =>
     facts?.ports.flatMap(({ service, protocol }) => (protocol === 'tcp' ? service : [])).join(),
   )
   expect(tcpServices).toEqual(['https,peer,raft', 'https,peer,raft', 'https', 'https'])
-  await expectDiskAlerts(api, ['gate disk-key-unsaved', 'gate disk-unlock', 'node2 disk-key-unsaved', 'pier disk-key-unsaved'])
+  await expectDiskAlerts(api, [
+    'gate disk-key-unsaved',
+    'gate disk-unlock',
+    'node2 disk-key-unsaved',
+    'pier disk-key-unsaved',
+  ])
 
   const secrets = [member, gate, pier].map(({ recoveryKey }) => recoveryKey)
   const { keys } = await cluster.first.owner.api.security.diskKeys.mutate()
@@ -62,7 +73,9 @@ test('members, an edge node and a relay report their state and hand out their ke
     expect((await api.audit.search.query({ action })).rows).toHaveLength(3)
   const diagnostics = JSON.stringify([nodes, await api.nodeLogs.supportReport.mutate({})])
   for (const { dataDir, log } of [...cluster.nodes, edge.node, relay.node]) {
-    const files = readdirSync(dataDir, { recursive: true, withFileTypes: true }).filter((each) => each.isFile())
+    const files = readdirSync(dataDir, { recursive: true, withFileTypes: true }).filter((each) =>
+      each.isFile(),
+    )
     expect(files.filter(({ parentPath, name }) => contains(join(parentPath, name), secrets))).toEqual([])
     for (const secret of secrets) expect(log + diagnostics).not.toContain(secret)
   }
@@ -70,9 +83,13 @@ test('members, an edge node and a relay report their state and hand out their ke
   const served = async (request: Promise<unknown>) =>
     (await Promise.all([request, eventually('root gets a request', () => gate.answer())]))[1]
   expect(await served(api.machine.updateBootLoader.mutate({ node: 'gate' }))).toBe('boot-loader')
-  expect(JSON.stringify(await api.audit.search.query({ action: 'settings.node-changed' }))).toContain('bootLoader')
+  expect(JSON.stringify(await api.audit.search.query({ action: 'settings.node-changed' }))).toContain(
+    'bootLoader',
+  )
   expect(await served(api.machine.power.mutate({ node: 'gate', action: 'reboot' }))).toBe('power')
-  await expect(api.machine.setTimeServers.mutate({ node: 'gate', version: '', servers: [] })).rejects.toThrow('is a relay')
+  await expect(api.machine.setTimeServers.mutate({ node: 'gate', version: '', servers: [] })).rejects.toThrow(
+    'is a relay',
+  )
   await expect(api.machine.updateBootLoader.mutate({ node: 'node1' })).rejects.toThrow('Only the appliance')
 
   await edge.node.stop()
@@ -91,10 +108,26 @@ test('the commands show the report without secrets, and the key only to an owner
   const holdfast = (...args: string[]) => runCommand(args, { env, input: testPassword })
   const ca = join(machine.root, 'ca.pem')
   writeFileSync(ca, node.ca)
-  await holdfast('login', '--url', node.url, '--user', ownerName, '--password-file', '-', '--ca', ca, '--no-device')
+  await holdfast(
+    'login',
+    '--url',
+    node.url,
+    '--user',
+    ownerName,
+    '--password-file',
+    '-',
+    '--ca',
+    ca,
+    '--no-device',
+  )
   const receiver = `http://127.0.0.1:${await freePort()}`
   const channels = [await node.newChannel([])]
-  await api.tokens.create.mutate({ name: 'siren', channels, can: ['read'], pushTo: `${receiver}/s3cret?key=s3cret` })
+  await api.tokens.create.mutate({
+    name: 'siren',
+    channels,
+    can: ['read'],
+    pushTo: `${receiver}/s3cret?key=s3cret`,
+  })
 
   const { out } = await holdfast('security')
   expect(out).toContain(`webhook siren: ${receiver} (not encrypted)`)

@@ -55,7 +55,15 @@ export function PowerTab({ node }: { node: string }) {
   )
 }
 
-function PowerDialog({ node, action, onClose }: { node: string; action: PowerAction; onClose: () => void }) {
+export function PowerDialog({
+  node,
+  action,
+  onClose,
+}: {
+  node: string
+  action: PowerAction
+  onClose: () => void
+}) {
   const toasts = useToasts()
   const plan = useQuery(trpc.nodes.restartPlan.queryOptions({ node }, { gcTime: 0, retry: false }))
   const isReboot = action === 'reboot'
@@ -74,7 +82,7 @@ function PowerDialog({ node, action, onClose }: { node: string; action: PowerAct
     >
       <p>
         {isReboot
-          ? t`The node is unavailable until the machine has booted. An encrypted disk needs its key stick.`
+          ? t`The node is unavailable until the machine has booted. An encrypted disk needs its TPM, key stick or recovery key.`
           : t`The node is unavailable until someone powers on the machine. You cannot do that from this page.`}
       </p>
       {plan.data?.warning && (

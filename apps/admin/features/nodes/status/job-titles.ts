@@ -29,6 +29,7 @@ const titles: Record<string, string> = {
   'deferred-writes': t`Deferred writes`,
   'device-connections': t`Recording device connections`,
   'directory-sync': t`Directory sync`,
+  'disk-encryption': t`Disk encryption check`,
   'disk-space': t`Disk space check`,
   'erased-names': t`Removing erased names`,
   'file-cache': t`File cache maintenance`,

@@ -1,0 +1,9 @@
+import { t } from '@lingui/core/macro'
+import type { Metadata } from 'next'
+import { SecurityPage } from '../../../../features/security/security-page.tsx'
+
+export const metadata: Metadata = { title: t`Security` }
+
+export default function Page() {
+  return <SecurityPage />
+}
