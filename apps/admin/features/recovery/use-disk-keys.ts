@@ -6,7 +6,7 @@ import { api, queryClient, trpc } from '../../lib/api.ts'
 /** Reads the report first, so that a facility without keys is spared the re-authentication. */
 async function fetchDiskKeys(): Promise<DiskKeys> {
   const { nodes } = await api.security.report.query()
-  if (nodes.some(({ facts }) => facts?.diskKey)) return await api.security.diskKeys.mutate()
+  if (nodes.some(({ facts }) => facts?.diskKey)) return await api.security.diskKeys.mutate({})
   return {
     keys: [],
     unreachable: nodes.filter(({ state }) => state === 'unreachable').map(({ name }) => name),

@@ -65,7 +65,7 @@ test('members, an edge node and a relay report their state and hand out their ke
   ])
 
   const secrets = [member, gate, pier].map(({ recoveryKey }) => recoveryKey)
-  const { keys } = await cluster.first.owner.api.security.diskKeys.mutate()
+  const { keys } = await cluster.first.owner.api.security.diskKeys.mutate({})
   expect(keys.map(({ recoveryKey }) => recoveryKey)).toEqual(secrets)
   await api.security.markDiskKeysSaved.mutate({ keys })
   await expectDiskAlerts(api, ['gate disk-unlock'])
@@ -137,7 +137,7 @@ test('the commands show the report without secrets, and the key only to an owner
   expect(json).not.toContain('s3cret')
 
   const officer = await node.newPerson({ role: 'security' })
-  await expect(officer.api.security.diskKeys.mutate()).rejects.toMatchObject({ code: 'forbidden' })
+  await expect(officer.api.security.diskKeys.mutate({})).rejects.toMatchObject({ code: 'forbidden' })
   expect(needsProof('security.diskKeys', {})).toBe(true)
   const keys = JSON.parse((await holdfast('security', 'disk-keys', '--json')).out)
   expect(keys).toMatchObject([{ node: 'node1', recoveryKey: machine.recoveryKey }])

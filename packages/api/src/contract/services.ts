@@ -118,7 +118,7 @@ export interface Services {
   backupTarget: BackupTargetApi
   restore: RestoreApi
   machine: MachineApi
-  security: SecurityApi
+  securityReport: SecurityApi
   updates: UpdatesApi
   siteUpdates: SiteUpdatesApi
   time: TimeApi

@@ -38,7 +38,7 @@ type Answer<Value> = { node: KnownNode; state: SecurityNode['state']; value: Val
 /** On a core node: gathers the security report and the disk recovery keys from all nodes. */
 export class SecurityService implements Part, SecurityApi {
   readonly name = 'security'
-  readonly api = { security: this }
+  readonly api = { securityReport: this }
   readonly #o: Options
 
   constructor(options: Options) {
