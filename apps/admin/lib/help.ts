@@ -41,6 +41,7 @@ export const securityHelp: Readonly<Record<SecurityFinding['check'], string>> = 
   'secure-boot': 'operating/secure-boot',
   'boot-loader': 'operating/secure-boot',
   certificate: 'operating/names',
+  'site-certificate': 'operating/site-certificate',
   ports: 'reference/ports',
   outgoing: 'reference/ports#outgoing-connections',
   version: 'operating/update',

@@ -16,6 +16,7 @@ export const checkTitles: Record<SecurityFinding['check'], string> = {
   'secure-boot': t`Secure Boot`,
   'boot-loader': t`Boot loader`,
   certificate: t`Node certificate`,
+  'site-certificate': t`Site certificate`,
   ports: t`Open ports`,
   outgoing: t`Outgoing connections`,
   version: t`Version`,
@@ -31,6 +32,7 @@ export const serviceTitles: Record<ListeningPort['service'], string> = {
   snmp: 'SNMP',
   smtp: 'SMTP',
   mqtt: 'MQTT',
+  acme: t`ACME, on demand`,
 }
 
 export const purposeTitles: Record<(FacilityDestination | NodeDestination)['purpose'], string> = {
@@ -40,6 +42,7 @@ export const purposeTitles: Record<(FacilityDestination | NodeDestination)['purp
   'log-server': t`Log server`,
   'backup-target': t`Backup target`,
   webhook: t`Outgoing webhook`,
+  acme: t`ACME server`,
   core: t`Core node`,
   member: t`Cluster member`,
   'static-peer': t`Static peer`,

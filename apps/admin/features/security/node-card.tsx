@@ -26,6 +26,7 @@ export function NodeCard({ node, onShowKey }: { node: SecurityNode; onShowKey: (
   const [dialog, setDialog] = useState<'boot-loader' | 'reboot' | null>(null)
   const { id, name, facts } = node
   const loader = facts?.bootLoader
+  const site = facts?.siteCertificate
   const close = () => setDialog(null)
   return (
     <>
@@ -36,6 +37,13 @@ export function NodeCard({ node, onShowKey }: { node: SecurityNode; onShowKey: (
         details={{
           certificate: facts?.certificateExpiresAt
             ? [[t`Valid until`, formatDate(facts.certificateExpiresAt)]]
+            : [],
+          'site-certificate': site
+            ? [
+                [t`Host names`, site.names.join(', ')],
+                [t`Issuer`, site.issuer],
+                [t`Valid until`, formatDate(site.expiresAt)],
+              ]
             : [],
           ports: facts?.ports.map(({ service, port, protocol }) => [
             serviceTitles[service],
@@ -50,6 +58,9 @@ export function NodeCard({ node, onShowKey }: { node: SecurityNode; onShowKey: (
             loader === 'outdated' || loader === 'failed'
               ? may('machine.updateBootLoader') && button(t`Update…`, () => setDialog('boot-loader'))
               : loader === 'pending' && may('machine.power') && button(t`Reboot…`, () => setDialog('reboot')),
+          'site-certificate': may('ca.status') && (
+            <Link href={paths.settings('certificates')}>{t`Open certificates`}</Link>
+          ),
           version: may('updates.status') && <Link href={paths.updates()}>{t`Open updates`}</Link>,
         }}
       />

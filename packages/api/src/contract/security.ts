@@ -4,10 +4,20 @@ import type { ForwardingFailure } from './audit-forwarding.ts'
 import { type Caller, reference } from './calls.ts'
 import type { Role } from './policy-rule.ts'
 
-export const securityLimits = { ports: 32, destinationsPerNode: 200, addressChars: 300, keys: 1000 } as const
+export const securityLimits = {
+  ports: 32,
+  destinationsPerNode: 200,
+  addressChars: 300,
+  names: 100,
+  issuerChars: 500,
+  keys: 1000,
+} as const
+
+const time = z.number().min(0).max(8e15)
 
 const listeningPort = z.object({
-  service: z.enum(['https', 'peer', 'raft', 'mdns', 'beacon', 'syslog', 'snmp', 'smtp', 'mqtt']),
+  /** `acme` listens only during an HTTP-01 validation. */
+  service: z.enum(['https', 'peer', 'raft', 'mdns', 'beacon', 'syslog', 'snmp', 'smtp', 'mqtt', 'acme']),
   port: z.int().min(1).max(65_535),
   protocol: z.enum(['tcp', 'udp']),
 })
@@ -21,7 +31,14 @@ export type NodeDestination = z.infer<typeof nodeDestination>
 
 /** A server to which any core node may connect. */
 export interface FacilityDestination {
-  purpose: 'directory' | 'identity-provider' | 'mail-relay' | 'log-server' | 'backup-target' | 'webhook'
+  purpose:
+    | 'directory'
+    | 'identity-provider'
+    | 'mail-relay'
+    | 'log-server'
+    | 'backup-target'
+    | 'webhook'
+    | 'acme'
   /** Without credentials. The address of a webhook also lacks its path and query. */
   address: string
   /** The program, for a webhook. */
@@ -44,7 +61,16 @@ export const nodeSecuritySchema = z.object({
   /** Null except on an appliance that has passed its health check. */
   bootLoader: z.enum(['current', 'outdated', 'pending', 'failed']).nullable(),
   /** Of the certificate from the facility's CA. Null at a relay, which does not terminate TLS. */
-  certificateExpiresAt: z.number().min(0).max(8e15).nullable(),
+  certificateExpiresAt: time.nullable(),
+  /** The certificate from the site's own CA that the node serves; null: none. */
+  siteCertificate: z
+    .object({
+      names: z.array(z.string().max(253)).max(securityLimits.names),
+      issuer: z.string().max(securityLimits.issuerChars),
+      expiresAt: time,
+      state: z.enum(['valid', 'expiring', 'expired']),
+    })
+    .nullable(),
   ports: z.array(listeningPort).max(securityLimits.ports),
   destinations: z.array(nodeDestination).max(securityLimits.destinationsPerNode),
 })
@@ -58,6 +84,7 @@ export type NodeCheck =
   | 'secure-boot'
   | 'boot-loader'
   | 'certificate'
+  | 'site-certificate'
   | 'ports'
   | 'outgoing'
   | 'version'

@@ -58,9 +58,13 @@ function facilityDetails({
 }
 
 function nodeDetails({ version, facts }: SecurityNode): Details<NodeCheck> {
+  const site = facts?.siteCertificate
   return {
     version: [version],
     certificate: facts?.certificateExpiresAt ? [`valid until ${dateTime(facts.certificateExpiresAt)}`] : [],
+    'site-certificate': site
+      ? [site.names.join(', '), `issued by ${site.issuer}`, `valid until ${dateTime(site.expiresAt)}`]
+      : [],
     ports: facts?.ports.map(({ service, port, protocol }) => `${service}: ${port}/${protocol}`) ?? [],
     outgoing: facts?.destinations.map(({ purpose, address }) => `${purpose}: ${address}`) ?? [],
   }

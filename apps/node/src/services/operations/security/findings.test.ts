@@ -31,7 +31,14 @@ test.each([
 
 test('a damaged boot status is unknown, and never good', async () => {
   const machine = await machineWith('run/holdfast-boot.json', '{"encryption":"tpm"')
-  const facts = { ...machine, version: '', certificateExpiresAt: dayMs, ports: [], destinations: [] }
+  const facts = {
+    ...machine,
+    version: '',
+    certificateExpiresAt: dayMs,
+    siteCertificate: null,
+    ports: [],
+    destinations: [],
+  }
   expect(levels(nodeFindings({ state: 'reported', facts }, { now: 0, isBehind: false }))).toMatchObject({
     encryption: 'unknown',
     'secure-boot': 'unknown',

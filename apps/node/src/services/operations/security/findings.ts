@@ -109,6 +109,16 @@ function expiryVerdict(remainingMs: number, remedy: string): Verdict {
   return ok('The certificate is valid.')
 }
 
+const siteCertificateVerdicts = {
+  none: info(
+    'No site certificate is installed, so clients must trust the facility CA.',
+    'If the site has its own CA, install a certificate from it.',
+  ),
+  valid: ok('The certificate is valid.'),
+  expiring: warning('The certificate expires soon.', 'Renew the site certificate.'),
+  expired: warning('The certificate has expired.', 'Renew the site certificate.'),
+}
+
 const missingReport = {
   unreachable: unknown(
     'The node did not answer, so its security state is unknown.',
@@ -146,6 +156,12 @@ export function nodeFindings(
             facts.certificateExpiresAt - now,
             'Automatic renewal has failed. Check the log and the clock of the node.',
           ),
+    ],
+    [
+      'site-certificate',
+      facts.certificateExpiresAt === null
+        ? null
+        : siteCertificateVerdicts[facts.siteCertificate?.state ?? 'none'],
     ],
     ['ports', info('Holdfast listens on these ports.', 'Allow them only from the networks that need them.')],
     [

@@ -12,7 +12,10 @@ import type { AppliancePaths } from '../../../machine/paths.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { validity } from '../../../trust/certificates.ts'
 
-export type NodeNetwork = Pick<NodeSecurity, 'certificateExpiresAt' | 'ports' | 'destinations'>
+export type NodeNetwork = Pick<
+  NodeSecurity,
+  'certificateExpiresAt' | 'siteCertificate' | 'ports' | 'destinations'
+>
 
 export interface NodeNetworkOptions {
   folder: Pick<DataFolder, 'identity' | 'trust'>
@@ -50,6 +53,7 @@ export function nodeNetwork(options: NodeNetworkOptions, coreUrls: readonly stri
   )
   return {
     certificateExpiresAt: validity(folder.trust.node.certificate).until,
+    siteCertificate: null,
     ports: [
       ...httpsPorts(options.httpsPort(), managedPort),
       ...tcp('peer', isMember && config.peerPort),
@@ -75,6 +79,7 @@ export const relayNetwork = (
   coreUrls: readonly string[],
 ): NodeNetwork => ({
   certificateExpiresAt: null,
+  siteCertificate: null,
   ports: httpsPorts(port, managedPort),
   destinations: destinations('core', coreUrls),
 })
