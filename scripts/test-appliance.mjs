@@ -27,7 +27,7 @@ try {
 
 /** The tests start what `npm run appliance:image` made; HOLDFAST_IMAGE=keep takes one that is there already. */
 async function image() {
-  const suffixes = project === 'vm' ? ['.raw'] : ['.raw', '.qcow2', '-installer.img']
+  const suffixes = project === 'vm' ? ['.raw'] : ['.raw', '.qcow2', '.vhdx', '.iso', '-installer.img']
   const isBuilt = (suffix) => existsSync(join(root, `.appliance/out/holdfast-${productVersion()}${suffix}`))
   if (process.env.HOLDFAST_IMAGE === 'keep' && suffixes.every(isBuilt)) return
   const { main } = await import('../appliance/image/build.mjs')

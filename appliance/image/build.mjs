@@ -1,6 +1,6 @@
-// `npm run appliance:image [-- --out DIR] [--version V] [--formats raw,qcow2,ova,usb] [--fast]`
+// `npm run appliance:image [-- --out DIR] [--version V] [--formats raw,qcow2,ova,vhdx,iso,usb] [--fast]`
 // Clean checkout to signed images. The same commit, tools and mirror give the same bytes.
-import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { installPrograms } from '../../scripts/lib/debian.mjs'
@@ -9,16 +9,16 @@ import { StepError, seconds, step } from '../../scripts/lib/run.mjs'
 import { etcdProgram } from '../lib/etcd.mjs'
 import { stage } from '../lib/stage.mjs'
 import { makeDisk } from './disk.mjs'
-import { makeOva, makeQcow2 } from './formats.mjs'
-import { makeUsb } from './installer.mjs'
+import { makeOva, makeQcow2, makeVhdx } from './formats.mjs'
+import { makeInstaller } from './installer.mjs'
 import { releaseKeys, signFile } from './keys.mjs'
 import { productVersion, sha256, sourceDate } from './lib.mjs'
 import { makeRootfs, makeSquashfs } from './rootfs.mjs'
 import { sbom } from './sbom.mjs'
 
-const allFormats = ['raw', 'qcow2', 'ova', 'usb']
+const allFormats = ['raw', 'qcow2', 'ova', 'vhdx', 'iso', 'usb']
 /** A slot has 512 MB; what is larger than this takes too long to carry and to write. */
-const maxSquashfsBytes = 260 * 1000 * 1000
+const maxSquashfsBytes = 320 * 1000 * 1000
 
 /**
  * @param options.fast for a machine of a test: the same files, packed with less care
@@ -49,7 +49,7 @@ async function buildImage({ out, work, version = productVersion(), formats = all
     throw new StepError(`the root file system has ${size} bytes compressed, over ${maxSquashfsBytes}`)
   writeFileSync(path('.cdx.json'), sbom({ rootfs, version, date }))
   const raw = path('.raw')
-  await step('Laying out the disk', () => makeDisk({ squashfs, to: raw, date }))
+  await step('Laying out the disk', () => makeDisk({ rootfs, squashfs, to: raw, date }))
   const made = [squashfs, path('.cdx.json'), raw]
   if (formats.includes('qcow2')) {
     await step('Writing qcow2', () => makeQcow2(raw, path('.qcow2')))
@@ -59,11 +59,20 @@ async function buildImage({ out, work, version = productVersion(), formats = all
     await step('Writing OVA', () => makeOva({ raw, to: path('.ova'), version, date }))
     made.push(path('.ova'))
   }
-  if (formats.includes('usb')) {
-    await step('Writing the USB installer', () =>
-      makeUsb({ raw, squashfs, to: path('-installer.img'), version, date }),
+  if (formats.includes('vhdx')) {
+    await step('Writing VHDX', () => makeVhdx(raw, path('.vhdx')))
+    made.push(path('.vhdx'))
+  }
+  // The ISO also boots from a stick, so both formats have the same bytes.
+  const [installer, ...copies] = Object.entries({ iso: '.iso', usb: '-installer.img' })
+    .filter(([format]) => formats.includes(format))
+    .map(([, suffix]) => path(suffix))
+  if (installer) {
+    await step('Writing the installer', () =>
+      makeInstaller({ raw, rootfs, squashfs, to: installer, version, date }),
     )
-    made.push(path('-installer.img'))
+    for (const copy of copies) copyFileSync(installer, copy)
+    made.push(installer, ...copies)
   }
   // The disk has 2 GB to read, and nobody carries one that was made fast.
   const carried = made.filter((file) => !fast || file !== raw)

@@ -7,11 +7,26 @@ find "$root/usr/lib/modules" -name '*.ko.xz' -print0 | xargs -0 -n 50 -P 2 xz -d
 kernel=$(ls "$root/usr/lib/modules")
 chroot "$root" depmod "$kernel"
 chroot "$root" update-initramfs -c -k "$kernel" >/dev/null
+# The installer checks each disk's drivers against this list.
+chroot "$root" lsinitramfs "/boot/initrd.img-$kernel" | sed -n 's,.*/\(.*\)[.]ko$,\1,p' | tr - _ | sort >"$root/usr/lib/holdfast/boot-modules"
 rm -f "$root"/boot/System.map* "$root"/boot/config-*
 for kernel in "$root"/boot/vmlinuz-*; do ln -sf "${kernel##*/}" "$root/boot/vmlinuz"; done
 for initrd in "$root"/boot/initrd.img-*; do ln -sf "${initrd##*/}" "$root/boot/initrd.img"; done
 rm -f "$root/initrd.img" "$root/initrd.img.old" "$root/vmlinuz" "$root/vmlinuz.old"
 rm -f "$root/boot/"*.old
+
+# The EFI folder of the ESP. The build, the boot loader update and the installer's repair all copy it.
+efi=$root/usr/lib/holdfast/efi/BOOT
+mkdir "$efi"
+cp "$root/usr/lib/shim/shimx64.efi.signed" "$efi/BOOTX64.EFI"
+cp "$root/usr/lib/shim/mmx64.efi.signed" "$efi/mmx64.efi"
+cp "$root/usr/lib/grub/x86_64-efi-signed/grubx64.efi.signed" "$efi/grubx64.efi"
+rm -r "$root/usr/lib/shim" "$root/usr/lib/grub/x86_64-efi-signed"
+
+# Links to excluded firmware.
+find "$root/usr/lib/firmware" -xtype l -delete
+# VMware's agent authenticates nobody, and leaves the network to networkd.
+rm -r "$root/etc/systemd/system/open-vm-tools.service.requires" "$root/etc/vmware-tools/scripts/vmware/network"
 
 # The account of nobody has a password, and the one of root none that fits.
 chroot "$root" usermod -p '!*' -s /usr/sbin/nologin root

@@ -1,7 +1,6 @@
 // The raw disk, which starts on BIOS and on UEFI, laid out in a file: no loop device, no mount.
 import {
   closeSync,
-  copyFileSync,
   mkdtempSync,
   openSync,
   readFileSync,
@@ -9,7 +8,6 @@ import {
   rmSync,
   statSync,
   truncateSync,
-  utimesSync,
   writeFileSync,
   writeSync,
 } from 'node:fs'
@@ -18,9 +16,10 @@ import { join } from 'node:path'
 import { StepError } from '../../scripts/lib/run.mjs'
 import { here, tool } from './lib.mjs'
 
-export const mib = 1024 * 1024
+const mib = 1024 * 1024
 const sector = 512
-export const sizes = { espMib: 48, slotMib: 512, dataMib: 1024 }
+export const sizes = { espMib: 256, slotMib: 512, dataMib: 1024 }
+const minFat32Mib = 33
 const espLabel = 'HFESP'
 const modules =
   'part_gpt fat squash4 normal linux loadenv test echo search search_label regexp configfile sleep serial terminal halt reboot minicmd true gzio'.split(
@@ -28,7 +27,7 @@ const modules =
   )
 /** The same ids in every image, so that two builds are alike; partitions are found by their names. */
 const id = (last) => `686f6c64-6661-4374-8000-00000000000${last}`
-export const types = {
+const types = {
   bios: '21686148-6449-6E6F-744E-656564454649',
   esp: 'C12A7328-F81F-11D2-BA4B-00A0C93EC93B',
   root: '4F68BCE3-E8CD-4DB1-96E7-FBCAF984B709',
@@ -51,15 +50,20 @@ function layout() {
   })
 }
 
-/** @param {{ squashfs: string, to: string, date: number }} options */
-export async function makeDisk({ squashfs, to, date }) {
+/** @param {{ rootfs: string, squashfs: string, to: string, date: number }} options */
+export async function makeDisk({ rootfs, squashfs, to, date }) {
   const parts = layout()
   const slotBytes = sizes.slotMib * mib
   if (statSync(squashfs).size > slotBytes)
     throw new StepError(`${squashfs} is larger than a slot of ${sizes.slotMib} MB`)
   const work = mkdtempSync(join(tmpdir(), 'holdfast-disk-'))
   try {
-    const esp = await makeEsp({ work, date, label: espLabel, config: join(here, 'grub.cfg') })
+    const grubenv = join(work, 'grubenv')
+    await tool('grub-editenv', [grubenv, 'create'])
+    await tool('grub-editenv', [grubenv, 'set', 'ORDER=A B', 'A_OK=1', 'B_OK=0', 'A_TRY=0', 'B_TRY=0'])
+    const files = { ...efiFiles(rootfs), 'grub/grub.cfg': join(here, 'grub.cfg'), 'grub/grubenv': grubenv }
+    const esp = await makeEsp({ work, date, label: espLabel, sizeMib: sizes.espMib, files })
+    const core = await makeBiosCore({ work, label: espLabel, format: 'i386-pc' })
     const data = await makeData(work, date)
     const end = parts.at(-1)
     rmSync(to, { force: true })
@@ -72,7 +76,7 @@ export async function makeDisk({ squashfs, to, date }) {
       copySparse(esp, disk, place('esp'))
       copySparse(squashfs, disk, place('rootA'))
       copySparse(data, disk, place('data'))
-      writeBiosCore(disk, join(work, 'core.img'), place('bios') / sector)
+      writeBiosCore(disk, core, place('bios') / sector)
     } finally {
       closeSync(disk)
     }
@@ -81,7 +85,7 @@ export async function makeDisk({ squashfs, to, date }) {
   }
 }
 
-export async function partition(to, parts, work) {
+async function partition(to, parts, work) {
   const lines = parts.map(
     (part) =>
       `start=${part.startMib}MiB,size=${part.mib}MiB,type=${part.type},uuid=${part.uuid},name=${part.name}`,
@@ -91,42 +95,32 @@ export async function partition(to, parts, work) {
   await tool('sh', ['-c', 'sfdisk -q "$1" < "$2"', 'sh', to, script])
 }
 
-/** The ESP with GRUB for both firmwares; `core.img` for BIOS stays in `work`. */
-export async function makeEsp({ work, date, label, config }) {
-  const file = (name) => join(work, name)
-  writeFileSync(file('early.cfg'), `search.fs_label ${label} root\nset prefix=($root)/grub\n`)
-  const grub = (format, output, extra) =>
-    tool('grub-mkimage', [
-      '-O',
-      format,
-      '-p',
-      '/grub',
-      '-c',
-      file('early.cfg'),
-      '-o',
-      file(output),
-      ...modules,
-      ...extra,
-    ])
-  await grub('x86_64-efi', 'BOOTX64.EFI', ['all_video', 'efi_gop'])
-  await grub('i386-pc', 'core.img', ['biosdisk'])
-  await tool('grub-editenv', [file('grubenv'), 'create'])
-  await tool('grub-editenv', [file('grubenv'), 'set', 'ORDER=A B', 'A_OK=1', 'B_OK=0', 'A_TRY=0', 'B_TRY=0'])
-  copyFileSync(config, file('grub.cfg'))
-  const esp = file('esp')
+/** Debian's signed shim and GRUB, from the root file system. @returns the source of each path in the ESP */
+export function efiFiles(rootfs) {
+  const paths = ['BOOT/BOOTX64.EFI', 'BOOT/grubx64.efi', 'BOOT/mmx64.efi', 'debian/grub.cfg']
+  return Object.fromEntries(paths.map((path) => [`EFI/${path}`, join(rootfs, 'usr/lib/holdfast/efi', path)]))
+}
+
+/** GRUB for BIOS, which reads `/grub/grub.cfg` from the file system with this label. */
+export async function makeBiosCore({ work, label, format, extra = [] }) {
+  const [early, core] = [join(work, 'early.cfg'), join(work, 'core.img')]
+  writeFileSync(early, `search.fs_label ${label} root\nset prefix=($root)/grub\n`)
+  const options = ['-O', format, '-p', '/grub', '-c', early, '-o', core]
+  await tool('grub-mkimage', [...options, ...modules, 'biosdisk', ...extra])
+  return core
+}
+
+/** @param {Record<string, string>} options.files the source of each path */
+export async function makeEsp({ work, date, label, sizeMib, files }) {
+  const esp = join(work, 'esp')
   writeFileSync(esp, '')
-  truncateSync(esp, sizes.espMib * mib)
+  truncateSync(esp, sizeMib * mib)
   const env = { SOURCE_DATE_EPOCH: String(date), TZ: 'UTC' }
-  await tool('mkfs.vfat', ['--invariant', '-F', '32', '-i', '484f4c44', '-n', label, esp], { env })
-  for (const name of ['BOOTX64.EFI', 'grub.cfg', 'grubenv']) utimesSync(file(name), date, date)
-  await tool('mmd', ['-i', esp, '::EFI', '::EFI/BOOT', '::grub'], { env })
-  for (const [name, path] of [
-    ['BOOTX64.EFI', '::EFI/BOOT/BOOTX64.EFI'],
-    ['grub.cfg', '::grub/grub.cfg'],
-    ['grubenv', '::grub/grubenv'],
-  ])
-    await tool('mcopy', ['-m', '-i', esp, file(name), path], { env })
-  fixFatTimes(esp, date)
+  const type = sizeMib >= minFat32Mib ? ['-F', '32'] : []
+  await tool('mkfs.vfat', ['--invariant', ...type, '-i', '484f4c44', '-n', label, esp], { env })
+  await tool('mmd', ['-i', esp, '::EFI', '::EFI/BOOT', '::EFI/debian', '::grub'], { env })
+  for (const [path, source] of Object.entries(files))
+    await tool('mcopy', ['-i', esp, source, `::${path}`], { env })
   return esp
 }
 
@@ -142,7 +136,7 @@ async function makeData(work, date) {
 }
 
 /** Copies what is not zero, so that the file stays sparse. */
-export function copySparse(from, disk, at) {
+function copySparse(from, disk, at) {
   const source = openSync(from, 'r')
   const buffer = Buffer.alloc(mib)
   const zero = Buffer.alloc(mib)
@@ -163,7 +157,7 @@ export function copySparse(from, disk, at) {
  * What grub-bios-setup would patch, done on the file: the first sector of the core in the boot sector, and the block
  * list at the end of the core's own first sector (GRUB manual, "Images"; boot/i386/pc/diskboot.S).
  */
-export function writeBiosCore(disk, coreFile, firstSector) {
+function writeBiosCore(disk, coreFile, firstSector) {
   const raw = readFileSync(coreFile)
   const core = Buffer.alloc(Math.ceil(raw.length / sector) * sector)
   raw.copy(core)
@@ -177,40 +171,4 @@ export function writeBiosCore(disk, coreFile, firstSector) {
   boot[0x67] = 0x90
   writeSync(disk, boot, 0, 440, 0)
   writeSync(disk, core, 0, core.length, firstSector * sector)
-}
-
-const directoryEntryBytes = 32
-
-/** mmd stamps directories with the time of the build; every entry gets the image's date instead. */
-function fixFatTimes(esp, date) {
-  const bytes = readFileSync(esp)
-  const at = new Date(date * 1000)
-  const day = ((at.getUTCFullYear() - 1980) << 9) | ((at.getUTCMonth() + 1) << 5) | at.getUTCDate()
-  const time = (at.getUTCHours() << 11) | (at.getUTCMinutes() << 5) | (at.getUTCSeconds() >> 1)
-  const clusterBytes = bytes.readUInt16LE(11) * bytes[13]
-  const reserved = bytes.readUInt16LE(14) * bytes.readUInt16LE(11)
-  const fatBytes = bytes.readUInt32LE(36) * bytes.readUInt16LE(11)
-  const data = reserved + bytes[16] * fatBytes
-  const next = (cluster) => bytes.readUInt32LE(reserved + cluster * 4) & 0x0fffffff
-  const walk = (first) => {
-    for (let cluster = first; cluster < 0x0ffffff8 && cluster >= 2; cluster = next(cluster)) {
-      const start = data + (cluster - 2) * clusterBytes
-      for (let at2 = start; at2 < start + clusterBytes; at2 += directoryEntryBytes) {
-        if (bytes[at2] === 0) return
-        const attributes = bytes[at2 + 11]
-        if (attributes === 0x0f || bytes[at2] === 0xe5) continue
-        bytes[at2 + 13] = 0
-        bytes.writeUInt16LE(time, at2 + 14)
-        bytes.writeUInt16LE(day, at2 + 16)
-        bytes.writeUInt16LE(day, at2 + 18)
-        bytes.writeUInt16LE(time, at2 + 22)
-        bytes.writeUInt16LE(day, at2 + 24)
-        const child = (bytes.readUInt16LE(at2 + 20) << 16) | bytes.readUInt16LE(at2 + 26)
-        const isFolder = (attributes & 0x10) !== 0 && bytes[at2] !== 0x2e
-        if (isFolder) walk(child)
-      }
-    }
-  }
-  walk(bytes.readUInt32LE(44))
-  writeFileSync(esp, bytes)
 }

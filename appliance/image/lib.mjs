@@ -50,8 +50,10 @@ export function tool(command, args, { env = {}, cwd = root } = {}) {
 }
 
 /** SHA-256 of a file, hex. */
-export async function sha256(file) {
-  const sum = createHash('sha256')
+export const sha256 = (file) => checksum('sha256', file)
+
+export async function checksum(algorithm, file) {
+  const sum = createHash(algorithm)
   await pipeline(createReadStream(file), sum)
   return sum.digest('hex')
 }

@@ -43,7 +43,12 @@ export function debianSources() {
 export async function makeRootfs({ to, product, keys, version, date, work }) {
   rmSync(to, { recursive: true, force: true })
   const sources = join(work, 'sources.list')
-  writeFileSync(sources, `${debianSources().join('\n')}\n`)
+  writeFileSync(
+    sources,
+    debianSources()
+      .map((line) => `${line} non-free-firmware\n`)
+      .join(''),
+  )
   const files = join(work, 'overlay')
   layOverlay({ files, keys, version, date })
   const clean = join(here, 'clean.sh')
@@ -55,7 +60,7 @@ export async function makeRootfs({ to, product, keys, version, date, work }) {
       '--skip=check/empty',
       `--include=${listOf('packages.txt').join(',')}`,
       ...listOf('excluded-paths.txt').map((path) => `--dpkgopt=path-exclude=${path}`),
-      '--dpkgopt=path-include=/usr/share/doc/*/copyright',
+      ...listOf('included-paths.txt').map((path) => `--dpkgopt=path-include=${path}`),
       '--dpkgopt=force-unsafe-io',
       `--essential-hook=mkdir -p "$1/etc/initramfs-tools"; cp -a ${files}/etc/initramfs-tools/. "$1/etc/initramfs-tools/"`,
       `--customize-hook=cp -a --no-preserve=ownership ${files}/. "$1/"`,

@@ -40,6 +40,9 @@ export const maskedUnits = [
   'systemd-ask-password-wall.path',
   // holdfast-keepalived.service runs it instead.
   'keepalived.service',
+  // Guest agents neither authenticate the host's users nor freeze the disk, which would delay alarms.
+  'vgauth.service',
+  'hv-vss-daemon.service',
   // Nothing asks a mirror or tends a disk that is not changed.
   'apt-daily.timer',
   'apt-daily-upgrade.timer',
@@ -82,14 +85,17 @@ export const maskedUnits = [
 
 /** Of the programs that make units while systemd starts, only that of /etc/fstab has something to do. */
 export const maskedGenerators = [
+  'cryptsetup',
   'debug',
   'getty',
   'gpt-auto',
   'hibernate-resume',
+  'integritysetup',
   'rc-local',
   'run',
   'ssh',
   'system-update',
   'sysv',
   'tpm2',
+  'veritysetup',
 ].map((name) => `systemd-${name}-generator`)

@@ -108,9 +108,11 @@ const programs = [
   { program: 'rauc', package: 'rauc', runners: ['image', 'packages'] },
   { program: 'grub-mkimage', package: 'grub-common', runners: ['image'] },
   { program: '../lib/grub/i386-pc/boot.img', package: 'grub-pc-bin', runners: ['image'] },
-  { program: '../lib/grub/x86_64-efi/kernel.img', package: 'grub-efi-amd64-bin', runners: ['image'] },
+  { program: 'xorriso', package: 'xorriso', runners: ['image'] },
   { program: 'qemu-img', package: 'qemu-utils', runners: ['image', 'vm'] },
   { program: 'qemu-system-x86_64', package: 'qemu-system-x86', runners: ['vm'] },
+  { program: 'swtpm', package: 'swtpm', runners: ['vm'] },
+  { program: 'swtpm_setup', package: 'swtpm-tools', runners: ['vm'] },
   { program: '../share/OVMF/OVMF_CODE_4M.fd', package: 'ovmf', runners: ['vm'] },
 ]
 /** Daemons stand outside the PATH of people who are not root. */
