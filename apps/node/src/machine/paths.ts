@@ -12,6 +12,10 @@ export interface AppliancePaths {
   /** See `boot/boot-status.ts`; in memory. */
   bootStatus: string
   bootLoaderState: string
+  /** The EFI system partition. */
+  esp: string
+  /** Prefix of root's folders for a key that was typed at the console; in memory. */
+  typedKey: string
   /** The node's own data folder. */
   node: string
   /** State and history of updates, copies of databases, packages to go back to; root's. */
@@ -69,6 +73,8 @@ export function appliancePaths(root = '/'): AppliancePaths {
     disk: at('data/disk'),
     bootStatus: at('run/holdfast-boot.json'),
     bootLoaderState: at('run/holdfast-boot-loader'),
+    esp: at('boot/efi'),
+    typedKey: at('run/holdfast-typed-key-'),
     node: at('var/lib/holdfast'),
     update: at(isPackage(release) ? 'var/lib/holdfast-update' : 'data/update'),
     trial: at('run/holdfast-update/trial'),

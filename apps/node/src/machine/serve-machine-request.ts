@@ -10,6 +10,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { confirmWithinMs } from '@holdfast/api/contract/machine'
+import { BootLoader } from './boot/boot-loader.ts'
 import {
   type MachineRequest,
   machineStatus,
@@ -52,6 +53,9 @@ async function serveOther(request: MachineRequest, options: ServeOptions): Promi
       const fault = timeServersFault(request.servers)
       if (fault === null) await setTimeServers(paths, request.servers, run)
       await answer(fault)
+    } else if (request.do === 'boot-loader') {
+      await new BootLoader(paths, run).update()
+      await answer(null)
     } else if (request.do === 'power') {
       say(`POWER ${request.action} requested by the node`)
       await answer(null)

@@ -149,7 +149,9 @@ async function health(): Promise<void> {
     reboot,
     say,
   })
-  if (!healthy) process.exitCode = exitCodes.refused
+  const { BootLoader } = await import('../../machine/boot/boot-loader.ts')
+  if (healthy) say(`BOOT-LOADER ${await new BootLoader(paths, runTool).settle()}`)
+  else process.exitCode = exitCodes.refused
 }
 
 async function showConsole(terminals: string[]): Promise<void> {

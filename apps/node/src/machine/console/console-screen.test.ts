@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
@@ -59,6 +59,27 @@ test('the log of all units of the machine is shown, and does not drive the termi
   )
   expect(ran[0]?.join(' ')).toContain('-u holdfast* ')
   expect(text).toContain('one\r\nSET-UP-REFUSED \\x1b[2Jtwo')
+})
+
+test.each(['2', '3', '4'])(
+  'an encrypted machine refuses recovery choice %s without its key',
+  async (choice) => {
+    mkdirSync(paths().encryptedData, { recursive: true })
+    const { ran } = await typing([
+      [/Type a number, then press Enter/, '3'],
+      [/Recover:/, choice],
+      [/Disk recovery key/, 'OWNER'],
+      [/you typed 0.*Disk recovery key/s, ''],
+    ])
+    expect(ran).toEqual([])
+  },
+)
+
+test('an encrypted machine shows its log before set-up, when nobody has its key', async () => {
+  for (const folder of [paths().encryptedData, paths().node]) mkdirSync(folder, { recursive: true })
+  writeFileSync(join(paths().node, 'setup-code'), 'FAE4-XX9Z')
+  const { ran } = await typing([[/Type a number, then press Enter/, '3'], [/Recover:/, '2'], goesOn])
+  expect(ran[0]?.[0]).toBe('journalctl')
 })
 
 test('it says that it switches off', async () => {

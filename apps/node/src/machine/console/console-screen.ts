@@ -11,8 +11,10 @@ import { setClockAtMachine, timeServerState, typedTime } from '../machine-clock.
 import { networkDialogue } from '../network/network-dialogue.ts'
 import type { AppliancePaths } from '../paths.ts'
 import { type RunTool, runTool } from '../tools.ts'
+import { Slots } from '../update/rauc.ts'
 import { type MachineFacts, screenLines } from './console-view.ts'
 import type { Dialogue } from './dialogue.ts'
+import { hasDiskKey } from './disk-key.ts'
 import { goOnAlone } from './lost-majority.ts'
 import { factsReader, type ReadFacts } from './machine-facts.ts'
 
@@ -34,7 +36,7 @@ export interface ConsoleAction {
 
 /**
  * The screen of the machine's own console. It offers only what needs somebody at the machine, and no way to a shell.
- * Anyone who can press these keys can also pull the disk.
+ * Anyone who can press these keys can also pull the disk, so only an encrypted machine asks for a key.
  */
 export class ConsoleScreen {
   readonly #paths: AppliancePaths
@@ -157,6 +159,9 @@ export class ConsoleScreen {
       'Recover: [1] Check this machine        [2] Show recent logs\r\n         [3] An owner cannot sign in   [4] Loss of quorum   Enter: back',
     )
     if (choice === '1') await this.#check()
+    if (!['2', '3', '4'].includes(choice) || !(await hasDiskKey(this.#paths, this.#run, this.#dialogue)))
+      return
+    this.#output.write(clear)
     if (choice === '3') await this.#ownerCode()
     if (choice === '4') await goOnAlone({ node: this.#node, dataDir: this.#paths.node }, this.#dialogue)
     if (choice === '2') {
@@ -209,6 +214,8 @@ export class ConsoleScreen {
     )
     if (word !== resetWord) return
     await this.#run('systemctl', ['stop', 'holdfast.service'])
+    // The other slot may hold a version that cannot unlock the newly encrypted disk.
+    await new Slots(this.#run).giveUpOther().catch(() => {})
     // The initial file system erases the partition at the next start, when nothing uses it.
     writeFileSync(join(this.#paths.data, 'factory-reset'), '')
     await syncFolder(this.#paths.data)

@@ -14,7 +14,7 @@ const facts: MachineFacts = {
   caFingerprint: Array.from({ length: 32 }, () => 'AB').join(':'),
   setup: null,
   setupCode: 'FAE4-XX9Z',
-  isEncrypted: false,
+  encryption: 'none',
   update: null,
 }
 

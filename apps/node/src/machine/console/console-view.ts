@@ -1,5 +1,6 @@
 /** What the console shows, as text: facts in, lines out. Facts from elsewhere cannot make a line of their own. */
 import { oneLine } from '@holdfast/api/contract/printable'
+import type { BootStatus } from '../boot/boot-status.ts'
 
 export interface MachineFacts {
   version: string
@@ -22,8 +23,7 @@ export interface MachineFacts {
   setup: string | null
   /** The one-time code; null once the node is set up. */
   setupCode: string | null
-  /** Whether the data partition is encrypted. */
-  isEncrypted: boolean
+  encryption: BootStatus['encryption']
   /** Result of the latest update, for people; null: nothing to say. */
   update: string | null
 }
@@ -35,6 +35,13 @@ export const menu = [
   { key: '4', title: 'Factory reset' },
   { key: '6', title: 'Date and time' },
 ] as const
+
+const encryptionText: Record<MachineFacts['encryption'], string> = {
+  none: 'not encrypted',
+  stick: 'encrypted; every boot needs the HF-KEY stick',
+  tpm: 'encrypted; the TPM unlocks it',
+  'recovery-key': 'encrypted; no working TPM: every boot needs the recovery key',
+}
 
 /** A fingerprint of 32 bytes is too long for one line of 80 columns. */
 const bytesPerLine = 16
@@ -55,7 +62,7 @@ export function screenLines(
   if (facts.setupCode !== null && facts.certificateFingerprint)
     lines.push(...row('Certificate', ...fingerprintLines(facts.certificateFingerprint)))
   lines.push(...row('CA fingerprint', ...fingerprintLines(facts.caFingerprint)))
-  if (facts.isEncrypted) lines.push(...row('Disk', 'encrypted; every boot needs the HF-KEY stick'))
+  lines.push(...row('Disk', encryptionText[facts.encryption]))
   if (facts.setup) lines.push(...row('Set-up', facts.setup))
   if (facts.setupCode !== null)
     lines.push(

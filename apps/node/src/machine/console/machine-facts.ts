@@ -3,6 +3,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { isProvisional, lanAddresses } from '../../platform/addresses.ts'
 import { systemClock } from '../../platform/clock.ts'
+import { bootStatus } from '../boot/boot-status.ts'
 import { appliancePort, LocalNode, type NodeReadiness } from '../local-node.ts'
 import type { AppliancePaths } from '../paths.ts'
 import { readRelease, runningSlot } from '../release.ts'
@@ -45,7 +46,7 @@ function machineFacts(paths: AppliancePaths, node: LocalNode, { readiness, known
     hasSetupStick: existsSync(paths.setupStick),
     setup: known?.setUp ? null : setupState(paths),
     setupCode: textOf(join(paths.node, 'setup-code')),
-    isEncrypted: existsSync(paths.encryptedData),
+    encryption: bootStatus(paths)?.encryption ?? 'none',
     update: updateSentence(new UpdateJournal(paths.update).current()),
   }
 }

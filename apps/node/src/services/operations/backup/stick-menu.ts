@@ -7,10 +7,12 @@ import type { BackupFacts, RestoreProgress } from '@holdfast/api/contract/restor
 import { sizeText } from '@holdfast/api/contract/size-text'
 import type { ConsoleAction } from '../../../machine/console/console-screen.ts'
 import type { Dialogue } from '../../../machine/console/dialogue.ts'
+import { hasDiskKey } from '../../../machine/console/disk-key.ts'
 import { LocalNode, LocalNodeError } from '../../../machine/local-node.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
 import type { StickBackup } from '../../../machine/stick-request.ts'
 import type { Stick } from '../../../machine/sticks.ts'
+import { runTool } from '../../../machine/tools.ts'
 import { MachineSticks } from './machine-sticks.ts'
 
 /** Backups that are offered; the screen has 25 lines. */
@@ -30,7 +32,8 @@ export function backupMenu(paths: AppliancePaths): ConsoleAction {
         'Backups: [1] copy the latest to a USB stick   [2] restore from a USB stick\n[3] restore as a drill, beside the live node   Enter: back',
       )
       if (choice === '1') await copy(sticks, dialogue)
-      if (choice === '2' || choice === '3') await restore({ sticks, node, isDrill: choice === '3' }, dialogue)
+      if ((choice === '2' || choice === '3') && (await hasDiskKey(paths, runTool, dialogue)))
+        await restore({ sticks, node, isDrill: choice === '3' }, dialogue)
     },
   }
 }
