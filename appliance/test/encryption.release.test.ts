@@ -18,7 +18,7 @@ test('data are encrypted for a key on a stick, grow with the disk, and open with
     const [stick = '', other = ''] = ['key', 'other'].map((name) =>
       makeStick(join(folder, `${name}.img`), 'HF-KEY', []),
     )
-    await using vm = await Vm.start({ name: 'encrypted', folder, disk, sticks: [stick] })
+    await using vm = await Vm.start({ name: 'encrypted', folder, disk, sticks: [stick], tpm: 'unused' })
     const [, file = ''] = await vm.says(/its key is (\S+) on the HF-KEY stick/, bootSeconds)
     const seen = await readConsole(vm, bootSeconds)
     expect(vm.serial).toMatch(/Disk +encrypted/)
@@ -41,6 +41,18 @@ test('data are encrypted for a key on a stick, grow with the disk, and open with
     await vm.powerOn({ sticks: [stick] })
     await untilReady(vm, bootSeconds)
     expect(await client.run('tail', 'traffic', '--since', '0', '--no-follow')).toContain(text)
+
+    await vm.says(/Type a number/, bootSeconds)
+    const showLogs = async () => {
+      await vm.answer('3', /Recover:/)
+      await vm.answer('2', /Plug in its HF-KEY stick/)
+    }
+    await showLogs()
+    await vm.answer('', /Started holdfast.*Press Enter to continue/s)
+    await vm.unplug('usb0')
+    await vm.answer('', /Type a number/)
+    await showLogs()
+    await vm.answer('', `No HF-KEY stick with the key ${file} was found`)
   }
   rmSync(folder, { recursive: true, force: true })
 })

@@ -1,5 +1,5 @@
 // Makes a bundle of another version for tests, from the root file system that the last image build left:
-// node appliance/test/make-release.mjs VERSION FOLDER [--broken] [--vendor FOLDER] [--small]
+// node appliance/test/make-release.mjs VERSION FOLDER [--broken] [--unconfirmed] [--vendor FOLDER] [--small]
 import { existsSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -15,7 +15,7 @@ const unusedInQemu = [
   'usr/lib/modules/*/kernel/drivers/net/{ethernet,phy,usb}',
   'usr/lib/modules/*/kernel/{fs/bcachefs,net/{ceph,sctp,sunrpc,tipc}}',
   'usr/lib/x86_64-linux-gnu/{samba,libicu*}',
-  'usr/lib/{holdfast/ui/manual,udev/hwdb.d}',
+  'usr/lib/{firmware,holdfast/ui/manual,udev/hwdb.d}',
   '{usr/share/doc,var/lib/dpkg/info}',
 ]
 
@@ -23,6 +23,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     broken: { type: 'boolean' },
+    unconfirmed: { type: 'boolean' },
     small: { type: 'boolean' },
     vendor: { type: 'string' },
     'min-version': { type: 'string' },
@@ -42,6 +43,12 @@ if (values.broken)
   replace(
     'usr/lib/systemd/system/holdfast.service.d/broken.conf',
     '[Service]\nType=simple\nExecStart=\nExecStart=/usr/bin/sleep infinity\n',
+  )
+// Reboots once the node has migrated its databases, instead of confirming the update.
+if (values.unconfirmed)
+  replace(
+    'usr/lib/systemd/system/holdfast-health.service.d/unconfirmed.conf',
+    '[Unit]\nRequires=holdfast.service\n[Service]\nExecStart=\nExecStart=/usr/bin/systemctl --no-block reboot\n',
   )
 if (values.small)
   for (const path of globSync(unusedInQemu, { cwd: tree })) rmSync(join(tree, path), { recursive: true })

@@ -197,6 +197,11 @@ export class CommandLine {
     return this.run(...args, '--password-file', join(this.#folder, 'password'))
   }
 
+  /** The first node's facts in the security report. */
+  async security(): Promise<unknown> {
+    return JSON.parse(await this.run('security', '--json')).nodes[0].facts
+  }
+
   /** One attempt. */
   once(...args: string[]): Promise<string> {
     const env = { ...process.env, XDG_CONFIG_HOME: this.#folder }

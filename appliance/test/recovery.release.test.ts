@@ -81,9 +81,9 @@ function withoutSlotA(folder: string): string {
   const run = (command: string, ...words: string[]) => execFileSync(command, words, { env })
   const blocks = ['bs=1M', 'conv=notrunc,sparse', 'status=none']
   run('cp', '--sparse=always', built('.raw'), disk)
-  // In MB, as disk.mjs lays it out: the ESP at 2, slot A at 50, slot B at 562.
-  run('dd', `if=${disk}`, `of=${disk}`, 'skip=50', 'seek=562', 'count=512', ...blocks)
-  run('dd', 'if=/dev/urandom', `of=${disk}`, 'seek=50', 'count=1', ...blocks)
+  // In MB, as disk.mjs lays it out: the ESP at 2, slot A at 258, slot B at 770.
+  run('dd', `if=${disk}`, `of=${disk}`, 'skip=258', 'seek=770', 'count=512', ...blocks)
+  run('dd', 'if=/dev/urandom', `of=${disk}`, 'seek=258', 'count=1', ...blocks)
   run('mcopy', '-i', `${disk}@@2M`, '::grub/grubenv', environment)
   run('grub-editenv', environment, 'set', 'B_OK=1')
   run('mcopy', '-o', '-i', `${disk}@@2M`, environment, '::grub/grubenv')

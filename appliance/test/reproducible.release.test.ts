@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { root, testFolder } from './built.ts'
 
-test('image, disk, qcow2, OVA, installer and list of contents are the same in two builds', () => {
+test('image, disk, qcow2, OVA, VHDX, installer and list of contents are the same in two builds', () => {
   const folder = testFolder('reproducible')
   const build = (name: string) => {
     const at = (each: string) => join(folder, name, each)

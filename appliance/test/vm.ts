@@ -4,14 +4,17 @@ import { once } from 'node:events'
 import { createWriteStream, mkdirSync, type WriteStream } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '../../apps/node/test/free-ports.ts'
 import { type Packet, packetsIn } from './capture.ts'
-import { formatOf, monitorOf, qemu, type VmOptions } from './vm-arguments.ts'
+import { agentOf, formatOf, monitorOf, qemu, type VmOptions } from './vm-arguments.ts'
 import type { LanPlug } from './vm-lan.ts'
+import { startTpm } from './vm-tpm.ts'
 
 const stopMs = 20_000
 const menuSeconds = 20
+const replySeconds = 1800
 const stepMs = 250
 
 /** A copy-on-write disk over `image`, `gib` GB large. */
@@ -25,6 +28,7 @@ export class Vm implements AsyncDisposable {
   readonly port: number
   readonly #options: VmOptions
   #child: ChildProcess | null = null
+  #tpm: ChildProcess | null = null
   #serial = ''
   #log: WriteStream | null = null
   #startedAt = 0
@@ -41,7 +45,7 @@ export class Vm implements AsyncDisposable {
 
   static async start(options: VmOptions): Promise<Vm> {
     const vm = new Vm(options, options.plug?.port ?? (await freePort()))
-    vm.#spawn()
+    await vm.#spawn()
     return vm
   }
 
@@ -76,9 +80,10 @@ export class Vm implements AsyncDisposable {
     return (performance.now() - this.#startedAt) / 1000
   }
 
-  #spawn(): void {
+  async #spawn(): Promise<void> {
     const { name, folder } = this.#options
     mkdirSync(folder, { recursive: true })
+    this.#tpm = await startTpm(this.#options)
     const capture = join(folder, `${name}-${this.#captures.length + 1}.pcap`)
     this.#captures.push(capture)
     const [program = '', ...args] = qemu(this.#options, { port: this.port, capture })
@@ -133,6 +138,12 @@ export class Vm implements AsyncDisposable {
     this.#child?.stdin?.write(`${line}\r`)
   }
 
+  /** Types a line, and waits for the console's reply. */
+  answer(line: string, reply: RegExp | string): Promise<RegExpMatchArray> {
+    this.type(line)
+    return this.says(reply, replySeconds)
+  }
+
   /** By the console's menu, which may come late. @throws when it stays on */
   async switchOff(seconds: number): Promise<void> {
     const child = this.#child
@@ -167,6 +178,44 @@ export class Vm implements AsyncDisposable {
     if (/could not|invalid/i.test(output)) throw new Error(`QEMU did not forward to ${target}: ${output}`)
   }
 
+  async setLink(card: string, isUp: boolean): Promise<void> {
+    await this.#monitor(`set_link ${card} ${isUp ? 'on' : 'off'}`)
+  }
+
+  /** Plugs in a stick, until the next power cut. Those of `sticks` have the ids usb0, usb1 and so on. */
+  async plugIn(id: string, image: string): Promise<void> {
+    await this.#monitor(`drive_add 0 if=none,id=${id}-drive,format=raw,file=${image}`)
+    const output = await this.#monitor(`device_add usb-storage,id=${id},drive=${id}-drive,removable=on`)
+    if (output.includes('Error')) throw new Error(output.slice(output.indexOf('Error')))
+  }
+
+  async eject(): Promise<void> {
+    await this.#monitor('eject -f cdrom')
+  }
+
+  async unplug(id: string): Promise<void> {
+    await this.#monitor(`device_del ${id}`)
+  }
+
+  /** Types digits and Enter on the keyboard. */
+  async typeDigits(digits: string): Promise<void> {
+    for (const key of [...digits, 'ret']) {
+      await this.#monitor(`sendkey ${key} 1`)
+      await sleep(stepMs)
+    }
+  }
+
+  /** Calls the guest agent. @returns its reply; undefined if the machine went off instead */
+  async agent(execute: string, input: object = {}) {
+    const socket = connect(agentOf(this.#options))
+    try {
+      socket.write(`${JSON.stringify({ execute, arguments: input })}\n`)
+      for await (const line of createInterface({ input: socket })) return JSON.parse(line)
+    } finally {
+      socket.destroy()
+    }
+  }
+
   /** Runs a command of QEMU's monitor. @returns its output */
   async #monitor(command: string): Promise<string> {
     const monitor = connect(monitorOf(this.#options))
@@ -182,11 +231,11 @@ export class Vm implements AsyncDisposable {
 
   /** Pulls the plug. */
   async powerCut(): Promise<void> {
-    const child = this.#child
-    if (!child || !this.running) return
-    const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()))
-    child.kill('SIGKILL')
-    await gone
+    for (const child of [this.#child, this.#tpm]) {
+      if (!child || child.exitCode !== null || child.signalCode !== null) continue
+      child.kill('SIGKILL')
+      await once(child, 'exit')
+    }
   }
 
   /** Switches on again with the same disk; `changed` replaces options, such as sticks. */
@@ -195,7 +244,7 @@ export class Vm implements AsyncDisposable {
     Object.assign(this.#options, changed)
     this.#read = this.#serial.length
     this.#switchedOn = this.#serial.length
-    this.#spawn()
+    await this.#spawn()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -204,8 +253,8 @@ export class Vm implements AsyncDisposable {
       const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()))
       child.kill('SIGTERM')
       await Promise.race([gone, sleep(stopMs)])
-      await this.powerCut()
     }
+    await this.powerCut()
     this.#log?.end()
   }
 }
