@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net'
-import { networkInterfaces } from 'node:os'
+import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 
 /** Host part of a URL. */
@@ -21,6 +21,10 @@ export function ownInterfaces(): ReturnType<typeof networkInterfaces> {
   const { [sharedAddressLabel]: _, ...own } = networkInterfaces()
   return own
 }
+
+/** The kernel's index of an interface, which changes if a bond or VLAN is recreated; undefined: it has no IPv6 link-local address. */
+export const interfaceIndex = (addresses: readonly NetworkInterfaceInfo[] = []): number | undefined =>
+  addresses.find(({ scopeid }) => scopeid)?.scopeid
 
 export const heldSharedAddress = (): string | undefined =>
   networkInterfaces()[sharedAddressLabel]?.[0]?.address

@@ -7,7 +7,7 @@ import { configureSharedAddress } from './configure.ts'
 import { addressFiles } from './files.ts'
 
 const good = { address: '10.0.0.50', prefix: 24, own: '10.0.0.1', peers: ['10.0.0.2'] }
-const cards = [{ ifname: 'enp1s0', addr_info: [{ local: '10.0.0.1', prefixlen: 24 }] }]
+const card = { ifname: 'enp1s0', ifindex: 2, addr_info: [{ local: '10.0.0.1', prefixlen: 24 }] }
 
 function machine() {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-address-'))
@@ -15,7 +15,7 @@ function machine() {
   const paths = appliancePaths(root)
   mkdirSync(paths.sharedAddress, { recursive: true })
   const files = addressFiles(paths)
-  const configure = async (request?: unknown) => {
+  const configure = async (request?: unknown, cards = [card]) => {
     if (request !== undefined) writeFileSync(files.request, JSON.stringify(request))
     const verbs: string[] = []
     await configureSharedAddress(paths, async (program, [verb = '']) => {
@@ -35,6 +35,17 @@ test('reloads keepalived only for a change, and stops it without an address', as
   expect((await configure(good)).verbs).toEqual(['start'])
   expect((await configure({ ...good, peers: [] })).verbs).toEqual(['reload-or-restart'])
   expect((await configure(null)).verbs).toEqual(['stop'])
+})
+
+test('restarts keepalived on a new or recreated interface', async () => {
+  const { files, configure } = machine()
+  await configure(good)
+  for (const ifindex of [5, 6])
+    expect((await configure(good, [{ ...card, ifname: 'bond0', ifindex }])).verbs).toEqual([
+      'stop',
+      'reload-or-restart',
+    ])
+  expect(readFileSync(files.config, 'utf8')).toContain('10.0.0.50/32 dev bond0')
 })
 
 test.each([

@@ -16,6 +16,7 @@ const maxRequestBytes = 4096
 const cardsSchema = z.array(
   z.object({
     ifname: z.string(),
+    ifindex: z.int(),
     addr_info: z.array(z.object({ local: z.string().optional(), prefixlen: z.int().optional() })),
   }),
 )
@@ -43,8 +44,11 @@ async function apply(text: string, paths: AppliancePaths, run: RunTool): Promise
     return
   }
   const user = (await stat(paths.sharedAddress)).uid === 0 ? 'root' : 'holdfast'
-  const card = await cardFor(request, run)
-  const config = keepalivedConfig(request, { card, user, files })
+  const { ifname: card, ifindex } = await cardFor(request, run)
+  const binding = `# Interface ${card}, index ${ifindex}\n`
+  const config = keepalivedConfig(request, { card, user, files }) + binding
+  // A restart leaves neither sockets nor the address on the previous interface.
+  if (previous !== null && !previous.endsWith(binding)) await run('systemctl', ['stop', unit])
   await atomicWriteFile(files.probe, probeScript(request.address, card, files), 0o644)
   await atomicWriteFile(files.check, checkScript(files), 0o644)
   await atomicWriteFile(files.config, config, 0o644)
@@ -61,7 +65,7 @@ function parseRequest(text: string): AddressRequest | null {
 }
 
 /** The daemon is not trusted, so it gets only an address of a subnet that the machine is in. */
-async function cardFor(request: AddressRequest, run: RunTool): Promise<string> {
+async function cardFor(request: AddressRequest, run: RunTool): Promise<{ ifname: string; ifindex: number }> {
   const { address, prefix, own, peers } = request
   const members = [own, ...peers]
   const cards = cardsSchema.parse(JSON.parse(await run('ip', ['-json', 'address', 'show'])))
@@ -72,5 +76,5 @@ async function cardFor(request: AddressRequest, run: RunTool): Promise<string> {
     throw new Error(`No network interface has the address ${own}/${prefix}.`)
   if (!isHostAddress(request) || members.includes(address) || !members.every((m) => isInSubnet(request, m)))
     throw new Error(`${formatSharedAddress(request)} is not a free address in the members' subnet.`)
-  return card.ifname
+  return card
 }

@@ -6,6 +6,7 @@ import {
   type AddressRequest,
   addressFiles,
 } from '../../../machine/shared-address/files.ts'
+import { interfaceIndex, ownInterfaces } from '../../../platform/addresses.ts'
 import { withdrawn } from './priority.ts'
 
 /** keepalived runs its check every second. */
@@ -24,11 +25,20 @@ function read(path: string): string {
   }
 }
 
+/** The name and index of the interface that has an address. */
+function interfaceWith(own: string): string | undefined {
+  const found = Object.entries(ownInterfaces()).find(([, list]) =>
+    list?.some(({ address }) => address === own),
+  )
+  return found && `${found[0]} ${interfaceIndex(found[1])}`
+}
+
 /** The daemon's side of machine/shared-address/files.ts. The files are in memory, so it accesses them synchronously. */
 export class Keepalived {
   readonly #paths: AppliancePaths
   readonly #files: AddressFiles
   #request = { text: '', at: 0 }
+  #interface: string | undefined
   #priority: number | null = null
   #isProbing: boolean | null = null
   #checkedAt = -Infinity
@@ -60,7 +70,10 @@ export class Keepalived {
 
   request(request: AddressRequest | null): void {
     const text = JSON.stringify(request)
-    const isKnown = text === this.#request.text
+    // Root selects the interface, so the request is repeated when the member's address moves, for example to a bond.
+    const current = (request && interfaceWith(request.own)) ?? this.#interface
+    const isKnown = text === this.#request.text && current === this.#interface
+    this.#interface = current
     if (request === null) {
       if (!isKnown && existsSync(this.#files.request)) this.#write(this.#files.request, text)
       this.#request = { text, at: 0 }

@@ -12,6 +12,7 @@
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { type DiscoverySettings, parseHostPort } from '@holdfast/api/contract/discovery'
+import { interfaceIndex } from '../../../platform/addresses.ts'
 import { announcementOf, beaconFields, type DiscoveryIdentity, infoOf } from './announcement.ts'
 import { type CertificateIdentity, certificateIdentity, type Sign, type VerifiedBeacon } from './beacon.ts'
 import { BEACON_PORT, BeaconService, type BeaconState } from './beacon-service.ts'
@@ -85,6 +86,7 @@ export class Discovery {
   #settings: DiscoverySettings
   #running = false
   #interfaces: InterfaceDecision[] = []
+  #indexes = new Map<string, number | undefined>()
   #scannedAt: number | null = null
   #timers: NodeJS.Timeout[] = []
   #beaconTimer: NodeJS.Timeout | undefined
@@ -208,6 +210,7 @@ export class Discovery {
     const active = this.#running && enabled
     this.#noteInterfaces(this.#decide())
     const staticAddresses = await this.#refreshStatic()
+    await this.#closeIfRecreated()
     if (active && beacon) {
       await this.#beacons.configure(this.#interfaces, staticAddresses)
       // The sooner others answer, the sooner the list is complete.
@@ -219,6 +222,16 @@ export class Discovery {
     }
     if (active && mdns) await this.#mdns.configure(this.#interfaces)
     else await this.#mdns.close()
+  }
+
+  /** A recreated bond or VLAN has the same name and addresses, but has lost its multicast memberships. */
+  async #closeIfRecreated(): Promise<void> {
+    const { table } = (this.#options.readInterfaces ?? readInterfaces)()
+    const previous = this.#indexes
+    const announced = this.#interfaces.filter((each) => each.announced)
+    this.#indexes = new Map(announced.map(({ name }) => [name, interfaceIndex(table[name])]))
+    if ([...this.#indexes].some(([name, index]) => (previous.get(name) ?? index) !== index))
+      await Promise.all([this.#beacons.close(), this.#mdns.close()])
   }
 
   #decide(): InterfaceDecision[] {
