@@ -48,6 +48,22 @@ test('an appliance gets a static address and time servers, and reboots', async (
     await expect(page.getByRole('timer')).toBeHidden()
   })
 
+  await test.step('a bond shows the state of each member', async () => {
+    await page.getByRole('button', { name: 'Edit eno1' }).click()
+    await page.getByRole('checkbox', { name: 'eno2' }).check()
+    await page.getByRole('checkbox', { name: 'eno3' }).check()
+    await page.getByRole('textbox', { name: 'Search domains' }).fill('plant.example')
+    await page.getByRole('button', { name: 'Apply' }).click()
+    const bonding = serveAsRoot()
+    machine.joinBond(['eno1', 'eno2', 'eno3'], 'eno1')
+    await page.getByRole('button', { name: 'Keep the new settings' }).click()
+    await bonding
+    await expect(page.getByRole('region', { name: 'eno1' })).toContainText(/bond0, active.*plant.example/)
+    await expect(page.getByRole('region', { name: 'eno2' })).toContainText(/bond0, standby.*Backup for.*eno1/)
+    await expect(page.getByRole('button', { name: 'Edit eno2' })).toBeHidden()
+    expect(machine.savedCards()?.[0]?.backups).toHaveLength(2)
+  })
+
   await page.getByRole('tab', { name: 'Time' }).click()
   await page.getByRole('textbox', { name: 'Time servers (NTP)' }).fill('10.0.0.2\nntp.example.lan')
   await page.getByRole('button', { name: 'Save' }).click()

@@ -48,6 +48,8 @@ export interface AppliancePaths {
   network: string
   /** The network settings in effect, as files of systemd-networkd; in memory. */
   networkd: string
+  /** networkd's DHCP leases, by interface index; in memory. */
+  leases: string
   /** The kernel's list of network interfaces. */
   cards: string
   /** The product: Node, the daemon, the UI. */
@@ -88,6 +90,7 @@ export function appliancePaths(root = '/'): AppliancePaths {
     arpingProgram: at('usr/bin/arping'),
     network: at('data/network'),
     networkd: at('run/systemd/network'),
+    leases: at('run/systemd/netif/leases'),
     cards: at('sys/class/net'),
     product: at('usr/lib/holdfast'),
     release,

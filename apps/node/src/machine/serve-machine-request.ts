@@ -19,6 +19,7 @@ import {
 } from './machine-request.ts'
 import { networkCards } from './network/cards.ts'
 import { lockOutFault, settingsFault, timeServersFault } from './network/check.ts'
+import { completeSettings } from './network/complete-settings.ts'
 import { applyNetwork } from './network/networkd.ts'
 import { networkVersion, saveCards, savedCards, setTimeServers } from './network/saved-network.ts'
 import type { AppliancePaths } from './paths.ts'
@@ -65,11 +66,12 @@ async function serveOther(request: MachineRequest, options: ServeOptions): Promi
 }
 
 async function tryNetwork(
-  { id, version, cards }: Extract<MachineRequest, { do: 'network' }>,
+  { id, version, cards: requested }: Extract<MachineRequest, { do: 'network' }>,
   options: ServeOptions,
 ): Promise<void> {
   const { paths, run, say, confirmMs = confirmWithinMs, graceMs = responseGraceMs } = options
   const deadlineMs = monotonicMs() + graceMs + confirmMs
+  const cards = completeSettings(paths, requested)
   const change = { id, cards, deadlineMs }
   const present = networkCards(paths)
   const fault =
@@ -77,7 +79,9 @@ async function tryNetwork(
       ? (settingsFault(cards, present) ?? lockOutFault(cards, present, null))
       : changedMeanwhile
   if (fault !== null)
-    return await reportStatus(paths, { network: { ...change, state: 'failed', problem: fault } })
+    return await reportStatus(paths, {
+      network: { ...change, cards: requested, state: 'failed', problem: fault },
+    })
 
   await reportStatus(paths, { network: { ...change, state: 'pending', problem: null } })
   try {

@@ -96,6 +96,8 @@ export const features = {
   linkRevocation: '0.4.0',
   /** The audit events of failed updates have the outcome `refused`. */
   failedUpdateOutcomes: '0.4.0',
+  /** The card settings `backups`, `searchDomains` and `clientId`. */
+  networkBonds: '0.4.0',
   restoreDrills: '0.4.0',
   sharedAddress: '0.4.0',
   /** The core sends update bundles to edge nodes and relays. */

@@ -6,17 +6,41 @@ import { type NodeTarget, nodeTarget } from './nodes.ts'
 /** A network change is reverted unless it is confirmed within this time. */
 export const confirmWithinMs = 60_000
 
-export const machineLimits = { cards: 32, addresses: 4, dnsServers: 3, routes: 16, timeServers: 8 } as const
+export const machineLimits = {
+  cards: 32,
+  addresses: 4,
+  dnsServers: 3,
+  routes: 16,
+  timeServers: 8,
+  backupCards: 3,
+  searchDomains: 6,
+} as const
 
 // The patterns keep line breaks out of systemd's files. The node checks that the addresses are valid and fit together.
 const ipAddress = z.string().regex(/^[\da-f:.]{2,45}$/i, 'must be an IP address, such as 10.0.0.1')
 const withPrefix = (example: string) =>
   z.string().regex(/^[\da-f:.]{2,45}\/\d{1,3}$/i, `must include a prefix length, such as ${example}`)
 const version = z.string().max(64)
+const mac = z.string().regex(/^([\da-f]{2}:){5}[\da-f]{2}$/, 'must be a MAC address in lower case')
 
+export const backupCardsSchema = z.array(mac).max(machineLimits.backupCards)
+export const searchDomainsSchema = z
+  .array(
+    z
+      .string()
+      .max(253)
+      .regex(/^\w[\w-]{0,62}(\.\w[\w-]{0,62})*\.?$/, 'must be a domain, such as plant.example'),
+  )
+  .max(machineLimits.searchDomains)
+
+/** The DHCPv4 client identifier: the MAC address, or a DUID derived from the machine ID (RFC 4361). */
+export const clientIdSchema = z.enum(['mac', 'duid'])
+export type ClientId = z.infer<typeof clientIdSchema>
+
+/** An optional field keeps its saved value if a change omits it, and is not reported while it has its default. */
 export const cardSettingsSchema = z.strictObject({
   /** Identifies the card, because its name can change with a kernel update. */
-  mac: z.string().regex(/^([\da-f]{2}:){5}[\da-f]{2}$/, 'must be a MAC address in lower case'),
+  mac,
   mode: z.enum(['dhcp', 'static', 'off']),
   /** Static mode only. */
   addresses: z.array(withPrefix('10.0.0.5/24')).max(machineLimits.addresses),
@@ -29,8 +53,28 @@ export const cardSettingsSchema = z.strictObject({
   routes: z
     .array(z.strictObject({ destination: withPrefix('10.8.0.0/16'), gateway: ipAddress }))
     .max(machineLimits.routes),
+  /** Makes this the primary card of an active-backup bond with these cards, which must be unlisted or have the mode `off`. */
+  backups: backupCardsSchema.optional(),
+  /** With DHCP, these replace the domains of the lease. */
+  searchDomains: searchDomainsSchema.optional(),
+  clientId: clientIdSchema.optional(),
 })
 export type CardSettings = z.infer<typeof cardSettingsSchema>
+
+export function disabledCard(mac: string): CardSettings {
+  return { mac, mode: 'off', addresses: [], gateway: null, vlan: null, dns: [], routes: [] }
+}
+
+/** Replaces the settings of 1 card, and disables its backup cards. */
+export const withCard = (settings: readonly CardSettings[], changed: CardSettings): CardSettings[] =>
+  settings.map((card) => {
+    if (card.mac === changed.mac) return changed
+    return changed.backups?.includes(card.mac) ? disabledCard(card.mac) : card
+  })
+
+/** The MAC address of the primary card of the bond that a card belongs to; undefined: it is in no bond. */
+export const primaryOf = (settings: readonly CardSettings[], member: string): string | undefined =>
+  settings.find(({ mac, backups = [] }) => backups.length > 0 && [mac, ...backups].includes(member))?.mac
 
 /** A card that is not listed uses DHCP. */
 export const networkSettingsSchema = z.array(cardSettingsSchema).max(machineLimits.cards)
@@ -57,8 +101,12 @@ const networkCardSchema = z.object({
   hasLink: z.boolean(),
   /** In Mbit/s; null: unknown. */
   speed: z.number().nullable(),
-  /** The addresses in use, with prefix length. */
+  /** The addresses in use, with prefix length. A bond's addresses are listed at its primary card. */
   addresses: z.array(z.string()),
+  /** The bond that the card has joined, and whether the card carries its traffic. */
+  bond: z.object({ name: z.string(), isActive: z.boolean() }).optional(),
+  /** A member of a bond that the machine no longer detects. Its name is its MAC address. */
+  isMissing: z.boolean().optional(),
 })
 export type NetworkCard = z.infer<typeof networkCardSchema>
 
@@ -79,6 +127,8 @@ export const networkViewSchema = z.object({
   version: z.string(),
   /** One static address applies to every card, as set by 0.1.0, 0.2.0 or a set-up file that names no card. */
   hasSharedAddress: z.boolean(),
+  /** Applies to cards without `clientId`. Absent if the node lacks the optional card settings. */
+  defaultClientId: clientIdSchema.optional(),
   /** The latest change since the machine booted. */
   change: z
     .object({

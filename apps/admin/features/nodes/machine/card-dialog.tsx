@@ -1,9 +1,17 @@
 'use client'
 
-import { type CardSettings, cardSettingsSchema, type NetworkView } from '@holdfast/api/contract/machine'
+import {
+  backupCardsSchema,
+  type CardSettings,
+  type ClientId,
+  cardSettingsSchema,
+  clientIdSchema,
+  type NetworkView,
+  searchDomainsSchema,
+} from '@holdfast/api/contract/machine'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
-import { RadioField } from '../../../components/forms/choice-field.tsx'
+import { CheckboxesField, RadioField, SelectField } from '../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { TextAreaField, TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
@@ -21,11 +29,21 @@ const routesOf = (text: string) =>
 const text = z.string()
 /** Fields that the chosen mode hides keep their text, but are not sent. */
 const schema = z
-  .object({ mode: shape.mode, addresses: text, gateway: text, vlan: text, dns: text, routes: text })
+  .object({
+    mode: shape.mode,
+    addresses: text,
+    gateway: text,
+    vlan: text,
+    dns: text,
+    routes: text,
+    searchDomains: text,
+    backups: z.array(text),
+    clientId: clientIdSchema,
+  })
   .transform((values) => ({
     ...values,
     ...(values.mode !== 'static' && { addresses: '', gateway: '' }),
-    ...(values.mode === 'off' && { vlan: '', dns: '', routes: '' }),
+    ...(values.mode === 'off' && { vlan: '', dns: '', routes: '', searchDomains: '', backups: [] }),
   }))
   .pipe(
     z.object({
@@ -35,20 +53,37 @@ const schema = z
       vlan: text.transform((typed) => (typed.trim() === '' ? null : Number(typed))).pipe(shape.vlan),
       dns: listText(shape.dns),
       routes: text.transform(routesOf).pipe(shape.routes),
+      searchDomains: listText(searchDomainsSchema),
+      backups: backupCardsSchema,
+      clientId: clientIdSchema,
     }),
   )
 
 export const routeText = ({ destination, gateway }: CardSettings['routes'][number]): string =>
   `${destination} via ${gateway}`
 
+export const clientIdLabels: Record<ClientId, string> = { mac: t`MAC address`, duid: 'DUID' }
+
 interface CardDialogProps {
   card: NetworkView['cards'][number]
   settings: CardSettings
+  /** The cards that may be its backups. */
+  candidates: NetworkView['cards']
+  /** undefined: the node is too old for bonds, search domains and client identifiers. */
+  defaultClientId: ClientId | undefined
   apply: (settings: CardSettings) => Promise<void>
   onClose: () => void
 }
 
-export function CardDialog({ card: { name, addresses }, settings, apply, onClose }: CardDialogProps) {
+export function CardDialog({
+  card: { name, addresses },
+  settings,
+  candidates,
+  defaultClientId,
+  apply,
+  onClose,
+}: CardDialogProps) {
+  const hasOptions = defaultClientId !== undefined
   const form = useSchemaForm({
     schema,
     values: {
@@ -58,9 +93,12 @@ export function CardDialog({ card: { name, addresses }, settings, apply, onClose
       vlan: String(settings.vlan ?? ''),
       dns: settings.dns.join(' '),
       routes: settings.routes.map(routeText).join('\n'),
+      searchDomains: settings.searchDomains?.join(' ') ?? '',
+      backups: settings.backups ?? [],
+      clientId: settings.clientId ?? defaultClientId ?? 'duid',
     },
-    send: async (changed) => {
-      await apply({ ...changed, mac: settings.mac })
+    send: async ({ backups, searchDomains, clientId, ...changed }) => {
+      await apply({ ...changed, ...(hasOptions && { backups, searchDomains, clientId }), mac: settings.mac })
       onClose()
       return undefined
     },
@@ -89,13 +127,36 @@ export function CardDialog({ card: { name, addresses }, settings, apply, onClose
           <TextField field={form.field('gateway')} label={t`Gateway`} />
         </>
       )}
+      {mode === 'dhcp' && hasOptions && (
+        <SelectField
+          field={form.field('clientId')}
+          label={t`DHCP client identifier`}
+          help={t`Reservations on some DHCP servers need the MAC address. A change can give the node another IP address.`}
+          options={clientIdSchema.options.map((value) => ({ value, label: clientIdLabels[value] }))}
+        />
+      )}
       {mode !== 'off' && (
         <>
+          {hasOptions && candidates.length > 0 && (
+            <CheckboxesField
+              field={form.field('backups')}
+              label={t`Bond with backup cards`}
+              help={t`A backup card takes over if the active card loses its link. It loses its own settings, and must be connected to the same network.`}
+              options={candidates.map((card) => ({ value: card.mac, label: card.name }))}
+            />
+          )}
           <TextField
             field={form.field('dns')}
             label={t`DNS servers`}
             help={t`Up to 3 IP addresses, separated by spaces. They replace those from DHCP.`}
           />
+          {hasOptions && (
+            <TextField
+              field={form.field('searchDomains')}
+              label={t`Search domains`}
+              help={t`Up to 6 domains for short host names, separated by spaces. They replace those from DHCP.`}
+            />
+          )}
           <TextField
             field={form.field('vlan')}
             label={t`VLAN ID`}

@@ -1,36 +1,36 @@
 'use client'
 
-import { type CardSettings, confirmWithinMs, type NetworkView } from '@holdfast/api/contract/machine'
+import {
+  type CardSettings,
+  confirmWithinMs,
+  type NetworkView,
+  primaryOf,
+  withCard,
+} from '@holdfast/api/contract/machine'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Alert,
-  Button,
-  Card,
-  CardBody,
-  CardHeader,
-  CardTitle,
-  Gallery,
-  Skeleton,
-  Stack,
-} from '@patternfly/react-core'
+import { Alert, Button, Gallery, Skeleton, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import { type ReactNode, useState } from 'react'
-import { Facts } from '../../../components/facts.tsx'
+import { useState } from 'react'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
-import { StatusLabel } from '../../../components/status-label.tsx'
 import { useNow } from '../../../components/use-now.ts'
 import { api, trpc } from '../../../lib/api.ts'
 import { translateText } from '../../../lib/translate-text.ts'
 import { useAllowed } from '../../session/use-session.ts'
-import { CardDialog, routeText } from './card-dialog.tsx'
+import { CardDialog } from './card-dialog.tsx'
+import { CardFacts } from './card-facts.tsx'
 import { type OwnChange, PendingChange } from './pending-change.tsx'
 import { PlatformNotice } from './platform-notice.tsx'
 
 type CardView = NetworkView['cards'][number]
 
 const refetchMs = 2000
-const modes: Record<CardSettings['mode'], string> = { dhcp: 'DHCP', static: t`Static`, off: t`Disabled` }
+
+const settingsOf = ({ cards }: NetworkView) => cards.flatMap(({ settings }) => settings ?? [])
+
+/** The other cards that are in no bond, or in this card's. */
+const backupCandidates = (view: NetworkView, { mac: primary }: CardView) =>
+  view.cards.filter(({ mac }) => mac !== primary && (primaryOf(settingsOf(view), mac) ?? primary) === primary)
 
 /** The network cards of a node's machine. */
 export function NetworkTab({ node }: { node: string }) {
@@ -48,7 +48,7 @@ export function NetworkTab({ node }: { node: string }) {
     )
 
   const apply = async (from: NetworkView, settings: CardSettings) => {
-    const cards = from.cards.flatMap((card) => (card.mac === settings.mac ? settings : (card.settings ?? [])))
+    const cards = withCard(settingsOf(from), settings)
     const change = await api.machine.changeNetwork.mutate({ node, version: from.version, cards })
     setOwn({ ...change, previousId: view.change?.id, settings, endsAt: Date.now() + confirmWithinMs })
   }
@@ -68,6 +68,7 @@ export function NetworkTab({ node }: { node: string }) {
           <CardFacts
             key={card.name}
             card={card}
+            view={view}
             action={
               mayEdit && (
                 <Button
@@ -88,6 +89,8 @@ export function NetworkTab({ node }: { node: string }) {
         <CardDialog
           card={editing.card}
           settings={editing.card.settings}
+          candidates={backupCandidates(editing.from, editing.card)}
+          defaultClientId={editing.from.defaultClientId}
           apply={(settings) => apply(editing.from, settings)}
           onClose={() => setEditing(null)}
         />
@@ -145,35 +148,5 @@ function ChangeState({ node, change, loadedAt, own }: ChangeStateProps) {
     >
       {translateText(change.problem ?? '')} <Trans>The previous settings are in effect.</Trans>
     </Alert>
-  )
-}
-
-function CardFacts({ card, action }: { card: CardView; action: ReactNode }) {
-  const { name, mac, hasLink, speed, addresses, settings } = card
-  const lines = (values: readonly string[] = []) =>
-    values.length > 0 && values.map((each) => <div key={each}>{each}</div>)
-  const noLink =
-    settings?.mode === 'static' ? <StatusLabel status="warning">{t`No link`}</StatusLabel> : t`No link`
-  return (
-    <Card component="section" aria-label={name}>
-      <CardHeader actions={{ actions: action, hasNoOffset: true }}>
-        <CardTitle component="h2">{name}</CardTitle>
-      </CardHeader>
-      <CardBody>
-        <Facts
-          label={name}
-          facts={[
-            { term: t`Link`, value: hasLink ? (speed === null ? t`Up` : t`Up, ${speed} Mbit/s`) : noLink },
-            { term: t`MAC address`, value: mac },
-            { term: t`Mode`, value: settings && modes[settings.mode] },
-            { term: t`IP addresses`, value: lines(addresses) || lines(settings?.addresses) || t`None` },
-            { term: t`Gateway`, value: settings?.gateway },
-            { term: t`DNS servers`, value: lines(settings?.dns) },
-            { term: t`VLAN ID`, value: settings?.vlan },
-            { term: t`Static routes`, value: lines(settings?.routes.map(routeText)) },
-          ]}
-        />
-      </CardBody>
-    </Card>
   )
 }

@@ -1,5 +1,5 @@
 /** Checks of network settings. Each returns a sentence for the operator, or null if it finds no fault. */
-import type { CardSettings, NetworkCard } from '@holdfast/api/contract/machine'
+import { type CardSettings, type NetworkCard, primaryOf } from '@holdfast/api/contract/machine'
 import { addressFault, contains, gatewayFault, hostOf, ipFamily, isAddress } from './addresses.ts'
 
 /** Whether the settings are valid and fit the machine's cards. */
@@ -10,7 +10,7 @@ export function settingsFault(
   const nameOf = ({ mac }: CardSettings) => cards.find((card) => card.mac === mac)?.name
   for (const [index, card] of settings.entries()) {
     if (nameOf(card) === undefined) return `This machine has no card with the MAC address ${card.mac}.`
-    const fault = cardFault(card)
+    const fault = cardFault(card) ?? bondFault(card, settings, cards)
     if (fault !== null) return `${nameOf(card)}: ${fault}`
     for (const other of settings.slice(0, index)) {
       if (other.mac === card.mac) return `${nameOf(card)} is listed twice.`
@@ -18,10 +18,29 @@ export function settingsFault(
       if (card.vlan !== null && card.vlan === other.vlan) return `${both} cannot both use VLAN ${card.vlan}.`
       // Replies would leave through one card only, and the reverse path filter drops what arrives on the other.
       if (card.addresses.some((a) => other.addresses.some((b) => overlap(a, b))))
-        return `${both} cannot be in the same network. Use one card for each network.`
+        return `${both} cannot be in the same network. Use one card for each network, or bond them.`
     }
   }
   return null
+}
+
+function bondFault(
+  { mac: primary, mode, backups = [] }: CardSettings,
+  settings: readonly CardSettings[],
+  cards: readonly NetworkCard[],
+): string | null {
+  const allBackups = settings.flatMap((card) => card.backups ?? [])
+  return firstFault(backups, (mac) => {
+    const name = cards.find((card) => card.mac === mac)?.name
+    if (name === undefined) return `This machine has no card with the MAC address ${mac}.`
+    if (mode === 'off') return 'A disabled card cannot have backup cards.'
+    if (mac === primary) return 'A card cannot be its own backup.'
+    if (allBackups.filter((each) => each === mac).length > 1)
+      return `${name} is listed as a backup card twice.`
+    return settings.some((card) => card.mac === mac && card.mode !== 'off')
+      ? `The backup card ${name} cannot have its own settings. Set its mode to off, or remove it from the bond.`
+      : null
+  })
 }
 
 const overlap = (a: string, b: string) => contains(a, hostOf(b)) || contains(b, hostOf(a))
@@ -73,7 +92,8 @@ export function lockOutFault(
 ): string | null {
   const usable = cards
     .filter(({ hasLink }) => hasLink)
-    .map(({ mac }) => settings.find((card) => card.mac === mac) ?? dhcpSettings(mac))
+    .map(({ mac }) => primaryOf(settings, mac) ?? mac)
+    .map((mac) => settings.find((card) => card.mac === mac) ?? dhcpSettings(mac))
     .filter(({ mode }) => mode !== 'off')
   if (usable.length === 0) return 'No enabled card would have a link, so the node would be unreachable.'
   if (client !== null && settings.some(({ addresses }) => addresses.map(hostOf).includes(client)))

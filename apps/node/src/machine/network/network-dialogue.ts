@@ -1,10 +1,14 @@
 /** The console's network menu. Changes need no confirmation, because the console cannot be locked out. */
 import {
   type CardSettings,
+  type ClientId,
   cardSettingsSchema,
   machineLimits,
   type NetworkCard,
+  primaryOf,
+  searchDomainsSchema,
   timeServersSchema,
+  withCard,
 } from '@holdfast/api/contract/machine'
 import type { TimeView } from '@holdfast/api/contract/time'
 import type { Dialogue } from '../console/dialogue.ts'
@@ -13,6 +17,8 @@ import type { RunTool } from '../tools.ts'
 import { addressFault, gatewayFault, hostOf, ipFamily, isAddress, prefixOfMask } from './addresses.ts'
 import { networkCards } from './cards.ts'
 import { dhcpSettings, settingsFault, timeServersFault } from './check.ts'
+import { defaultClientId } from './client-id.ts'
+import { completeSettings } from './complete-settings.ts'
 import {
   hasSharedAddress,
   savedSettings,
@@ -38,9 +44,9 @@ export async function networkDialogue(options: NetworkDialogueOptions): Promise<
   const settings = savedSettings(paths, cards)
   dialogue.write('')
   for (const [index, card] of cards.entries()) {
-    const link = card.hasLink ? 'link up' : 'no link'
-    dialogue.write(`[${index + 1}] ${card.name}  ${card.mac}  ${link}`)
-    dialogue.write(`    ${summary(settings[index]!, card)}`)
+    dialogue.write(`[${index + 1}] ${card.name}  ${card.mac}  ${linkState(card)}`)
+    const primary = backedUpCard(cards, settings, card)
+    dialogue.write(`    ${primary ? `backup for ${primary.name}` : summary(settings[index]!, card)}`)
   }
   if (cards.length > 1 && hasSharedAddress(paths))
     dialogue.write('All cards share the static address until you save the settings of a card.')
@@ -57,6 +63,17 @@ export async function networkDialogue(options: NetworkDialogueOptions): Promise<
     if (!(error instanceof Cancelled)) throw error
   }
 }
+
+function linkState({ hasLink, isMissing, bond }: NetworkCard): string {
+  if (!hasLink) return isMissing ? 'not detected' : 'no link'
+  return bond ? `link up, ${bond.isActive ? 'active' : 'standby'} in ${bond.name}` : 'link up'
+}
+
+const backedUpCard = (
+  cards: readonly NetworkCard[],
+  settings: readonly CardSettings[],
+  backup: NetworkCard,
+) => cards.find(({ mac }) => mac !== backup.mac && mac === primaryOf(settings, backup.mac))
 
 function summary({ mode, addresses, gateway, vlan }: CardSettings, card: NetworkCard): string {
   if (mode === 'off') return 'disabled'
@@ -93,12 +110,17 @@ async function editCard(
   saved: readonly CardSettings[],
   index: number,
 ): Promise<void> {
+  const primary = backedUpCard(cards, saved, cards[index]!)
+  if (primary !== undefined)
+    return await dialogue.tell(`This is a backup card. Choose ${primary.name} to change the bond.`)
   dialogue.write(keys)
   for (let card = saved[index]!; ; ) {
-    card = await askCard(dialogue, card)
+    card = await askCard(dialogue, card, defaultClientId(paths))
+    if (card.mode !== 'off') card.backups = await askBackups(dialogue, card, cards, saved)
     // A shared address belongs to no card yet, so it moves to the card that is given a static address.
     const isMoved = card.mode === 'static' && hasSharedAddress(paths)
-    const settings = saved.map((each) => (isMoved ? dhcpSettings(each.mac) : each)).with(index, card)
+    const others = saved.map((each) => (isMoved ? dhcpSettings(each.mac) : each))
+    const settings = completeSettings(paths, withCard(others, card))
     const fault = settingsFault(settings, cards)
     if (fault === null) {
       await setCards(paths, settings, run)
@@ -110,7 +132,11 @@ async function editCard(
 
 const modes = ['dhcp', 'static', 'off'] as const
 
-async function askCard(dialogue: Dialogue, current: CardSettings): Promise<CardSettings> {
+async function askCard(
+  dialogue: Dialogue,
+  current: CardSettings,
+  defaultId: ClientId,
+): Promise<CardSettings> {
   const number = await askValid(
     dialogue,
     'Mode: 1 DHCP, 2 static address, 3 disabled',
@@ -126,11 +152,20 @@ async function askCard(dialogue: Dialogue, current: CardSettings): Promise<CardS
       answer === '' ? null : gatewayFault(answer, address),
     )
     card.gateway = gateway || null
-  }
+  } else card.clientId = await askClientId(dialogue, current.clientId ?? defaultId)
   const dns = await askValid(dialogue, 'DNS servers', current.dns.join(' '), (answer) =>
     words(answer).length <= machineLimits.dnsServers && words(answer).every(isAddress)
       ? null
       : `Enter at most ${machineLimits.dnsServers} IP addresses, separated by spaces.`,
+  )
+  const domains = await askValid(
+    dialogue,
+    'Search domains',
+    current.searchDomains?.join(' ') ?? '',
+    (answer) =>
+      searchDomainsSchema.safeParse(words(answer)).success
+        ? null
+        : `Enter at most ${machineLimits.searchDomains} domains, separated by spaces.`,
   )
   const vlan = await askValid(dialogue, 'VLAN ID', String(current.vlan ?? ''), (answer) =>
     answer === '' || cardSettingsSchema.shape.vlan.safeParse(Number(answer)).success
@@ -142,7 +177,41 @@ async function askCard(dialogue: Dialogue, current: CardSettings): Promise<CardS
     ({ gateway }) =>
       card.mode === 'dhcp' || card.addresses.some((each) => gatewayFault(gateway, each) === null),
   )
-  return { ...card, dns: words(dns), vlan: vlan === '' ? null : Number(vlan), routes }
+  return {
+    ...card,
+    dns: words(dns),
+    vlan: vlan === '' ? null : Number(vlan),
+    routes,
+    searchDomains: words(domains),
+    backups: current.backups ?? [],
+  }
+}
+
+async function askClientId(dialogue: Dialogue, current: ClientId): Promise<ClientId> {
+  const question = 'DHCP client identifier: 1 MAC address, 2 DUID'
+  const number = await askValid(dialogue, question, current === 'mac' ? '1' : '2', (answer) =>
+    /^[12]$/.test(answer) ? null : 'Enter 1 or 2.',
+  )
+  return number === '1' ? 'mac' : 'duid'
+}
+
+async function askBackups(
+  dialogue: Dialogue,
+  { mac: primary, backups = [] }: CardSettings,
+  cards: readonly NetworkCard[],
+  saved: readonly CardSettings[],
+): Promise<string[]> {
+  const numberOf = (mac: string) => String(cards.findIndex((card) => card.mac === mac) + 1)
+  const free = cards.filter(({ mac }) => mac !== primary && (primaryOf(saved, mac) ?? primary) === primary)
+  if (free.length === 0) return []
+  const numbers = free.map(({ mac }) => numberOf(mac))
+  const question = `Bond with backup cards: ${free.map(({ mac, name }) => `${numberOf(mac)} ${name}`).join(', ')}`
+  const chosen = await askValid(dialogue, question, backups.map(numberOf).join(' '), (answer) =>
+    words(answer).length <= machineLimits.backupCards && words(answer).every((each) => numbers.includes(each))
+      ? null
+      : `Enter at most ${machineLimits.backupCards} of the listed numbers, separated by spaces.`,
+  )
+  return words(chosen).map((number) => cards[Number(number) - 1]!.mac)
 }
 
 /** The prefix length has its own question, because the console's US keyboard layout hides the slash on other keyboards. */

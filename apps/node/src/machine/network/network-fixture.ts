@@ -41,14 +41,34 @@ export class NetworkMachine implements Disposable {
         carrier: name === 'eno3' ? 0 : 1,
         speed: name === 'eno3' ? -1 : 1000,
       }
-      for (const [key, value] of Object.entries(attributes))
-        writeFileSync(join(paths.cards, name, key), `${value}\n`)
+      this.setAttributes(name, attributes)
     }
   }
 
   readonly run: RunTool = async (program, args) => {
     this.ran.push([program, ...args].join(' '))
     return ''
+  }
+
+  /** Shows the cards in sysfs as the kernel shows the members of bond0. */
+  joinBond(members: readonly (keyof typeof macs)[], active: keyof typeof macs): void {
+    const address = macs[members[0]!]
+    this.setAttributes('bond0', { address, type: 1, 'bonding/mode': 'active-backup 1' })
+    for (const name of members)
+      this.setAttributes(name, {
+        address,
+        upper_bond0: '',
+        'bonding_slave/perm_hwaddr': macs[name],
+        'bonding_slave/state': name === active ? 'active' : 'backup',
+      })
+  }
+
+  setAttributes(name: string, attributes: Record<string, string | number>): void {
+    for (const [key, value] of Object.entries(attributes)) {
+      const file = join(this.paths.cards, name, key)
+      mkdirSync(dirname(file), { recursive: true })
+      writeFileSync(file, `${value}\n`)
+    }
   }
 
   /** The text of all generated networkd files. */

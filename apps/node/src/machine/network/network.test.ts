@@ -125,13 +125,28 @@ test('the console sets one card without a slash, and repeats a question after a 
     '10.0.2.1',
     '',
     '',
+    '',
+    '',
   )
   expect(shown).toContain(`[3] eno3  ${macs.eno3}  no link`)
   expect(shown).toContain('The gateway 10.9.9.9 is not in the network')
   const saved = staticCard('eno2', '10.0.2.70/23', { gateway: '10.0.2.1' })
   expect(savedCards(machine.paths)).toEqual([dhcpSettings(macs.eno1), saved, dhcpSettings(macs.eno3)])
 
-  expect(await typing('2', '', '', '', '', '', '20')).toContain('IP address [10.0.2.70]')
+  expect(await typing('2', '', '', '', '', '', '', '20', '')).toContain('IP address [10.0.2.70]')
   await typing('2', '1', 'q')
   expect(savedCards(machine.paths)?.[1]).toEqual({ ...saved, vlan: 20 })
+})
+
+test('the console creates and removes a bond, and sets the DHCP options', async () => {
+  const shown = await typing('1', '', '1', '', 'a..b', 'plant.example', '', '1', '2')
+  expect(shown).toContain('Bond with backup cards: 2 eno2, 3 eno3 [none]')
+  const card = { ...dhcpSettings(macs.eno1), clientId: 'mac', searchDomains: ['plant.example'] }
+  const others = [off('eno2'), dhcpSettings(macs.eno3)]
+  expect(savedCards(machine.paths)).toEqual([{ ...card, backups: [macs.eno2] }, ...others])
+
+  machine.joinBond(['eno1', 'eno2'], 'eno1')
+  expect(await typing('2')).toMatch(/link up, standby in bond0\n +backup for eno1.*Choose eno1/s)
+  await typing('1', '', '', '', '', '', '-')
+  expect(savedCards(machine.paths)).toEqual([card, ...others])
 })

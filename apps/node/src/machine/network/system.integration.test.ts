@@ -1,12 +1,11 @@
 /** The appliance's firewall, units and network files against the real programs, in namespaces of the test's own. */
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { openInputPorts } from '../input-ports.ts'
-import { type RunTool, runTool } from '../tools.ts'
+import { runTool } from '../tools.ts'
 import { openPort } from '../update/health.ts'
+import { namespace } from './namespace-fixture.ts'
 import { macs, NetworkMachine, staticCard } from './network-fixture.ts'
 import { writeNetworkd } from './networkd.ts'
 
@@ -18,31 +17,6 @@ beforeEach(() => {
   machine = new NetworkMachine()
 })
 afterEach(() => machine[Symbol.dispose]())
-
-/** New network and mount namespaces, in which `script` runs and then `daemon`. */
-async function namespace(script: string, daemon = 'sleep infinity') {
-  const command = `set -e; ${script}; echo ready; exec ${daemon}`
-  const child = spawn('unshare', ['--net', '--mount', 'sh', '-c', command], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
-  let log = ''
-  child.stderr.on('data', (chunk) => {
-    log += chunk
-  })
-  const exited = once(child, 'exit')
-  await Promise.race([once(child.stdout, 'data'), exited])
-  if (child.exitCode !== null) throw new Error(`The namespace could not be created: ${log}`)
-  const run: RunTool = (program, args) =>
-    runTool('nsenter', ['--net', `--target=${child.pid}`, program, ...args])
-  return {
-    run,
-    log: () => log,
-    async [Symbol.asyncDispose]() {
-      child.kill('SIGKILL')
-      await exited
-    },
-  }
-}
 
 test('the firewall opens exactly the enabled inputs, and none during an update trial', async () => {
   await using space = await namespace(`nft -f ${overlay}/etc/nftables.conf`)

@@ -19,13 +19,21 @@ import { syntaxErrorLine } from './json-error-line.ts'
 const maxPasswordChars = 1024
 export const maxSetupBytes = 64 * 1024
 
+/** Name or MAC address. */
+const cardSchema = z.string().min(1).max(64)
+
 /** Address of this machine; without it DHCP gives one. */
 const networkSchema = z
   .strictObject({
-    address: z.string().superRefine((text, context) => say(context, addressFault(text))),
+    address: z
+      .string()
+      .superRefine((text, context) => say(context, addressFault(text)))
+      .optional(),
     gateway: z.string().optional(),
-    /** Name or MAC address; without it, every card gets the address. */
-    card: z.string().min(1).max(64).optional(),
+    /** Without it, every card gets the address. */
+    card: cardSchema.optional(),
+    backups: z.array(cardSchema).max(machineLimits.backupCards).optional(),
+    searchDomains: cardSettingsSchema.shape.searchDomains,
     vlan: cardSettingsSchema.shape.vlan.optional(),
     dns: cardSettingsSchema.shape.dns.optional(),
     ntp: z
@@ -33,9 +41,13 @@ const networkSchema = z
       .max(machineLimits.timeServers)
       .default([]),
   })
-  .superRefine(({ address, gateway, card, vlan, dns }, context) => {
+  .superRefine(({ address, gateway, card, vlan, dns, backups, searchDomains }, context) => {
     if (card === undefined && (vlan ?? dns) !== undefined) say(context, 'vlan and dns need a card', 'card')
-    if (addressFault(address) !== null) return
+    if (card === undefined && (backups ?? searchDomains) !== undefined)
+      say(context, 'backups and searchDomains need a card', 'card')
+    if (address === undefined && (card === undefined || gateway !== undefined))
+      say(context, 'it is required with a gateway, or without a card', 'address')
+    if (address === undefined || addressFault(address) !== null) return
     if (gateway !== undefined) say(context, gatewayFault(gateway, address), 'gateway')
   })
 

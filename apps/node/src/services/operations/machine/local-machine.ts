@@ -25,6 +25,8 @@ import {
   settingsFault,
   timeServersFault,
 } from '../../../machine/network/check.ts'
+import { defaultClientId } from '../../../machine/network/client-id.ts'
+import { completeSettings } from '../../../machine/network/complete-settings.ts'
 import {
   hasSharedAddress,
   networkVersion,
@@ -105,6 +107,7 @@ export class LocalMachine {
       })),
       version,
       hasSharedAddress: !isPending && hasSharedAddress(paths),
+      defaultClientId: defaultClientId(paths),
       change: change
         ? {
             id: change.id,
@@ -177,10 +180,11 @@ export class LocalMachine {
       if (request.version !== networkVersion(paths))
         throw conflict('Another administrator has changed the network settings. Review them and try again.')
       const cards = networkCards(paths, { interfaces: this.#o.interfaces?.() })
+      const settings = completeSettings(paths, request.cards)
       fault =
-        settingsFault(request.cards, cards) ??
-        lockOutFault(request.cards, cards, client) ??
-        this.#clusterFault(request.cards, cards)
+        settingsFault(settings, cards) ??
+        lockOutFault(settings, cards, client) ??
+        this.#clusterFault(settings, cards)
     }
     if (fault !== null) throw new HoldfastError('bad-request', fault)
   }
