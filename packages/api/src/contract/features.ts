@@ -97,6 +97,8 @@ export const features = {
   linkRevocation: '0.4.0',
   /** The audit events of failed updates have the outcome `refused`. */
   failedUpdateOutcomes: '0.4.0',
+  /** The card settings `backups`, `searchDomains` and `clientId`. */
+  networkBonds: '0.4.0',
   /** A relay reports its alerts, and accepts power and boot loader requests. */
   relayCalls: '0.4.0',
   restoreDrills: '0.4.0',

@@ -104,7 +104,7 @@ export function handleRelayMachine(calls: CallHandlers, clock: MachineOptions['m
 
 /** Network, time servers and power of any node's machine. */
 export function machinePart(options: MachineOptions): Part {
-  const { folder, proposer, nodeCalls, config, logger } = options
+  const { folder, directory, proposer, nodeCalls, config, logger } = options
   const operations = machineOperations(options)
   /** The latest network change that was requested through this node, by the ID of its target. */
   const changes = new Map<string, { id: string; token: string; caller: Caller; expiresMs: number }>()
@@ -151,6 +151,11 @@ export function machinePart(options: MachineOptions): Part {
     timeServers: ({ node }) => operations.timeServers(node, {}),
 
     async changeNetwork({ node, version, cards }, caller) {
+      if (cards.some((card) => (card.backups ?? card.searchDomains ?? card.clientId) !== undefined)) {
+        const target = nodeCalls.find(node).id
+        const known = directory.nodes.get(target) ?? directory.edges.get(target)
+        if (known !== undefined && target !== folder.identity.nodeId) demandFeature(known, 'networkBonds')
+      }
       const [id, token] = [randomToken(idBytes), randomToken(tokenBytes)]
       await submit(node, { do: 'network', id, version, cards }, caller)
       changes.set(nodeCalls.find(node).id, { id, token, caller, expiresMs: monotonicMs() + tokenLifeMs })
