@@ -25,6 +25,13 @@ function ascii(name: string): string | null {
 
 const labelPattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
 
+/** A host name in lower case and ASCII; null for anything else, including an IP address. */
+export function asciiHostName(name: string): string | null {
+  const host = ascii(name)
+  const isName = host?.split('.').every((label) => labelPattern.test(label)) && !/^[\d.]+$/.test(host)
+  return isName ? host : null
+}
+
 /** Why a name cannot be a facility's domain; null: it can. */
 function domainFault(domain: string): string | null {
   // Browsers keep passkeys for a name below one that is everybody's (publicsuffix.org).

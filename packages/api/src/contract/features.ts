@@ -98,6 +98,7 @@ export const features = {
   failedUpdateOutcomes: '0.4.0',
   restoreDrills: '0.4.0',
   sharedAddress: '0.4.0',
+  siteCertificates: '0.4.0',
   /** The core sends update bundles to edge nodes and relays. */
   siteUpdates: '0.4.0',
   /** The core accepts a device's signature for both parts of a message that an edge node has split into text and files. */

@@ -220,6 +220,12 @@ export const policy = {
   'ca.check': { who: 'session', result: 'own' },
   // Proved by a code that the browser got with its session.
   'ca.confirm': { who: 'public', result: 'enters' },
+  'certificate.status': { who: allButMembers, result: 'shows' },
+  'certificate.request': { who: ['owner'], result: 'keys' },
+  'certificate.import': { who: ['owner'], result: 'keys' },
+  'certificate.setAcme': { who: ['owner'], result: 'keys' },
+  'certificate.renew': { who: ['owner', 'security', 'operator'], result: 'runs' },
+  'certificate.remove': { who: ['owner'], result: 'keys' },
   'discovery.peers': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
   'discovery.dns': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
   'cluster.status': { who: allButMembers, result: 'shows' },

@@ -10,6 +10,7 @@ import type { BackupTargetApi } from './backup-target.ts'
 import type { BackupsApi } from './backups.ts'
 import type { CaApi } from './ca.ts'
 import type { Caller } from './calls.ts'
+import type { CertificateApi } from './certificate.ts'
 import type { ChannelsApi } from './channels.ts'
 import type { ClusterApi } from './cluster.ts'
 import type { CopiesApi } from './copies.ts'
@@ -104,6 +105,7 @@ export interface Services {
   settings: SettingsApi
   nodeConfig: NodeConfigApi
   ca: CaApi
+  certificate: CertificateApi
   discovery: DiscoveryApi
   cluster: ClusterApi
   /** Absent on a single node. */

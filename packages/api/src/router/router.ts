@@ -7,6 +7,7 @@ import { auth } from './auth.ts'
 import { backupTarget } from './backup-target.ts'
 import { backups } from './backups.ts'
 import { ca } from './ca.ts'
+import { certificate } from './certificate.ts'
 import { channels } from './channels.ts'
 import { cluster } from './cluster.ts'
 import { copies } from './copies.ts'
@@ -85,6 +86,7 @@ export const appRouter = router({
   settings,
   nodeConfig,
   ca,
+  certificate,
   discovery,
   cluster,
   edges,
