@@ -348,10 +348,30 @@ describe('the metrics token', () => {
   })
 })
 
+it('mounts a TLS Secret in nodes and gateways without subPath, so that renewals arrive', async () => {
+  const manifests = await render([
+    ...gateways,
+    '--set',
+    'tls.existingSecret=site,tls.names={a.example.org,b.example.org}',
+  ])
+  const config = await loadConfig({ flags: {}, variables: one(manifests, 'ConfigMap').data })
+  const mountPath = dirname(config.tlsCertFile ?? '')
+  expect(config).toMatchObject({
+    tlsCertFile: `${mountPath}/tls.crt`,
+    tlsKeyFile: `${mountPath}/tls.key`,
+    tlsNames: ['a.example.org', 'b.example.org'],
+  })
+  for (const kind of ['StatefulSet', 'Deployment']) {
+    const { containers, volumes } = one(manifests, kind).spec.template.spec
+    expect(containers[0].volumeMounts).toContainEqual({ name: 'tls', mountPath, readOnly: true })
+    expect(volumes).toContainEqual({ name: 'tls', secret: expect.objectContaining({ secretName: 'site' }) })
+  }
+})
+
 /** What the chart sets itself, or nothing may change, since its ports and folders are those of its other objects. */
 const ofTheChart = [
   ...['dataDir', 'backupDir', 'port', 'host', 'publicNames', 'clusterAddress', 'peerPort', 'raftPort'],
-  ...['etcdPort', 'metricsTokenFile'],
+  ...['etcdPort', 'metricsTokenFile', 'tlsCertFile', 'tlsKeyFile', 'tlsNames'],
   // No scanner runs in the pod.
   'clamdSocket',
   // The chart installs no edge nodes.

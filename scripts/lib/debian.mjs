@@ -30,7 +30,7 @@ const programs = [
     runners: ['quick', 'integration', 'release'],
   },
   { program: 'named-checkzone', package: 'bind9-utils', runners: ['quick', 'unit'] },
-  { program: 'dnsmasq', package: 'dnsmasq-base', runners: ['quick', 'unit'] },
+  { program: 'dnsmasq', package: 'dnsmasq-base', runners: ['quick', 'unit', 'integration'] },
   {
     program: 'chromium-headless-shell',
     package: 'chromium-headless-shell',

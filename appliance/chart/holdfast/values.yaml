@@ -18,6 +18,13 @@ settings:
 # Host names and addresses that external clients use. They are added to the certificates.
 publicNames: []
 
+# The site certificate; see docs/operating/site-certificate.md.
+tls:
+  # An existing Secret of type kubernetes.io/tls, such as one from cert-manager. Changes need no restart.
+  existingSecret: ""
+  # The host names to serve it for. Default: its names that the facility's CA does not serve, which excludes publicNames.
+  names: []
+
 metrics:
   # An existing Secret whose key `metrics-token` contains the bearer token for /metrics.
   existingSecret: ""

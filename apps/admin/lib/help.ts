@@ -32,6 +32,7 @@ export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
 /** The table of all alerts, with the cause and remedy of each. */
 export const alertTable = 'reference/alerts'
 export const pagerHelp = 'using/phone'
+export const siteCertificateHelp = 'operating/site-certificate'
 export const jobTable = 'reference/jobs'
 
 /** Alerts whose remedy has a section of its own. */
@@ -80,6 +81,10 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'raft-log': 'operating/cluster#check-the-status',
   scanner: 'operating/malware',
   'set-aside': 'operating/disaster-recovery#undelivered-messages',
+  'site-certificate-expiry': siteCertificateHelp,
+  'site-certificate-files': siteCertificateHelp,
+  'site-certificate-name': siteCertificateHelp,
+  'site-certificate-renewal': siteCertificateHelp,
   'site-disconnected': 'reference/edge-queue#what-works-during-an-outage',
   'site-update-failed': 'operating/update#edge-nodes-and-relays',
   'state-went-back': 'operating/disaster-recovery#a-node-was-rolled-back',

@@ -69,7 +69,7 @@ test('the scope "chat" has the chat, sign-in, the account and their imports, but
 /** Commands, example values and product names, which are the same in every language. */
 const literalText = new Set([
   'holdfast edge join --data DIR --node …',
-  "curl --cacert ca.pem -d 'Pump 3 is hot' …",
+  "curl… -d 'Pump 3 is hot' …",
   'https://wall.kaldvik.internal',
   'https://pager.internal/alarms',
   'chat.example.org, 192.0.2.7',

@@ -17,6 +17,8 @@ const heavy = [
   'ldapts',
   'openid-client',
   'yauzl',
+  'acme-client',
+  'node-forge',
   '@peculiar/asn1-cms',
   '@peculiar/x509',
 ]

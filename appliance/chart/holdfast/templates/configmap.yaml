@@ -10,6 +10,13 @@ data:
   {{- if include "holdfast.metricsSecret" . }}
   HOLDFAST_METRICS_TOKEN_FILE: /run/secrets/holdfast/metrics-token
   {{- end }}
+  {{- if (.Values.tls).existingSecret }}
+  HOLDFAST_TLS_CERT_FILE: /run/secrets/tls/tls.crt
+  HOLDFAST_TLS_KEY_FILE: /run/secrets/tls/tls.key
+  {{- with .Values.tls.names }}
+  HOLDFAST_TLS_NAMES: {{ join "," . | quote }}
+  {{- end }}
+  {{- end }}
   {{- if .Values.backups.existingClaim }}
   HOLDFAST_BACKUP_DIR: /backups
   {{- end }}

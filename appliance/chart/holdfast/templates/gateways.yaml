@@ -113,6 +113,11 @@ spec:
               mountPath: /run/secrets/holdfast
               readOnly: true
             {{- end }}
+            {{- if (.Values.tls).existingSecret }}
+            - name: tls
+              mountPath: /run/secrets/tls
+              readOnly: true
+            {{- end }}
       volumes:
         - name: data
           emptyDir: {}
@@ -126,6 +131,14 @@ spec:
             items:
               - key: gateway-code
                 path: gateway-code
+        {{- with (.Values.tls).existingSecret }}
+        - name: tls
+          secret:
+            secretName: {{ . | quote }}
+            defaultMode: 0440
+            # A Secret that is not issued yet raises an alert instead of blocking the pod.
+            optional: true
+        {{- end }}
         {{- with include "holdfast.metricsSecret" . }}
         - name: secrets
           secret:

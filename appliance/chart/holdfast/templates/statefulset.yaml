@@ -146,6 +146,11 @@ spec:
               mountPath: /run/secrets/holdfast
               readOnly: true
             {{- end }}
+            {{- if (.Values.tls).existingSecret }}
+            - name: tls
+              mountPath: /run/secrets/tls
+              readOnly: true
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir:
@@ -154,6 +159,14 @@ spec:
         - name: backups
           persistentVolumeClaim:
             claimName: {{ . }}
+        {{- end }}
+        {{- with (.Values.tls).existingSecret }}
+        - name: tls
+          secret:
+            secretName: {{ . | quote }}
+            defaultMode: 0440
+            # A Secret that is not issued yet raises an alert instead of blocking the pod.
+            optional: true
         {{- end }}
         {{- with include "holdfast.metricsSecret" . }}
         - name: secrets

@@ -68,6 +68,22 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Cluster keys rotated`,
     meaning: t`Online nodes no longer accept the cluster’s previous certificate authority. Offline nodes receive the new one when they reconnect.`,
   },
+  'certificate.requested': {
+    title: t`Site certificate requested`,
+    meaning: t`A user created a certificate signing request.`,
+  },
+  'certificate.ordered': {
+    title: t`Site certificate ordered`,
+    meaning: t`A user saved the ACME settings or started a renewal.`,
+  },
+  'certificate.installed': {
+    title: t`Site certificate installed`,
+    meaning: t`A certificate was imported, loaded from files or issued by the ACME server.`,
+  },
+  'certificate.removed': {
+    title: t`Site certificate removed`,
+    meaning: t`The site certificate or its pending request was deleted.`,
+  },
   'cluster.shared-address-changed': {
     title: t`Shared address changed`,
     meaning: t`A user set, changed or removed the cluster’s shared address.`,

@@ -22,6 +22,8 @@ interface Known {
   /** The node's name in the facility's domain, and the host by which this page was opened. */
   host: string | null
   pageHost: string
+  /** `pageHost` has a site certificate. */
+  isSiteName?: boolean
   /** True only for a cluster. */
   lacksSharedAddress?: boolean
 }
@@ -72,7 +74,7 @@ export function nextSteps(known: Known): NextStep[] {
     },
     {
       // A page that was opened by a name in the facility's domain proves that DNS works.
-      isOpen: host !== null && !`.${pageHost}`.endsWith(host.slice(host.indexOf('.'))),
+      isOpen: host !== null && !known.isSiteName && !`.${pageHost}`.endsWith(host.slice(host.indexOf('.'))),
       action: 'discovery.dns',
       title: t`Add the facility’s names to your DNS`,
       text: t`Passkeys work only by name, and a name survives a change of address.`,
@@ -80,7 +82,7 @@ export function nextSteps(known: Known): NextStep[] {
       markAs: 'dns',
     },
     {
-      isOpen: true,
+      isOpen: !known.isSiteName,
       action: 'auth.me',
       title: t`Trust the facility’s CA on this computer`,
       text: t`The browser then stops warning about the certificate.`,

@@ -35,12 +35,12 @@ export function OverviewNextSteps({
 }) {
   const may = useAllowed()
   const [marked, mark] = useMarkedSteps()
-  const host = useQuery(trpc.setup.state.queryOptions()).data?.host ?? null
+  const { host = null, isSiteName = false } = useQuery(trpc.setup.state.queryOptions()).data ?? {}
   const enabled = status.mode === 'cluster' && may('sharedAddress.set')
   const shared = useQuery(trpc.sharedAddress.get.queryOptions(undefined, { enabled })).data
   const pageHost = window.location.hostname
   const lacksSharedAddress = shared?.address === null
-  const steps = nextSteps({ status, backups, may, marked, host, pageHost, lacksSharedAddress })
+  const steps = nextSteps({ status, backups, may, marked, host, pageHost, isSiteName, lacksSharedAddress })
   if (steps.length === 0) return null
   return (
     <Card isCompact>

@@ -38,14 +38,16 @@ export function SetupSteps({ pager }: { pager: AddedPager }) {
           </Trans>
         </p>
       </Step>
-      <Step title={t`Install the facility’s CA certificate`}>
-        <PhoneLink href={`${pager.server}${paths.trust()}`} action={t`Open the certificate page`}>
-          <Trans>
-            Open the certificate page on the phone and follow its steps for Android. Skip this step if the
-            phone already trusts the facility.
-          </Trans>
-        </PhoneLink>
-      </Step>
+      {!pager.isSiteName && (
+        <Step title={t`Install the facility’s CA certificate`}>
+          <PhoneLink href={`${pager.server}${paths.trust()}`} action={t`Open the certificate page`}>
+            <Trans>
+              Open the certificate page on the phone and follow its steps for Android. Skip this step if the
+              phone already trusts the facility.
+            </Trans>
+          </PhoneLink>
+        </Step>
+      )}
       <Step title={t`Add the user in ntfy`}>
         <p>
           <Trans>

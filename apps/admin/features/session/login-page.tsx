@@ -92,8 +92,12 @@ export function LoginPage() {
       }
       footer={
         <span>
-          <Trans>CA fingerprint</Trans>{' '}
-          <CopyableText text={state.data.caFingerprint} label={t`CA fingerprint`} shown={29} /> ·{' '}
+          {!state.data.isSiteName && (
+            <>
+              <Trans>CA fingerprint</Trans>{' '}
+              <CopyableText text={state.data.caFingerprint} label={t`CA fingerprint`} shown={29} /> ·{' '}
+            </>
+          )}
           <Trans>version {ph({ version: state.data.version })}</Trans>
           <br />
           <a href={paths.trust()}>

@@ -9,15 +9,21 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
+import { SiteCertificateCard } from '../site-certificate/site-certificate-card.tsx'
 import { TrustGuide } from '../trust/trust-guide.tsx'
 import { CaCard } from './ca-card.tsx'
 
-/** The internal CA: what to check, what to download, and how each system learns to trust it. */
+/** The site certificate, and the internal CA: what to check, what to download, and how each system learns to trust it. */
 export function CertificatesTab() {
   const may = useAllowed()
   const state = useQuery(trpc.setup.state.queryOptions())
   return (
     <Stack hasGutter>
+      {may('certificate.status') && (
+        <StackItem>
+          <SiteCertificateCard />
+        </StackItem>
+      )}
       <StackItem>
         <Card className="hf-form-card">
           <CardTitle component="h2">

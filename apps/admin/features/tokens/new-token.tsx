@@ -20,7 +20,9 @@ interface NewTokenDialogProps {
 export function NewTokenDialog({ made: { token, program }, onClose }: NewTokenDialogProps) {
   const channels = program.can.includes('post') ? program.channels : []
   const origin = new URL(location.origin)
-  origin.hostname = useQuery(trpc.setup.state.queryOptions()).data?.sharedAddress ?? origin.hostname
+  const node = useQuery(trpc.setup.state.queryOptions()).data
+  origin.hostname = node?.sharedAddress ?? origin.hostname
+  const caOption = node?.isSiteName ? '' : ' --cacert ca.pem'
   return (
     <SecretDialog
       title={t`Token for ${{ name: program.name }}`}
@@ -45,7 +47,7 @@ export function NewTokenDialog({ made: { token, program }, onClose }: NewTokenDi
             <Trans>A request to this URL posts its body to {name}:</Trans>
           </Content>
           <CopyableText
-            text={`curl --cacert ca.pem -d 'Pump 3 is hot' ${hookAddress(origin.origin, id, token)}`}
+            text={`curl${caOption} -d 'Pump 3 is hot' ${hookAddress(origin.origin, id, token)}`}
             label={t`command for ${name}`}
             isWrapped
           />

@@ -14,7 +14,8 @@ const lookMs = 10 * 60_000
 /** Asks a person whose browser has not shown yet that it trusts the new CA to add it in time. */
 export function NewCaBanner() {
   const { data } = useQuery(trpc.ca.check.queryOptions(undefined, { refetchInterval: lookMs }))
-  if (!data) return null
+  const node = useQuery(trpc.setup.state.queryOptions(undefined, { enabled: Boolean(data) }))
+  if (!data || node.isPending || node.data?.isSiteName) return null
   return (
     <Notice
       kind="deadline"

@@ -2,9 +2,10 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Content, Spinner, Title } from '@patternfly/react-core'
+import { Button, Content, Spinner, Title } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useSearchParams } from 'next/navigation'
+import { useState } from 'react'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { EntryFrame } from '../../components/entry-frame.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
@@ -17,6 +18,7 @@ import { TrustGuide } from './trust-guide.tsx'
 /** For somebody whose browser warns: how it learns to trust the facility. Nobody has to sign in for it. */
 export function TrustPage() {
   const query = useSearchParams()
+  const [showsSteps, setShowsSteps] = useState(false)
   const state = useQuery(trpc.setup.state.queryOptions())
   if (state.data === undefined)
     return (
@@ -28,18 +30,34 @@ export function TrustPage() {
         )}
       </EntryFrame>
     )
-  const { facility, caFingerprint, checkHost } = state.data
+  const { facility, caFingerprint, checkHost, isSiteName } = state.data
+  const footer = (
+    <a href={paths.overview()}>
+      <Trans>Go to Holdfast</Trans>
+    </a>
+  )
+  if (isSiteName && !showsSteps)
+    return (
+      <EntryFrame
+        title={t`Nothing to install`}
+        description={t`This address uses your organization’s certificate, which managed computers and phones already trust.`}
+        footer={footer}
+      >
+        <Content component="p">{t`If the browser showed a warning, enter no password, and ask your IT department for your organization’s CA certificate.`}</Content>
+        <Button
+          variant="link"
+          isInline
+          onClick={() => setShowsSteps(true)}
+        >{t`Show the steps for other addresses`}</Button>
+      </EntryFrame>
+    )
   const here = `${window.location.origin}${paths.trust()}`
   return (
     <EntryFrame
       title={facility === null ? t`Trust this node` : t`Trust ${facility}`}
       description={t`The facility works without the internet, so it has its own certificate authority (CA). Once your computer or phone trusts this CA, the browser warns you only if someone intercepts the connection.`}
       isWide
-      footer={
-        <a href={paths.overview()}>
-          <Trans>Go to Holdfast</Trans>
-        </a>
-      }
+      footer={footer}
     >
       <Title headingLevel="h2" size="md" className="hf-gap-below">
         <Trans>1. Compare the fingerprint</Trans>

@@ -35,6 +35,7 @@ export const staffSources = [
   'log/etcd/etcd-remedy',
   'platform/listen-problem',
   'trust/certificate-problem',
+  'services/network/site-certificate/{chain,name-rules,validate,formats/read-files,acme/order}',
   'services/audit/forwarding/problems',
   'services/identity/ldap/problems',
   'services/operations/backup/{backup-disk,create-backup,stick-copy,targets/*}',

@@ -227,6 +227,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: "show and replace the facility's certificate authority (CA)",
     load: async () => (await import('./node/ca.ts')).caCommand(),
   },
+  certificate: {
+    summary: "serve a certificate from your organization's own CA",
+    load: async () => (await import('./node/certificate.ts')).certificateCommand(),
+  },
   health: {
     summary: 'check whether the node on this machine is ready',
     load: async () => (await import('./node/health.ts')).healthCommand(),

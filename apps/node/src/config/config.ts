@@ -3,8 +3,10 @@
  * 1. the defaults below, 2. the file `holdfast.json` in the data folder, 3. HOLDFAST_ variables, 4. flags.
  * Anything wrong or unknown in 2–4 stops the start with one line that names it.
  */
+
 import { isIP } from 'node:net'
 import { domainToASCII } from 'node:url'
+import { certificateLimits, siteNameSchema } from '@holdfast/api/contract/certificate'
 import '@holdfast/api/contract/issue-text'
 import { limits } from '@holdfast/api/contract/limits'
 import { networkSchema } from '@holdfast/api/contract/networks'
@@ -82,6 +84,29 @@ export const configSchema = z
       .default([])
       .describe(
         'Additional host names and addresses at which clients reach this node, besides those that it detects. They are added to its certificate if the CA permits them. The CA permits the names that the first node had when the facility was set up.',
+      ),
+    tlsCertFile: z
+      .string()
+      .min(1)
+      .nullable()
+      .default(null)
+      .describe(
+        'File with the site certificate and its chain. It is reloaded when it changes, and takes precedence over an imported certificate.',
+      ),
+    tlsKeyFile: z
+      .string()
+      .min(1)
+      .nullable()
+      .default(null)
+      .describe(
+        'File with the site certificate’s unencrypted private key. `null`: the key is in `tlsCertFile`.',
+      ),
+    tlsNames: z
+      .array(siteNameSchema)
+      .max(certificateLimits.names)
+      .default([])
+      .describe(
+        'Host names for which `tlsCertFile` is served. Empty: its names that the facility’s CA does not serve.',
       ),
     services: z
       .array(z.enum(services))
@@ -213,6 +238,10 @@ export const configSchema = z
   .refine((config) => config.headersTimeoutMs <= config.requestTimeoutMs, {
     path: ['headersTimeoutMs'],
     error: 'it must not exceed requestTimeoutMs',
+  })
+  .refine((config) => config.tlsKeyFile === null || config.tlsCertFile !== null, {
+    path: ['tlsKeyFile'],
+    error: 'it requires tlsCertFile',
   })
   .refine((config) => config.raftElectionMs >= 5 * config.raftHeartbeatMs, {
     path: ['raftElectionMs'],

@@ -45,6 +45,8 @@ export interface News {
   setUp(): unknown
   /** The data folder has new certificates, to be taken into use. */
   certificates(): void
+  /** The site certificate or its names have changed. */
+  siteCertificate(): void
   /** The machine's IP addresses have changed. */
   addresses(): unknown
   /** This node has become the holder of the cluster's shared address. */

@@ -13,6 +13,8 @@ export interface SocketMeta {
   cookieToken: string | null
   /** The Origin header of the upgrade. */
   pageOrigin?: string | undefined
+  /** The Host header. */
+  host?: string | undefined
   /** Is told who has signed in. */
   signedIn: (personId: string) => void
 }

@@ -1,4 +1,4 @@
-import { clientAddresses } from '../cluster/membership/client-addresses.ts'
+import { clientAddresses, forHost } from '../cluster/membership/client-addresses.ts'
 import type { Listeners } from '../data/changes.ts'
 import type { Host } from '../data/host.ts'
 import type { Parts } from '../data/part.ts'
@@ -27,7 +27,10 @@ export function gatewayPart({ folder, disk, standing, parts, ...options }: Optio
         return folder.identity.nodeName
       },
     },
-    nodes: () => (standing.isGateway ? [] : clientAddresses(options.directory).map(({ url }) => url)),
+    nodes: (host) =>
+      standing.isGateway
+        ? []
+        : forHost(options.directory, host, clientAddresses(options.directory)).map(({ url }) => url),
     readOnly: standing.readOnly,
     home: standing.isGateway ? null : standing.home,
     frames: parts.frames as Frames,

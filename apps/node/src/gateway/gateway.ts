@@ -52,7 +52,7 @@ export interface GatewayOptions {
   /** Why no client may come in, or go on; null: they may. */
   closed: () => string | null
   /** Addresses of all members of the cluster, `https://host:port`; empty where there is none. */
-  nodes: () => string[]
+  nodes: (host?: string) => string[]
   /** Why nothing can be changed now; null: it can. */
   readOnly: () => string | null
   /** Of an edge node: home. */
@@ -212,8 +212,8 @@ export class Gateway implements Part {
   }
 
   /** Addresses that a client can go on at. */
-  get nodes(): string[] {
-    return this.options.nodes()
+  nodesFor(host: string | undefined): string[] {
+    return this.options.nodes(host)
   }
 
   /** Why nothing can be stored now; null: it can. */

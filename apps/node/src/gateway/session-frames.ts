@@ -84,7 +84,8 @@ export class SessionFrames {
       connection.listens = listens(person)
       connection.branch = this.o.channelViews.branch()
       connection.groups = this.o.directory.groupIdsOf(person.id)
-      const { nodes, home } = gateway
+      const { home } = gateway
+      const nodes = gateway.nodesFor(connection.meta.host)
       gateway.ready(connection, {
         t: 'ready',
         person: {

@@ -1,3 +1,4 @@
+import type { SecureContext } from 'node:tls'
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Services } from '@holdfast/api/contract/services'
@@ -43,6 +44,8 @@ export interface TlsMaterial extends ServedCertificate {
   embeddedCa?: () => Promise<string | null>
   /** For clients that ask for one of these names; the first that has it. */
   byName?: readonly (ServedCertificate & { names: readonly string[] })[]
+  /** The certificate of an open TLS-ALPN-01 challenge for this name. */
+  acmeChallenge?: (name: string) => SecureContext | undefined
 }
 
 /** What a request brought to show who sent it. */
@@ -81,6 +84,8 @@ export interface ClientMeta {
   cookieToken: string | null
   /** The Origin header of the upgrade. */
   pageOrigin?: string | undefined
+  /** The Host header. */
+  host?: string | undefined
   /** To be called when somebody has signed in: the connection then counts for them, and not for its address. */
   signedIn: (personId: string) => void
 }

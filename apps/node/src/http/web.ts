@@ -20,6 +20,7 @@ import type { SetupService } from '../services/identity/auth/setup.ts'
 import type { Budgets } from '../services/messaging/budgets/budgets.ts'
 import { RefusedPosts } from '../services/messaging/tokens/refused-posts.ts'
 import type { EdgeLinks } from '../services/network/edges/link/edge-links.ts'
+import type { ServedCertificate } from '../services/network/site-certificate/served.ts'
 import { isMetricsToken } from '../services/operations/node-config/metrics-token.ts'
 import type { NodeJobs } from '../services/operations/overview/node-jobs.ts'
 import type { Overview } from '../services/operations/overview/overview.ts'
@@ -43,6 +44,7 @@ export interface WebOptions {
   sessions: SessionGuard
   failover: NonNullable<HttpDependencies['failover']> | null
   setup: SetupService
+  siteCertificate: Pick<ServedCertificate, 'current' | 'challenges'>
   presence: Presence
   overview: Overview
   nodeJobs: NodeJobs
@@ -76,6 +78,7 @@ export class Web implements Part {
   managedPort: number | null = null
   readonly hears = {
     certificates: () => this.#server?.reloadCertificate(this.#tls()),
+    siteCertificate: () => this.#server?.reloadCertificate(this.#tls()),
     sharedAddressLeaving: () => this.#server?.endPagerStreams(),
   }
   readonly #o: WebOptions
@@ -135,6 +138,7 @@ export class Web implements Part {
       cert: pair.certificate + chain,
       names,
     })
+    const { current: site, challenges } = this.#o.siteCertificate
     let embeddedCa: Promise<string | null> | undefined
     return {
       key: node.key,
@@ -144,7 +148,9 @@ export class Web implements Part {
         embeddedCa ??= embeddedAuthority(authority)
         return embeddedCa
       },
+      acmeChallenge: (name) => challenges.contextFor(name),
       byName: [
+        ...(site ? [site] : []),
         ...(domain && known.domain !== null ? [named(domain, '', [checkHost(known.domain)])] : []),
         ...(domain ? [named(domain, bridge)] : []),
         ...(former ? [named(former, '')] : []),

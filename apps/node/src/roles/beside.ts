@@ -71,6 +71,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('audit') && new AuditLog(shared),
     has('devices') && devicesPart(shared),
     pagersPart(shared),
+    shared.siteCertificate,
     web,
     gateway,
     loadTeller(log.peers, () => ({ ...gateway.status(), messages: core.metrics.messages })),

@@ -40,6 +40,7 @@ import { programAlertsPart } from '../services/messaging/tokens/program-alerts.t
 import { TokensService } from '../services/messaging/tokens/tokens.ts'
 import { coreCourier } from '../services/network/edges/courier/core-courier.ts'
 import type { edgesParts } from '../services/network/edges/edges-parts.ts'
+import { siteCertificateParts } from '../services/network/site-certificate/parts.ts'
 import { AlertsService } from '../services/operations/alerts/alerts.ts'
 import { CertificateExpiry } from '../services/operations/alerts/certificate-expiry.ts'
 import { type Backups, backupsPart } from '../services/operations/backup/backups.ts'
@@ -99,6 +100,7 @@ export function coreParts(
     new NodeRestart(shared, options),
     new AlertsService({ ...shared, edges: edges.registry, isReachable }),
     new CertificateExpiry(shared),
+    ...siteCertificateParts(shared, 'core'),
     shared.use,
     new ChannelsService(shared),
     new AlarmPolicyService(shared),

@@ -36,6 +36,7 @@ import { indexPart } from '../services/messaging/messages/index-part.ts'
 import { certificatesPart } from '../services/network/ca/certificates-part.ts'
 import { Announced } from '../services/network/discovery/announced.ts'
 import { EdgeTrust } from '../services/network/enrolment/edge-trust.ts'
+import { siteCertificateParts } from '../services/network/site-certificate/parts.ts'
 import { EdgeWays } from '../services/network/topology/edge-ways.ts'
 import { edgeAlertsPart } from '../services/operations/alerts/edge-alerts.ts'
 import { defineNodeFolders } from '../services/operations/backup/targets/node-folder.ts'
@@ -165,6 +166,7 @@ export async function edge(
     pagersPart(shared),
     overviewPart(shared),
     ...diagnosticsParts({ ...shared, nodeConfig }),
+    ...siteCertificateParts(shared, 'edge'),
     web,
     gateway,
     certificatesPart(shared, trust),

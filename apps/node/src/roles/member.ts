@@ -5,7 +5,7 @@ import { MemberKeys } from '../cluster/key-rotation/member-keys.ts'
 import { InterconnectRotation } from '../cluster/key-rotation/rotation.ts'
 import { MemberAlerts } from '../cluster/member-alerts.ts'
 import { joining, MemberPart, standingOf } from '../cluster/member-part.ts'
-import { clientAddresses } from '../cluster/membership/client-addresses.ts'
+import { clientAddresses, forHost } from '../cluster/membership/client-addresses.ts'
 import { LeftOut } from '../cluster/raft-safety/left-out.ts'
 import { services } from '../config/config.ts'
 import { makeAuthority } from '../data/authority.ts'
@@ -89,8 +89,12 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const web: Web = new Web(shared, { pagerFeed, listeningSockets, files, backups, edges })
   const pace = () => shared.overview.pace.latest
   const service = new MemberCluster({ ...shared, cluster, startedAt: clock.now(), pace, restart })
-  const others = () =>
-    clientAddresses(core.directory, folder.identity.nodeId, (id) => cluster.log.reports.alive(id))
+  const others = (hostHeader?: string) =>
+    forHost(
+      core.directory,
+      hostHeader,
+      clientAddresses(core.directory, folder.identity.nodeId, (id) => cluster.log.reports.alive(id)),
+    )
   const isReachable = (id: string) => cluster.attendance.isThere(id)
   parts.use([
     ...coreParts(shared, options, { lost, files, backups, pagerFeed, edges, fileCopies, isReachable }),

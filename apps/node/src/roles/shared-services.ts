@@ -28,6 +28,7 @@ import { Budgets, budgetFactors } from '../services/messaging/budgets/budgets.ts
 import { messageServices } from '../services/messaging/messages/message-services.ts'
 import { SnmpUsers } from '../services/messaging/tokens/snmp-users.ts'
 import { TypingPeers } from '../services/network/edges/link/typing-peers.ts'
+import { ServedCertificate } from '../services/network/site-certificate/served.ts'
 import { EdgeAlertChanges } from '../services/operations/alerts/edge-alerts.ts'
 import { NodeJobs } from '../services/operations/overview/node-jobs.ts'
 import { Overview } from '../services/operations/overview/overview.ts'
@@ -100,6 +101,7 @@ export function sharedServices(
     budgets,
     slices,
   })
+  const siteCertificate = new ServedCertificate({ ...core, config, parts, leads })
   const unstored = new UnstoredAlarms({ ...core, standing })
   sendUnstoredFrames(unstored, gateway.fanOut, directory)
   return {
@@ -113,6 +115,7 @@ export function sharedServices(
     platform: readRelease(appliancePaths(environment.machineRoot)).kind,
     version,
     siteName,
+    siteCertificate,
     standing,
     home,
     leads,
@@ -140,7 +143,7 @@ export function sharedServices(
     snmpUsers: new SnmpUsers(core),
     typing: new TypingPeers(peers),
     nodeSettings: new NodeSettingsFile(core.values, () => void parts.tell('nodeSettings')),
-    setup: new SetupService({ ...core, version, onSetUp: () => parts.tell('setUp') }),
+    setup: new SetupService({ ...core, version, siteCertificate, onSetUp: () => parts.tell('setUp') }),
     /** How scripts and new edge nodes reach the facility, and by what they know it. */
     facility: () => ({
       members: reachedAt(directory, {

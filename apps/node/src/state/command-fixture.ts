@@ -1,4 +1,5 @@
 /** Commands for property tests: mostly sensible ones over few names, so that they meet, and some that make no sense. */
+
 import { memberRoles } from '@holdfast/api/contract/names'
 import fc from 'fast-check'
 import { alarmPolicyPayloads } from './alarm-policy-command-fixture.ts'
@@ -6,6 +7,7 @@ import { alertPayloads } from './alert-command-fixture.ts'
 import { auditPayloads } from './audit/command-fixture.ts'
 import { auditForwardingPayloads } from './audit/forwarding-fixture.ts'
 import { backupPayloads } from './backup-command-fixture.ts'
+import { certificatePayloads } from './certificate-command-fixture.ts'
 import { clusterPayloads, rolloutPayloads } from './cluster-command-fixture.ts'
 import { type Actor, type commandTypes, systemActor } from './commands.ts'
 import { edgePayloads, orThroughEdge } from './edges-fixture.ts'
@@ -289,6 +291,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   ...auditPayloads,
   ...backupPayloads,
   ...clusterPayloads,
+  ...certificatePayloads,
   ...edgePayloads,
   ...rolloutPayloads,
   ...siteUpdatePayloads,

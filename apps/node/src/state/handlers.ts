@@ -36,6 +36,7 @@ import { rotationHandlers } from './apply/rotation.ts'
 import { setAsideHandlers } from './apply/set-aside.ts'
 import { settingsHandlers } from './apply/settings.ts'
 import { sharedAddressHandlers } from './apply/shared-address.ts'
+import { siteCertificateHandlers } from './apply/site-certificate.ts'
 import { siteUpdateHandlers } from './apply/site-updates.ts'
 import { timeHandlers } from './apply/time.ts'
 import { tokenHandlers } from './apply/tokens.ts'
@@ -78,6 +79,7 @@ const table = {
   ...copyHandlers,
   ...edgeHandlers,
   ...sharedAddressHandlers,
+  ...siteCertificateHandlers,
   ...topologyHandlers,
   ...restartHandlers,
   ...rotationHandlers,

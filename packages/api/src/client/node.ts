@@ -173,7 +173,8 @@ function onceConnected(
   })
 }
 
-const otherCa = "; the CA to trust is at the node's /ca.pem"
+const otherCa =
+  "; the CA to trust is at the node's /ca.pem, or is your organization's CA if this name has a site certificate"
 const hints: Record<string, string> = {
   ERR_TLS_CERT_ALTNAME_INVALID:
     '; use a name listed in the certificate, or add this name to the node with --public-names',

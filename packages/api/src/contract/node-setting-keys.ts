@@ -30,6 +30,9 @@ export type NodeSettingKey =
   | 'smtpPort'
   | 'snmpPort'
   | 'syslogPort'
+  | 'tlsCertFile'
+  | 'tlsKeyFile'
+  | 'tlsNames'
   | 'trustedProxies'
   | 'uiDir'
 

@@ -37,6 +37,8 @@ export interface PagerView {
 export interface AddedPager extends Pick<PagerView, 'id' | 'url' | 'status' | 'approvalCode' | 'sites'> {
   /** `url` without the topic. */
   server: string
+  /** `server` has a site certificate, so the phone does not need the facility's CA. */
+  isSiteName?: true
   topic: string
   user: string
   /** Shown once; the node stores only a hash. */

@@ -63,7 +63,7 @@ export interface OtherNode {
 
 export interface Services {
   /** The other members of the cluster, for clients to use when this node is away. Absent on a single node. */
-  others?: () => OtherNode[]
+  others?: (host?: string) => OtherNode[]
   /** Only on a cluster member. */
   failover?: FailoverApi | null
   security: {

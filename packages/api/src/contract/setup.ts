@@ -37,6 +37,8 @@ export interface SetupApi {
     checkHost: string | null
     /** The cluster's shared address, if the caller has used the address or name of 1 member. */
     sharedAddress?: string
+    /** The caller's host name has a site certificate, so clients do not need the facility's CA. */
+    isSiteName?: true
     version: string
     /** The facility's time, by which codes are checked. */
     now: number

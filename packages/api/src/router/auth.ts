@@ -39,7 +39,7 @@ export const auth = router({
   /** Who is signed in, which other nodes they can use, and until when a browser may store their messages. */
   me: procedure.query(({ ctx }) => ({
     ...ctx.caller,
-    others: ctx.services.others?.() ?? [],
+    others: ctx.services.others?.(ctx.origin.host) ?? [],
     storeUntil: ctx.services.auth.storeUntil(ctx.caller),
     signedInAt: ctx.services.auth.signedInAt(ctx.caller),
     providers: ctx.services.auth.providers(ctx.caller),

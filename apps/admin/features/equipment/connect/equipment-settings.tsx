@@ -1,6 +1,5 @@
 'use client'
 
-/** The values to enter in the equipment, under the names that its own settings use. */
 import { type InputKey, inputKinds } from '@holdfast/api/contract/node-config'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
@@ -10,6 +9,8 @@ import type { ReactNode } from 'react'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { Facts } from '../../../components/facts.tsx'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
+/** The values to enter in the equipment, under the names that its own settings use. */
+import { trpc } from '../../../lib/api.ts'
 import { paths } from '../../../lib/paths.ts'
 import { translateText } from '../../../lib/translate-text.ts'
 import { firewallNotes } from '../../nodes/inputs/input-text.ts'
@@ -169,6 +170,9 @@ export function InputProblems({
 
 export function WebhookSettings({ url }: { url: string }) {
   const { hostname } = new URL(url)
+  const node = useQuery(trpc.setup.state.queryOptions()).data
+  const isSiteName = node?.isSiteName === true && [location.hostname, node.sharedAddress].includes(hostname)
+  const caOption = isSiteName ? '' : ' --cacert ca.pem'
   const ca = <a href={paths.caCertificate()} target="_blank" rel="noreferrer" download>{t`Download`}</a>
   return (
     <>
@@ -183,13 +187,13 @@ export function WebhookSettings({ url }: { url: string }) {
         label={t`Settings`}
         facts={[
           { term: t`Method`, value: t`POST, with text or JSON` },
-          { term: t`CA certificate`, value: ca },
+          { term: t`CA certificate`, value: isSiteName ? t`Your organization’s CA` : ca },
         ]}
       />
       <details>
         <summary>{t`Test from a terminal`}</summary>
         <CopyableText
-          text={`curl --cacert ca.pem -d 'Pump 3 is hot' ${JSON.stringify(url)}`}
+          text={`curl${caOption} -d 'Pump 3 is hot' ${JSON.stringify(url)}`}
           label={t`command`}
           isWrapped
         />

@@ -215,6 +215,21 @@ export const settingLabels: Record<NodeSettingKey, SettingLabel> = {
     name: t`Metrics token file`,
     description: t`Holds a token with which Prometheus reads /metrics. By default, the systemd credential “metrics-token”, if it exists.`,
   },
+  tlsCertFile: {
+    group: 'installation',
+    name: t`Site certificate file`,
+    description: t`Holds the site certificate and its chain. It is reloaded when it changes.`,
+  },
+  tlsKeyFile: {
+    group: 'installation',
+    name: t`Site key file`,
+    description: t`Holds the private key of the site certificate.`,
+  },
+  tlsNames: {
+    group: 'installation',
+    name: t`Site certificate names`,
+    description: t`The host names for which the site certificate file is served.`,
+  },
   gatewayCodeFile: {
     group: 'installation',
     name: t`Gateway code file`,

@@ -17,7 +17,8 @@ interface InvitationSheetProps {
   person: Invitee
   facility: string
   address: string
-  caFingerprint: string
+  /** Null: the address has a site certificate, so there is no CA to install. */
+  caFingerprint: string | null
 }
 
 /** One printed page with everything that a person needs for their first sign-in. */
@@ -27,36 +28,38 @@ export function InvitationSheet({ person, facility, address, caFingerprint }: In
     <article>
       <h1 dir="auto">{t`Welcome to ${facility}`}</h1>
       <p dir="auto">{t`Holdfast invitation for ${{ name: person.displayName }}`}</p>
-      <h2>
-        <Trans>1. Trust the certificate authority (CA)</Trans>
-      </h2>
-      <QrPlace text={trustUrl} label={t`QR code of the CA instructions`}>
-        <ol>
-          <li>
-            <Trans>
-              Connect to the facility’s network. Scan the QR code or open <code>{trustUrl}</code>
-            </Trans>
-          </li>
-          <li>
-            <Trans>
-              The browser warns about the certificate. Continue to the page, but enter no password yet.
-            </Trans>
-          </li>
-          <li>
-            <Trans>
-              Follow the steps for your device. Add the CA only if the certificate’s fingerprint matches the
-              one below.
-            </Trans>
-          </li>
-        </ol>
-      </QrPlace>
-      <dl>
-        <dt>{t`CA fingerprint`}</dt>
-        <dd>{caFingerprint}</dd>
-      </dl>
-      <h2>
-        <Trans>2. Sign in</Trans>
-      </h2>
+      {caFingerprint !== null && (
+        <>
+          <h2>
+            <Trans>1. Trust the certificate authority (CA)</Trans>
+          </h2>
+          <QrPlace text={trustUrl} label={t`QR code of the CA instructions`}>
+            <ol>
+              <li>
+                <Trans>
+                  Connect to the facility’s network. Scan the QR code or open <code>{trustUrl}</code>
+                </Trans>
+              </li>
+              <li>
+                <Trans>
+                  The browser warns about the certificate. Continue to the page, but enter no password yet.
+                </Trans>
+              </li>
+              <li>
+                <Trans>
+                  Follow the steps for your device. Add the CA only if the certificate’s fingerprint matches
+                  the one below.
+                </Trans>
+              </li>
+            </ol>
+          </QrPlace>
+          <dl>
+            <dt>{t`CA fingerprint`}</dt>
+            <dd>{caFingerprint}</dd>
+          </dl>
+        </>
+      )}
+      <h2>{caFingerprint === null ? t`Sign in` : t`2. Sign in`}</h2>
       <QrPlace text={address} label={t`QR code of the address`}>
         <dl>
           <dt>{t`Address`}</dt>

@@ -59,7 +59,7 @@ export function PrintInvitations({ people }: { people: readonly Invitee[] }) {
                 person={person}
                 facility={data.facility ?? data.nodeName}
                 address={invitationAddress(window.location.origin, data.host, data.sharedAddress)}
-                caFingerprint={data.caFingerprint}
+                caFingerprint={data.isSiteName ? null : data.caFingerprint}
               />
             ))}
           </div>,

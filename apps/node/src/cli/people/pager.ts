@@ -49,6 +49,7 @@ async function setupSteps({
   id,
   url,
   server,
+  isSiteName,
   topic,
   user,
   password,
@@ -66,7 +67,9 @@ async function setupSteps({
   const pending = `The pager does not ring until an administrator approves it. Approval code: ${approvalCode}`
   return [
     '1. Install the ntfy app on the Android phone, and allow its notifications.',
-    `2. Install the facility's CA certificate on the phone: ${server}/trust`,
+    isSiteName
+      ? "2. Make sure that the phone trusts your organization's CA, as a managed phone usually does."
+      : `2. Install the facility's CA certificate on the phone: ${server}/trust`,
     '3. In ntfy, select Settings, Manage users, Add new user. The password is shown only once.',
     ...indented(credentials),
     `4. Scan this QR code, or subscribe to the topic ${topic} with "Use another server".`,

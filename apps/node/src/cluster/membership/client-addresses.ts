@@ -1,6 +1,7 @@
 import type { OtherNode } from '@holdfast/api/contract/services'
 import { httpsUrl, lanAddresses } from '../../platform/addresses.ts'
 import type { Directory } from '../../state/directory.ts'
+import { isSiteHost, ownSiteName } from '../../state/site-names.ts'
 import type { FacilityCode } from '../join/join-code.ts'
 
 /** Where clients and browsers reach the members of the cluster; empty on a single node that was never asked. */
@@ -14,6 +15,20 @@ export function clientAddresses(
       ? []
       : [{ name, url: httpsUrl(address, httpsPort), isHeard: isHeard(id) }],
   )
+}
+
+/** Replaces addresses by site names for a client that uses one, because it may not trust the facility's CA. */
+export function forHost(
+  directory: Pick<Directory, 'nodes' | 'settings'>,
+  host: string | undefined,
+  others: OtherNode[],
+): OtherNode[] {
+  if (others.length === 0 || !isSiteHost(directory, host)) return others
+  return others.map((other) => {
+    const node = [...directory.nodes.values()].find(({ name }) => name === other.name)
+    const name = node && ownSiteName(directory, node)
+    return name && node.httpsPort !== null ? { ...other, url: httpsUrl(name, node.httpsPort) } : other
+  })
 }
 
 /** The members as a code names them, so that it works while any of them is available; this node first. */

@@ -43,7 +43,7 @@ import { listen } from './listen.ts'
 import { ManagedListeners } from './managed-listeners.ts'
 import { answerPage, isMemberPage } from './other-pages.ts'
 import { inOrder } from './pipelining.ts'
-import { type ContextsByName, contextsByName, secureContextOptions } from './tls.ts'
+import { type ContextsByName, contextsByName, handshakeCallbacks, secureContextOptions } from './tls.ts'
 import { clientPath, trpcSocketPath, Upgrades } from './upgrades.ts'
 
 /** The node's one public port; docs/reference/http.md says what it answers. */
@@ -203,9 +203,7 @@ export class HttpServer implements AsyncDisposable {
       this.#byName = contextsByName(this.#tls)
       server = createServer({
         ...secureContextOptions(this.#tls),
-        SNICallback: (name, answerWith) => answerWith(null, this.#byName(name)),
-        // Node copies `ALPNProtocols` into the buffer pool for each socket, which then retains a whole slab of 64 KB.
-        ALPNCallback: ({ protocols }) => protocols.find((protocol) => protocol === 'http/1.1'),
+        ...handshakeCallbacks((name) => this.#byName(name), this.#tls.acmeChallenge),
         // `Handshakes` applies `headersTimeoutMs`, which a storm extends up to this.
         handshakeTimeout: config.requestTimeoutMs,
         headersTimeout: config.headersTimeoutMs,

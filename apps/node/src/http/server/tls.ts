@@ -1,4 +1,10 @@
-import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
+import {
+  createSecureContext,
+  type SecureContext,
+  type SecureContextOptions,
+  type TLSSocket,
+  type TlsOptions,
+} from 'node:tls'
 import type { ServedCertificate, TlsMaterial } from '../dependencies.ts'
 import { httpBounds } from '../limits/bounds.ts'
 
@@ -29,4 +35,25 @@ export function contextsByName({ byName = [] }: TlsMaterial): ContextsByName {
     for (const name of served.names) if (!contexts.has(name)) contexts.set(name, context)
   }
   return (servername) => contexts.get(servername.toLowerCase())
+}
+
+const acmeProtocol = 'acme-tls/1'
+
+/** Selects the protocol and the certificate. In TLS 1.3, OpenSSL calls the ALPN callback first. */
+export function handshakeCallbacks(byName: ContextsByName, acmeChallenge?: ContextsByName): TlsOptions {
+  /** The connections that validate a TLS-ALPN-01 challenge (RFC 8737, section 3). */
+  const validations = new WeakMap<TLSSocket, SecureContext>()
+  return {
+    // Node copies `ALPNProtocols` into the buffer pool for each socket, which then retains a whole slab of 64 KB.
+    ALPNCallback(this: TLSSocket, { servername, protocols }) {
+      if (protocols.includes('http/1.1')) return 'http/1.1'
+      const challenge = servername && protocols.includes(acmeProtocol) && acmeChallenge?.(servername)
+      if (!challenge) return undefined
+      validations.set(this, challenge)
+      return acmeProtocol
+    },
+    SNICallback(this: TLSSocket, name, answerWith) {
+      answerWith(null, validations.get(this) ?? byName(name))
+    },
+  }
 }

@@ -136,6 +136,7 @@ export class Upgrades {
         userAgent,
         cookieToken: fromOwnPage ? cookieToken(request) : null,
         pageOrigin: request.headers.origin,
+        host: request.headers.host,
         signedIn: countForPerson.bind(null, request.socket),
       })
     } catch (error) {

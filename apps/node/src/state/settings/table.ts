@@ -4,6 +4,7 @@ import { alarmTemplate } from '@holdfast/api/contract/alarm-policy'
 import { forwardingFailure, logServer } from '@holdfast/api/contract/audit-forwarding'
 import { backupTargetSchema } from '@holdfast/api/contract/backup-target'
 import { backupCopy, backupMade, backupSettingsInput } from '@holdfast/api/contract/backups'
+import { certificateView } from '@holdfast/api/contract/certificate'
 import { ldapConfig } from '@holdfast/api/contract/ldap'
 import { oidcConfig } from '@holdfast/api/contract/oidc'
 import { settingsUpdate } from '@holdfast/api/contract/settings'
@@ -17,6 +18,7 @@ import { alertConfigSchema, notifiedSchema } from '../alert-settings.ts'
 import { ldapSyncSchema, neverSynced } from '../identities/ldap-sync-state.ts'
 import { rolloutSchema } from '../rollout.ts'
 import { rotationSchema } from '../rotation.ts'
+import { noSiteCertificate, siteCertificateSchema } from '../site-certificate.ts'
 import { siteBundleSchema, siteRecordSchema } from '../site-update.ts'
 
 /**
@@ -81,6 +83,8 @@ export const settingsByKey = {
   /** `facilitySettings` adds the default of each missing field. */
   policy: setting(settingsUpdate.omit({ version: true, facility: true }), {}, 'all'),
   ca: optional(caChange, 'all'),
+  /** The site certificates that core nodes have loaded from files, by node ID. */
+  'certificate.files': map(certificateView),
   /** The channels that new users join. */
   defaultChannels: setting(ids, []),
   /** The numbers of the erased users whose names have been removed. */
@@ -190,6 +194,8 @@ export const settingsByPrefix = {
   'snmp.user.': optional(z.union([z.object({ view: snmpUserView, sealed }), snmpCredentials]), 'program'),
   /** By notification rule, then by `alertKey`. */
   'alerts.notified.': map(notifiedSchema),
+  /** By scope: `core`, or an edge node. */
+  'certificate:': setting(siteCertificateSchema, noSiteCertificate),
   /** By edge node: the users who can sign in there during an outage. */
   'offline-users:': optional(offlineReport),
   /** By edge node or relay: its installation type and its latest update from the core. */

@@ -19,6 +19,7 @@ import { facilitySettings } from '../../../state/facility-settings.ts'
 import { supports } from '../../../state/feature-gates.ts'
 import { pagerSessionId } from '../../../state/pager-session.ts'
 import { sharedAddressInsteadOf } from '../../../state/shared-address.ts'
+import { isSiteHost } from '../../../state/site-names.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { credentialHash, newPagerPassword, thumbprintOf, topicOf } from './pager-credential.ts'
 import type { PagerRegistry } from './pager-registry.ts'
@@ -67,7 +68,18 @@ class PagersService implements PagersApi {
     const url = `${server}/${topic}`
     const device = directory.devices.get(id)
     const sites = device ? pagerSites(this.#o, device) : []
-    return { id, url, server, topic, user, password, status, approvalCode: approvalCode(thumbprint), sites }
+    return {
+      id,
+      url,
+      server,
+      topic,
+      user,
+      password,
+      status,
+      approvalCode: approvalCode(thumbprint),
+      sites,
+      ...(isSiteHost(directory, origin.host) && { isSiteName: true }),
+    }
   }
 
   async mine(caller: Caller, origin: Origin): Promise<PagerView[]> {

@@ -44,7 +44,7 @@ export interface ProcessesOptions
 /** The other processes of this node: they read its database, and use the log of this one. */
 export class Processes implements Part {
   readonly name = 'processes'
-  readonly hears: Omit<News, 'addresses' | `sharedAddress${string}`> = {
+  readonly hears: Omit<News, 'addresses' | 'siteCertificate' | `sharedAddress${string}`> = {
     setUp: () => this.restart('the node was set up'),
     certificates: () => this.restart("the node's keys changed"),
     nodeSettings: () => this.restart("the node's discovery settings changed", 'discovery'),

@@ -12,6 +12,7 @@ import { type Actor, systemActor } from '../../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
 import { defaultPolicy, facilitySettings } from '../../../state/facility-settings.ts'
 import { sharedAddressInsteadOf } from '../../../state/shared-address.ts'
+import { hostnameIn, isSiteHost } from '../../../state/site-names.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
 import { checkPassword } from '../../../trust/password-rules.ts'
 import type { Passwords } from '../../../trust/passwords.ts'
@@ -27,6 +28,7 @@ export interface SetupOptions {
   setupCode: SetupCode
   version: string
   clock: Pick<Clock, 'now'>
+  siteCertificate?: { serves(name: string): boolean }
   /** Called once the facility exists; when it has ended, the node serves the certificates of its new CA. */
   onSetUp?: () => Promise<unknown>
 }
@@ -61,6 +63,8 @@ export class SetupService {
     const { folder, directory, version, clock } = this.o
     const domain = directory.settings.get('domain')
     const sharedAddress = sharedAddressInsteadOf(directory, origin?.host)
+    const isSiteName =
+      this.o.siteCertificate?.serves(hostnameIn(origin?.host)) || isSiteHost(directory, origin?.host)
     return {
       setUp: this.setUp,
       nodeName: folder.identity.nodeName,
@@ -70,6 +74,7 @@ export class SetupService {
       host: domain && hostOf(folder.identity.nodeName, domain),
       checkHost: domain && checkHost(domain),
       ...(sharedAddress !== null && { sharedAddress }),
+      ...(isSiteName && { isSiteName }),
       version,
       now: clock.now(),
       passwordMinLength: facilitySettings(directory).passwordMinLength,

@@ -2,6 +2,7 @@ import { hostOf } from '@holdfast/api/contract/domain'
 import { domainNames } from '../../../data/own-names.ts'
 import type { StateView } from '../../../data/state-view.ts'
 import { knownNames } from '../../../state/ca-change.ts'
+import { coreSiteNames, installedNames } from '../../../state/site-names.ts'
 
 /**
  * Host names under which browsers reach this node without a warning, also through edge nodes and relays; the best first.
@@ -31,5 +32,11 @@ export function passkeyNames(
   const ofHome = hasGateways ? [...hostnames, ...inDomain] : [...inDomain, ...hostnames]
   // People at a site may reach nothing but their edge node.
   const ofSite = through?.isGateway === false && domain !== null ? [hostOf(through.name, domain)] : []
-  return [...ofSite, ...ofHome, ...ofEdges]
+  const ofFacility = [...ofSite, ...ofHome, ...ofEdges]
+  // A site name above one of these would become its relying party, and invalidate the existing passkeys.
+  const siteNames = [
+    ...coreSiteNames(directory),
+    ...joined.flatMap(({ id }) => installedNames(directory, id)),
+  ]
+  return [...ofFacility, ...siteNames.filter((name) => !ofFacility.some((each) => each.endsWith(`.${name}`)))]
 }

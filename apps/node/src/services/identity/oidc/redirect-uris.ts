@@ -7,6 +7,7 @@ import { httpsUrl } from '../../../platform/addresses.ts'
 import { knownNames } from '../../../state/ca-change.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { sharedAddressOf } from '../../../state/shared-address.ts'
+import { coreSiteNames, installedNames } from '../../../state/site-names.ts'
 
 const callbackAt = (url: string): string => new URL(oidcCallbackPath, url).href
 
@@ -36,5 +37,7 @@ export function redirectUris(
         ]
   const shared = sharedAddressOf(directory)
   if (shared !== null) others.push(httpsUrl(shared.address, httpsPort))
+  const siteNames = [...coreSiteNames(directory), ...edges.flatMap(({ id }) => installedNames(directory, id))]
+  others.push(...siteNames.map((name) => httpsUrl(name, httpsPort)))
   return [...new Set([redirectUriOf(origin), ...others.map(callbackAt)])]
 }

@@ -65,6 +65,7 @@ Apart from other nodes, a node connects only to the servers that you configure. 
 |---|---|---|---|
 | core node | [LDAP or Active Directory](../operating/directory.md) | 636/tcp, or 389/tcp with StartTLS | The directory cannot check passwords, and syncs fail. |
 | core node, browser | [OpenID provider](../operating/single-sign-on.md), including the endpoints in its discovery document | 443/tcp | Single sign-on fails. |
+| core node | [ACME server](../operating/site-certificate.md#acme), which connects back to 80/tcp or 443/tcp | 443/tcp | The site certificate is not renewed. |
 | core node | [Mail relay](../operating/monitoring.md#notifications) | 25/tcp, 587/tcp or 465/tcp | Alerts are not mailed. |
 | core node | [Log server](../operating/audit-forwarding.md) | ${syslogTlsPort}/tcp | Audit events are not forwarded. |
 | core node | [Backup target](../operating/backup-copies.md#copy-backups-to-a-server-or-another-node) | ${defaultTargetPorts.smb}/tcp for SMB, ${defaultTargetPorts.sftp}/tcp for SFTP | Backups stay on the node. |

@@ -42,6 +42,9 @@ const locks: Record<ConfigKey, Lock> = {
   etcdPath: onMachine('The node runs this program.'),
   clamdSocket: onMachine('The node sends every uploaded file to this socket.'),
   metricsTokenFile: onMachine('The node reads this file as a secret.'),
+  tlsCertFile: onMachine('The node sends this file to every client.'),
+  tlsKeyFile: onMachine('The node reads this file as a secret.'),
+  tlsNames: onMachine('The names must match the certificate file.'),
   port: (node) => {
     if (node.platform === 'container')
       return 'The container publishes this port. Change its port mapping instead.'

@@ -21,6 +21,7 @@ import { version } from '../../../platform/version.ts'
 import type { Reader } from '../../../reader/reader.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { sharedAddressOf } from '../../../state/shared-address.ts'
+import { ownSiteName, sharedSiteNames } from '../../../state/site-names.ts'
 import { validity } from '../../../trust/certificates.ts'
 import { notRoot, takeProof } from '../../../trust/local-proof.ts'
 import { auditHead } from '../../audit/audit-head.ts'
@@ -97,8 +98,12 @@ export class Overview {
     const domain = directory.settings.get('domain')
     const named = domain === null ? [] : [httpsUrl(hostOf(folder.identity.nodeName, domain), port)]
     const shared = sharedAddressOf(directory)
+    const own = ownSiteName(directory, { id: folder.identity.nodeId, name: folder.identity.nodeName })
     return [
       ...named,
+      ...[...sharedSiteNames(directory), ...(own ? [own] : [])]
+        .map((name) => httpsUrl(name, port))
+        .filter((url) => !named.includes(url)),
       ...(shared ? [httpsUrl(shared.address, port)] : []),
       ...ownUrls(config.publicNames, port),
     ]

@@ -7,10 +7,12 @@
  * 3. Another member opens the token for the request's Origin. `SessionGuard` then checks the session as usual, and demands a
  *    DPoP proof (RFC 9449).
  */
+
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { FailoverApi, FailoverCredential } from '@holdfast/api/contract/failover'
 import type { Directory } from '../../../../state/directory.ts'
+import { isSiteHost } from '../../../../state/site-names.ts'
 import { seal, sealingKeyOf, unseal } from '../../../../trust/sealed.ts'
 import { failoverPrefix } from '../../../../trust/tokens.ts'
 import { MemberOrigins, type MemberOriginsOptions } from './member-origins.ts'
@@ -56,12 +58,13 @@ export class BrowserFailover implements FailoverApi {
     if (directory.edgeOf(remote) !== undefined || !this.origins.has(origin)) return null
     const sealed: Sealed = [sessionId, thumbprint, nodeId, clock.now()]
     const token = failoverPrefix + seal(this.#key(), JSON.stringify(sealed), origin)
-    return { token, nodes: this.origins.targets(nodeId) }
+    return { token, nodes: this.origins.targets(nodeId, isSiteHost(directory, new URL(origin).host)) }
   }
 
   /** The origins that pages may connect to. This node is among them, because a page at the shared address may later be issued a token by another. */
   targetUrls(): string[] {
-    return this.origins.targets().map(({ url }) => url)
+    const targets = [...this.origins.targets(), ...this.origins.targets(undefined, true)]
+    return [...new Set(targets.map(({ url }) => url))]
   }
 
   /** @throws HoldfastError `proof-invalid`, which does not sign a browser out */

@@ -5,6 +5,7 @@ import type { FailoverNode } from '@holdfast/api/contract/failover'
 import { httpsUrl } from '../../../../platform/addresses.ts'
 import type { Directory, NodeRecord } from '../../../../state/directory.ts'
 import { supports } from '../../../../state/feature-gates.ts'
+import { ownSiteName, siteNamesOf } from '../../../../state/site-names.ts'
 
 /** A node may also listen here, through socket activation or a load balancer. */
 const defaultHttpsPort = 443
@@ -36,14 +37,15 @@ export class MemberOrigins {
     )
   }
 
-  /** The members to which a page can fail over. */
-  targets(exceptId?: string): FailoverNode[] {
+  /** The members to which a page can fail over. A page at a site name gets site names, because its browser may not trust the facility's CA. */
+  targets(exceptId?: string, isSiteName = false): FailoverNode[] {
     const { nodes, settings } = this.#o.directory
     const domain = settings.get('domain')
     return [...nodes.values()].flatMap(({ id, name, address, httpsPort, version, addedAt }) => {
       if (id === exceptId || address === null || httpsPort === null) return []
+      const siteName = isSiteName ? ownSiteName(this.#o.directory, { id, name }) : undefined
       // A content security policy cannot name an IPv6 address (CSP 3, section 2.3.1).
-      const host = isIPv6(address) ? domain && hostOf(name, domain) : address
+      const host = siteName ?? (isIPv6(address) ? domain && hostOf(name, domain) : address)
       const url = host && originOf(host, httpsPort)
       const isValid = url && /^https:\/\/[a-z\d.-]+(:\d+)?$/.test(url)
       return isValid && supports(version, 'browserFailover') ? [{ name, url, addedAt }] : []
@@ -58,6 +60,7 @@ export class MemberOrigins {
     this.#certified.set(node, certified)
     return [
       ...certified,
+      ...siteNamesOf(this.#o.directory, node.id),
       ...(node.address === null ? [] : [node.address]),
       ...(shared == null ? [] : [shared.address]),
       ...(domain === null ? [] : [domain, hostOf(node.name, domain)]),

@@ -1,0 +1,32 @@
+import type { CertificateStatus } from '@holdfast/api/contract/certificate'
+import { dateTime, facts, note, print, printJson } from '../output.ts'
+
+export function printStatus(status: CertificateStatus, { json }: { json?: boolean }): void {
+  if (json) {
+    printJson(status)
+    return
+  }
+  const { certificate, request, acme, files, edges } = status
+  if (certificate === null) print('No site certificate is installed. The facility’s CA serves all names.')
+  const rows: [string, string | null | undefined][] = [
+    ['Names', certificate?.names.join(', ')],
+    ['Not served for', certificate?.unusedNames.join(', ')],
+    ['Source', certificate?.source],
+    ['Issuer', certificate?.issuer],
+    ['Clients must trust', certificate?.trustAnchor],
+    ['Expires', certificate && `${dateTime(certificate.notAfter)} (${certificate.state})`],
+    ['Fingerprint', certificate?.fingerprint],
+    ['Pending request', request?.names.join(', ')],
+    ['File', files?.path],
+    ['File error', files?.error],
+    ['ACME server', acme && `${acme.directoryUrl} (${acme.challenge})`],
+    ['Next renewal', acme && (acme.renewsAt === null ? 'pending' : dateTime(acme.renewsAt))],
+    ['ACME error', acme?.error],
+    ...edges.map(({ name, names }): [string, string] => [`Edge node ${name}`, names.join(', ')]),
+  ]
+  for (const line of facts(rows.filter((row): row is [string, string] => Boolean(row[1])))) print(line)
+  if (certificate?.replacedNames.length)
+    note(
+      `Pagers and programs that trust only the facility’s CA cannot connect to ${certificate.replacedNames.join(', ')}.`,
+    )
+}

@@ -1,0 +1,122 @@
+/**
+ * Orders a certificate (RFC 8555, section 7.1).
+ *
+ * 1. Find the account by its key, or create it.
+ * 2. Create the order, and publish a challenge for each name that is not authorized yet.
+ * 3. Wait for the validation, send the CSR, and download the chain.
+ *
+ * The library's own polling and retries cannot be aborted, so they are not used.
+ */
+import { Agent } from 'node:https'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { getCACertificates } from 'node:tls'
+import type { AcmeConfig } from '@holdfast/api/contract/certificate'
+import type { Client, Order } from 'acme-client'
+import { loadX509 } from '../../../../trust/ca.ts'
+import type { Challenge } from './responder.ts'
+
+const orderLimits = {
+  requestMs: 30_000,
+  responseBytes: 256 * 1024,
+  polls: 16,
+  firstPollMs: 250,
+  maxPollMs: 5000,
+}
+
+interface OrderOptions {
+  config: AcmeConfig
+  accountKey: string
+  hmacKey: string | null
+  csr: string
+  /** Resolves when the nodes answer the challenges. */
+  publish(challenges: Challenge[]): Promise<void>
+  signal: AbortSignal
+}
+
+/** The library has 1 HTTP client per process, so orders must not overlap. @returns the chain, PEM */
+export async function orderCertificate(options: OrderOptions): Promise<string> {
+  const { config, csr, signal } = options
+  const client = await createClient(options)
+  const contact = config.email && { contact: [`mailto:${config.email}`] }
+  // The library would turn a second creation into an empty update, which servers may reject.
+  await client
+    .createAccount({ onlyReturnExisting: true, ...contact })
+    .catch(() => client.createAccount({ termsOfServiceAgreed: true, ...contact }))
+  let order = await client.createOrder({ identifiers: config.names.map((value) => ({ type: 'dns', value })) })
+  if (order.authorizations.length > config.names.length)
+    throw new Error('The ACME server demands too many authorizations.')
+  const pending = (await client.getAuthorizations(order))
+    .filter(({ status }) => status !== 'valid')
+    .map(({ identifier: { value: name }, challenges }) => {
+      const challenge = challenges.find(({ type }) => type === config.challenge)
+      if (challenge === undefined)
+        throw new Error(`The ACME server does not offer ${config.challenge} for ${name}.`)
+      return { name, challenge }
+    })
+  const answers = pending.map(async ({ name, challenge }) => ({
+    name,
+    token: challenge.token,
+    keyAuthorization: await client.getChallengeKeyAuthorization(challenge),
+  }))
+  await options.publish(await Promise.all(answers))
+  for (const { challenge } of pending) await client.completeChallenge(challenge)
+  order = await waitFor('ready', client, order, signal)
+  order = await waitFor('valid', client, await client.finalizeOrder(order, csr), signal)
+  return await client.getCertificate(order)
+}
+
+async function createClient({ config, accountKey, hmacKey, signal }: OrderOptions): Promise<Client> {
+  // The library imports @peculiar/x509, which needs its polyfill first.
+  await loadX509()
+  const { axios, Client } = (await import('acme-client')).default
+  const { directoryUrl, ca, eabKeyId: kid } = config
+  Object.assign(axios.defaults, {
+    httpsAgent: new Agent({ ca: ca ?? [...getCACertificates('default'), ...getCACertificates('system')] }),
+    proxy: false,
+    maxRedirects: 0,
+    timeout: orderLimits.requestMs,
+    maxContentLength: orderLimits.responseBytes,
+    signal,
+  })
+  const { request, response } = axios.interceptors
+  request.clear()
+  response.clear()
+  request.use((sent) => {
+    if (!sent.url?.startsWith('https://')) throw new Error('The ACME server refers to a URL without HTTPS.')
+    return sent
+  })
+  response.use(null, ({ code = '', message }: NodeJS.ErrnoException) => {
+    if (/SELF_SIGNED|UNABLE_TO_/.test(code))
+      throw new Error('The ACME server’s certificate is from an unknown CA. Provide that CA’s certificate.')
+    throw new Error(`The request to the ACME server failed: ${message || code}`)
+  })
+  return new Client({
+    directoryUrl,
+    accountKey,
+    ...(kid && hmacKey && { externalAccountBinding: { kid, hmacKey } }),
+  })
+}
+
+async function waitFor(
+  status: 'ready' | 'valid',
+  client: Client,
+  first: Order,
+  signal: AbortSignal,
+): Promise<Order> {
+  let order = first
+  for (let poll = 0; order.status !== status; poll++) {
+    if (order.status === 'invalid' || poll === orderLimits.polls)
+      throw new Error(await failureOf(client, order))
+    await sleep(Math.min(orderLimits.firstPollMs * 2 ** poll, orderLimits.maxPollMs), undefined, { signal })
+    order = await client.getOrder(order)
+  }
+  return order
+}
+
+async function failureOf(client: Client, order: Order): Promise<string> {
+  const detailOf = (problem?: { detail?: string }) => problem?.detail
+  for (const { identifier, challenges } of await client.getAuthorizations(order))
+    for (const { error } of challenges)
+      if (error) return `The ACME server could not validate ${identifier.value}: ${detailOf(error)}`
+  return detailOf(order.error) ?? `The ACME server did not complete the order, which is ${order.status}.`
+}

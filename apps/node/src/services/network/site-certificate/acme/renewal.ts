@@ -1,0 +1,155 @@
+import { createPrivateKey } from 'node:crypto'
+import { oneLine } from '@holdfast/api/contract/printable'
+import type { Authority } from '../../../../data/authority.ts'
+import type { Listeners } from '../../../../data/changes.ts'
+import type { Part } from '../../../../data/part.ts'
+import { AlertSet, type Finding } from '../../../../platform/alerts.ts'
+import { backoffMs } from '../../../../platform/jobs/backoff.ts'
+import { Job } from '../../../../platform/jobs/job.ts'
+import { sentence } from '../../../../platform/sentence.ts'
+import { systemActor } from '../../../../state/commands.ts'
+import { isRestoreDrill } from '../../../../state/restore-drill.ts'
+import { type AcmeState, coreScope } from '../../../../state/site-certificate.ts'
+import { siteCertificateOf } from '../../../../state/site-names.ts'
+import { servingEdges } from '../edge-delivery.ts'
+import { renewalTime } from '../expiry.ts'
+import { readFiles } from '../formats/read-files.ts'
+import { type NameContext, nameRules } from '../name-rules.ts'
+import { createKey, createRequest } from '../signing-request.ts'
+import type { CertificateStore } from '../store.ts'
+import { validate } from '../validate.ts'
+import { orderCertificate } from './order.ts'
+import { type Challenge, challengeCall } from './responder.ts'
+
+const renewalLimits = {
+  checkMs: 5000,
+  orderMs: 4 * 60_000,
+  retry: { firstMs: 60_000, maxMs: 3_600_000 },
+  errorChars: 600,
+}
+
+export type RenewalOptions = NameContext &
+  Pick<Authority, 'proposer' | 'nodeCalls' | 'alerts' | 'clock' | 'logger'> & { leads: () => boolean }
+
+/** On the leader, orders and renews the certificates that come from an ACME server. */
+export class AcmeRenewal implements Part {
+  readonly name = 'acme-renewal'
+  readonly #job = new Job({
+    name: 'acme-renewal',
+    everyMs: renewalLimits.checkMs,
+    stalledAfterMs: Infinity,
+    run: (signal) => this.#run(signal),
+  })
+  readonly jobs = [this.#job]
+  readonly committed: Listeners = {
+    setting: (keys) => {
+      if (keys.some((key) => key.startsWith('certificate:'))) this.#job.wake()
+    },
+  }
+  readonly #o: RenewalOptions
+  readonly #store: CertificateStore
+  readonly #alerts: AlertSet
+  /** By scope. `retryAt` is monotonic. */
+  readonly #failures = new Map<string, { id: string; count: number; retryAt: number }>()
+
+  constructor(options: RenewalOptions, store: CertificateStore) {
+    this.#o = options
+    this.#store = store
+    this.#alerts = new AlertSet(options.alerts)
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const { directory, leads } = this.#o
+    const all = new Set([coreScope, ...servingEdges(directory).map(({ scope }) => scope)])
+    const scopes = leads() && !isRestoreDrill(directory) ? [...all] : []
+    this.#alerts.replace(scopes.flatMap((scope) => findingOf(siteCertificateOf(directory, scope).acme) ?? []))
+    for (const scope of scopes) await this.#renewIfDue(scope, signal)
+  }
+
+  async #renewIfDue(scope: string, signal: AbortSignal): Promise<void> {
+    const { directory, clock, proposer, logger } = this.#o
+    const { acme, installed } = siteCertificateOf(directory, scope)
+    if (acme === null || (!acme.isPending && installed !== null && clock.now() < renewalTime(installed)))
+      return
+    if (this.#failures.get(scope)?.id !== acme.id) this.#failures.delete(scope)
+    const failed = this.#failures.get(scope)
+    if (failed !== undefined && clock.monotonic() < failed.retryAt) return
+    const nodeProblems: string[] = []
+    try {
+      await this.#order(
+        scope,
+        acme,
+        nodeProblems,
+        AbortSignal.any([signal, AbortSignal.timeout(renewalLimits.orderMs)]),
+      )
+      this.#failures.delete(scope)
+    } catch (cause) {
+      signal.throwIfAborted()
+      const count = (failed?.count ?? 0) + 1
+      this.#failures.set(scope, {
+        id: acme.id,
+        count,
+        retryAt: clock.monotonic() + backoffMs(renewalLimits.retry, count),
+      })
+      const error = oneLine([sentence((cause as Error).message), ...nodeProblems].join(' ')).slice(
+        0,
+        renewalLimits.errorChars,
+      )
+      logger.warn({ names: acme.config.names, problem: error }, 'an ACME order failed')
+      if (error !== acme.error)
+        await proposer.propose('certificate.orderFailed', systemActor, { scope, acmeId: acme.id, error })
+    }
+  }
+
+  /** @param nodeProblems receives the errors of nodes that cannot answer, which matter only if the order fails */
+  async #order(scope: string, acme: AcmeState, nodeProblems: string[], signal: AbortSignal): Promise<void> {
+    const { directory, nodeCalls, clock } = this.#o
+    const { config } = acme
+    // A name may resolve to any node that serves the certificate.
+    const nodes = [
+      ...(scope === coreScope ? directory.nodes.values() : []),
+      ...servingEdges(directory).filter((edge) => edge.scope === scope),
+    ]
+    const send = (id: string, challenges: Challenge[]) =>
+      nodeCalls.call(challengeCall, id, { type: config.challenge, httpPort: config.httpPort, challenges })
+    const answering: string[] = []
+    const publish = async (challenges: Challenge[]) => {
+      await Promise.all(
+        nodes.map(({ id, name }) =>
+          send(id, challenges).then(
+            () => answering.push(id),
+            ({ message }: Error) => nodeProblems.push(`${name}: ${message}`),
+          ),
+        ),
+      )
+      if (answering.length === 0) throw new Error('No node can answer the challenge.')
+    }
+    const key = await createKey(config.keyType)
+    const chain = await orderCertificate({
+      config,
+      accountKey: this.#store.unseal(acme.sealedAccountKey),
+      hmacKey: acme.sealedHmacKey && this.#store.unseal(acme.sealedHmacKey),
+      csr: await createRequest(key, config.names),
+      publish,
+      signal,
+    }).finally(() => Promise.allSettled(answering.map((id) => send(id, []))))
+    const { certificates } = await readFiles([
+      { name: 'The ACME server’s response', bytes: Buffer.from(chain) },
+    ])
+    const certificate = await validate(
+      { certificates, keys: [createPrivateKey(key)] },
+      { source: 'acme', now: clock.now(), rules: nameRules(this.#o, scope), names: config.names },
+    )
+    await this.#store.install(scope, certificate, systemActor, acme.id)
+  }
+}
+
+function findingOf(acme: AcmeState | null): Finding | null {
+  if (acme?.error == null) return null
+  const [name] = acme.config.names
+  return {
+    level: 'warning',
+    code: `site-certificate-renewal:${name}`,
+    message: `The ACME order for ${name} failed, and will be retried. ${acme.error}`,
+  }
+}

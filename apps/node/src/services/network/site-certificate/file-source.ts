@@ -1,0 +1,116 @@
+import { createHash } from 'node:crypto'
+import { readFile, stat } from 'node:fs/promises'
+import { type CertificateStatus, certificateLimits } from '@holdfast/api/contract/certificate'
+import type { Config } from '../../../config/config.ts'
+import type { Authority } from '../../../data/authority.ts'
+import type { Part } from '../../../data/part.ts'
+import { Job } from '../../../platform/jobs/job.ts'
+import { systemActor } from '../../../state/commands.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
+import { type CertificateFile, readFiles } from './formats/read-files.ts'
+import { nameRules } from './name-rules.ts'
+import { refusal } from './refusal.ts'
+import type { ServedCertificate } from './served.ts'
+import { validate } from './validate.ts'
+
+/** The files are polled, because a watch misses the symbolic link that Kubernetes and certbot replace. */
+const everyMs = 2000
+
+export interface FileSourceOptions
+  extends Pick<Authority, 'directory' | 'folder' | 'proposer' | 'alerts' | 'clock' | 'logger'> {
+  config: Config
+  siteCertificate: ServedCertificate
+}
+
+/** Loads the site certificate from `tlsCertFile` and `tlsKeyFile`, and reloads it when they change. */
+export class FileSource implements Part {
+  readonly name = 'site-certificate-files'
+  readonly jobs: Job[]
+  /** A separate job, so that reloading does not wait for a quorum. */
+  readonly #reporting = new Job({
+    name: 'site-certificate-report',
+    everyMs: 10_000,
+    runsAtStart: true,
+    run: () => this.#report(),
+  })
+  readonly #o: FileSourceOptions
+  #loadedHash = ''
+  #error: string | null = null
+
+  constructor(options: FileSourceOptions) {
+    this.#o = options
+    this.jobs = [this.#reporting]
+    if (options.config.tlsCertFile !== null)
+      this.jobs.push(new Job({ name: 'site-certificate-files', everyMs, run: () => this.#reload() }))
+  }
+
+  async start(): Promise<void> {
+    const { config, siteCertificate } = this.#o
+    if (config.tlsCertFile !== null) await this.#reload()
+    else if (siteCertificate.local('files') !== null) siteCertificate.setLocal('files', null)
+  }
+
+  view(): CertificateStatus['files'] {
+    const path = this.#o.config.tlsCertFile
+    return path === null ? null : { path, error: this.#error }
+  }
+
+  async #reload(): Promise<void> {
+    const { alerts, logger } = this.#o
+    try {
+      await this.#load()
+      this.#error = null
+      alerts.clear('site-certificate-files')
+    } catch (error) {
+      const problem = (error as Error).message
+      if (this.#error === null) logger.warn({ problem }, 'the site certificate files were refused')
+      this.#error = problem
+      alerts.raise(
+        'warning',
+        'site-certificate-files',
+        `The site certificate files were refused, and the previous certificate stays in use. ${problem}`,
+      )
+    }
+  }
+
+  async #load(): Promise<void> {
+    const { config, siteCertificate, clock, logger } = this.#o
+    const files = await Promise.all(
+      [config.tlsCertFile, config.tlsKeyFile].filter((path) => path !== null).map(readLimited),
+    )
+    const hash = files.reduce((sum, { bytes }) => sum.update(bytes), createHash('sha256')).digest('hex')
+    if (hash === this.#loadedHash) return
+    const certificate = await validate(await readFiles(files), {
+      source: 'files',
+      now: clock.now(),
+      rules: nameRules(this.#o),
+      names: config.tlsNames.length > 0 ? config.tlsNames : undefined,
+      previous: siteCertificate.local('files'),
+    })
+    siteCertificate.setLocal('files', certificate)
+    this.#loadedHash = hash
+    this.#reporting.wake()
+    logger.info({ names: certificate.view.names }, 'loaded the site certificate files')
+  }
+
+  async #report(): Promise<void> {
+    const { directory, folder, proposer, siteCertificate } = this.#o
+    const node = folder.identity.nodeId
+    // Edge nodes are not listed: the core does not trust the names that they claim.
+    if (!directory.nodes.has(node) || !coreSupports(directory, 'siteCertificates')) return
+    const view = siteCertificate.local('files')?.view ?? null
+    const reported = directory.settings.get('certificate.files')[node]
+    if (view?.fingerprint !== reported?.fingerprint || view?.names.join() !== reported?.names.join())
+      await proposer.propose('certificate.reportFiles', systemActor, { node, view })
+  }
+}
+
+async function readLimited(path: string): Promise<CertificateFile> {
+  const unreadable = ({ code }: NodeJS.ErrnoException): never => {
+    throw refusal(`${path} cannot be read (${code}).`)
+  }
+  const file = await stat(path).catch(unreadable)
+  if (!file.isFile() || file.size > certificateLimits.fileBytes)
+    throw refusal(`${path} is not a regular file of at most ${certificateLimits.fileBytes} bytes.`)
+  return { name: path, bytes: await readFile(path).catch(unreadable) }
+}

@@ -1,0 +1,91 @@
+/** Finds certificates and private keys in files by their content, because extensions such as .cer and .crt have no fixed format. */
+import { createPrivateKey, KeyObject, X509Certificate } from 'node:crypto'
+import { decodeText } from '@holdfast/api/client/text-file'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { quote } from '../../../../trust/certificate-problem.ts'
+import { refusal } from '../refusal.ts'
+
+const maxItems = 32
+
+export interface CertificateFile {
+  name: string
+  bytes: Buffer
+}
+
+export interface Material {
+  certificates: X509Certificate[]
+  keys: KeyObject[]
+}
+
+type Item = X509Certificate | KeyObject
+
+/** @throws HoldfastError `bad-request` */
+export async function readFiles(files: readonly CertificateFile[], passphrase = ''): Promise<Material> {
+  const items: Item[] = []
+  for (const file of files) {
+    const name = quote(file.name)
+    const found = await readFile(name, file.bytes, passphrase).catch((error: unknown) => {
+      if (error instanceof HoldfastError) throw error
+      throw refusal(`${name} is damaged, or is not a certificate or key in PEM, DER, P7B or PFX format.`)
+    })
+    if (found.length === 0) throw refusal(`${name} contains no certificate or private key.`)
+    items.push(...found)
+  }
+  if (items.length > maxItems) throw refusal(`The files contain more than ${maxItems} certificates and keys.`)
+  const certificates = items.filter((item) => item instanceof X509Certificate)
+  return {
+    certificates: [...new Map(certificates.map((each) => [each.fingerprint256, each])).values()],
+    keys: items.filter((item) => item instanceof KeyObject),
+  }
+}
+
+async function readFile(name: string, bytes: Buffer, passphrase: string): Promise<Item[]> {
+  const wrongPassphrase = refusal(
+    passphrase === ''
+      ? `${name} is encrypted. Provide its passphrase.`
+      : `The passphrase of ${name} is wrong.`,
+  )
+  const readDer = async (der: Buffer): Promise<Item[]> => {
+    const item = plainItem(der)
+    return item ? [item] : (await import('./containers.ts')).readContainer(der, passphrase, wrongPassphrase)
+  }
+  const { text } = decodeText(bytes)
+  if (text.trim() === '') return []
+  const blocks = text.split(/-----BEGIN\s/).slice(1)
+  if (blocks.length === 0)
+    return await (/^[\w+/=\s]+$/.test(text) ? readFile(name, fromBase64(text), passphrase) : readDer(bytes))
+  const items: Item[] = []
+  for (const block of blocks) {
+    const [label = '', body = '', end = ''] = block.split('-----')
+    if (!end.startsWith('END')) throw new Error('Truncated PEM block')
+    if (label.endsWith('REQUEST') && blocks.length === 1)
+      throw refusal(
+        `${name} is a certificate signing request. Import the certificate that your CA issued for it.`,
+      )
+    if (body.includes('DEK-Info:')) {
+      // OpenSSL's traditional key encryption has its parameters in PEM headers.
+      const key = attempt(() => createPrivateKey({ key: `-----BEGIN ${block}`, passphrase }))
+      if (key === null) throw wrongPassphrase
+      items.push(key)
+    } else if (/(CERTIFICATE|PRIVATE\sKEY|PKCS7|SIGNED\sDATA|CMS)$/.test(label))
+      // The label is not reliable: Windows CAs label a PKCS #7 chain as CERTIFICATE.
+      items.push(...(await readDer(fromBase64(body))))
+  }
+  return items
+}
+
+const fromBase64 = (text: string): Buffer => Buffer.from(text.replaceAll(/[^\w+/]/g, ''), 'base64')
+
+function plainItem(der: Buffer): Item | null {
+  const key = (type: 'pkcs8' | 'pkcs1' | 'sec1') =>
+    attempt(() => createPrivateKey({ key: der, format: 'der', type }))
+  return attempt(() => new X509Certificate(der)) ?? key('pkcs8') ?? key('pkcs1') ?? key('sec1')
+}
+
+function attempt<T>(read: () => T): T | null {
+  try {
+    return read()
+  } catch {
+    return null
+  }
+}
