@@ -105,6 +105,7 @@ export const features = {
   /** A node reports its security state and its disk recovery key. */
   securityReport: '0.4.0',
   sharedAddress: '0.4.0',
+  siteCertificates: '0.4.0',
   /** The core sends update bundles to edge nodes and relays. */
   siteUpdates: '0.4.0',
   /** The core accepts a device's signature for both parts of a message that an edge node has split into text and files. */
