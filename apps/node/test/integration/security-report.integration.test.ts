@@ -9,6 +9,7 @@ import { startEdge } from '../edge-harness.ts'
 import { EncryptedMachine } from '../encrypted-machine.ts'
 import { freePort } from '../free-ports.ts'
 import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
+import { SitePki } from '../site-pki.ts'
 
 const expectDiskAlerts = (api: Api, expected: string[]) =>
   eventually(`the disk alerts are [${expected}]`, async () => {
@@ -128,10 +129,19 @@ test('the commands show the report without secrets, and the key only to an owner
     can: ['read'],
     pushTo: `${receiver}/s3cret?key=s3cret`,
   })
+  using pki = new SitePki()
+  const names = ['chat.site.test']
+  pki.issue('site', names)
+  await api.certificate.import.mutate({ files: pki.upload('site') })
+  const [acme, httpPort] = [`https://127.0.0.1:${await freePort()}`, await freePort()]
+  await api.certificate.setAcme.mutate({ directoryUrl: `${acme}/s3cret`, names, httpPort })
 
   const { out } = await holdfast('security')
   expect(out).toContain(`webhook siren: ${receiver} (not encrypted)`)
   expect(out).toMatch(/warning +second-factors .*\n +- olga \(owner\)/)
+  expect(out).toMatch(/ok +site-certificate .*\n +- chat.site.test/)
+  expect(out).toContain(`acme: ${acme}\n`)
+  expect(out).toContain(`acme: ${httpPort}/tcp`)
   const json = (await holdfast('security', '--json')).out
   expect(JSON.parse(json)).toMatchObject({ facility: 'Testbed', nodes: [{ kind: 'single' }] })
   expect(json).not.toContain('s3cret')

@@ -39,6 +39,7 @@ export class ServedCertificate implements Part {
   readonly store: CertificateStore
   readonly challenges: ChallengeResponder
   current: { key: string; cert: string; names: string[] } | null = null
+  view: Validated['view'] | null = null
   readonly #o: Options
   readonly #alerts: AlertSet
 
@@ -82,6 +83,7 @@ export class ServedCertificate implements Part {
     const { directory, parts, clock, config, leads } = this.#o
     const local = this.local('files') ?? this.local('core')
     const certificate = local ?? this.store.installed(coreScope)
+    this.view = certificate?.view ?? null
     const reserved = reservedNames(directory)
     const all = certificate?.view.names ?? []
     const names = all.filter((name) => !reserved.includes(name))

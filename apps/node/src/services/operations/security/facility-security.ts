@@ -8,6 +8,7 @@ import { factorDemand } from '../../../state/factor-demand.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { fingerprint, validity } from '../../../trust/certificates.ts'
+import { acmeServers } from './site-certificate.ts'
 
 /** @param ca the PEM certificate of the facility's CA */
 export function facilitySecurity(directory: Directory, ca: string): FacilitySecurity {
@@ -56,6 +57,7 @@ function* destinationsOf(directory: Directory): Generator<FacilityDestination> {
         : undefined
     yield { purpose: 'backup-target', address: node?.name ?? targetLocation(target), isEncrypted: true }
   }
+  for (const address of acmeServers(directory)) yield { purpose: 'acme', address, isEncrypted: true }
   const tokens = lastIssuedTokens(directory)
   for (const { id, name, pushTo } of directory.programs()) {
     if (!pushTo || !tokens.has(id)) continue

@@ -1,4 +1,4 @@
-/** The ports on which a node listens, and the destinations that only this node has. */
+/** A node's certificates, its listening ports, and the destinations that only this node has. */
 import { getServers } from 'node:dns'
 import type { DiscoverySettings } from '@holdfast/api/contract/discovery'
 import type { ListeningPort, NodeDestination, NodeSecurity } from '@holdfast/api/contract/security'
@@ -9,8 +9,10 @@ import type { Standing } from '../../../data/standing.ts'
 import { networkCards } from '../../../machine/network/cards.ts'
 import { savedSettings, savedTimeServers } from '../../../machine/network/saved-network.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
+import type { Clock } from '../../../platform/clock.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { validity } from '../../../trust/certificates.ts'
+import { type Served, servedCertificate } from './site-certificate.ts'
 
 export type NodeNetwork = Pick<
   NodeSecurity,
@@ -24,6 +26,8 @@ export interface NodeNetworkOptions {
   standing: Pick<Standing, 'mode' | 'home'>
   parts: Pick<Parts, 'status'>
   nodeSettings: { read(): { discovery: DiscoverySettings } }
+  siteCertificate: Served
+  clock: Pick<Clock, 'now'>
   httpsPort: () => number
 }
 
@@ -53,7 +57,7 @@ export function nodeNetwork(options: NodeNetworkOptions, coreUrls: readonly stri
   )
   return {
     certificateExpiresAt: validity(folder.trust.node.certificate).until,
-    siteCertificate: null,
+    siteCertificate: servedCertificate(options.siteCertificate, options.clock.now()),
     ports: [
       ...httpsPorts(options.httpsPort(), managedPort),
       ...tcp('peer', isMember && config.peerPort),

@@ -22,6 +22,7 @@ import { diskKeyCall, factsCall, markSavedCall } from './calls.ts'
 import { facilitySecurity } from './facility-security.ts'
 import { facilityFindings, nodeFindings } from './findings.ts'
 import { demandKey, keyIdOf } from './machine-security.ts'
+import { acmePorts } from './site-certificate.ts'
 
 /** A silent node delays the answers of the others by at most this time. */
 const answerTimeoutMs = 10_000
@@ -52,7 +53,7 @@ export class SecurityService implements Part, SecurityApi {
       ...node,
       version: facts?.version ?? node.version,
       state,
-      facts,
+      facts: facts && { ...facts, ports: [...facts.ports, ...acmePorts(directory, node)] },
     }))
     const versions = nodes.map((node) => node.version).filter(isVersion)
     const now = clock.now()
