@@ -24,7 +24,7 @@ test('the ISO installs and repairs an encrypted appliance, whose guest agent run
     await using vm = await Vm.start({ name: 'iso', folder, disk, firmware, tpm: 'own', cdrom })
     await vm.says(/\[1\] vda\s+4\.0 GB.*press Enter: /s, bootSeconds)
     await vm.answer('1', /Type vda to overwrite it/)
-    expect((await vm.answer('vda', /INSTALL(ED|-FAILED).*\n/))[1]).toBe('ED')
+    expect((await vm.answer('vda', /INSTALL(ED|-FAILED).*\r/))[1]).toBe('ED')
     await vm.eject()
     await vm.answer('', /the disk is now encrypted; the TPM unlocks it/)
     const seen = await readConsole(vm, bootSeconds)
