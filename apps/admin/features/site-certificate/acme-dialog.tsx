@@ -69,6 +69,7 @@ export function AcmeDialog({ edge, status: { acme, certificate }, onClose }: Dia
         <NumberField
           field={form.field('httpPort')}
           label={t`HTTP port`}
+          unit="TCP"
           help={t`Open only during validation. Change it if port 80 is forwarded to another port.`}
         />
       )}

@@ -101,6 +101,7 @@ test('the command requests, imports, refuses and removes, while pinned clients k
     passkey: device.create(await anna.factors.newPasskey.mutate({ host: name }), { origin }),
   })
   const host = `node1.${name}`
+  expect(await anna.terminals.ask.mutate()).toMatchObject({ host })
   const passkey = device.show(await node.api().factors.passkeyRequest.mutate({ host }), {
     origin: `https://${host}`,
   })
@@ -110,6 +111,28 @@ test('the command requests, imports, refuses and removes, while pinned clients k
 
   expect(await certificate('remove')).toMatchObject({ code: 0 })
   expect(await servedFingerprint(node, name, root)).toBeNull()
+})
+
+test('a login at a site name takes the root from the system’s trust store, and then from its profile', {
+  tags: 'full',
+}, async () => {
+  await using node = await startNode()
+  await node.owner.api.certificate.import.mutate({ files: pki.upload('first') })
+  const hosts = pki.write('hosts', `127.0.0.1 ${name}\n`)
+  const within = ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', hosts]
+  const args = [
+    '--url',
+    `https://${name}:${node.port}`,
+    '--user',
+    ownerName,
+    '--password-file',
+    pki.write('password', testPassword),
+  ]
+  const home = { XDG_CONFIG_HOME: folder() }
+  const login = (env = {}) => holdfast(['login', ...args], { within, env: { ...home, ...env } })
+  expect((await login()).stderr).toContain('not trusted yet')
+  expect(done(await login({ SSL_CERT_FILE: pki.path('root.pem') }))).toContain('Signed in')
+  expect(done(await login())).toContain('Signed in')
 })
 
 test('it survives a CA replacement, a restart and a restore', async () => {

@@ -325,6 +325,11 @@ async function trustedCa(
     throw answer
   }
   const { origin, offered } = answer
+  // IP addresses and localhost never have a site certificate.
+  if (flags.fingerprint === undefined && !/^([\d.]+|\[.*|localhost)$/.test(new URL(origin).hostname)) {
+    const siteCa = await (await import('./site-ca.ts')).trustedSiteCa(origin, last?.ca)
+    if (siteCa !== null) return siteCa
+  }
   const fingerprint = new X509Certificate(offered).fingerprint256
   if (last?.ca.includes(offered)) return offered
   if (flags.fingerprint !== undefined) {

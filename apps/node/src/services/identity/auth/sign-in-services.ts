@@ -8,7 +8,7 @@ import { DpopVerifier } from '../../../trust/dpop.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { SecurityEvents } from '../../audit/security-events.ts'
 import { FactorsService } from '../factors/factors.ts'
-import { passkeyNames } from '../factors/passkey-names.ts'
+import { passkeyNames, terminalSiteName } from '../factors/passkey-names.ts'
 import { Passkeys } from '../factors/passkeys.ts'
 import { Terminals } from '../factors/terminals.ts'
 import { ldapSource } from '../ldap/ldap-source.ts'
@@ -107,7 +107,11 @@ export function signInServices(core: Authority, { home, openSessions, isAlive }:
     requireNewest,
     home,
   })
-  const terminals = new Terminals({ clock, factors, host: (remote) => passkeys.host(remote) })
+  const terminals = new Terminals({
+    clock,
+    factors,
+    host: (remote, header) => terminalSiteName(core, header) ?? passkeys.host(remote),
+  })
   return {
     dpop,
     security,

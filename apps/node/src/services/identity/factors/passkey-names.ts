@@ -2,7 +2,13 @@ import { hostOf } from '@holdfast/api/contract/domain'
 import { domainNames } from '../../../data/own-names.ts'
 import type { StateView } from '../../../data/state-view.ts'
 import { knownNames } from '../../../state/ca-change.ts'
-import { coreSiteNames, installedNames } from '../../../state/site-names.ts'
+import {
+  coreSiteNames,
+  hostnameIn,
+  installedNames,
+  isSiteHost,
+  ownSiteName,
+} from '../../../state/site-names.ts'
 
 /**
  * Host names under which browsers reach this node without a warning, also through edge nodes and relays; the best first.
@@ -39,4 +45,15 @@ export function passkeyNames(
     ...joined.flatMap(({ id }) => installedNames(directory, id)),
   ]
   return [...ofFacility, ...siteNames.filter((name) => !ofFacility.some((each) => each.endsWith(`.${name}`)))]
+}
+
+/** The name at which a browser confirms the sign-in of a terminal that uses a site name. Only this node knows the request. */
+export function terminalSiteName(
+  { folder, directory }: Pick<StateView, 'folder' | 'directory'>,
+  hostHeader: string | undefined,
+): string | null {
+  if (!isSiteHost(directory, hostHeader)) return null
+  const used = hostnameIn(hostHeader)
+  const own = ownSiteName(directory, { id: folder.identity.nodeId, name: folder.identity.nodeName })
+  return own?.endsWith(`.${used}`) ? own : used
 }

@@ -30,7 +30,7 @@ export interface TerminalsOptions {
   clock: Clock
   factors: Pick<FactorsService, 'ownerOf' | 'prove' | 'ticketFor'>
   /** The best name under which browsers reach this node from an address. */
-  host: (remote: string) => string
+  host: (remote: string, hostHeader?: string) => string
 }
 
 /** Requests of terminals for a passkey or single sign-on in a browser. They are in the memory of the node that was asked. */
@@ -46,7 +46,7 @@ export class Terminals implements TerminalsApi {
   }
 
   /** @throws HoldfastError `rate-limited` */
-  ask({ remote, userAgent }: Origin): ReturnType<TerminalsApi['ask']> {
+  ask({ remote, userAgent, host: hostHeader }: Origin): ReturnType<TerminalsApi['ask']> {
     this.#admit(remote)
     const { clock, host } = this.#o
     this.#forget()
@@ -58,7 +58,7 @@ export class Terminals implements TerminalsApi {
       at: clock.monotonic(),
       answer: null,
     })
-    return { code, secret, host: host(remote), expiresAt: clock.now() + requestMs }
+    return { code, secret, host: host(remote, hostHeader), expiresAt: clock.now() + requestMs }
   }
 
   /** @throws HoldfastError `wrong-code`, `rate-limited` */

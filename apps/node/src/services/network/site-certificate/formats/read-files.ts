@@ -51,7 +51,10 @@ async function readFile(name: string, bytes: Buffer, passphrase: string): Promis
   }
   const { text } = decodeText(bytes)
   if (text.trim() === '') return []
-  const blocks = text.split(/-----BEGIN\s/).slice(1)
+  const blocks = text
+    .replaceAll(/\r\n?/g, '\n')
+    .split(/-----BEGIN\s/)
+    .slice(1)
   if (blocks.length === 0)
     return await (/^[\w+/=\s]+$/.test(text) ? readFile(name, fromBase64(text), passphrase) : readDer(bytes))
   const items: Item[] = []
