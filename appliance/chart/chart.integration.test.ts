@@ -14,6 +14,7 @@ import { parseAllDocuments } from 'yaml'
 import { configKeys, configSchema, variableName } from '../../apps/node/src/config/config.ts'
 import { loadConfig } from '../../apps/node/src/config/load-config.ts'
 import { cacheFolder, must, pinnedNode, repoRoot, run } from '../test/programs.ts'
+import { typeErrors } from './manifest-types-fixture.ts'
 
 const chart = join(import.meta.dirname, 'holdfast')
 const digest = `sha256:${'0123456789abcdef'.repeat(4)}`
@@ -76,29 +77,6 @@ const one = (manifests: Manifest[], kind: string, name?: string): Manifest => {
 }
 const podOf = (manifests: Manifest[]) => one(manifests, 'StatefulSet').spec.template.spec
 
-/**
- * What the compiler says of manifests as values of Kubernetes' types: unknown fields, wrong values. It reads those types for
- * seconds, so it is asked once for all.
- * @param sets manifests by a name, which the lines about them begin with
- */
-async function typeErrors(sets: Record<string, Manifest[]>): Promise<string> {
-  const place = mkdtempSync(join(folder, 'types-'))
-  for (const [name, manifests] of Object.entries(sets)) {
-    const lines = manifests.flatMap((each, index) => [
-      `import type { I${each.kind} as T${index} } from 'kubernetes-models/${each.apiVersion}/${each.kind}'`,
-      `export const m${index}: T${index} = ${JSON.stringify(each)}`,
-    ])
-    writeFileSync(join(place, `${name}.ts`), `${lines.join('\n')}\n`)
-  }
-  const options = { strict: true, noEmit: true, module: 'nodenext', skipLibCheck: true, types: [] }
-  const project = { compilerOptions: options, files: Object.keys(sets).map((name) => `${name}.ts`) }
-  writeFileSync(join(place, 'tsconfig.json'), JSON.stringify(project))
-  const { code, stdout } = await run([join(repoRoot, 'node_modules/.bin/tsc'), '-p', place], {
-    env: { PATH: `${join(pinnedNode, '..')}:${process.env.PATH}` },
-  })
-  return code === 0 ? stdout : stdout || `tsc ended with ${code}`
-}
-
 it('Kubernetes’ types know every field of the manifests; a misspelt one and a wrong value would be found', async () => {
   const [misspelt, wrong] = [await render([]), await render([])]
   podOf(misspelt).containers[0].imagePulPolicy = 'Never'
@@ -106,7 +84,7 @@ it('Kubernetes’ types know every field of the manifests; a misspelt one and a 
   const good = Object.entries({ ...variants, gateways, devices }).map(
     async ([name, flags]) => [name, await render(flags)] as const,
   )
-  const said = await typeErrors({ ...Object.fromEntries(await Promise.all(good)), misspelt, wrong })
+  const said = await typeErrors(folder, { ...Object.fromEntries(await Promise.all(good)), misspelt, wrong })
   const errors = said.split('\n').filter((line) => /^\S/.test(line))
   expect(errors).toEqual([
     expect.stringMatching(/misspelt\.ts.*imagePulPolicy/),

@@ -23,7 +23,7 @@ const heavy = [
   '@peculiar/x509',
 ]
 /** Of these nothing is used by name: at most what they export as a whole. */
-const usedWhole = new Set(['reflect-metadata', 'bonjour-service', 'unhomoglyph'])
+const usedWhole = new Set(['reflect-metadata', 'bonjour-service', 'unhomoglyph', 'acme-client'])
 /** Imports and re-exports of values, as they stand at the top of a module. */
 const staticImport = /^(?:import|export) (?!type )[^'"]*?from '([^']+)'|^import '([^']+)'/gm
 const onlyTypes = /^import \{(?:\s*type [\w$]+(?: as [\w$]+)?,?)*\s*\} from/

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Directory } from '../../../../state/directory.ts'
+import { Settings } from '../../../../state/settings/settings.ts'
 import { MemberOrigins } from './member-origins.ts'
 
 function originsOf(nodes: [address: string, version: string][], settings: Record<string, unknown> = {}) {
@@ -13,8 +14,10 @@ function originsOf(nodes: [address: string, version: string][], settings: Record
   }))
   const directory = {
     nodes: new Map(rows.map((row) => [row.id, row])),
-    settings: new Map(Object.entries({ domain: null, ...settings })),
+    settings: new Settings(),
   } as unknown as Directory
+  for (const [key, value] of Object.entries(settings))
+    directory.settings.load(key, { value: JSON.stringify(value), version: 1 })
   return new MemberOrigins({ directory, certificateOf: () => '' })
 }
 
@@ -61,4 +64,20 @@ test('a page skips an older member, and reaches an IPv6 member only by name', ()
     'https://node2.kaldvik.internal:7443',
     'https://10.0.0.4:7443',
   ])
+})
+
+test('a page at a site name fails over to site names, except one that is a cluster address', () => {
+  const names = ['chat.example.org', 'node0.example.org', 'node1.example.org', 'node1.chat.example.org']
+  const origins = originsOf(
+    [
+      ['10.0.0.1', '0.4.0'],
+      ['node1.example.org', '0.4.0'],
+    ],
+    { 'certificate:core': { installed: { view: { names } } } },
+  )
+  const hosts = (isSiteName: boolean) =>
+    origins.targets(undefined, isSiteName).map(({ url }) => new URL(url).hostname)
+  expect(origins.has('https://chat.example.org')).toBe(true)
+  expect(hosts(true)).toEqual(['node0.example.org', 'node1.chat.example.org'])
+  expect(hosts(false)).toEqual(['10.0.0.1', 'node1.example.org'])
 })
