@@ -1,9 +1,11 @@
 /** An open chat on a cluster of 3, whose nodes freeze and die. */
+
 import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { chromium, type Page, request } from '@playwright/test'
+import { chromium, type Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test, watch } from './fixtures.ts'
+import { formCluster } from './form-cluster.ts'
 import { clusterAddress, startNode, type TestNode } from './node.ts'
 import { addChannel, chooseAccountItem, message, openChannel, write } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
@@ -17,25 +19,6 @@ const log = {
   name: 'pump 3 – Ölstand.dat',
   mimeType: 'application/octet-stream',
   buffer: Buffer.from('14:02 low\n'),
-}
-
-async function expectVoters(node: TestNode, voters: number): Promise<void> {
-  await using calls = await request.newContext({ ignoreHTTPSErrors: true })
-  await expect(async () => {
-    const state = await (await calls.get(`${node.url}/readyz`)).json()
-    expect(state).toMatchObject({ ready: true, cluster: { voters, healthy: voters } })
-    expect(state.readOnly).toBeUndefined()
-  }).toPass(slow)
-}
-
-async function formCluster(first: TestNode, others: TestNode[]): Promise<void> {
-  await asOwner(first, (call) => call('cluster.create', { address: clusterAddress }))
-  await expectVoters(first, 1)
-  for (const [i, { port, setupCode }] of others.entries()) {
-    const added = { address: clusterAddress, port, setupCode, nodeName: `server-room-${i + 2}` }
-    await asOwner(first, (call) => call('cluster.add', added))
-    await expectVoters(first, i + 2)
-  }
 }
 
 /** The port of the messaging connection that the page uses. */
