@@ -44,16 +44,19 @@ function shared(machine: TestMachine): unknown {
   }
 }
 
+/** An outgoing webhook's initial position has no log index, so it is not replicated. Only the core delivers webhooks. */
 const marksOfMembers = (home: TestMachine, machine: TestMachine) =>
   [...home.machine.directory.channels.values()].flatMap(({ no, members }) =>
-    [...members.keys()].map((personNo) =>
-      machine.db
-        .prepare(
-          'SELECT channelNo, personNo, delivered, read FROM mark WHERE channelNo = ? AND personNo = ? AND delivered > 0',
-        )
-        .raw()
-        .get(no, personNo),
-    ),
+    [...members.keys()]
+      .filter((personNo) => !home.machine.directory.peopleByNo.get(personNo)?.pushTo)
+      .map((personNo) =>
+        machine.db
+          .prepare(
+            'SELECT channelNo, personNo, delivered, read FROM mark WHERE channelNo = ? AND personNo = ? AND delivered > 0',
+          )
+          .raw()
+          .get(no, personNo),
+      ),
   )
 
 test('after any history, and cuts at any frame, an edge has what home has', () => {
