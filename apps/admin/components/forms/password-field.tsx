@@ -16,6 +16,7 @@ interface PasswordOptions {
   autoComplete?: 'current-password' | 'new-password'
   /** Of a new password; its strength is shown. */
   rules?: PasswordRules
+  isOptional?: boolean
 }
 
 /** A password that can be shown while it is typed. */
@@ -25,6 +26,7 @@ export function PasswordInput({
   value,
   onChange,
   rules,
+  isOptional = false,
   autoComplete = rules === undefined ? 'current-password' : 'new-password',
 }: Input<string> & PasswordOptions) {
   const [isShown, setIsShown] = useState(false)
@@ -39,7 +41,7 @@ export function PasswordInput({
             aria-label={label}
             value={value}
             onChange={(_event, text) => onChange(text)}
-            isRequired
+            isRequired={!isOptional}
             autoComplete={autoComplete}
             spellCheck={false}
           />
@@ -61,10 +63,23 @@ export function PasswordInput({
   )
 }
 
-export function PasswordField({ rules, autoComplete, ...props }: FieldProps<string> & PasswordOptions) {
+export function PasswordField({
+  rules,
+  autoComplete,
+  isOptional,
+  ...props
+}: FieldProps<string> & PasswordOptions) {
   return (
-    <CustomField {...props} isRequired>
-      {(input) => <PasswordInput {...input} label={props.label} rules={rules} autoComplete={autoComplete} />}
+    <CustomField {...props} isRequired={!isOptional}>
+      {(input) => (
+        <PasswordInput
+          {...input}
+          label={props.label}
+          rules={rules}
+          autoComplete={autoComplete}
+          isOptional={isOptional}
+        />
+      )}
     </CustomField>
   )
 }

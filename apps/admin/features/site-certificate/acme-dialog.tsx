@@ -85,7 +85,7 @@ export function AcmeDialog({ edge, status: { acme, certificate }, onClose }: Dia
           field={form.field('eabHmacKey')}
           label={t`HMAC key`}
           autoComplete="new-password"
-          {...(acme?.eabKeyId && { help: t`Leave empty to keep the saved key.` })}
+          {...(acme?.eabKeyId && { isOptional: true, help: t`Leave empty to keep the saved key.` })}
         />
       )}
     </FormDialog>

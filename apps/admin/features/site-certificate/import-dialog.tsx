@@ -81,6 +81,7 @@ export function ImportDialog({ edge, status, onClose }: DialogProps) {
         field={form.field('passphrase')}
         label={t`Passphrase of the PFX file or key`}
         autoComplete="new-password"
+        isOptional
       />
       <TextField
         field={form.field('names')}
