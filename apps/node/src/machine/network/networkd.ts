@@ -93,7 +93,8 @@ function bondFiles(
     ],
     ...members.map(
       (member, index): NetworkdFile => [
-        `${stem}-member${index}.network`,
+        // Sorts after the file of the bond, which therefore never matches as its own member.
+        `${stem}_member${index}.network`,
         // A member's current MAC address is the bond's.
         section('Match', [`PermanentMACAddress=${member}`, 'Type=ether']) +
           section('Network', [`Bond=${name}`, ...(member === mac ? ['PrimarySlave=yes'] : [])]),
