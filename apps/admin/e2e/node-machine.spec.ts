@@ -66,7 +66,7 @@ test('an appliance gets a static address and time servers, and reboots', async (
 
   await page.getByRole('tab', { name: 'Time' }).click()
   await page.getByRole('textbox', { name: 'Time servers (NTP)' }).fill('10.0.0.2\nntp.example.lan')
-  await page.getByRole('button', { name: 'Save' }).click()
+  await page.getByRole('button', { name: 'Save', exact: true }).click()
   await serveAsRoot()
   await expect(page.getByText('Time servers saved')).toBeVisible()
   expect(machine.savedTimeServers()).toEqual(['10.0.0.2', 'ntp.example.lan'])
