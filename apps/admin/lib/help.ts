@@ -79,6 +79,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'directory-sync-held': 'operating/directory-sync#confirm-a-held-sync',
   disk: 'operating/troubleshooting#disk-full',
   'disk-key-unsaved': 'operating/security#disk-recovery-keys',
+  'bond-link': 'operating/node-network',
   'disk-unlock': 'operating/encryption',
   'entries-left-out': 'operating/disaster-recovery#undelivered-messages',
   'foreign-names': 'operating/names#what-the-ca-may-sign',

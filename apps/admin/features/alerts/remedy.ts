@@ -25,6 +25,8 @@ function remedyPage({ code, node }: Subject): PageLink {
     return { label: t`Open equipment`, path: paths.equipment() }
   if (/^(group-leftovers|program-unassigned|subscriptions-closed)$/.test(base))
     return { label: t`Review channels`, path: paths.channels() }
+  if (base.startsWith('site-certificate'))
+    return { label: t`Open certificates`, path: paths.settings('certificates') }
   if (base.startsWith('directory-')) return { label: t`Open directory`, path: paths.directory() }
   if (base.startsWith('shared-address'))
     return { label: t`Open nodes`, path: `${paths.nodes()}?view=availability` }
@@ -32,6 +34,8 @@ function remedyPage({ code, node }: Subject): PageLink {
   switch (base) {
     case 'alert-delivery':
       return { label: t`Open rules`, path: paths.alerts('notifications') }
+    case 'bond-link':
+      return { label: t`Open node`, path: paths.nodes(node, 'network') }
     case 'clock':
       return { label: t`Open clock`, path: paths.settings('clock') }
     case 'certificate':

@@ -18,18 +18,22 @@ import type { Part, Parts } from '../../../data/part.ts'
 import { type MachineRequest, machineRequestSchema, monotonicMs } from '../../../machine/machine-request.ts'
 import { appliancePaths } from '../../../machine/paths.ts'
 import { runTool } from '../../../machine/tools.ts'
+import { AlertSet } from '../../../platform/alerts.ts'
+import { Job } from '../../../platform/jobs/job.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
+import { bondFindings } from './bond-alerts.ts'
 import { LocalMachine } from './local-machine.ts'
 
 interface MachineOptions
-  extends Pick<Authority, 'folder' | 'directory' | 'proposer' | 'machineClock' | 'logger'> {
+  extends Pick<Authority, 'folder' | 'directory' | 'proposer' | 'machineClock' | 'logger' | 'alerts'> {
   config: Pick<Config, 'trustedProxies'>
   nodeCalls: NodeCalls
   parts: Pick<Parts, 'tell'>
 }
 
 const submission = z.object({ request: machineRequestSchema, client: z.string().max(64).nullable() })
+const bondCheckMs = 30_000
 const idBytes = 9
 const tokenBytes = 24
 /** Covers the time that root needs to start. Root's own deadline decides whether a confirmation is in time. */
@@ -41,7 +45,7 @@ const timeServersCall = nodeCall('machine.timeServers', noInput, timeServersView
 const checkCall = nodeCall('machine.check', submission, noResult, { reachesRelays: true })
 const submitCall = nodeCall('machine.submit', submission, noResult, { reachesRelays: true })
 
-function machineOperations({ folder, directory, machineClock, nodeCalls, parts }: MachineOptions) {
+function machineOperations({ folder, directory, machineClock, nodeCalls, parts, alerts }: MachineOptions) {
   const { machineRoot, inherited } = readEnvironment()
   const local = new LocalMachine({
     paths: appliancePaths(machineRoot),
@@ -52,8 +56,10 @@ function machineOperations({ folder, directory, machineClock, nodeCalls, parts }
       directory.nodes.size > 1 ? (directory.nodes.get(folder.identity.nodeId)?.address ?? null) : null,
     onNewAddresses: () => void parts.tell('addresses'),
   })
+  const bondAlerts = new AlertSet(alerts)
+  const checkBonds = () => bondAlerts.replace(bondFindings(appliancePaths(machineRoot)))
   return {
-    jobs: local.jobs,
+    jobs: [...local.jobs, new Job({ name: 'bonds', everyMs: bondCheckMs, run: checkBonds })],
     platform: nodeCalls.handle(platformCall, () => local.platform()),
     network: nodeCalls.handle(networkCall, () => local.network()),
     timeServers: nodeCalls.handle(timeServersCall, () => local.timeServers()),
