@@ -13,7 +13,7 @@ export async function startTpm(options: VmOptions): Promise<ChildProcess | null>
   // The emulated firmware hashes every file once for each PCR bank.
   execFileSync('swtpm_setup', ['--tpm2', '--tpmstate', state, '--pcr-banks', 'sha256', '--not-overwrite'])
   const args = ['socket', '--tpm2', '--tpmstate', `dir=${state}`, '--ctrl', `type=unixio,path=${socket}`]
-  const child = spawn('setpriv', ['--pdeathsig', 'KILL', 'swtpm', ...args], { stdio: 'inherit' })
+  const child = spawn('setpriv', ['--pdeathsig', 'KILL', 'swtpm', ...args], { stdio: 'ignore' })
   while (!existsSync(socket) && child.exitCode === null) await sleep(50)
   return child
 }

@@ -39,14 +39,14 @@ export class BootLoader {
     if (state === null)
       throw new Error('The node has not passed its health check yet. Try again in a minute.')
     if (state === 'current' || state === 'pending') return
-    await copyFiles(join(this.#paths.product, 'efi/debian'), join(this.#paths.esp, 'EFI/debian'), [
+    await this.#copy(join(this.#paths.product, 'efi/debian'), join(this.#paths.esp, 'EFI/debian'), [
       'grub.cfg',
     ])
     if (this.#isBios) {
-      await copyFiles(this.#shipped, this.#installed, loaderFiles)
+      await this.#copy(this.#shipped, this.#installed, loaderFiles)
       return await this.#report('current')
     }
-    await copyFiles(this.#shipped, this.#trial, loaderFiles)
+    await this.#copy(this.#shipped, this.#trial, loaderFiles)
     const entry = (await this.#bootEntries()).trial ?? (await this.#createTrialEntry())
     await this.#run('efibootmgr', ['--bootnext', entry])
     await this.#report('pending')
@@ -73,11 +73,11 @@ export class BootLoader {
     const hasPassed = trial !== undefined && trial === current
     if (hasPassed) {
       await this.#run('efibootmgr', ['--bootorder', [...new Set([trial, ...order])].join(',')])
-      await copyFiles(this.#trial, this.#installed, loaderFiles)
-      await this.#run('sync', ['--file-system', this.#paths.esp])
+      await this.#copy(this.#trial, this.#installed, loaderFiles)
     }
     if (trial !== undefined) await this.#run('efibootmgr', ['--delete-bootnum', '--bootnum', trial])
     rmSync(this.#trial, { recursive: true })
+    await this.#run('sync', ['--file-system', this.#paths.esp])
     return hasPassed
   }
 
@@ -102,6 +102,17 @@ export class BootLoader {
     }
   }
 
+  async #copy(from: string, to: string, names: readonly string[]): Promise<void> {
+    mkdirSync(to, { recursive: true })
+    for (const name of names) {
+      if (isSame(join(from, name), join(to, name))) continue
+      // The only mode that the ESP's mount options allow.
+      await atomicWriteFile(join(to, name), readFileSync(join(from, name)), 0o700)
+      // On FAT, flushing a file and its folder does not make a new folder or a rename durable.
+      await this.#run('sync', ['--file-system', to])
+    }
+  }
+
   async #report(state: BootLoaderState): Promise<void> {
     await atomicWriteFile(this.#paths.bootLoaderState, `${state}\n`, 0o644)
   }
@@ -109,11 +120,3 @@ export class BootLoader {
 
 const isSame = (source: string, target: string): boolean =>
   existsSync(target) && readFileSync(source).equals(readFileSync(target))
-
-async function copyFiles(from: string, to: string, names: readonly string[]): Promise<void> {
-  mkdirSync(to, { recursive: true })
-  for (const name of names)
-    if (!isSame(join(from, name), join(to, name)))
-      // The only mode that the ESP's mount options allow.
-      await atomicWriteFile(join(to, name), readFileSync(join(from, name)), 0o700)
-}
