@@ -53,6 +53,16 @@ afterAll(() => rmSync(bundles, { recursive: true, force: true }))
 
 const messages = (client: CommandLine) => client.run('tail', 'traffic', '--since', '0', '--no-follow')
 
+async function updateBootLoader(client: CommandLine): Promise<void> {
+  // Under emulation, root can take longer than the command waits for it.
+  await client
+    .run('security', 'update-boot-loader')
+    .catch(({ message }) => expect(message).toContain('has not answered yet'))
+  await expect
+    .poll(() => client.security(), { timeout: bootSeconds * 1000, interval: 5000 })
+    .toMatchObject({ bootLoader: expect.stringMatching(/pending|current/) })
+}
+
 async function rollBackThenUpdate(vm: Vm, folder: string): Promise<CommandLine> {
   const seen = await readConsole(vm, bootSeconds)
   await vm.untilHealthy(bootSeconds)
@@ -84,13 +94,13 @@ test('an unencrypted UEFI machine rolls back, updates, and gets a boot loader fo
     const loaderState = async () => (await vm.says(/BOOT-LOADER (\w+)\s/, bootSeconds))[1]
 
     // A power cycle during the trial, as after a hang.
-    await client.run('security', 'update-boot-loader')
+    await updateBootLoader(client)
     await vm.powerOn()
     await vm.says(/starting Boot\w+ "holdfast-trial"/, bootSeconds)
     await vm.powerOn()
     expect(await loaderState()).toBe('failed')
 
-    await client.run('security', 'update-boot-loader')
+    await updateBootLoader(client)
     await vm.powerOn()
     expect(await loaderState()).toBe('current')
     await vm.powerOn({ firmware: 'secure-boot' })
@@ -108,7 +118,7 @@ test('a BIOS machine with a key stick rolls back, updates, and still needs its s
     const sticks = [makeStick(join(folder, 'key.img'), 'HF-KEY', [])]
     await using vm = await Vm.start({ name: 'stick', folder, disk, tpm: 'own', sticks })
     const client = await rollBackThenUpdate(vm, folder)
-    await client.run('security', 'update-boot-loader')
+    await updateBootLoader(client)
     expect(await client.security()).toMatchObject({
       secureBoot: 'bios',
       encryption: 'stick',
