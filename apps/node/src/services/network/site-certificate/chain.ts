@@ -41,11 +41,15 @@ export function buildChain(
   }
   const unrelated = given.find((each) => !chain.some(({ publicKey }) => publicKey.equals(each.publicKey)))
   const hasGivenIssuer = chain.slice(1).some((each) => given.includes(each))
-  if (unrelated !== undefined && !(isRoot(last) && hasGivenIssuer))
+  if (unrelated === undefined || (isRoot(last) && hasGivenIssuer)) return chain
+  if (chain.some(({ issuer }) => issuer === unrelated.subject))
     throw refusal(
-      `The chain is wrong or incomplete: "${commonName(unrelated.subject)}" did not sign it. Provide the certificate of the issuer "${commonName((isRoot(last) ? leaf : last).issuer)}".`,
+      `The CA certificate "${commonName(unrelated.subject)}" has the issuer’s name, but another key. Provide the one whose key signed the chain.`,
     )
-  return chain
+  const lacksIssuer = chain.find((_, index) => !given.some((each) => each === chain[index + 1])) ?? last
+  throw refusal(
+    `The chain is wrong or incomplete: "${commonName(unrelated.subject)}" did not sign it. Provide the certificate of the issuer "${commonName(lacksIssuer.issuer)}".`,
+  )
 }
 
 export function checkDates(chain: readonly X509Certificate[], now: number): void {

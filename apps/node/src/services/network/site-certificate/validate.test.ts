@@ -153,3 +153,18 @@ test('warns before expiry, but not before an automatic renewal is due', async ()
   expect(expiryFindings(daily, renewalTime({ view: daily, at: 0, chain: '', sealedKey: '' }))).toEqual([])
   expect(expiryFindings(daily, 0.8 * dayMs)).toHaveLength(1)
 })
+
+// The issuing CA with the same name and a new key.
+pki.sign('rekeyed', pki.openssl(`req -new -key rsa.key -subj /CN=issuing -addext ${caExtension}`), {
+  by: 'root',
+})
+pki.write('rekeyed.key', pki.text('rsa.key'))
+pki.issue('next', [name], { by: 'rekeyed' })
+
+test('asks for the correct intermediate CA, although the previous chain has it', async () => {
+  const previous = await check('ec.crt ec.key')
+  await expect(check('ec.pem rekeyed.pem', { previous })).rejects.toThrow(
+    '"issuing" has the issuer’s name, but another key',
+  )
+  await expect(check('ec.pem limited.pem', { previous })).rejects.toThrow('of the issuer "issuing"')
+})
