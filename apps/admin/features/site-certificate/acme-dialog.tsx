@@ -13,10 +13,11 @@ import { optional, TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
 import { type DialogProps, KeyTypeField, NamesField, nameList, refreshCertificate } from './fields.tsx'
+import { useConfirmation } from './use-confirmation.tsx'
 
 const { shape } = certificateSetAcme
 const textOrNull = z.string().transform((text) => text.trim() || null)
-const schema = certificateSetAcme.omit({ edge: true }).extend({
+const schema = certificateSetAcme.omit({ edge: true, confirm: true }).extend({
   names: nameList.pipe(shape.names),
   httpPort: shape.httpPort.unwrap(),
   ca: textOrNull.pipe(shape.ca.unwrap()),
@@ -26,6 +27,7 @@ const schema = certificateSetAcme.omit({ edge: true }).extend({
 })
 
 export function AcmeDialog({ edge, status: { acme, certificate }, onClose }: DialogProps) {
+  const confirmation = useConfirmation()
   const form = useSchemaForm({
     schema,
     values: {
@@ -40,7 +42,7 @@ export function AcmeDialog({ edge, status: { acme, certificate }, onClose }: Dia
       eabHmacKey: '',
     },
     send: async (value) => {
-      await api.certificate.setAcme.mutate({ ...value, edge })
+      await confirmation.send({ ...value, edge }, (input) => api.certificate.setAcme.mutate(input))
       await refreshCertificate()
       onClose()
     },
@@ -88,6 +90,7 @@ export function AcmeDialog({ edge, status: { acme, certificate }, onClose }: Dia
           {...(acme?.eabKeyId && { isOptional: true, help: t`Leave empty to keep the saved key.` })}
         />
       )}
+      {confirmation.checkbox}
     </FormDialog>
   )
 }

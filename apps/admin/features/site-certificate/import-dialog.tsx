@@ -11,6 +11,7 @@ import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
 import { type DialogProps, nameList, refreshCertificate } from './fields.tsx'
 import { FilesField } from './files-field.tsx'
+import { useConfirmation } from './use-confirmation.tsx'
 
 const schema = z
   .object({
@@ -34,17 +35,19 @@ async function encode(file: File) {
 }
 
 export function ImportDialog({ edge, status, onClose }: DialogProps) {
+  const confirmation = useConfirmation()
   const form = useSchemaForm({
     schema,
     values: { files: [], text: '', passphrase: '', names: '' },
     send: async ({ files, text, passphrase, names }) => {
       const all = text === '' ? files : [...files, new File([text], t`PEM text`)]
-      await api.certificate.import.mutate({
+      const change = {
         edge,
         files: await Promise.all(all.map(encode)),
         passphrase,
         ...(names.length > 0 && { names }),
-      })
+      }
+      await confirmation.send(change, (input) => api.certificate.import.mutate(input))
       await refreshCertificate()
       onClose()
     },
@@ -88,6 +91,7 @@ export function ImportDialog({ edge, status, onClose }: DialogProps) {
         label={t`Names to serve`}
         help={t`By default, the certificate’s names that the facility’s CA does not serve. Required for a wildcard.`}
       />
+      {confirmation.checkbox}
     </FormDialog>
   )
 }

@@ -109,7 +109,12 @@ test('the command requests, imports, refuses and removes, while pinned clients k
     await node.api().auth.loginWithPasskey.mutate({ factor: { kind: 'passkey', passkey } }),
   ).toHaveProperty('token')
 
-  expect(await certificate('remove')).toMatchObject({ code: 0 })
+  const narrower = await certificate(`request ${name} --key-type ecdsa-p256`)
+  expect(narrower.err).toContain(`in use: node1.${name}`)
+  pki.sign('narrower', narrower.out)
+  expect((await certificate('import --cert @narrower.crt')).err).toContain('with --confirm')
+  expect(await certificate('import --cert @narrower.crt --confirm')).toMatchObject({ code: 0 })
+  expect((await certificate('remove')).out).toContain(`stop working: ${name}.`)
   expect(await servedFingerprint(node, name, root)).toBeNull()
 })
 
@@ -235,7 +240,9 @@ test('ACME validates by HTTP-01 and TLS-ALPN-01, with an external account bindin
     challenge: 'tls-alpn-01',
   })
   expect(error).toBeNull()
-  await order({ eabKeyId, names: ['other.site.test'], httpPort: await freePort() })
+  const other = { eabKeyId, names: ['other.site.test'], httpPort: await freePort() }
+  await expect(order(other)).rejects.toThrow('no longer be served')
+  await order({ ...other, confirm: true })
   expect(await eventually('the alert', () => alertAt(node, 'site-certificate-renewal'))).toContain(
     'could not validate other.site.test',
   )
@@ -284,7 +291,12 @@ test('a joining member serves it, is offered by its site name, and answers autom
   expect((await api.auth.me.query()).others[0]?.url).not.toContain(name)
 
   const pebble = await startPebble(pki, { tlsPort: member.port, certificateValidityPeriod: 30 })
-  await api.certificate.setAcme.mutate({ ...pebble.config, names: [name], challenge: 'tls-alpn-01' })
+  await api.certificate.setAcme.mutate({
+    ...pebble.config,
+    names: [name],
+    challenge: 'tls-alpn-01',
+    confirm: true,
+  })
   const { fingerprint, error } = await ordered(cluster.first)
   expect(error).toBeNull()
   await eventually(

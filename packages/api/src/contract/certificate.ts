@@ -28,6 +28,15 @@ const keyType = z.enum(keyTypes).default('rsa-2048')
 export const certificateTarget = z.object({ edge: z.string().min(1).max(200).optional() })
 export type CertificateTarget = z.output<typeof certificateTarget>
 
+/** Accepts a change that may lock clients out: another trust anchor, or the loss of a served name. */
+const confirm = z.boolean().optional()
+
+/** The last sentence of a `bad-request` error that `confirm` overrides. */
+export const confirmationRequest = 'To continue anyway, confirm the change.'
+
+export const needsConfirmation = (error: unknown): boolean =>
+  error instanceof Error && error.message.endsWith(confirmationRequest)
+
 export const certificateRequest = certificateTarget.extend({
   names: siteNamesSchema,
   keyType,
@@ -48,6 +57,7 @@ export const certificateImport = certificateTarget.extend({
   passphrase: z.string().max(1024).optional(),
   /** Default: the requested or current names, and the certificate's names that the facility's CA does not serve. */
   names: siteNamesSchema.optional(),
+  confirm,
 })
 export type CertificateImport = z.output<typeof certificateImport>
 
@@ -77,6 +87,7 @@ export type AcmeConfig = z.output<typeof acmeConfig>
 
 export const certificateSetAcme = acmeConfig.extend({
   ...certificateTarget.shape,
+  confirm,
   /** May be omitted while `directoryUrl` and `eabKeyId` are unchanged. */
   eabHmacKey: z
     .string()
@@ -110,7 +121,7 @@ export const certificateView = z.object({
 export type CertificateView = z.output<typeof certificateView>
 
 export const certificateStatus = z.object({
-  /** Null: the facility's CA serves all names. */
+  /** Null: none is installed. */
   certificate: certificateView.extend({ state: z.enum(['valid', 'expiring', 'expired']) }).nullable(),
   /** The certificate signing request (CSR) that awaits its certificate. */
   request: z.object({ names: z.array(z.string()), csr: z.string() }).nullable(),

@@ -1,4 +1,4 @@
-import type { CertificateStatus } from '@holdfast/api/contract/certificate'
+import type { CertificateStatus, CertificateView } from '@holdfast/api/contract/certificate'
 import { dateTime, facts, note, print, printJson } from '../output.ts'
 
 export function printStatus(status: CertificateStatus, { json }: { json?: boolean }): void {
@@ -7,7 +7,7 @@ export function printStatus(status: CertificateStatus, { json }: { json?: boolea
     return
   }
   const { certificate, request, acme, files, edges } = status
-  if (certificate === null) print('No site certificate is installed. The facility’s CA serves all names.')
+  if (certificate === null) print('No site certificate is installed.')
   const rows: [string, string | null | undefined][] = [
     ['Names', certificate?.names.join(', ')],
     ['Not served for', certificate?.unusedNames.join(', ')],
@@ -29,4 +29,10 @@ export function printStatus(status: CertificateStatus, { json }: { json?: boolea
     note(
       `Pagers and programs that trust only the facility’s CA cannot connect to ${certificate.replacedNames.join(', ')}.`,
     )
+}
+
+export function printRemoved({ names, replacedNames }: CertificateView): void {
+  const lost = names.filter((name) => !replacedNames.includes(name))
+  if (lost.length > 0) print(`These names stop working: ${lost.join(', ')}.`)
+  if (replacedNames.length > 0) print(`These names return to the facility’s CA: ${replacedNames.join(', ')}.`)
 }

@@ -10,6 +10,7 @@ import {
   certificateLimits,
   type KeyType,
   keyTypes,
+  needsConfirmation,
 } from '@holdfast/api/contract/certificate'
 import { Command, Option } from 'commander'
 import { integer } from '../arguments.ts'
@@ -17,7 +18,7 @@ import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printJson } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { readPassword } from '../secrets.ts'
-import { printStatus } from './certificate-status.ts'
+import { printRemoved, printStatus } from './certificate-status.ts'
 
 const orderWait = { pollMs: 500, polls: 600 }
 
@@ -30,6 +31,7 @@ interface ImportFlags extends Flags {
   pfx?: string
   passphraseFile?: string
   name?: string[]
+  confirm?: boolean
 }
 
 interface AcmeFlags extends Flags, Pick<AcmeConfig, 'keyType' | 'challenge' | 'httpPort'> {
@@ -38,6 +40,7 @@ interface AcmeFlags extends Flags, Pick<AcmeConfig, 'keyType' | 'challenge' | 'h
   email?: string
   eabKeyId?: string
   eabHmacKeyFile?: string
+  confirm?: boolean
 }
 
 const targeted = (name: string) =>
@@ -73,6 +76,7 @@ export function certificateCommand(): Command {
         '--name <name...>',
         'names to serve; default: the certificate’s names that the facility’s CA does not serve',
       )
+      .option('--confirm', 'accept another trust anchor, or the loss of served names')
       .action(importFiles),
     provenCommand(targeted('acme'))
       .description(
@@ -96,6 +100,7 @@ export function certificateCommand(): Command {
       .option('--email <address>', 'contact address of the account')
       .option('--eab-key-id <id>', 'key ID of the external account binding')
       .option('--eab-hmac-key-file <file>', 'file with its HMAC key; - reads standard input')
+      .option('--confirm', 'accept the loss of served names')
       .action(acme),
     targeted('renew').description('Order a new certificate from the ACME server now.').action(renew),
     provenCommand(targeted('remove'))
@@ -124,13 +129,17 @@ async function request(
     })
   if (flags.json) return printJson(created)
   if (out === undefined) for (const line of created.csr.trimEnd().split('\n')) print(line)
+  const { certificate } = await remote.api.certificate.status.query({ edge })
+  const dropped = certificate?.names.filter((name) => !created.names.includes(name)).join(', ')
+  if (dropped)
+    note(`The request lacks names that are in use: ${dropped}. To keep them, repeat it with all names.`)
   note(
     `Have your CA sign the request, then run: holdfast certificate import --cert FILE${edge ? ` --edge ${edge}` : ''}`,
   )
 }
 
 async function importFiles(flags: ImportFlags): Promise<void> {
-  const { edge, cert, key, chain = [], pfx, passphraseFile: file, name: names } = flags
+  const { edge, cert, key, chain = [], pfx, passphraseFile: file, name: names, confirm } = flags
   if (cert === undefined && pfx === undefined) throw new UsageError('Specify --cert FILE or --pfx FILE.')
   const paths = [cert, pfx, key, ...chain].filter((path) => path !== undefined)
   const files = await Promise.all(
@@ -144,7 +153,12 @@ async function importFiles(flags: ImportFlags): Promise<void> {
       ? await readPassword({ file, flag: '--passphrase-file', prompt: 'Passphrase: ', what: 'passphrase' })
       : undefined
   await using remote = await openRemote(flags)
-  printStatus(await remote.api.certificate.import.mutate({ edge, files, passphrase, names }), flags)
+  printStatus(
+    await remote.api.certificate.import
+      .mutate({ edge, files, passphrase, names, confirm })
+      .catch(suggestConfirm),
+    flags,
+  )
 }
 
 async function acme(names: string[], flags: AcmeFlags): Promise<void> {
@@ -163,7 +177,16 @@ async function acme(names: string[], flags: AcmeFlags): Promise<void> {
     file && (await readPassword({ file, flag: '--eab-hmac-key-file', prompt: '', what: 'HMAC key' }))
   const input = { edge, names, directoryUrl, ca, keyType, challenge, httpPort, email, eabKeyId, eabHmacKey }
   await using remote = await openRemote(flags)
-  await awaitOrder(remote, await remote.api.certificate.setAcme.mutate(input), flags)
+  const started = await remote.api.certificate.setAcme
+    .mutate({ ...input, confirm: flags.confirm })
+    .catch(suggestConfirm)
+  await awaitOrder(remote, started, flags)
+}
+
+function suggestConfirm(cause: Error): never {
+  throw needsConfirmation(cause)
+    ? new CommandError(`${cause.message.slice(0, -1)} with --confirm.`, { cause })
+    : cause
 }
 
 async function renew(flags: Flags): Promise<void> {
@@ -189,7 +212,10 @@ async function awaitOrder({ api }: Remote, started: CertificateStatus, flags: Fl
 async function remove(flags: Flags & { requestOnly?: boolean }): Promise<void> {
   const { edge, requestOnly } = flags
   await using remote = await openRemote(flags)
-  printStatus(await remote.api.certificate.remove.mutate({ edge, requestOnly }), flags)
+  const before = await remote.api.certificate.status.query({ edge })
+  const after = await remote.api.certificate.remove.mutate({ edge, requestOnly })
+  printStatus(after, flags)
+  if (!flags.json && before.certificate && !after.certificate) printRemoved(before.certificate)
 }
 
 async function readLimited(path: string): Promise<Buffer> {

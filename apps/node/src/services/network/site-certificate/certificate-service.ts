@@ -20,6 +20,7 @@ import { servingEdges } from './edge-delivery.ts'
 import { expiryState, renewalTime } from './expiry.ts'
 import type { FileSource } from './file-source.ts'
 import { readFiles } from './formats/read-files.ts'
+import { droppedNamesRisk, refuseRisks } from './lockout.ts'
 import { checkNames, type NameContext, nameRules } from './name-rules.ts'
 import { refusal } from './refusal.ts'
 import type { ServedCertificate } from './served.ts'
@@ -73,7 +74,7 @@ export class CertificateService implements CertificateApi {
     return { names, csr }
   }
 
-  async import({ edge, files, passphrase, names }: CertificateImport, caller: Caller) {
+  async import({ edge, files, passphrase, names, confirm }: CertificateImport, caller: Caller) {
     const scope = this.#writableScope(edge)
     const decoded = files.map(({ name, data }) => ({ name, bytes: Buffer.from(data, 'base64') }))
     const { request } = siteCertificateOf(this.#o.directory, scope)
@@ -82,6 +83,7 @@ export class CertificateService implements CertificateApi {
       now: this.#o.clock.now(),
       rules: nameRules(this.#o, scope),
       names,
+      confirm,
       request: request && { names: request.names, key: this.#store.unseal(request.sealedKey) },
       previous: this.#store.installed(scope),
     })
@@ -89,7 +91,7 @@ export class CertificateService implements CertificateApi {
     return this.status({ edge })
   }
 
-  async setAcme({ edge, eabHmacKey, ...config }: CertificateSetAcme, caller: Caller) {
+  async setAcme({ edge, eabHmacKey, confirm, ...config }: CertificateSetAcme, caller: Caller) {
     const scope = this.#writableScope(edge)
     checkNames(config.names, nameRules(this.#o, scope))
     caCertificates(config.ca)
@@ -102,6 +104,7 @@ export class CertificateService implements CertificateApi {
     const sealedHmacKey = eabHmacKey ? await this.#store.seal(eabHmacKey) : (account?.sealedHmacKey ?? null)
     if ((config.eabKeyId === null) !== (sealedHmacKey === null))
       throw refusal('An external account binding needs both the key ID and the HMAC key.')
+    if (!confirm) refuseRisks(droppedNamesRisk(installedNames(this.#o.directory, scope), config.names))
     const sealedAccountKey =
       account?.sealedAccountKey ?? (await this.#store.seal(await createKey('ecdsa-p256')))
     await this.#order(scope, { config, sealedAccountKey, sealedHmacKey }, caller)

@@ -168,3 +168,34 @@ test('asks for the correct intermediate CA, although the previous chain has it',
   )
   await expect(check('ec.pem limited.pem', { previous })).rejects.toThrow('of the issuer "issuing"')
 })
+
+pki.openssl(`req -x509 -key rsa.key -subj /CN=self -addext subjectAltName=DNS:${name} -out self.pem`)
+
+test.each([
+  ['ec.crt ec.key', 'next.pem next.key', 'ends at "issuing", but clients now trust "root"'],
+  ['ec.pem ec.key', 'next.pem next.key', 'its key cannot be matched'],
+  ['ec.crt ec.key', 'self.pem rsa.key', 'self-signed'],
+])('after %s, importing %s needs a confirmation', async (installed, files, cause) => {
+  const previous = await check(installed)
+  await expect(check(files, { previous })).rejects.toThrow(cause)
+  await check(files, { previous, confirm: true })
+  await check(files, { previous, source: 'files' })
+})
+
+test.each([
+  ['ec.crt ec.key', 'next.crt next.key'],
+  ['ec.crt ec.key', 'rsa.pem rsa.key'],
+  ['ec.pem ec.key', 'rsa.pem rsa.key'],
+  ['ec.pem ec.key', 'ec.crt'],
+  ['ec.pem ec.key', 'rsa.crt root.pem rsa.key'],
+])('after %s, importing %s needs no confirmation', async (installed, files) => {
+  expect((await check(files, { previous: await check(installed) })).view.names).toEqual([name])
+})
+
+test('the answer to a request drops a served name only after a confirmation', async () => {
+  const names = ['new.example.org']
+  pki.issue('new', names)
+  const options = { previous: await check('ec.crt ec.key'), request: { names, key: pki.text('new.key') } }
+  await expect(check('new.crt', options)).rejects.toThrow(`these names: ${name}.`)
+  expect((await check('new.crt', { ...options, confirm: true })).view.names).toEqual(names)
+})

@@ -1,10 +1,12 @@
 /** The checks that a certificate from any source passes before it is served. */
+
 import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto'
 import { type CertificateView, certificateView } from '@holdfast/api/contract/certificate'
 import * as z from 'zod'
 import { caCertificates } from '../../../trust/certificate-problem.ts'
 import { buildChain, checkDates, commonName, isRoot, testHandshake } from './chain.ts'
 import type { Material } from './formats/read-files.ts'
+import { droppedNamesRisk, refuseRisks, trustAnchorRisk } from './lockout.ts'
 import { chooseNames, type NameRules } from './name-rules.ts'
 import { refusal } from './refusal.ts'
 
@@ -22,6 +24,8 @@ export interface Validation {
   /** Without a key in the files, the keys of these 2 are tried. */
   request?: { names: string[]; key: string } | null
   previous?: Validated | null
+  /** Of an import. Files and ACME renew unattended, so they need no confirmation. */
+  confirm?: boolean | undefined
 }
 
 /** @throws HoldfastError `bad-request` with the cause */
@@ -40,7 +44,8 @@ export async function validate({ certificates, keys }: Material, options: Valida
   }
   const { leaf } = pair
   checkUsage(leaf, pair.key)
-  const path = buildChain(leaf, certificates, caCertificates(previous?.chain ?? null))
+  const installed = caCertificates(previous?.chain ?? null)
+  const path = buildChain(leaf, certificates, installed)
   checkDates(path, now)
   const isRequested = request != null && pair.key === storedKeys[0]
   const names = chooseNames(
@@ -54,6 +59,16 @@ export async function validate({ certificates, keys }: Material, options: Valida
   const chain = path.filter((each) => each === leaf || !isRoot(each)).join('')
   const key = pair.key.export({ type: 'pkcs8', format: 'pem' }).toString()
   await testHandshake({ key, cert: chain }, anchor)
+  if (previous && options.source === 'import' && !options.confirm)
+    refuseRisks(
+      await trustAnchorRisk(path, installed),
+      options.names
+        ? null
+        : droppedNamesRisk(
+            previous.view.names.filter((name) => !rules.reserved.includes(name)),
+            names.names,
+          ),
+    )
   const view: CertificateView = {
     source: isRequested ? 'request' : options.source,
     ...names,
