@@ -9,7 +9,8 @@ import { StatusLabel } from '../../components/status-label.tsx'
 import { formatDateTime } from '../../lib/format.ts'
 import { ServerText } from '../../lib/use-server-text.ts'
 
-export function CertificateFacts({ status: { certificate, acme, files } }: { status: CertificateStatus }) {
+export function CertificateFacts({ status }: { status: CertificateStatus }) {
+  const { certificate, acme, files, warnings, isDeliveryPending } = status
   const expiry = certificate && (
     <>
       {formatDateTime(certificate.notAfter)}{' '}
@@ -44,6 +45,18 @@ export function CertificateFacts({ status: { certificate, acme, files } }: { sta
           ]}
         />
       )}
+      {isDeliveryPending && (
+        <Alert
+          variant="warning"
+          isInline
+          role="status"
+          component="p"
+          title={t`This change is not delivered yet. The edge node keeps its previous certificate until it receives the change over its link.`}
+        />
+      )}
+      {warnings.map((text) => (
+        <Alert key={text} variant="warning" isInline component="p" title={<ServerText text={text} />} />
+      ))}
       {replaced && (
         <Alert
           variant="info"

@@ -29,7 +29,7 @@ import { type DialogProps, refreshCertificate } from './fields.tsx'
 import { ImportDialog } from './import-dialog.tsx'
 import { RequestDialog } from './request-dialog.tsx'
 
-const refetchMs = { ordering: 1000, idle: 30_000 }
+const refetchMs = { pending: 1000, idle: 30_000 }
 
 const dialogs = {
   import: ImportDialog,
@@ -51,7 +51,8 @@ export function SiteCertificateCard() {
       { edge },
       {
         placeholderData: keepPreviousData,
-        refetchInterval: ({ state }) => (state.data?.acme?.isOrdering ? refetchMs.ordering : refetchMs.idle),
+        refetchInterval: ({ state }) =>
+          state.data?.acme?.isOrdering || state.data?.isDeliveryPending ? refetchMs.pending : refetchMs.idle,
       },
     ),
   )

@@ -25,11 +25,24 @@ export const siteCertificateSchema = z.object({
       /** No order has succeeded under this `id`. */
       isPending: z.boolean(),
       error: z.string().nullable(),
+      /** Configured names that the installed certificate lacks, because their nodes were unreachable. */
+      omittedNames: z.array(z.string()).default([]),
     })
     .nullable(),
+  /** The `installationId` that the edge node has acknowledged. */
+  delivered: z.string().nullable().default(null),
 })
 export type SiteCertificate = z.output<typeof siteCertificateSchema>
 export type InstalledCertificate = NonNullable<SiteCertificate['installed']>
 export type AcmeState = NonNullable<SiteCertificate['acme']>
 
-export const noSiteCertificate: SiteCertificate = { installed: null, request: null, acme: null }
+export const noSiteCertificate: SiteCertificate = {
+  installed: null,
+  request: null,
+  acme: null,
+  delivered: null,
+}
+
+/** Includes the time, because a certificate may be installed again with other names or another chain. */
+export const installationId = ({ installed }: SiteCertificate): string | null =>
+  installed && `${installed.at} ${installed.view.fingerprint}`

@@ -40,7 +40,8 @@ export function isSiteHost(
 }
 
 /** A site name belongs to a node if its first label is the node's name. */
-const belongsTo = (siteName: string, nodeName: string): boolean => siteName.startsWith(hostOf(nodeName, ''))
+export const belongsTo = (siteName: string, nodeName: string): boolean =>
+  siteName.startsWith(hostOf(nodeName, ''))
 
 export const ownSiteName = (state: State, node: { id: string; name: string }): string | undefined =>
   siteNamesOf(state, node.id).find((name) => belongsTo(name, node.name))

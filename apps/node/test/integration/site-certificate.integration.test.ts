@@ -1,7 +1,8 @@
 import { mkdirSync, readFileSync, renameSync, statSync, symlinkSync } from 'node:fs'
+import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { createApi } from '@holdfast/api/client/api'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { services } from '../../src/config/config.ts'
 import { SoftPasskey } from '../../src/services/identity/factors/passkey-fixture.ts'
 import { startCluster } from '../cluster-harness.ts'
@@ -269,12 +270,18 @@ test('an edge node gets only its own certificate, and serves it during an outage
   const { fingerprint, error } = await ordered(core, 'pier')
   expect(error).toBeNull()
   await serves(edge.node, fingerprint, host, pebble.root)
+  const isDelivered = async () => !(await certificate.status.query(target)).isDeliveryPending
+  await eventually('the delivery', isDelivered)
   edge.line.cut()
   await edge.node.restart()
+  await certificate.import.mutate({ ...target, files: pki.upload('pier'), confirm: true })
+  expect((await (await commandAt(core))('status --edge pier')).out).toContain('not delivered yet')
   await certificate.remove.mutate(target)
+  expect(await isDelivered()).toBe(false)
   expect(await servedFingerprint(edge.node, host, pebble.root)).toBe(fingerprint)
   edge.line.repair()
   await serves(edge.node, null, host, pebble.root)
+  await eventually('the removal', isDelivered)
 })
 
 test('a joining member serves it, is offered by its site name, and answers automatic renewals', {
@@ -307,6 +314,48 @@ test('a joining member serves it, is offered by its site name, and answers autom
   expect(await eventually('the failure', async () => (await ordered(cluster.first)).error)).toContain(
     'request to the ACME server failed',
   )
+})
+
+test('a cluster warns about missing node names, and renews without an unreachable node', {
+  tags: 'full',
+}, async () => {
+  await using cluster = await startCluster(3)
+  const [node, third] = [cluster.first, cluster.nodes[2] as TestNode]
+  const { certificate, security, alerts } = node.owner.api
+  const hasAlert = (code: string) =>
+    eventually(code, async () => (await alerts.list.query()).alerts.some((alert) => alert.code === code))
+  const { warnings } = await certificate.import.mutate({ files: pki.upload('first') })
+  expect(warnings).toEqual([expect.stringContaining('these nodes: node3.')])
+  expect(JSON.stringify(await security.report.query())).toContain(warnings[0])
+  await hasAlert('site-certificate-failover')
+
+  // Pebble validates all names at 1 address, so this proxy routes by SNI.
+  const tlsPort = await freePort()
+  const proxy = createServer((client) =>
+    client.once('data', (hello) => {
+      const server = connect((hello.includes('node3.') ? third : node).port, '127.0.0.1')
+      server.on('error', () => client.destroy()).write(hello)
+      client
+        .on('error', () => server.destroy())
+        .pipe(server)
+        .pipe(client)
+    }),
+  ).listen(tlsPort, '127.0.0.1')
+  onTestFinished(() => void proxy.close())
+  const pebble = await startPebble(pki, { tlsPort })
+  const names = [name, ...[1, 2, 3].map((n) => `node${n}.${name}`)]
+  await third.stop()
+  await cluster.missed(third)
+  await certificate.setAcme.mutate({ ...pebble.config, names, challenge: 'tls-alpn-01' })
+  expect((await ordered(node)).error).toBeNull()
+  expect(await certificate.status.query({})).toMatchObject({
+    certificate: { names: names.slice(0, 3) },
+    warnings: [expect.stringContaining(`unreachable nodes: node3.${name}`)],
+  })
+  await hasAlert('site-certificate-partial')
+  await third.startAgain()
+  await eventually('all names', async () => (await certificate.status.query({})).warnings.length === 0)
+  await serves(third, (await ordered(node)).fingerprint, `node3.${name}`, pebble.root)
 })
 
 test('gateways and worker processes serve the core’s certificate', { tags: 'full' }, async () => {

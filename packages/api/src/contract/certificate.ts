@@ -130,6 +130,10 @@ export const certificateStatus = z.object({
     .nullable(),
   /** Present if the answering node has `tlsCertFile`. `error` is the reason why it refuses the current files. */
   files: z.object({ path: z.string(), error: z.string().nullable() }).nullable(),
+  /** About cluster nodes that the certificate does not name. */
+  warnings: z.array(z.string()),
+  /** The edge node has not received the last installation or removal. */
+  isDeliveryPending: z.boolean(),
   /** The edge nodes that can have a certificate of their own. */
   edges: z.array(z.object({ id: z.string(), name: z.string(), names: z.array(z.string()) })),
 })

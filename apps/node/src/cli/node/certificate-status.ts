@@ -8,6 +8,10 @@ export function printStatus(status: CertificateStatus, { json }: { json?: boolea
   }
   const { certificate, request, acme, files, edges } = status
   if (certificate === null) print('No site certificate is installed.')
+  if (status.isDeliveryPending)
+    print(
+      'This change is not delivered yet. The edge node keeps its previous certificate until it receives the change over its link.',
+    )
   const rows: [string, string | null | undefined][] = [
     ['Names', certificate?.names.join(', ')],
     ['Not served for', certificate?.unusedNames.join(', ')],
@@ -25,6 +29,7 @@ export function printStatus(status: CertificateStatus, { json }: { json?: boolea
     ...edges.map(({ name, names }): [string, string] => [`Edge node ${name}`, names.join(', ')]),
   ]
   for (const line of facts(rows.filter((row): row is [string, string] => Boolean(row[1])))) print(line)
+  for (const warning of status.warnings) note(warning)
   if (certificate?.replacedNames.length)
     note(
       `Pagers and programs that trust only the facility’s CA cannot connect to ${certificate.replacedNames.join(', ')}.`,

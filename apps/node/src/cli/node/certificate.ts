@@ -21,6 +21,7 @@ import { readPassword } from '../secrets.ts'
 import { printRemoved, printStatus } from './certificate-status.ts'
 
 const orderWait = { pollMs: 500, polls: 600 }
+const deliveryWait = { pollMs: 250, polls: 12 }
 
 type Flags = RemoteFlags & { edge?: string }
 
@@ -153,7 +154,8 @@ async function importFiles(flags: ImportFlags): Promise<void> {
       ? await readPassword({ file, flag: '--passphrase-file', prompt: 'Passphrase: ', what: 'passphrase' })
       : undefined
   await using remote = await openRemote(flags)
-  printStatus(
+  await printDelivered(
+    remote,
     await remote.api.certificate.import
       .mutate({ edge, files, passphrase, names, confirm })
       .catch(suggestConfirm),
@@ -206,6 +208,16 @@ async function awaitOrder({ api }: Remote, started: CertificateStatus, flags: Fl
     throw new CommandError(
       `${current.acme.error} The node keeps its previous certificate, and retries the order.`,
     )
+  await printDelivered(remote, current, flags)
+}
+
+/** Waits briefly, because a connected edge node receives a change at once. */
+async function printDelivered({ api }: Remote, changed: CertificateStatus, flags: Flags): Promise<void> {
+  let current = changed
+  for (let poll = 0; current.isDeliveryPending && poll < deliveryWait.polls; poll++) {
+    await sleep(deliveryWait.pollMs)
+    current = await api.certificate.status.query({ edge: flags.edge })
+  }
   printStatus(current, flags)
 }
 
@@ -214,7 +226,7 @@ async function remove(flags: Flags & { requestOnly?: boolean }): Promise<void> {
   await using remote = await openRemote(flags)
   const before = await remote.api.certificate.status.query({ edge })
   const after = await remote.api.certificate.remove.mutate({ edge, requestOnly })
-  printStatus(after, flags)
+  await printDelivered(remote, after, flags)
   if (!flags.json && before.certificate && !after.certificate) printRemoved(before.certificate)
 }
 

@@ -4,7 +4,6 @@ import {
   type AcmeState,
   coreScope,
   type InstalledCertificate,
-  noSiteCertificate,
   type SiteCertificate,
 } from '../site-certificate.ts'
 import { siteCertificateOf } from '../site-names.ts'
@@ -47,20 +46,23 @@ const install: Scoped<Omit<InstalledCertificate, 'at'> & { acmeId: string | null
 ) => {
   const { acme } = siteCertificateOf(applying.directory, scope)
   if (acmeId !== null && acmeId !== acme?.id) return refuse('conflict', 'The ACME settings have changed.')
+  const omittedNames = acme?.config.names.filter((name) => !view.names.includes(name)) ?? []
   update(applying, scope, {
     installed: { view, chain, sealedKey, at: applying.at },
-    acme: acme && acmeId !== null ? { ...acme, isPending: false, error: null } : null,
+    acme: acme && acmeId !== null ? { ...acme, isPending: false, error: null, omittedNames } : null,
     ...(view.source === 'request' && { request: null }),
   })
   applying.audit(actor, { action: 'certificate.installed', target: targetOf(scope), detail: detailOf(view) })
 }
 
-const order: Scoped<{ acme: Omit<AcmeState, 'isPending' | 'error'> }> = (
+const order: Scoped<{ acme: Omit<AcmeState, 'isPending' | 'error' | 'omittedNames'> }> = (
   applying,
   { scope, acme },
   actor,
 ) => {
-  update(applying, scope, { acme: { ...acme, isPending: true, error: null } })
+  const previous = siteCertificateOf(applying.directory, scope).acme
+  const omittedNames = acme.config.names.filter((name) => previous?.omittedNames.includes(name))
+  update(applying, scope, { acme: { ...acme, isPending: true, error: null, omittedNames } })
   const { directoryUrl, names, challenge } = acme.config
   applying.audit(actor, {
     action: 'certificate.ordered',
@@ -75,8 +77,12 @@ const orderFailed: Scoped<{ acmeId: string; error: string }> = (applying, { scop
 }
 
 const remove: Scoped<{ requestOnly: boolean }> = (applying, { scope, requestOnly }, actor) => {
-  update(applying, scope, requestOnly ? { request: null } : noSiteCertificate)
+  update(applying, scope, requestOnly ? { request: null } : { installed: null, request: null, acme: null })
   applying.audit(actor, { action: 'certificate.removed', target: targetOf(scope), detail: { requestOnly } })
+}
+
+const delivered: Scoped<{ id: string | null }> = (applying, { scope, id }) => {
+  update(applying, scope, { delivered: id })
 }
 
 /** A core node reports the certificate in its files, so that the others know its names. */
@@ -105,5 +111,6 @@ export const siteCertificateHandlers = {
   'certificate.order': { apply: order, by: 'person', feature },
   'certificate.orderFailed': { apply: orderFailed, by: 'node', feature },
   'certificate.remove': { apply: remove, by: 'person', feature },
+  'certificate.delivered': { apply: delivered, by: 'node', feature },
   'certificate.reportFiles': { apply: reportFiles, by: 'node', feature },
 } satisfies Handlers

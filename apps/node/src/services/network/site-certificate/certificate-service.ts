@@ -13,7 +13,7 @@ import { demandFeature } from '../../../data/calls/definition.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
-import { type AcmeState, coreScope } from '../../../state/site-certificate.ts'
+import { type AcmeState, coreScope, installationId } from '../../../state/site-certificate.ts'
 import { installedNames, siteCertificateOf } from '../../../state/site-names.ts'
 import { caCertificates } from '../../../trust/certificate-problem.ts'
 import { servingEdges } from './edge-delivery.ts'
@@ -27,6 +27,7 @@ import type { ServedCertificate } from './served.ts'
 import { createKey, createRequest } from './signing-request.ts'
 import type { CertificateStore } from './store.ts'
 import { validate } from './validate.ts'
+import { coverageFindings } from './warnings.ts'
 
 type Options = NameContext & Pick<Authority, 'proposer' | 'clock'> & { siteCertificate: ServedCertificate }
 
@@ -44,7 +45,8 @@ export class CertificateService implements CertificateApi {
   status({ edge }: CertificateTarget = {}): CertificateStatus {
     const { directory, clock, siteCertificate } = this.#o
     const scope = this.#scope(edge)
-    const { installed, request, acme } = siteCertificateOf(directory, scope)
+    const stored = siteCertificateOf(directory, scope)
+    const { installed, request, acme } = stored
     const files = scope === coreScope ? this.#files.view() : null
     const view = ((files && siteCertificate.local('files')) ?? installed)?.view
     return {
@@ -57,6 +59,8 @@ export class CertificateService implements CertificateApi {
         error: acme.error,
       },
       files,
+      warnings: coverageFindings(directory, scope).map(({ message }) => message),
+      isDeliveryPending: scope !== coreScope && stored.delivered !== installationId(stored),
       edges: this.#edges().map(({ id, name }) => ({ id, name, names: installedNames(directory, id) })),
     }
   }
@@ -131,7 +135,7 @@ export class CertificateService implements CertificateApi {
 
   async #order(
     scope: string,
-    acme: Omit<AcmeState, 'id' | 'isPending' | 'error'>,
+    acme: Omit<AcmeState, 'id' | 'isPending' | 'error' | 'omittedNames'>,
     caller: Caller,
   ): Promise<void> {
     if (isRestoreDrill(this.#o.directory))

@@ -4,8 +4,10 @@ import { nodeCall, noResult } from '../../../data/calls/definition.ts'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Part } from '../../../data/part.ts'
 import { Job } from '../../../platform/jobs/job.ts'
+import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { coreScope } from '../../../state/site-certificate.ts'
+import { coreScope, installationId } from '../../../state/site-certificate.ts'
+import { siteCertificateOf } from '../../../state/site-names.ts'
 import type { CertificateStore } from './store.ts'
 import { validatedSchema } from './validate.ts'
 
@@ -24,7 +26,7 @@ export const servingEdges = ({ edges }: Pick<Directory, 'edges'>) =>
 
 /** On the leader, sends each connected edge node its own certificate, and each gateway the core's. */
 export function edgeDeliveryPart(
-  { directory, nodeCalls }: Pick<Authority, 'directory' | 'nodeCalls'>,
+  { directory, nodeCalls, proposer }: Pick<Authority, 'directory' | 'nodeCalls' | 'proposer'>,
   store: CertificateStore,
 ): Part {
   /** The delivered version of the setting, by edge node. */
@@ -32,9 +34,14 @@ export function edgeDeliveryPart(
 
   async function deliver({ id, scope }: { id: string; scope: string }): Promise<void> {
     const version = directory.settings.version(`certificate:${scope}`)
-    if (version === (delivered.get(id) ?? 0)) return
+    const stored = siteCertificateOf(directory, scope)
+    const current = installationId(stored)
+    const isRecorded = scope === coreScope || stored.delivered === current
+    if (isRecorded && version === (delivered.get(id) ?? 0)) return
     await nodeCalls.call(deliverCall, id, { certificate: store.installed(scope) })
-    delivered.set(id, version)
+    if (!isRecorded) await proposer.propose('certificate.delivered', systemActor, { scope, id: current })
+    // Recording the delivery changes the setting, which must not cause another delivery.
+    delivered.set(id, isRecorded ? version : directory.settings.version(`certificate:${scope}`))
   }
 
   async function run(): Promise<void> {

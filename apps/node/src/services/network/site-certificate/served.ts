@@ -10,6 +10,7 @@ import { ChallengeResponder } from './acme/responder.ts'
 import { expiryFindings } from './expiry.ts'
 import { CertificateStore } from './store.ts'
 import { type Validated, validatedSchema } from './validate.ts'
+import { coverageFindings } from './warnings.ts'
 
 /** Certificates in node.db: the last valid one from this node's files, and the one that the core sent to this edge node. */
 type LocalSource = 'files' | 'core'
@@ -95,7 +96,10 @@ export class ServedCertificate implements Part {
     // The leader reports the shared certificate, and worker processes report nothing.
     const reports = certificate !== null && config.services.includes('log') && (local !== null || leads())
     const conflicts = all.filter((name) => reserved.includes(name)).map(conflictFinding)
-    this.#alerts.replace(reports ? [...expiryFindings(certificate.view, clock.now()), ...conflicts] : [])
+    this.#alerts.replace([
+      ...(reports ? [...expiryFindings(certificate.view, clock.now()), ...conflicts] : []),
+      ...(config.services.includes('log') && leads() ? coverageFindings(directory, coreScope) : []),
+    ])
   }
 }
 

@@ -3,14 +3,14 @@ import { oneLine } from '@holdfast/api/contract/printable'
 import type { Authority } from '../../../../data/authority.ts'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
-import { AlertSet, type Finding } from '../../../../platform/alerts.ts'
+import { AlertSet } from '../../../../platform/alerts.ts'
 import { backoffMs } from '../../../../platform/jobs/backoff.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import { sentence } from '../../../../platform/sentence.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import { isRestoreDrill } from '../../../../state/restore-drill.ts'
 import { type AcmeState, coreScope } from '../../../../state/site-certificate.ts'
-import { siteCertificateOf } from '../../../../state/site-names.ts'
+import { belongsTo, siteCertificateOf } from '../../../../state/site-names.ts'
 import { servingEdges } from '../edge-delivery.ts'
 import { renewalTime } from '../expiry.ts'
 import { readFiles } from '../formats/read-files.ts'
@@ -18,7 +18,9 @@ import { type NameContext, nameRules } from '../name-rules.ts'
 import { createKey, createRequest } from '../signing-request.ts'
 import type { CertificateStore } from '../store.ts'
 import { validate } from '../validate.ts'
+import { orderFindings } from '../warnings.ts'
 import { orderCertificate } from './order.ts'
+import { type Ordering, renewNames, restoreNames } from './order-names.ts'
 import { type Challenge, challengeCall } from './responder.ts'
 
 const renewalLimits = {
@@ -62,26 +64,31 @@ export class AcmeRenewal implements Part {
     const { directory, leads } = this.#o
     const all = new Set([coreScope, ...servingEdges(directory).map(({ scope }) => scope)])
     const scopes = leads() && !isRestoreDrill(directory) ? [...all] : []
-    this.#alerts.replace(scopes.flatMap((scope) => findingOf(siteCertificateOf(directory, scope).acme) ?? []))
+    this.#alerts.replace(scopes.flatMap((scope) => orderFindings(directory, scope)))
     for (const scope of scopes) await this.#renewIfDue(scope, signal)
   }
 
   async #renewIfDue(scope: string, signal: AbortSignal): Promise<void> {
     const { directory, clock, proposer, logger } = this.#o
     const { acme, installed } = siteCertificateOf(directory, scope)
-    if (acme === null || (!acme.isPending && installed !== null && clock.now() < renewalTime(installed)))
-      return
+    if (acme === null) return
+    const isDue = acme.isPending || installed === null || clock.now() >= renewalTime(installed)
     if (this.#failures.get(scope)?.id !== acme.id) this.#failures.delete(scope)
     const failed = this.#failures.get(scope)
     if (failed !== undefined && clock.monotonic() < failed.retryAt) return
     const nodeProblems: string[] = []
+    const ordering: Ordering = {
+      names: acme.config.names,
+      omittedNames: acme.omittedNames,
+      probe: async (name) => (scope === coreScope && !signal.aborted ? await this.#probe(name, acme) : null),
+      order: (names) => {
+        const limited = AbortSignal.any([signal, AbortSignal.timeout(renewalLimits.orderMs)])
+        return this.#order(scope, { ...acme, config: { ...acme.config, names } }, nodeProblems, limited)
+      },
+    }
     try {
-      await this.#order(
-        scope,
-        acme,
-        nodeProblems,
-        AbortSignal.any([signal, AbortSignal.timeout(renewalLimits.orderMs)]),
-      )
+      if (isDue) await renewNames(ordering)
+      else if (!(await restoreNames(ordering))) return
       this.#failures.delete(scope)
     } catch (cause) {
       signal.throwIfAborted()
@@ -91,13 +98,30 @@ export class AcmeRenewal implements Part {
         count,
         retryAt: clock.monotonic() + backoffMs(renewalLimits.retry, count),
       })
-      const error = oneLine([sentence((cause as Error).message), ...nodeProblems].join(' ')).slice(
+      const error = oneLine([sentence((cause as Error).message), ...new Set(nodeProblems)].join(' ')).slice(
         0,
         renewalLimits.errorChars,
       )
       logger.warn({ names: acme.config.names, problem: error }, 'an ACME order failed')
       if (error !== acme.error)
         await proposer.propose('certificate.orderFailed', systemActor, { scope, acmeId: acme.id, error })
+    }
+  }
+
+  /** An empty set of challenges has no effect between orders. */
+  async #probe(name: string, { config }: AcmeState): ReturnType<Ordering['probe']> {
+    const { directory, nodeCalls } = this.#o
+    const node = [...directory.nodes.values()].find((each) => belongsTo(name, each.name))
+    if (node === undefined) return null
+    try {
+      await nodeCalls.call(challengeCall, node.id, {
+        type: config.challenge,
+        httpPort: config.httpPort,
+        challenges: [],
+      })
+      return 'reachable'
+    } catch {
+      return 'unreachable'
     }
   }
 
@@ -141,15 +165,5 @@ export class AcmeRenewal implements Part {
       { source: 'acme', now: clock.now(), rules: nameRules(this.#o, scope), names: config.names },
     )
     await this.#store.install(scope, certificate, systemActor, acme.id)
-  }
-}
-
-function findingOf(acme: AcmeState | null): Finding | null {
-  if (acme?.error == null) return null
-  const [name] = acme.config.names
-  return {
-    level: 'warning',
-    code: `site-certificate-renewal:${name}`,
-    message: `The ACME order for ${name} failed, and will be retried. ${acme.error}`,
   }
 }
