@@ -64,6 +64,8 @@ test('an owner saves the disk recovery key, updates the boot loader and prints t
   await page.emulateMedia({ media: 'print' })
   await expect(page.getByRole('heading', { name: 'Holdfast security report' })).toBeVisible()
   await expect(page.getByRole('button')).toHaveCount(0)
+  await expect(page.getByText(/North Harbour · .* (UTC|[A-Z]{2,4}T)\S* · \d+ warning/)).toBeVisible()
+  await expect(row('Facility CA').locator('bdi').last().locator('wbr')).toHaveCount(32)
   await page.emulateMedia({ media: null })
 
   await page.goto(`${node.url}/account`)

@@ -93,6 +93,9 @@ export function formatAge(at: number, now: number): string {
 }
 
 export const formatDateTime = (at: number) => dateAndTime().format(at)
+/** For printouts, which may be read in another time zone. */
+export const formatZonedDateTime = (at: number) =>
+  new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'long' }).format(at)
 export const formatDate = (at: number) => dateOnly().format(at)
 export const formatTime = (at: number) => timeOnly().format(at)
 export const formatTimeWithSeconds = (at: number) => timeWithSeconds().format(at)

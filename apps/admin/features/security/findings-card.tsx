@@ -4,7 +4,7 @@ import type { SecurityFinding } from '@holdfast/api/contract/security'
 import { t } from '@lingui/core/macro'
 import { Label } from '@patternfly/react-core'
 import { QuestionCircleIcon } from '@patternfly/react-icons/dist/esm/icons/question-circle-icon'
-import type { ReactNode } from 'react'
+import { Fragment, type ReactNode } from 'react'
 import { HelpLink } from '../../components/help-link.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { securityHelp } from '../../lib/help.ts'
@@ -30,6 +30,15 @@ const levels: Record<SecurityFinding['level'], ReactNode> = {
   unknown: <Label isCompact variant="outline" icon={<QuestionCircleIcon />}>{t`Unknown`}</Label>,
 }
 
+/** Lets a fingerprint wrap between bytes. */
+const breakAfterColons = (text: string) =>
+  Array.from(text.matchAll(/[^:]*:|[^:]+/g), (match) => (
+    <Fragment key={match.index}>
+      {match[0]}
+      <wbr />
+    </Fragment>
+  ))
+
 export function FindingsCard({ title, subtitle, findings, details, actions }: FindingsCardProps) {
   return (
     <section className={css.card} aria-label={title}>
@@ -47,7 +56,7 @@ export function FindingsCard({ title, subtitle, findings, details, actions }: Fi
               </p>
               {details[check]?.map(([label, value]) => (
                 <p key={label + value} className={css.detail}>
-                  <span className="hf-subtle">{label}</span> <bdi>{value}</bdi>
+                  <span className="hf-subtle">{label}</span> <bdi>{breakAfterColons(value)}</bdi>
                 </p>
               ))}
               {remedy !== null && (

@@ -32,7 +32,7 @@ export const serviceTitles: Record<ListeningPort['service'], string> = {
   snmp: 'SNMP',
   smtp: 'SMTP',
   mqtt: 'MQTT',
-  acme: t`ACME, on demand`,
+  acme: t`ACME, only during validation`,
 }
 
 export const purposeTitles: Record<(FacilityDestination | NodeDestination)['purpose'], string> = {

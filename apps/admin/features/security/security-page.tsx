@@ -12,7 +12,7 @@ import { printAlone } from '../../components/print-alone.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
-import { formatDateTime } from '../../lib/format.ts'
+import { formatZonedDateTime } from '../../lib/format.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { DiskKeysDialog } from './disk-keys-dialog.tsx'
 import { FacilityCard } from './facility-card.tsx'
@@ -80,7 +80,7 @@ function Summary({ report }: { report: SecurityReport }) {
   const unknown = findings.filter(({ level }) => level === 'unknown').length
   return (
     <p>
-      {report.facility} · {formatDateTime(report.createdAt)} ·{' '}
+      {report.facility} · {formatZonedDateTime(report.createdAt)} ·{' '}
       <strong>
         {plural(warnings, { one: '# warning', other: '# warnings' })}
         {unknown > 0 && ` · ${plural(unknown, { one: '# unknown result', other: '# unknown results' })}`}

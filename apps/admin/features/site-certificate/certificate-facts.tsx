@@ -39,6 +39,7 @@ export function CertificateFacts({ status }: { status: CertificateStatus }) {
                 <CopyableText text={certificate.fingerprint} label={t`Fingerprint`} shown={17} />
               ),
             },
+            { term: t`Node`, value: files?.node },
             { term: t`File`, value: files?.path },
             { term: t`ACME server`, value: acme?.directoryUrl },
             { term: t`Next renewal`, value: acme?.renewsAt && formatDateTime(acme.renewsAt) },

@@ -135,13 +135,16 @@ test('the commands show the report without secrets, and the key only to an owner
   await api.certificate.import.mutate({ files: pki.upload('site') })
   const [acme, httpPort] = [`https://127.0.0.1:${await freePort()}`, await freePort()]
   await api.certificate.setAcme.mutate({ directoryUrl: `${acme}/s3cret`, names, httpPort })
+  await eventually('the order fails', async () => (await api.certificate.status.query({})).acme?.error)
 
   const { out } = await holdfast('security')
   expect(out).toContain(`webhook siren: ${receiver} (not encrypted)`)
   expect(out).toMatch(/warning +second-factors .*\n +- olga \(owner\)/)
-  expect(out).toMatch(/ok +site-certificate .*\n +- chat.site.test/)
+  expect(out).toMatch(/warning +site-certificate .*\n +- chat.site.test/)
   expect(out).toContain(`acme: ${acme}\n`)
-  expect(out).toContain(`acme: ${httpPort}/tcp`)
+  expect(out).toContain(`acme: ${httpPort}/tcp (only during validation)`)
+  expect(out).toContain('The ACME order for chat.site.test failed')
+  expect(out).toMatch(/^Security report .* GMT/)
   const json = (await holdfast('security', '--json')).out
   expect(JSON.parse(json)).toMatchObject({ facility: 'Testbed', nodes: [{ kind: 'single' }] })
   expect(json).not.toContain('s3cret')

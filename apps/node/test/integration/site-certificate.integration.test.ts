@@ -191,6 +191,8 @@ test('files are reloaded, and refused files leave the previous certificate, also
   expect(await eventually('the alert', () => alertAt(node, 'site-certificate-files'))).toContain(
     'does not match',
   )
+  expect(JSON.stringify(await node.owner.api.security.report.query())).toContain('files were refused')
+  expect((await node.owner.api.certificate.status.query({})).files?.node).toBe('node1')
   await node.restart()
   expect(await servedFingerprint(node, name, root)).toBe(first)
   mount('second.crt', 'second.key')

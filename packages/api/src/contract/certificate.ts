@@ -129,7 +129,7 @@ export const certificateStatus = z.object({
     .extend({ isOrdering: z.boolean(), renewsAt: z.number().nullable(), error: z.string().nullable() })
     .nullable(),
   /** Present if the answering node has `tlsCertFile`. `error` is the reason why it refuses the current files. */
-  files: z.object({ path: z.string(), error: z.string().nullable() }).nullable(),
+  files: z.object({ node: z.string(), path: z.string(), error: z.string().nullable() }).nullable(),
   /** About cluster nodes that the certificate does not name. */
   warnings: z.array(z.string()),
   /** The edge node has not received the last installation or removal. */

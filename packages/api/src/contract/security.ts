@@ -10,6 +10,7 @@ export const securityLimits = {
   addressChars: 300,
   names: 100,
   issuerChars: 500,
+  errorChars: 1000,
   keys: 1000,
 } as const
 
@@ -71,6 +72,8 @@ export const nodeSecuritySchema = z.object({
       state: z.enum(['valid', 'expiring', 'expired']),
     })
     .nullable(),
+  /** The reason why the node refuses its site certificate files. */
+  certificateFileError: z.string().max(securityLimits.errorChars).nullable(),
   ports: z.array(listeningPort).max(securityLimits.ports),
   destinations: z.array(nodeDestination).max(securityLimits.destinationsPerNode),
 })

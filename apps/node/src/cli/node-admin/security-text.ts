@@ -14,9 +14,14 @@ type Details<Check extends string> = Partial<Record<Check, string[]>>
 const levelChars = 9
 const checkChars = 18
 
+const timeZoneAt = (atMs: number) =>
+  new Intl.DateTimeFormat('en', { timeZoneName: 'longOffset' })
+    .formatToParts(atMs)
+    .find(({ type }) => type === 'timeZoneName')?.value
+
 export function reportLines(report: SecurityReport): string[] {
   return [
-    `Security report of ${report.facility}, ${dateTime(report.createdAt)}`,
+    `Security report of ${report.facility}, ${dateTime(report.createdAt)} ${timeZoneAt(report.createdAt)}`,
     ...section('Facility', report.findings, facilityDetails(report.facts)),
     ...report.nodes.flatMap((node) =>
       section(`${node.name} (${node.kind})`, node.findings, nodeDetails(node)),
@@ -65,7 +70,11 @@ function nodeDetails({ version, facts }: SecurityNode): Details<NodeCheck> {
     'site-certificate': site
       ? [site.names.join(', '), `issued by ${site.issuer}`, `valid until ${dateTime(site.expiresAt)}`]
       : [],
-    ports: facts?.ports.map(({ service, port, protocol }) => `${service}: ${port}/${protocol}`) ?? [],
+    ports:
+      facts?.ports.map(
+        ({ service, port, protocol }) =>
+          `${service}: ${port}/${protocol}${service === 'acme' ? ' (only during validation)' : ''}`,
+      ) ?? [],
     outgoing: facts?.destinations.map(({ purpose, address }) => `${purpose}: ${address}`) ?? [],
   }
 }

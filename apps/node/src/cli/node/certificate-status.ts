@@ -21,6 +21,7 @@ export function printStatus(status: CertificateStatus, { json }: { json?: boolea
     ['Expires', certificate && `${dateTime(certificate.notAfter)} (${certificate.state})`],
     ['Fingerprint', certificate?.fingerprint],
     ['Pending request', request?.names.join(', ')],
+    ['Node', files?.node],
     ['File', files?.path],
     ['File error', files?.error],
     ['ACME server', acme && `${acme.directoryUrl} (${acme.challenge})`],

@@ -35,7 +35,6 @@ export class FileSource implements Part {
   })
   readonly #o: FileSourceOptions
   #loadedHash = ''
-  #error: string | null = null
 
   constructor(options: FileSourceOptions) {
     this.#o = options
@@ -51,20 +50,22 @@ export class FileSource implements Part {
   }
 
   view(): CertificateStatus['files'] {
-    const path = this.#o.config.tlsCertFile
-    return path === null ? null : { path, error: this.#error }
+    const { config, folder, siteCertificate } = this.#o
+    const path = config.tlsCertFile
+    return path === null ? null : { node: folder.identity.nodeName, path, error: siteCertificate.fileError }
   }
 
   async #reload(): Promise<void> {
-    const { alerts, logger } = this.#o
+    const { alerts, logger, siteCertificate } = this.#o
     try {
       await this.#load()
-      this.#error = null
+      siteCertificate.fileError = null
       alerts.clear('site-certificate-files')
     } catch (error) {
       const problem = (error as Error).message
-      if (this.#error === null) logger.warn({ problem }, 'the site certificate files were refused')
-      this.#error = problem
+      if (siteCertificate.fileError === null)
+        logger.warn({ problem }, 'the site certificate files were refused')
+      siteCertificate.fileError = problem
       alerts.raise(
         'warning',
         'site-certificate-files',

@@ -41,6 +41,8 @@ export class ServedCertificate implements Part {
   readonly challenges: ChallengeResponder
   current: { key: string; cert: string; names: string[] } | null = null
   view: Validated['view'] | null = null
+  /** The reason why this node refuses its certificate files. */
+  fileError: string | null = null
   readonly #o: Options
   readonly #alerts: AlertSet
 

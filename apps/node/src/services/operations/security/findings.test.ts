@@ -36,6 +36,7 @@ test('a damaged boot status is unknown, and never good', async () => {
     version: '',
     certificateExpiresAt: dayMs,
     siteCertificate: null,
+    certificateFileError: null,
     ports: [],
     destinations: [],
   }
@@ -46,6 +47,30 @@ test('a damaged boot status is unknown, and never good', async () => {
     certificate: 'warning',
   })
 })
+
+test.each([
+  ['ok', null, []],
+  ['warning', 'The cause.', []],
+  ['warning', null, ['The cause.']],
+])(
+  'a valid site certificate is %s with the file error %s and the warnings %j',
+  async (level, certificateFileError, certificateWarnings) => {
+    const facts = {
+      ...(await machineWith(variable, '')),
+      version: '',
+      certificateExpiresAt: dayMs,
+      siteCertificate: { names: [], issuer: '', expiresAt: dayMs, state: 'valid' as const },
+      certificateFileError,
+      ports: [],
+      destinations: [],
+    }
+    const found = nodeFindings({ state: 'reported', facts }, { now: 0, isBehind: false, certificateWarnings })
+    expect(found.find(({ check }) => check === 'site-certificate')).toMatchObject({
+      level,
+      remedy: level === 'ok' ? null : expect.stringContaining('The cause.'),
+    })
+  },
+)
 
 test('an older node is unknown and needs an update', () => {
   expect(nodeFindings({ state: 'unsupported', facts: null }, { now: 0, isBehind: true })).toMatchObject([

@@ -119,6 +119,21 @@ const siteCertificateVerdicts = {
   expired: warning('The certificate has expired.', 'Renew the site certificate.'),
 }
 
+function siteCertificateVerdict(
+  { siteCertificate, certificateFileError }: NodeSecurity,
+  warnings: string[],
+): Verdict {
+  const expiry = siteCertificateVerdicts[siteCertificate?.state ?? 'none']
+  const ofFiles =
+    certificateFileError === null ? [] : ['The certificate files were refused.', certificateFileError]
+  const causes = [...ofFiles, ...warnings].join(' ')
+  if (causes === '') return expiry
+  return warning(
+    expiry.level === 'warning' ? expiry.summary : 'The site certificate needs attention.',
+    causes,
+  )
+}
+
 const missingReport = {
   unreachable: unknown(
     'The node did not answer, so its security state is unknown.',
@@ -133,7 +148,11 @@ const missingReport = {
 /** @param isBehind another node of the facility has a newer version */
 export function nodeFindings(
   { state, facts }: Pick<SecurityNode, 'state' | 'facts'>,
-  { now, isBehind }: { now: number; isBehind: boolean },
+  {
+    now,
+    isBehind,
+    certificateWarnings = [],
+  }: { now: number; isBehind: boolean; certificateWarnings?: string[] },
 ): SecurityFinding<NodeCheck>[] {
   const version = isBehind
     ? warning('Another node runs a newer version.', 'Update the node.')
@@ -159,9 +178,7 @@ export function nodeFindings(
     ],
     [
       'site-certificate',
-      facts.certificateExpiresAt === null
-        ? null
-        : siteCertificateVerdicts[facts.siteCertificate?.state ?? 'none'],
+      facts.certificateExpiresAt === null ? null : siteCertificateVerdict(facts, certificateWarnings),
     ],
     ['ports', info('Holdfast listens on these ports.', 'Allow them only from the networks that need them.')],
     [

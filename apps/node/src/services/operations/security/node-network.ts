@@ -1,7 +1,12 @@
 /** A node's certificates, its listening ports, and the destinations that only this node has. */
 import { getServers } from 'node:dns'
 import type { DiscoverySettings } from '@holdfast/api/contract/discovery'
-import type { ListeningPort, NodeDestination, NodeSecurity } from '@holdfast/api/contract/security'
+import {
+  type ListeningPort,
+  type NodeDestination,
+  type NodeSecurity,
+  securityLimits,
+} from '@holdfast/api/contract/security'
 import type { Config } from '../../../config/config.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Parts } from '../../../data/part.ts'
@@ -16,7 +21,7 @@ import { type Served, servedCertificate } from './site-certificate.ts'
 
 export type NodeNetwork = Pick<
   NodeSecurity,
-  'certificateExpiresAt' | 'siteCertificate' | 'ports' | 'destinations'
+  'certificateExpiresAt' | 'siteCertificate' | 'certificateFileError' | 'ports' | 'destinations'
 >
 
 export interface NodeNetworkOptions {
@@ -58,6 +63,7 @@ export function nodeNetwork(options: NodeNetworkOptions, coreUrls: readonly stri
   return {
     certificateExpiresAt: validity(folder.trust.node.certificate).until,
     siteCertificate: servedCertificate(options.siteCertificate, options.clock.now()),
+    certificateFileError: options.siteCertificate.fileError?.slice(0, securityLimits.errorChars) ?? null,
     ports: [
       ...httpsPorts(options.httpsPort(), managedPort),
       ...tcp('peer', isMember && config.peerPort),
@@ -84,6 +90,7 @@ export const relayNetwork = (
 ): NodeNetwork => ({
   certificateExpiresAt: null,
   siteCertificate: null,
+  certificateFileError: null,
   ports: httpsPorts(port, managedPort),
   destinations: destinations('core', coreUrls),
 })

@@ -22,7 +22,7 @@ import { diskKeyCall, factsCall, markSavedCall } from './calls.ts'
 import { facilitySecurity } from './facility-security.ts'
 import { facilityFindings, nodeFindings } from './findings.ts'
 import { demandKey, keyIdOf } from './machine-security.ts'
-import { acmePorts } from './site-certificate.ts'
+import { acmePorts, certificateWarnings } from './site-certificate.ts'
 
 /** A silent node delays the answers of the others by at most this time. */
 const answerTimeoutMs = 10_000
@@ -66,7 +66,8 @@ export class SecurityService implements Part, SecurityApi {
       nodes: nodes.map((node) => {
         const isBehind =
           isVersion(node.version) && versions.some((other) => compareVersions(other, node.version) > 0)
-        return { ...node, findings: nodeFindings(node, { now, isBehind }) }
+        const context = { now, isBehind, certificateWarnings: certificateWarnings(directory, node) }
+        return { ...node, findings: nodeFindings(node, context) }
       }),
     }
   }

@@ -1,4 +1,5 @@
 /** The facts about site certificates and ACME. */
+
 import { redactUrl } from '@holdfast/api/contract/redact-url'
 import {
   type ListeningPort,
@@ -11,8 +12,9 @@ import { coreScope } from '../../../state/site-certificate.ts'
 import { siteCertificateOf } from '../../../state/site-names.ts'
 import { expiryState } from '../../network/site-certificate/expiry.ts'
 import type { ServedCertificate } from '../../network/site-certificate/served.ts'
+import { coverageFindings, orderFindings } from '../../network/site-certificate/warnings.ts'
 
-export type Served = Pick<ServedCertificate, 'current' | 'view'>
+export type Served = Pick<ServedCertificate, 'current' | 'view' | 'fileError'>
 
 export function servedCertificate({ current, view }: Served, now: number): NodeSecurity['siteCertificate'] {
   if (current === null || view === null) return null
@@ -40,4 +42,15 @@ export function acmePorts(
   const config = siteCertificateOf(directory, kind === 'edge' ? id : coreScope).acme?.config
   if (kind === 'relay' || config?.challenge !== 'http-01') return []
   return [{ service: 'acme', port: config.httpPort, protocol: 'tcp' }]
+}
+
+/** The problems of a node's site certificate that only the core knows. */
+export function certificateWarnings(
+  directory: Directory,
+  { id, kind }: Pick<SecurityNode, 'id' | 'kind'>,
+): string[] {
+  const scope = kind === 'edge' ? id : coreScope
+  return [...orderFindings(directory, scope), ...coverageFindings(directory, scope)].map(
+    ({ message }) => message,
+  )
 }
