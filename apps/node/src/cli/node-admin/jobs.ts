@@ -4,6 +4,7 @@ import { jobState } from '@holdfast/api/contract/jobs'
 import type { Command } from 'commander'
 import { dateTime, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { isMissingProcedure } from './missing-procedure.ts'
 
 export function nodeJobsCommand(): Command {
   return remoteCommand('jobs')
@@ -27,9 +28,8 @@ async function list(flags: RemoteFlags & { node?: string }): Promise<void> {
   })
 }
 
-/** An older node answers with the name of the procedure that it lacks. */
 function explainOldNode(error: Error): never {
-  if (!error.message.includes('nodeJobs.list')) throw error
+  if (!isMissingProcedure(error, /nodeJobs\.list/)) throw error
   throw new HoldfastError(
     'conflict',
     `The node that answered cannot list jobs. Update it to ${features.jobListing} or later.`,

@@ -4,6 +4,7 @@ import { Command } from 'commander'
 import { exitCodes } from '../errors.ts'
 import { note, print, printJson, printRows } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { isMissingProcedure } from './missing-procedure.ts'
 import { reportLines } from './security-text.ts'
 
 interface NodeFlags extends RemoteFlags {
@@ -74,9 +75,8 @@ async function updateBootLoader(flags: NodeFlags): Promise<void> {
   else print('The boot loader is installed. On a UEFI machine, reboot the node to try it.')
 }
 
-/** An older node answers with the name of the procedure that it lacks. */
 function explainOldNode(error: Error): never {
-  if (!/security\.(report|diskKeys)|machine\.updateBootLoader/.test(error.message)) throw error
+  if (!isMissingProcedure(error, /security\.(report|diskKeys)|machine\.updateBootLoader/)) throw error
   throw new HoldfastError(
     'conflict',
     `The node that answered does not support this. Update it to ${features.securityReport} or later.`,
