@@ -66,7 +66,7 @@ function SetupDialog({ added, onClose }: { added: AddedPager; onClose: () => voi
       <ModalHeader
         title={t`Connect a phone`}
         labelId={id}
-        description={t`Complete all 6 steps before you close this dialog.`}
+        description={t`Complete all steps before you close this dialog.`}
       />
       <ModalBody>
         <SetupSteps pager={added} />

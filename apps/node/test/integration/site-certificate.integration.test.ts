@@ -64,6 +64,7 @@ function apiAt(node: TestNode, token: string) {
 test('the command requests, imports, refuses and removes, while pinned clients keep working', async () => {
   await using node = await startNode()
   const certificate = await commandAt(node)
+  expect((await certificate('request https://x')).err).toContain('without https://')
   const requested = pki.sign('requested', (await certificate(`request ${name}`)).out, { days: 20 })
   expect(await certificate('import --cert @requested.pem --chain @issuing.pem')).toMatchObject({ code: 0 })
   expect(await certificate('import --cert @first.crt --key @root.key')).toMatchObject({
@@ -139,6 +140,10 @@ test('a login at a site name takes the root from the system’s trust store, and
   expect((await login()).stderr).toContain('not trusted yet')
   expect(done(await login({ SSL_CERT_FILE: pki.path('root.pem') }))).toContain('Signed in')
   expect(done(await login())).toContain('Signed in')
+  const create = ['webhook', 'create', await node.newChannel([]), '--name', 'pump']
+  const { stdout, stderr } = await holdfast(create, { within, env: home })
+  expect(stdout + stderr).toContain('your organization’s CA')
+  expect(stdout + stderr).not.toContain('ca.pem')
 })
 
 test('it survives a CA replacement, a restart and a restore', async () => {

@@ -11,7 +11,10 @@ export const siteNameSchema = z
   .trim()
   .max(253)
   .overwrite((name) => asciiHostName(name) ?? name)
-  .refine((name) => asciiHostName(name) !== null, 'must be host names, without wildcards or IP addresses')
+  .refine(
+    (name) => asciiHostName(name) !== null,
+    'must be host names, without https://, ports, wildcards or IP addresses',
+  )
 
 export const siteNamesSchema = z
   .array(siteNameSchema)

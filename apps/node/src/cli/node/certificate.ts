@@ -11,8 +11,9 @@ import {
   type KeyType,
   keyTypes,
   needsConfirmation,
+  siteNameSchema,
 } from '@holdfast/api/contract/certificate'
-import { Command, Option } from 'commander'
+import { Command, InvalidArgumentError, Option } from 'commander'
 import { integer } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printJson } from '../output.ts'
@@ -49,6 +50,13 @@ const targeted = (name: string) =>
 const keyTypeOption = () =>
   new Option('--key-type <type>', 'type of the new key').choices(keyTypes).default(keyTypes[0])
 
+function hostNames(name: string, previous: string[] = []): string[] {
+  if (siteNameSchema.safeParse(name).success) return [...previous, name]
+  throw new InvalidArgumentError(
+    'Enter a host name such as chat.example.org, without https://, a port or a wildcard. IP addresses are not supported.',
+  )
+}
+
 export function certificateCommand(): Command {
   const commands = [
     targeted('status')
@@ -56,7 +64,7 @@ export function certificateCommand(): Command {
       .action(status),
     provenCommand(targeted('request'))
       .description('Create a key on the node, and print a certificate signing request (CSR) for your CA.')
-      .argument('<name...>', 'host names')
+      .argument('<name...>', 'host names', hostNames)
       .addOption(keyTypeOption())
       .option('--subject <attributes>', 'subject besides the common name, such as "O=Kaldvik Harbour, C=NO"')
       .option('--out <file>', 'write the CSR to this file')
@@ -76,6 +84,7 @@ export function certificateCommand(): Command {
       .option(
         '--name <name...>',
         'names to serve; default: the certificate’s names that the facility’s CA does not serve',
+        hostNames,
       )
       .option('--confirm', 'accept another trust anchor, or the loss of served names')
       .action(importFiles),
@@ -83,7 +92,7 @@ export function certificateCommand(): Command {
       .description(
         'Order a certificate from an ACME server, and renew it automatically. Accepts the server’s terms of service.',
       )
-      .argument('<name...>', 'host names')
+      .argument('<name...>', 'host names', hostNames)
       .requiredOption('--directory <url>', 'directory URL of the ACME server')
       .option('--ca <file>', 'PEM file with the ACME server’s CA; default: the public and system CAs')
       .addOption(

@@ -61,7 +61,7 @@ async function create(
   await using remote = await openRemote(flags)
   const channel = reference.replace(/^#/, '')
   const { name = await freeName(remote, `${channel}-webhook`), displayName } = flags
-  const { sharedAddress } = await remote.api.setup.state.query()
+  const { sharedAddress, isSiteName } = await remote.api.setup.state.query()
   const { token, program } = await remote.api.tokens.create.mutate({
     name,
     channels: [channel],
@@ -72,14 +72,18 @@ async function create(
   const { id = channel } = program.channels[0] ?? {}
   const nodes = remote.access.urls
   const shared = sharedAddress ? [Object.assign(new URL(nodes.best), { hostname: sharedAddress }).origin] : []
-  const urls = [...new Set([...shared, ...nodes.urls])].map((node) => hookAddress(node, id, token))
+  const urls = [...new Set([...shared, ...(isSiteName ? [nodes.best] : []), ...nodes.urls])].map((node) =>
+    hookAddress(node, id, token),
+  )
   const [url = ''] = urls
   if (flags.json) return printJson({ url, urls, program })
   printSecret(url, {
     before: `Requests to this URL are posted to ${channel} as ${program.name}:`,
     after: [
-      `The URL is shown only once. To test it:  curl --cacert ca.pem -d 'Pump 3 is hot' URL`,
-      'The CA certificate is at /ca.pem on each node.',
+      `The URL is shown only once. To test it:  curl${isSiteName ? '' : ' --cacert ca.pem'} -d 'Pump 3 is hot' URL`,
+      isSiteName
+        ? 'The sender must trust your organization’s CA.'
+        : 'The CA certificate is at /ca.pem on each node.',
     ],
   })
 }
