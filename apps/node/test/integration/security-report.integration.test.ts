@@ -32,7 +32,9 @@ function contains(file: string, texts: string[]): boolean {
   }
 }
 
-test('members, an edge node and a relay report their state and hand out their keys', async () => {
+test('members, an edge node and a relay report their state and hand out their keys', {
+  tags: 'full',
+}, async () => {
   using member = new EncryptedMachine({ secureBoot: 'on' })
   using pier = new EncryptedMachine()
   using gate = new EncryptedMachine({ encryption: 'recovery-key' })

@@ -146,7 +146,7 @@ test('a login at a site name takes the root from the system’s trust store, and
   expect(stdout + stderr).not.toContain('ca.pem')
 })
 
-test('it survives a CA replacement, a restart and a restore', async () => {
+test('it survives a CA replacement, a restart and a restore', { tags: 'full' }, async () => {
   await using node = await startNode()
   const { certificate, ca } = node.owner.api
   await certificate.import.mutate({ files: pki.upload('first') })
@@ -178,7 +178,9 @@ function mount(cert: string, key: string) {
   }
 }
 
-test('files are reloaded, and refused files leave the previous certificate, also after a restart', async () => {
+test('files are reloaded, and refused files leave the previous certificate, also after a restart', {
+  tags: 'full',
+}, async () => {
   await using node = await startNode({ env: mount('first.crt', 'first.key') })
   expect(await servedFingerprint(node, name, root)).toBe(first)
   expect(statSync(join(node.dataDir, 'node.db')).mode & 0o077).toBe(0)
@@ -258,7 +260,9 @@ test('ACME validates by HTTP-01 and TLS-ALPN-01, with an external account bindin
   expect(node.log).not.toContain(pebble.hmacKey)
 })
 
-test('an edge node gets only its own certificate, and serves it during an outage', async () => {
+test('an edge node gets only its own certificate, and serves it during an outage', {
+  tags: 'full',
+}, async () => {
   await using core = await startNode()
   await using edge = await startEdge(core)
   const { certificate } = core.owner.api
