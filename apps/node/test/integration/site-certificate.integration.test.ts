@@ -50,9 +50,9 @@ async function commandAt(node: TestNode) {
 }
 
 /** The API for a client that uses a site name, and trusts only the site's root. */
-function apiAt(node: TestNode, token: string) {
+function apiAt(node: TestNode, token: string, siteName = name) {
   const caller = httpsCaller({ port: () => node.port, ca: () => root, localAddress: '127.0.0.1' })
-  const host = `${name}:${node.port}`
+  const host = `${siteName}:${node.port}`
   return createApi({
     urls: [node.url],
     token,
@@ -275,6 +275,13 @@ test('an edge node gets only its own certificate, and serves it during an outage
   const own = pki.issue('pier', [host])
   await certificate.import.mutate({ ...target, files: pki.upload('pier') })
   await serves(edge.node, own, host)
+  expect(await core.owner.api.nodeConfig.inputs.query({ node: 'pier' })).toMatchObject({ siteName: host })
+  const anna = apiAt(edge.node, (await core.newPerson()).token, host)
+  expect(await anna.setup.state.query()).toMatchObject({ isSiteName: true })
+  expect(await anna.pagers.add.mutate({ name: 'phone' })).toMatchObject({
+    server: `https://${host}:${edge.node.port}`,
+    isSiteName: true,
+  })
   expect(await servedFingerprint(edge.node, name, root)).toBeNull()
   expect(await edge.node.api().factors.passkeyRequest.mutate({ host })).toMatchObject({ rpId: host })
   await certificate.setAcme.mutate({ ...target, ...pebble.config, names: [host], challenge: 'tls-alpn-01' })

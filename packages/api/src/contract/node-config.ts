@@ -122,6 +122,8 @@ export const inputsViewSchema = z.object({
   addresses: z.array(z.string()),
   /** The cluster's shared address, which is also the first of `addresses`. */
   sharedAddress: z.string().max(64).optional(),
+  /** The first name for which the node serves a site certificate. */
+  siteName: z.string().max(253).optional(),
   /** Null on a gateway or an edge node before 0.3.0, which have no inputs. */
   inputs: z.array(inputViewSchema).nullable(),
 })

@@ -14,6 +14,8 @@ export interface Created {
   rings: boolean
   /** Of a webhook. It contains the token, which is shown only once. */
   url: string | null
+  /** The URL has a name of a site certificate. */
+  isSiteName: boolean
 }
 
 /** The nodes at which the input is closed and the API can open it. */
@@ -36,29 +38,31 @@ export async function turnOn(views: readonly InputsView[], key: InputKey, port: 
   return results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []))
 }
 
-async function webhookOrigin(site: string): Promise<string> {
+async function webhookTarget(site: string): Promise<{ origin: string; isSiteName: boolean }> {
   if (site === '') {
-    const { sharedAddress } = await api.setup.state.query()
-    return sharedAddress
+    const { sharedAddress, isSiteName = false } = await api.setup.state.query()
+    const origin = sharedAddress
       ? `https://${endpointOf(sharedAddress, Number(location.port || 443))}`
       : location.origin
+    return { origin, isSiteName }
   }
-  const { addresses, sharedAddress } = await api.nodeConfig.inputs.query({ node: site })
+  const { addresses, sharedAddress, siteName } = await api.nodeConfig.inputs.query({ node: site })
   const { settings } = await api.nodeConfig.get.query({ node: site })
   const port = Number(settings.find(({ key }) => key === 'port')?.value)
-  return `https://${endpointOf(addresses.find((each) => each !== sharedAddress) ?? site, port)}`
+  const host = siteName ?? addresses.find((each) => each !== sharedAddress) ?? site
+  return { origin: `https://${endpointOf(host, port)}`, isSiteName: siteName !== undefined }
 }
 
 export async function createEquipment({ protocol, site }: Route, details: Details): Promise<Created> {
   const { title, channel, withinMs } = details
   const rings = details.rings === 'yes'
-  const origin = protocol === 'webhook' ? await webhookOrigin(site) : null
+  const target = protocol === 'webhook' ? await webhookTarget(site) : null
   const { program, token } = await api.tokens.create.mutate({
     name: slugOf(title),
     displayName: title,
     channels: [channel],
     can: ['post'],
-    ...(origin === null && {
+    ...(target === null && {
       can: ['post', 'device'],
       networks: splitAddresses(details.address),
       ...(rings && { alarmRule: { ack: { withinMs, from: 'any' } } }),
@@ -66,5 +70,10 @@ export async function createEquipment({ protocol, site }: Route, details: Detail
   })
   void refreshTokens()
   const query = rings ? `?ack=${formatDeadline(withinMs)}` : ''
-  return { program, rings, url: origin && hookAddress(origin, channel, token) + query }
+  return {
+    program,
+    rings,
+    url: target && hookAddress(target.origin, channel, token) + query,
+    isSiteName: target?.isSiteName ?? false,
+  }
 }

@@ -4,13 +4,12 @@ import { type InputKey, inputKinds } from '@holdfast/api/contract/node-config'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Alert, Button } from '@patternfly/react-core'
-import { useMutation, useQuery } from '@tanstack/react-query'
+import { useMutation } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { Facts } from '../../../components/facts.tsx'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 /** The values to enter in the equipment, under the names that its own settings use. */
-import { trpc } from '../../../lib/api.ts'
 import { paths } from '../../../lib/paths.ts'
 import { translateText } from '../../../lib/translate-text.ts'
 import { firewallNotes } from '../../nodes/inputs/input-text.ts'
@@ -168,10 +167,8 @@ export function InputProblems({
   )
 }
 
-export function WebhookSettings({ url }: { url: string }) {
+export function WebhookSettings({ url, isSiteName }: { url: string; isSiteName: boolean }) {
   const { hostname } = new URL(url)
-  const node = useQuery(trpc.setup.state.queryOptions()).data
-  const isSiteName = node?.isSiteName === true && [location.hostname, node.sharedAddress].includes(hostname)
   const caOption = isSiteName ? '' : ' --cacert ca.pem'
   const ca = <a href={paths.caCertificate()} target="_blank" rel="noreferrer" download>{t`Download`}</a>
   return (

@@ -94,7 +94,7 @@ export function TestStep({ route: { protocol, site }, program, created, onClose 
         <div className={css.columns}>
           <section className={css.stack}>
             <h3>{t`Enter in the equipment`}</h3>
-            {created?.url && <WebhookSettings url={created.url} />}
+            {created?.url && <WebhookSettings url={created.url} isSiteName={created.isSiteName} />}
             {protocol !== 'webhook' && (
               <InputSettings input={protocol} site={site} inputs={inputs} program={program} />
             )}

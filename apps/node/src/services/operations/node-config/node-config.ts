@@ -60,6 +60,7 @@ export interface NodeConfigOptions {
   parts: Pick<Parts, 'status'>
   clock: Pick<Clock, 'now'>
   logger: Logger
+  siteCertificate?: { current: { names: string[] } | null }
 }
 
 const valueSchema = z.union([settingTextSchema, z.number(), z.array(z.string().max(253)).max(32), z.null()])
@@ -116,11 +117,13 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
   const inputs = async (): Promise<InputsView> => {
     const rows = (await settings.list()).settings
     const sharedAddress = sharedAddressOf(directory)?.address
+    const siteName = options.siteCertificate?.current?.names[0]
     return {
       node: folder.identity.nodeName,
       platform,
       addresses: [...(sharedAddress ? [sharedAddress] : []), ...listeningAddresses(config.host)],
       ...(sharedAddress && { sharedAddress }),
+      ...(siteName && { siteName }),
       inputs:
         intake &&
         inputKeys.map((key) => {
