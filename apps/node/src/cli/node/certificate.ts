@@ -205,13 +205,13 @@ async function renew(flags: Flags): Promise<void> {
   await awaitOrder(remote, await remote.api.certificate.renew.mutate({ edge: flags.edge }), flags)
 }
 
-async function awaitOrder({ api }: Remote, started: CertificateStatus, flags: Flags): Promise<void> {
+async function awaitOrder(remote: Remote, started: CertificateStatus, flags: Flags): Promise<void> {
   let current = started
   for (let poll = 0; current.acme?.isOrdering; poll++) {
     if (poll === orderWait.polls)
       throw new CommandError('The order is still running. Check it with: holdfast certificate status')
     await sleep(orderWait.pollMs)
-    current = await api.certificate.status.query({ edge: flags.edge })
+    current = await remote.api.certificate.status.query({ edge: flags.edge })
   }
   if (current.acme?.error)
     throw new CommandError(
