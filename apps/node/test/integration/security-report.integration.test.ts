@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import type { Api } from '@holdfast/api/client/api'
 import { needsProof } from '@holdfast/api/contract/results'
 import { expect, test } from 'vitest'
+import { isMissingProcedure } from '../../src/cli/node-admin/missing-procedure.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { runCommand } from '../command.ts'
 import { startEdge } from '../edge-harness.ts'
@@ -31,7 +32,9 @@ function contains(file: string, texts: string[]): boolean {
   }
 }
 
-test('members, an edge node and a relay report their state and hand out their keys', async () => {
+test('members, an edge node and a relay report their state and hand out their keys', {
+  tags: 'full',
+}, async () => {
   using member = new EncryptedMachine({ secureBoot: 'on' })
   using pier = new EncryptedMachine()
   using gate = new EncryptedMachine({ encryption: 'recovery-key' })
@@ -135,19 +138,25 @@ test('the commands show the report without secrets, and the key only to an owner
   await api.certificate.import.mutate({ files: pki.upload('site') })
   const [acme, httpPort] = [`https://127.0.0.1:${await freePort()}`, await freePort()]
   await api.certificate.setAcme.mutate({ directoryUrl: `${acme}/s3cret`, names, httpPort })
+  await eventually('the order fails', async () => (await api.certificate.status.query({})).acme?.error)
 
   const { out } = await holdfast('security')
   expect(out).toContain(`webhook siren: ${receiver} (not encrypted)`)
   expect(out).toMatch(/warning +second-factors .*\n +- olga \(owner\)/)
-  expect(out).toMatch(/ok +site-certificate .*\n +- chat.site.test/)
+  expect(out).toMatch(/warning +site-certificate .*\n +- chat.site.test/)
   expect(out).toContain(`acme: ${acme}\n`)
-  expect(out).toContain(`acme: ${httpPort}/tcp`)
+  expect(out).toContain(`acme: ${httpPort}/tcp (only during validation)`)
+  expect(out).toContain('The ACME order for chat.site.test failed')
+  expect(out).toMatch(/^Security report .* GMT/)
   const json = (await holdfast('security', '--json')).out
   expect(JSON.parse(json)).toMatchObject({ facility: 'Testbed', nodes: [{ kind: 'single' }] })
   expect(json).not.toContain('s3cret')
 
   const officer = await node.newPerson({ role: 'security' })
   await expect(officer.api.security.diskKeys.mutate({})).rejects.toMatchObject({ code: 'forbidden' })
+  expect(
+    await officer.api.security.diskKeys.mutate({}).catch((error) => isMissingProcedure(error, /diskKeys/)),
+  ).toBe(false)
   expect(needsProof('security.diskKeys', {})).toBe(true)
   const keys = JSON.parse((await holdfast('security', 'disk-keys', '--json')).out)
   expect(keys).toMatchObject([{ node: 'node1', recoveryKey: machine.recoveryKey }])

@@ -1,7 +1,8 @@
 import { mkdirSync, readFileSync, renameSync, statSync, symlinkSync } from 'node:fs'
+import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { createApi } from '@holdfast/api/client/api'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { services } from '../../src/config/config.ts'
 import { SoftPasskey } from '../../src/services/identity/factors/passkey-fixture.ts'
 import { startCluster } from '../cluster-harness.ts'
@@ -49,9 +50,9 @@ async function commandAt(node: TestNode) {
 }
 
 /** The API for a client that uses a site name, and trusts only the site's root. */
-function apiAt(node: TestNode, token: string) {
+function apiAt(node: TestNode, token: string, siteName = name) {
   const caller = httpsCaller({ port: () => node.port, ca: () => root, localAddress: '127.0.0.1' })
-  const host = `${name}:${node.port}`
+  const host = `${siteName}:${node.port}`
   return createApi({
     urls: [node.url],
     token,
@@ -63,6 +64,7 @@ function apiAt(node: TestNode, token: string) {
 test('the command requests, imports, refuses and removes, while pinned clients keep working', async () => {
   await using node = await startNode()
   const certificate = await commandAt(node)
+  expect((await certificate('request https://x')).err).toContain('without https://')
   const requested = pki.sign('requested', (await certificate(`request ${name}`)).out, { days: 20 })
   expect(await certificate('import --cert @requested.pem --chain @issuing.pem')).toMatchObject({ code: 0 })
   expect(await certificate('import --cert @first.crt --key @root.key')).toMatchObject({
@@ -109,7 +111,12 @@ test('the command requests, imports, refuses and removes, while pinned clients k
     await node.api().auth.loginWithPasskey.mutate({ factor: { kind: 'passkey', passkey } }),
   ).toHaveProperty('token')
 
-  expect(await certificate('remove')).toMatchObject({ code: 0 })
+  const narrower = await certificate(`request ${name} --key-type ecdsa-p256`)
+  expect(narrower.err).toContain(`in use: node1.${name}`)
+  pki.sign('narrower', narrower.out)
+  expect((await certificate('import --cert @narrower.crt')).err).toContain('with --confirm')
+  expect(await certificate('import --cert @narrower.crt --confirm')).toMatchObject({ code: 0 })
+  expect((await certificate('remove')).out).toContain(`stop working: ${name}.`)
   expect(await servedFingerprint(node, name, root)).toBeNull()
 })
 
@@ -133,9 +140,13 @@ test('a login at a site name takes the root from the system’s trust store, and
   expect((await login()).stderr).toContain('not trusted yet')
   expect(done(await login({ SSL_CERT_FILE: pki.path('root.pem') }))).toContain('Signed in')
   expect(done(await login())).toContain('Signed in')
+  const create = ['webhook', 'create', await node.newChannel([]), '--name', 'pump']
+  const { stdout, stderr } = await holdfast(create, { within, env: home })
+  expect(stdout + stderr).toContain('your organization’s CA')
+  expect(stdout + stderr).not.toContain('ca.pem')
 })
 
-test('it survives a CA replacement, a restart and a restore', async () => {
+test('it survives a CA replacement, a restart and a restore', { tags: 'full' }, async () => {
   await using node = await startNode()
   const { certificate, ca } = node.owner.api
   await certificate.import.mutate({ files: pki.upload('first') })
@@ -167,7 +178,9 @@ function mount(cert: string, key: string) {
   }
 }
 
-test('files are reloaded, and refused files leave the previous certificate, also after a restart', async () => {
+test('files are reloaded, and refused files leave the previous certificate, also after a restart', {
+  tags: 'full',
+}, async () => {
   await using node = await startNode({ env: mount('first.crt', 'first.key') })
   expect(await servedFingerprint(node, name, root)).toBe(first)
   expect(statSync(join(node.dataDir, 'node.db')).mode & 0o077).toBe(0)
@@ -185,6 +198,8 @@ test('files are reloaded, and refused files leave the previous certificate, also
   expect(await eventually('the alert', () => alertAt(node, 'site-certificate-files'))).toContain(
     'does not match',
   )
+  expect(JSON.stringify(await node.owner.api.security.report.query())).toContain('files were refused')
+  expect((await node.owner.api.certificate.status.query({})).files?.node).toBe('node1')
   await node.restart()
   expect(await servedFingerprint(node, name, root)).toBe(first)
   mount('second.crt', 'second.key')
@@ -235,7 +250,9 @@ test('ACME validates by HTTP-01 and TLS-ALPN-01, with an external account bindin
     challenge: 'tls-alpn-01',
   })
   expect(error).toBeNull()
-  await order({ eabKeyId, names: ['other.site.test'], httpPort: await freePort() })
+  const other = { eabKeyId, names: ['other.site.test'], httpPort: await freePort() }
+  await expect(order(other)).rejects.toThrow('no longer be served')
+  await order({ ...other, confirm: true })
   expect(await eventually('the alert', () => alertAt(node, 'site-certificate-renewal'))).toContain(
     'could not validate other.site.test',
   )
@@ -243,7 +260,9 @@ test('ACME validates by HTTP-01 and TLS-ALPN-01, with an external account bindin
   expect(node.log).not.toContain(pebble.hmacKey)
 })
 
-test('an edge node gets only its own certificate, and serves it during an outage', async () => {
+test('an edge node gets only its own certificate, and serves it during an outage', {
+  tags: 'full',
+}, async () => {
   await using core = await startNode()
   await using edge = await startEdge(core)
   const { certificate } = core.owner.api
@@ -256,18 +275,31 @@ test('an edge node gets only its own certificate, and serves it during an outage
   const own = pki.issue('pier', [host])
   await certificate.import.mutate({ ...target, files: pki.upload('pier') })
   await serves(edge.node, own, host)
+  expect(await core.owner.api.nodeConfig.inputs.query({ node: 'pier' })).toMatchObject({ siteName: host })
+  const anna = apiAt(edge.node, (await core.newPerson()).token, host)
+  expect(await anna.setup.state.query()).toMatchObject({ isSiteName: true })
+  expect(await anna.pagers.add.mutate({ name: 'phone' })).toMatchObject({
+    server: `https://${host}:${edge.node.port}`,
+    isSiteName: true,
+  })
   expect(await servedFingerprint(edge.node, name, root)).toBeNull()
   expect(await edge.node.api().factors.passkeyRequest.mutate({ host })).toMatchObject({ rpId: host })
   await certificate.setAcme.mutate({ ...target, ...pebble.config, names: [host], challenge: 'tls-alpn-01' })
   const { fingerprint, error } = await ordered(core, 'pier')
   expect(error).toBeNull()
   await serves(edge.node, fingerprint, host, pebble.root)
+  const isDelivered = async () => !(await certificate.status.query(target)).isDeliveryPending
+  await eventually('the delivery', isDelivered)
   edge.line.cut()
   await edge.node.restart()
+  await certificate.import.mutate({ ...target, files: pki.upload('pier'), confirm: true })
+  expect((await (await commandAt(core))('status --edge pier')).out).toContain('not delivered yet')
   await certificate.remove.mutate(target)
+  expect(await isDelivered()).toBe(false)
   expect(await servedFingerprint(edge.node, host, pebble.root)).toBe(fingerprint)
   edge.line.repair()
   await serves(edge.node, null, host, pebble.root)
+  await eventually('the removal', isDelivered)
 })
 
 test('a joining member serves it, is offered by its site name, and answers automatic renewals', {
@@ -284,7 +316,12 @@ test('a joining member serves it, is offered by its site name, and answers autom
   expect((await api.auth.me.query()).others[0]?.url).not.toContain(name)
 
   const pebble = await startPebble(pki, { tlsPort: member.port, certificateValidityPeriod: 30 })
-  await api.certificate.setAcme.mutate({ ...pebble.config, names: [name], challenge: 'tls-alpn-01' })
+  await api.certificate.setAcme.mutate({
+    ...pebble.config,
+    names: [name],
+    challenge: 'tls-alpn-01',
+    confirm: true,
+  })
   const { fingerprint, error } = await ordered(cluster.first)
   expect(error).toBeNull()
   await eventually(
@@ -295,6 +332,48 @@ test('a joining member serves it, is offered by its site name, and answers autom
   expect(await eventually('the failure', async () => (await ordered(cluster.first)).error)).toContain(
     'request to the ACME server failed',
   )
+})
+
+test('a cluster warns about missing node names, and renews without an unreachable node', {
+  tags: 'full',
+}, async () => {
+  await using cluster = await startCluster(3)
+  const [node, third] = [cluster.first, cluster.nodes[2] as TestNode]
+  const { certificate, security, alerts } = node.owner.api
+  const hasAlert = (code: string) =>
+    eventually(code, async () => (await alerts.list.query()).alerts.some((alert) => alert.code === code))
+  const { warnings } = await certificate.import.mutate({ files: pki.upload('first') })
+  expect(warnings).toEqual([expect.stringContaining('these nodes: node3.')])
+  expect(JSON.stringify(await security.report.query())).toContain(warnings[0])
+  await hasAlert('site-certificate-failover')
+
+  // Pebble validates all names at 1 address, so this proxy routes by SNI.
+  const tlsPort = await freePort()
+  const proxy = createServer((client) =>
+    client.once('data', (hello) => {
+      const server = connect((hello.includes('node3.') ? third : node).port, '127.0.0.1')
+      server.on('error', () => client.destroy()).write(hello)
+      client
+        .on('error', () => server.destroy())
+        .pipe(server)
+        .pipe(client)
+    }),
+  ).listen(tlsPort, '127.0.0.1')
+  onTestFinished(() => void proxy.close())
+  const pebble = await startPebble(pki, { tlsPort })
+  const names = [name, ...[1, 2, 3].map((n) => `node${n}.${name}`)]
+  await third.stop()
+  await cluster.missed(third)
+  await certificate.setAcme.mutate({ ...pebble.config, names, challenge: 'tls-alpn-01' })
+  expect((await ordered(node)).error).toBeNull()
+  expect(await certificate.status.query({})).toMatchObject({
+    certificate: { names: names.slice(0, 3) },
+    warnings: [expect.stringContaining(`unreachable nodes: node3.${name}`)],
+  })
+  await hasAlert('site-certificate-partial')
+  await third.startAgain()
+  await eventually('all names', async () => (await certificate.status.query({})).warnings.length === 0)
+  await serves(third, (await ordered(node)).fingerprint, `node3.${name}`, pebble.root)
 })
 
 test('gateways and worker processes serve the core’s certificate', { tags: 'full' }, async () => {

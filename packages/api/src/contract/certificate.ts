@@ -11,7 +11,10 @@ export const siteNameSchema = z
   .trim()
   .max(253)
   .overwrite((name) => asciiHostName(name) ?? name)
-  .refine((name) => asciiHostName(name) !== null, 'must be host names, without wildcards or IP addresses')
+  .refine(
+    (name) => asciiHostName(name) !== null,
+    'must be host names, without https://, ports, wildcards or IP addresses',
+  )
 
 export const siteNamesSchema = z
   .array(siteNameSchema)
@@ -27,6 +30,15 @@ const keyType = z.enum(keyTypes).default('rsa-2048')
 /** `edge` is an edge node's name or ID. Without it, the target is the certificate that all core nodes share. */
 export const certificateTarget = z.object({ edge: z.string().min(1).max(200).optional() })
 export type CertificateTarget = z.output<typeof certificateTarget>
+
+/** Accepts a change that may lock clients out: another trust anchor, or the loss of a served name. */
+const confirm = z.boolean().optional()
+
+/** The last sentence of a `bad-request` error that `confirm` overrides. */
+export const confirmationRequest = 'To continue anyway, confirm the change.'
+
+export const needsConfirmation = (error: unknown): boolean =>
+  error instanceof Error && error.message.endsWith(confirmationRequest)
 
 export const certificateRequest = certificateTarget.extend({
   names: siteNamesSchema,
@@ -48,6 +60,7 @@ export const certificateImport = certificateTarget.extend({
   passphrase: z.string().max(1024).optional(),
   /** Default: the requested or current names, and the certificate's names that the facility's CA does not serve. */
   names: siteNamesSchema.optional(),
+  confirm,
 })
 export type CertificateImport = z.output<typeof certificateImport>
 
@@ -77,6 +90,7 @@ export type AcmeConfig = z.output<typeof acmeConfig>
 
 export const certificateSetAcme = acmeConfig.extend({
   ...certificateTarget.shape,
+  confirm,
   /** May be omitted while `directoryUrl` and `eabKeyId` are unchanged. */
   eabHmacKey: z
     .string()
@@ -110,7 +124,7 @@ export const certificateView = z.object({
 export type CertificateView = z.output<typeof certificateView>
 
 export const certificateStatus = z.object({
-  /** Null: the facility's CA serves all names. */
+  /** Null: none is installed. */
   certificate: certificateView.extend({ state: z.enum(['valid', 'expiring', 'expired']) }).nullable(),
   /** The certificate signing request (CSR) that awaits its certificate. */
   request: z.object({ names: z.array(z.string()), csr: z.string() }).nullable(),
@@ -118,7 +132,11 @@ export const certificateStatus = z.object({
     .extend({ isOrdering: z.boolean(), renewsAt: z.number().nullable(), error: z.string().nullable() })
     .nullable(),
   /** Present if the answering node has `tlsCertFile`. `error` is the reason why it refuses the current files. */
-  files: z.object({ path: z.string(), error: z.string().nullable() }).nullable(),
+  files: z.object({ node: z.string(), path: z.string(), error: z.string().nullable() }).nullable(),
+  /** About cluster nodes that the certificate does not name. */
+  warnings: z.array(z.string()),
+  /** The edge node has not received the last installation or removal. */
+  isDeliveryPending: z.boolean(),
   /** The edge nodes that can have a certificate of their own. */
   edges: z.array(z.object({ id: z.string(), name: z.string(), names: z.array(z.string()) })),
 })

@@ -10,16 +10,19 @@ import {
   certificateLimits,
   type KeyType,
   keyTypes,
+  needsConfirmation,
+  siteNameSchema,
 } from '@holdfast/api/contract/certificate'
-import { Command, Option } from 'commander'
+import { Command, InvalidArgumentError, Option } from 'commander'
 import { integer } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printJson } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { readPassword } from '../secrets.ts'
-import { printStatus } from './certificate-status.ts'
+import { printRemoved, printStatus } from './certificate-status.ts'
 
 const orderWait = { pollMs: 500, polls: 600 }
+const deliveryWait = { pollMs: 250, polls: 12 }
 
 type Flags = RemoteFlags & { edge?: string }
 
@@ -30,6 +33,7 @@ interface ImportFlags extends Flags {
   pfx?: string
   passphraseFile?: string
   name?: string[]
+  confirm?: boolean
 }
 
 interface AcmeFlags extends Flags, Pick<AcmeConfig, 'keyType' | 'challenge' | 'httpPort'> {
@@ -38,12 +42,20 @@ interface AcmeFlags extends Flags, Pick<AcmeConfig, 'keyType' | 'challenge' | 'h
   email?: string
   eabKeyId?: string
   eabHmacKeyFile?: string
+  confirm?: boolean
 }
 
 const targeted = (name: string) =>
   remoteCommand(name).option('--edge <name>', 'the certificate of this edge node instead of the core’s')
 const keyTypeOption = () =>
   new Option('--key-type <type>', 'type of the new key').choices(keyTypes).default(keyTypes[0])
+
+function hostNames(name: string, previous: string[] = []): string[] {
+  if (siteNameSchema.safeParse(name).success) return [...previous, name]
+  throw new InvalidArgumentError(
+    'Enter a host name such as chat.example.org, without https://, a port or a wildcard. IP addresses are not supported.',
+  )
+}
 
 export function certificateCommand(): Command {
   const commands = [
@@ -52,7 +64,7 @@ export function certificateCommand(): Command {
       .action(status),
     provenCommand(targeted('request'))
       .description('Create a key on the node, and print a certificate signing request (CSR) for your CA.')
-      .argument('<name...>', 'host names')
+      .argument('<name...>', 'host names', hostNames)
       .addOption(keyTypeOption())
       .option('--subject <attributes>', 'subject besides the common name, such as "O=Kaldvik Harbour, C=NO"')
       .option('--out <file>', 'write the CSR to this file')
@@ -72,13 +84,15 @@ export function certificateCommand(): Command {
       .option(
         '--name <name...>',
         'names to serve; default: the certificate’s names that the facility’s CA does not serve',
+        hostNames,
       )
+      .option('--confirm', 'accept another trust anchor, or the loss of served names')
       .action(importFiles),
     provenCommand(targeted('acme'))
       .description(
         'Order a certificate from an ACME server, and renew it automatically. Accepts the server’s terms of service.',
       )
-      .argument('<name...>', 'host names')
+      .argument('<name...>', 'host names', hostNames)
       .requiredOption('--directory <url>', 'directory URL of the ACME server')
       .option('--ca <file>', 'PEM file with the ACME server’s CA; default: the public and system CAs')
       .addOption(
@@ -96,6 +110,7 @@ export function certificateCommand(): Command {
       .option('--email <address>', 'contact address of the account')
       .option('--eab-key-id <id>', 'key ID of the external account binding')
       .option('--eab-hmac-key-file <file>', 'file with its HMAC key; - reads standard input')
+      .option('--confirm', 'accept the loss of served names')
       .action(acme),
     targeted('renew').description('Order a new certificate from the ACME server now.').action(renew),
     provenCommand(targeted('remove'))
@@ -124,13 +139,17 @@ async function request(
     })
   if (flags.json) return printJson(created)
   if (out === undefined) for (const line of created.csr.trimEnd().split('\n')) print(line)
+  const { certificate } = await remote.api.certificate.status.query({ edge })
+  const dropped = certificate?.names.filter((name) => !created.names.includes(name)).join(', ')
+  if (dropped)
+    note(`The request lacks names that are in use: ${dropped}. To keep them, repeat it with all names.`)
   note(
     `Have your CA sign the request, then run: holdfast certificate import --cert FILE${edge ? ` --edge ${edge}` : ''}`,
   )
 }
 
 async function importFiles(flags: ImportFlags): Promise<void> {
-  const { edge, cert, key, chain = [], pfx, passphraseFile: file, name: names } = flags
+  const { edge, cert, key, chain = [], pfx, passphraseFile: file, name: names, confirm } = flags
   if (cert === undefined && pfx === undefined) throw new UsageError('Specify --cert FILE or --pfx FILE.')
   const paths = [cert, pfx, key, ...chain].filter((path) => path !== undefined)
   const files = await Promise.all(
@@ -144,7 +163,13 @@ async function importFiles(flags: ImportFlags): Promise<void> {
       ? await readPassword({ file, flag: '--passphrase-file', prompt: 'Passphrase: ', what: 'passphrase' })
       : undefined
   await using remote = await openRemote(flags)
-  printStatus(await remote.api.certificate.import.mutate({ edge, files, passphrase, names }), flags)
+  await printDelivered(
+    remote,
+    await remote.api.certificate.import
+      .mutate({ edge, files, passphrase, names, confirm })
+      .catch(suggestConfirm),
+    flags,
+  )
 }
 
 async function acme(names: string[], flags: AcmeFlags): Promise<void> {
@@ -163,7 +188,16 @@ async function acme(names: string[], flags: AcmeFlags): Promise<void> {
     file && (await readPassword({ file, flag: '--eab-hmac-key-file', prompt: '', what: 'HMAC key' }))
   const input = { edge, names, directoryUrl, ca, keyType, challenge, httpPort, email, eabKeyId, eabHmacKey }
   await using remote = await openRemote(flags)
-  await awaitOrder(remote, await remote.api.certificate.setAcme.mutate(input), flags)
+  const started = await remote.api.certificate.setAcme
+    .mutate({ ...input, confirm: flags.confirm })
+    .catch(suggestConfirm)
+  await awaitOrder(remote, started, flags)
+}
+
+function suggestConfirm(cause: Error): never {
+  throw needsConfirmation(cause)
+    ? new CommandError(`${cause.message.slice(0, -1)} with --confirm.`, { cause })
+    : cause
 }
 
 async function renew(flags: Flags): Promise<void> {
@@ -171,25 +205,38 @@ async function renew(flags: Flags): Promise<void> {
   await awaitOrder(remote, await remote.api.certificate.renew.mutate({ edge: flags.edge }), flags)
 }
 
-async function awaitOrder({ api }: Remote, started: CertificateStatus, flags: Flags): Promise<void> {
+async function awaitOrder(remote: Remote, started: CertificateStatus, flags: Flags): Promise<void> {
   let current = started
   for (let poll = 0; current.acme?.isOrdering; poll++) {
     if (poll === orderWait.polls)
       throw new CommandError('The order is still running. Check it with: holdfast certificate status')
     await sleep(orderWait.pollMs)
-    current = await api.certificate.status.query({ edge: flags.edge })
+    current = await remote.api.certificate.status.query({ edge: flags.edge })
   }
   if (current.acme?.error)
     throw new CommandError(
       `${current.acme.error} The node keeps its previous certificate, and retries the order.`,
     )
+  await printDelivered(remote, current, flags)
+}
+
+/** Waits briefly, because a connected edge node receives a change at once. */
+async function printDelivered({ api }: Remote, changed: CertificateStatus, flags: Flags): Promise<void> {
+  let current = changed
+  for (let poll = 0; current.isDeliveryPending && poll < deliveryWait.polls; poll++) {
+    await sleep(deliveryWait.pollMs)
+    current = await api.certificate.status.query({ edge: flags.edge })
+  }
   printStatus(current, flags)
 }
 
 async function remove(flags: Flags & { requestOnly?: boolean }): Promise<void> {
   const { edge, requestOnly } = flags
   await using remote = await openRemote(flags)
-  printStatus(await remote.api.certificate.remove.mutate({ edge, requestOnly }), flags)
+  const before = await remote.api.certificate.status.query({ edge })
+  const after = await remote.api.certificate.remove.mutate({ edge, requestOnly })
+  await printDelivered(remote, after, flags)
+  if (!flags.json && before.certificate && !after.certificate) printRemoved(before.certificate)
 }
 
 async function readLimited(path: string): Promise<Buffer> {

@@ -13,19 +13,21 @@ import { demandFeature } from '../../../data/calls/definition.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
-import { type AcmeState, coreScope } from '../../../state/site-certificate.ts'
+import { type AcmeState, coreScope, installationId } from '../../../state/site-certificate.ts'
 import { installedNames, siteCertificateOf } from '../../../state/site-names.ts'
 import { caCertificates } from '../../../trust/certificate-problem.ts'
 import { servingEdges } from './edge-delivery.ts'
 import { expiryState, renewalTime } from './expiry.ts'
 import type { FileSource } from './file-source.ts'
 import { readFiles } from './formats/read-files.ts'
+import { droppedNamesRisk, refuseRisks } from './lockout.ts'
 import { checkNames, type NameContext, nameRules } from './name-rules.ts'
 import { refusal } from './refusal.ts'
 import type { ServedCertificate } from './served.ts'
 import { createKey, createRequest } from './signing-request.ts'
 import type { CertificateStore } from './store.ts'
 import { validate } from './validate.ts'
+import { coverageFindings } from './warnings.ts'
 
 type Options = NameContext & Pick<Authority, 'proposer' | 'clock'> & { siteCertificate: ServedCertificate }
 
@@ -43,7 +45,8 @@ export class CertificateService implements CertificateApi {
   status({ edge }: CertificateTarget = {}): CertificateStatus {
     const { directory, clock, siteCertificate } = this.#o
     const scope = this.#scope(edge)
-    const { installed, request, acme } = siteCertificateOf(directory, scope)
+    const stored = siteCertificateOf(directory, scope)
+    const { installed, request, acme } = stored
     const files = scope === coreScope ? this.#files.view() : null
     const view = ((files && siteCertificate.local('files')) ?? installed)?.view
     return {
@@ -56,6 +59,8 @@ export class CertificateService implements CertificateApi {
         error: acme.error,
       },
       files,
+      warnings: coverageFindings(directory, scope).map(({ message }) => message),
+      isDeliveryPending: scope !== coreScope && stored.delivered !== installationId(stored),
       edges: this.#edges().map(({ id, name }) => ({ id, name, names: installedNames(directory, id) })),
     }
   }
@@ -73,7 +78,7 @@ export class CertificateService implements CertificateApi {
     return { names, csr }
   }
 
-  async import({ edge, files, passphrase, names }: CertificateImport, caller: Caller) {
+  async import({ edge, files, passphrase, names, confirm }: CertificateImport, caller: Caller) {
     const scope = this.#writableScope(edge)
     const decoded = files.map(({ name, data }) => ({ name, bytes: Buffer.from(data, 'base64') }))
     const { request } = siteCertificateOf(this.#o.directory, scope)
@@ -82,6 +87,7 @@ export class CertificateService implements CertificateApi {
       now: this.#o.clock.now(),
       rules: nameRules(this.#o, scope),
       names,
+      confirm,
       request: request && { names: request.names, key: this.#store.unseal(request.sealedKey) },
       previous: this.#store.installed(scope),
     })
@@ -89,7 +95,7 @@ export class CertificateService implements CertificateApi {
     return this.status({ edge })
   }
 
-  async setAcme({ edge, eabHmacKey, ...config }: CertificateSetAcme, caller: Caller) {
+  async setAcme({ edge, eabHmacKey, confirm, ...config }: CertificateSetAcme, caller: Caller) {
     const scope = this.#writableScope(edge)
     checkNames(config.names, nameRules(this.#o, scope))
     caCertificates(config.ca)
@@ -102,6 +108,7 @@ export class CertificateService implements CertificateApi {
     const sealedHmacKey = eabHmacKey ? await this.#store.seal(eabHmacKey) : (account?.sealedHmacKey ?? null)
     if ((config.eabKeyId === null) !== (sealedHmacKey === null))
       throw refusal('An external account binding needs both the key ID and the HMAC key.')
+    if (!confirm) refuseRisks(droppedNamesRisk(installedNames(this.#o.directory, scope), config.names))
     const sealedAccountKey =
       account?.sealedAccountKey ?? (await this.#store.seal(await createKey('ecdsa-p256')))
     await this.#order(scope, { config, sealedAccountKey, sealedHmacKey }, caller)
@@ -128,7 +135,7 @@ export class CertificateService implements CertificateApi {
 
   async #order(
     scope: string,
-    acme: Omit<AcmeState, 'id' | 'isPending' | 'error'>,
+    acme: Omit<AcmeState, 'id' | 'isPending' | 'error' | 'omittedNames'>,
     caller: Caller,
   ): Promise<void> {
     if (isRestoreDrill(this.#o.directory))
