@@ -16,6 +16,7 @@ const readers: Record<string, string> = {
   'roles/new-identity.ts': 'a node that does not run yet',
   'roles/restore/prepare.ts': 'the first time on a new machine',
   'roles/member.ts': 'tells the other nodes what it says',
+  'roles/relay.ts': 'passes it to the handler of machine requests',
   'roles/shared-services.ts': 'hands it on to budgets, and to the gateway that tells clients of it',
   'services/identity/auth/sign-in-services.ts': 'proofs of keys are fresh by what clients hear of it',
   'gateway/access-part.ts': 'tells clients of it',
