@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { CardSettings, NetworkView } from '@holdfast/api/contract/machine'
 import { expect, test } from 'vitest'
 import { built, testFolder } from './built.ts'
-import { call, owner, untilReady } from './node-over-https.ts'
+import { owner, ownerApi, untilReady } from './node-over-https.ts'
 import { overlayOf, Vm } from './vm.ts'
 
 const bootSeconds = 1200
@@ -25,17 +25,7 @@ const dhcp: CardSettings = {
 }
 
 async function signIn(vm: Vm) {
-  let token = ''
-  const api = async (procedure: string, input?: object) => {
-    const request = input && { method: 'POST', body: JSON.stringify(input) }
-    const { status, body } = await call(vm, `/trpc/${procedure}`, { ...request, token })
-    if (status !== 200) throw new Error(`${procedure}: ${body}`)
-    return JSON.parse(body).result.data
-  }
-  const login = async () => {
-    token = (await api('auth.login', owner)).token
-    return token
-  }
+  const { api, login } = ownerApi(vm)
   await expect.poll(login, guard).toBeTruthy()
   const view = (): Promise<NetworkView | null> =>
     Promise.race([api('machine.network'), sleep(viewTimeoutMs, null)])

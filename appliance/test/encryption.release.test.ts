@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { built, testFolder } from './built.ts'
-import { CommandLine, readConsole, setUp, untilReady } from './node-over-https.ts'
+import { setUpWithMessage, untilReady } from './node-over-https.ts'
 import { env, makeStick } from './sticks.ts'
 import { overlayOf, Vm } from './vm.ts'
 
@@ -20,13 +20,8 @@ test('data are encrypted for a key on a stick, grow with the disk, and open with
     )
     await using vm = await Vm.start({ name: 'encrypted', folder, disk, sticks: [stick], tpm: 'unused' })
     const [, file = ''] = await vm.says(/its key is (\S+) on the HF-KEY stick/, bootSeconds)
-    const seen = await readConsole(vm, bootSeconds)
+    const client = await setUpWithMessage(vm, folder, text)
     expect(vm.serial).toMatch(/Disk +encrypted/)
-    await untilReady(vm, bootSeconds)
-    const client = new CommandLine(vm, join(folder, 'client'))
-    await client.login(await setUp(vm, seen))
-    await client.run('channel', 'create', 'traffic', '--kind', 'group')
-    await client.run('send', 'traffic', text)
     const { diskTotalBytes } = JSON.parse(await client.run('status', '--json'))
     expect(diskTotalBytes).toBeGreaterThan(4e9)
 

@@ -13,6 +13,7 @@ const callMs = 180_000
 const stepMs = 500
 const commandMs = 120_000
 const maxAttempts = 20
+const firstBootSeconds = 1800
 
 export interface Answer {
   status: number
@@ -100,6 +101,22 @@ async function mutate(vm: Vm, procedure: string, input: unknown, ca: string): Pr
 
 export const owner = { name: 'ingrid', password: 'a storm over the skerries 7' }
 
+/** The API as the owner, after `login`. A call with an input is a mutation. */
+export function ownerApi(vm: Vm) {
+  let token = ''
+  const api = async (procedure: string, input?: object) => {
+    const request = input && { method: 'POST', body: JSON.stringify(input) }
+    const { status, body } = await call(vm, `/trpc/${procedure}`, { ...request, token })
+    if (status !== 200) throw new Error(`${procedure}: ${body}`)
+    return JSON.parse(body).result.data
+  }
+  const login = async () => {
+    token = (await api('auth.login', owner)).token
+    return token
+  }
+  return { api, login }
+}
+
 /** What a person reads from the console: the code and the CA's fingerprint, which stands on two lines. */
 export async function readConsole(vm: Vm, seconds: number): Promise<{ code: string; fingerprint: string }> {
   const [, first, second] = await vm.says(
@@ -125,6 +142,17 @@ export async function setUp(vm: Vm, seen: { code: string; fingerprint: string })
     await mutate(vm, 'setup.complete', { code, ...names, password: owner.password }, ca)
   })
   return ca
+}
+
+/** Sets up a machine at its first boot, signs in and sends `text` to the new channel `traffic`. */
+export async function setUpWithMessage(vm: Vm, folder: string, text: string): Promise<CommandLine> {
+  const seen = await readConsole(vm, firstBootSeconds)
+  await vm.untilHealthy(firstBootSeconds)
+  const client = new CommandLine(vm, join(folder, 'client'))
+  await client.login(await setUp(vm, seen))
+  await client.run('channel', 'create', 'traffic', '--kind', 'group')
+  await client.run('send', 'traffic', text)
+  return client
 }
 
 /** Where clients reach the node of a machine, in its LAN when it has one. */

@@ -7,7 +7,7 @@ import { releases as published } from '../../apps/node/test/compat/release-build
 import { releaseKeys } from '../image/keys.mjs'
 import { sha256 } from '../image/lib.mjs'
 import { root, testFolder } from './built.ts'
-import { CommandLine, readConsole, setUp, untilReady } from './node-over-https.ts'
+import { type CommandLine, setUpWithMessage, untilReady } from './node-over-https.ts'
 import { cacheFolder } from './programs.ts'
 import { makeStick } from './sticks.ts'
 import { updateStick } from './update-stick.ts'
@@ -64,12 +64,7 @@ async function updateBootLoader(client: CommandLine): Promise<void> {
 }
 
 async function rollBackThenUpdate(vm: Vm, folder: string): Promise<CommandLine> {
-  const seen = await readConsole(vm, bootSeconds)
-  await vm.untilHealthy(bootSeconds)
-  const client = new CommandLine(vm, join(folder, 'client'))
-  await client.login(await setUp(vm, seen))
-  await client.run('channel', 'create', 'traffic', '--kind', 'group')
-  await client.run('send', 'traffic', 'before the update')
+  const client = await setUpWithMessage(vm, folder, 'before the update')
 
   await vm.plugIn('unconfirmed', unconfirmed)
   await vm.says(pattern`UPDATE-TRIAL ${previous.version} to ${releases.current}`, bootSeconds)

@@ -4,7 +4,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { built, root, testFolder } from './built.ts'
-import { CommandLine, readConsole, setUp, untilReady } from './node-over-https.ts'
+import { setUpWithMessage, untilReady } from './node-over-https.ts'
 import { overlayOf, Vm } from './vm.ts'
 
 const bootSeconds = 900
@@ -27,12 +27,7 @@ test('the ISO installs and repairs an encrypted appliance, whose guest agent run
     expect((await vm.answer('vda', /INSTALL(ED|-FAILED).*\r/))[1]).toBe('ED')
     await vm.eject()
     await vm.answer('', /the disk is now encrypted; the TPM unlocks it/)
-    const seen = await readConsole(vm, bootSeconds)
-    await vm.untilHealthy(bootSeconds)
-    const client = new CommandLine(vm, join(folder, 'client'))
-    await client.login(await setUp(vm, seen))
-    await client.run('channel', 'create', 'traffic', '--kind', 'group')
-    await client.run('send', 'traffic', 'before the repair')
+    const client = await setUpWithMessage(vm, folder, 'before the repair')
     expect(await client.security()).toMatchObject({
       secureBoot: 'on',
       encryption: 'tpm',

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { testFolder } from './built.ts'
-import { call, owner } from './node-over-https.ts'
+import { ownerApi } from './node-over-https.ts'
 import { run } from './programs.ts'
 import type { Vm } from './vm.ts'
 import { VmCluster } from './vm-cluster.ts'
@@ -14,14 +14,8 @@ const address = '10.0.4.50'
 
 /** Adds a DNS server, which makes networkd reconfigure the card and remove the addresses that it did not set. */
 async function changeNetwork(vm: Vm): Promise<void> {
-  let token = ''
-  const api = async (procedure: string, input?: object) => {
-    const request = input && { method: 'POST', body: JSON.stringify(input) }
-    const { status, body } = await call(vm, `/trpc/${procedure}`, { ...request, token })
-    if (status !== 200) throw new Error(`${procedure}: ${body}`)
-    return JSON.parse(body).result.data
-  }
-  token = (await api('auth.login', owner)).token
+  const { api, login } = ownerApi(vm)
+  await login()
   const { version, cards } = await api('machine.network')
   const settings = { ...cards[0].settings, dns: ['10.0.4.1'] }
   expect(settings.addresses).toEqual([vm.plug?.network])

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { built, testFolder } from './built.ts'
-import { CommandLine, readConsole, setUp, untilReady } from './node-over-https.ts'
+import { type CommandLine, readConsole, setUpWithMessage, untilReady } from './node-over-https.ts'
 import { updateStick } from './update-stick.ts'
 import { releases } from './versions.ts'
 import { overlayOf, Vm } from './vm.ts'
@@ -37,12 +37,7 @@ test('power cuts during enrolment leave an encrypted disk without readable text'
     await vm.powerOn()
   }
   await vm.says('the disk is now encrypted; the TPM unlocks it', bootSeconds)
-  const seen = await readConsole(vm, bootSeconds)
-  await vm.untilHealthy(bootSeconds)
-  client = new CommandLine(vm, join(folder, 'client'))
-  await client.login(await setUp(vm, seen))
-  await client.run('channel', 'create', 'traffic', '--kind', 'group')
-  await client.run('send', 'traffic', text)
+  client = await setUpWithMessage(vm, folder, text)
   expect(JSON.parse(await client.run('status', '--json')).diskTotalBytes).toBeGreaterThan(4e9)
   expect(await client.security()).toMatchObject({ encryption: 'tpm', diskKey: 'unsaved' })
   key = JSON.parse(await client.runWithPassword('security', 'disk-keys', '--mark-saved', '--json'))[0]
