@@ -67,6 +67,15 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
       />
     ),
   }
+  const may = useAllowed()
+  const action = actionOfPage(page)
+  const isGated = deviceMissing || factorDue?.isOver === true
+  const redirectsHome = page === paths.overview() && !isGated && action !== null && !may(action)
+  useEffect(() => {
+    if (redirectsHome) router.replace(homeOf(role))
+  }, [redirectsHome, role, router])
+  // No frame: the redirect would close a menu or the inbox that the user opened in it.
+  if (redirectsHome) return <PageLoading />
   const content = (
     <Suspense fallback={<PageLoading />}>
       {deviceMissing ? (
@@ -105,18 +114,12 @@ function PageLoading() {
   )
 }
 
-/** Shows a page only to roles that have it; the start page leads others to their own. The node decides anyway. */
+/** Shows a page only to roles that have it. The node decides anyway. */
 function PageGate({ page, role, children }: { page: string; role: Role; children: ReactNode }) {
-  const router = useRouter()
   const may = useAllowed()
   const { accountRole = role } = useSession()
   const action = actionOfPage(page)
   const isRefused = action !== null && !may(action)
-  const leadsHome = isRefused && page === paths.overview()
-  useEffect(() => {
-    if (leadsHome) router.replace(homeOf(role))
-  }, [leadsHome, role, router])
-  if (leadsHome) return <PageLoading />
   if (isRefused)
     return (
       <PageSection>
