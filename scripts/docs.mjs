@@ -12,6 +12,7 @@ for (const maker of [
   'apps/node/src/services/network/topology/ports-doc.ts',
   'packages/api/src/client/protocol-doc.ts',
   'apps/node/src/services/messaging/budgets/limits-doc.ts',
+  'apps/node/src/platform/alerts-doc.ts',
   'apps/admin/locales/catalogue.ts',
 ]) {
   const { status } = spawnSync(process.execPath, [join(root, maker)], { stdio: 'inherit' })

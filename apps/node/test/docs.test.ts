@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
 import { entryKinds } from '@holdfast/api/contract/names'
 import { describe, expect, it } from 'vitest'
+import { alertsDocPath, withAlertsTable } from '../src/platform/alerts-doc.ts'
 import { limitsDocPath, withLimitsTable } from '../src/services/messaging/budgets/limits-doc.ts'
 import { repoRoot, textFiles } from './source-files.ts'
 
@@ -78,6 +79,11 @@ describe('the documentation', () => {
   it('has the current table of limits', () => {
     const page = readFileSync(limitsDocPath, 'utf8')
     expect(withLimitsTable(page.replace('| File size |', '| Outdated |'))).toBe(page)
+  })
+
+  it('has the current table of alert codes', () => {
+    const page = readFileSync(alertsDocPath, 'utf8')
+    expect(withAlertsTable(page.replace('| `quorum` |', '| `outdated` |'))).toBe(page)
   })
 
   it('describes every entry kind', () => {

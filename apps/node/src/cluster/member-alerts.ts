@@ -4,6 +4,7 @@ import type { Authority } from '../data/authority.ts'
 import type { Part } from '../data/part.ts'
 import { unreturnedFile } from '../edge/link/protocol.ts'
 import { remedyOf } from '../log/etcd/etcd-remedy.ts'
+import type { AlertCode } from '../platform/alert-codes.ts'
 import { Job } from '../platform/jobs/job.ts'
 import type { ClusterNode } from './cluster-node.ts'
 
@@ -51,7 +52,7 @@ export class MemberAlerts implements Part {
     else if (!log.writable && log.reason !== null) alerts.raise('alert', 'quorum', log.reason)
   }
 
-  #say(code: string, message: string | null): void {
+  #say(code: AlertCode, message: string | null): void {
     if (message === null) this.#core.alerts.clear(code)
     else this.#core.alerts.raise('alert', code, message)
   }

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import type { AlertCode } from '../platform/alert-codes.ts'
 import type { Alerts } from '../platform/alerts.ts'
 import type { NodeValues } from './node-values.ts'
 
@@ -28,7 +29,7 @@ export class Holds {
     this.#values = values
     this.#alerts = alerts
     this.#reasons = new Map(Object.entries(keptHolds(values)))
-    for (const [code, reason] of this.#reasons) alerts.raise('alert', code, reason)
+    for (const [code, reason] of this.#reasons) alerts.raise('alert', code as AlertCode, reason)
   }
 
   /** The oldest reason, in one line; null: changes are taken. */
@@ -49,7 +50,7 @@ export class Holds {
    * @param code names the condition, in the alert too
    * @param reason one line for people: what happened, and what to do
    */
-  set(code: string, reason: string): void {
+  set(code: AlertCode, reason: string): void {
     if (this.#reasons.get(code) === reason) return
     this.#reasons.set(code, reason)
     this.#alerts.raise('alert', code, reason)

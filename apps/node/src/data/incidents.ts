@@ -1,6 +1,7 @@
 import { alertLevels } from '@holdfast/api/contract/alerts'
 import type { Alert } from '@holdfast/api/contract/overview'
 import * as z from 'zod'
+import type { AlertCode } from '../platform/alert-codes.ts'
 import { AlertSet, type Alerts } from '../platform/alerts.ts'
 import type { Clock } from '../platform/clock.ts'
 import { Job } from '../platform/jobs/job.ts'
@@ -33,7 +34,8 @@ const incidentSchema = z.object({
 const storedSchema = z.array(z.tuple([z.string(), incidentSchema])).catch([])
 type Incident = z.infer<typeof incidentSchema>
 
-export interface IncidentReport extends Pick<Alert, 'level' | 'code'> {
+export interface IncidentReport extends Pick<Alert, 'level'> {
+  code: AlertCode
   /** A function receives the number of occurrences since the alert was raised. */
   message: string | ((count: number) => string)
   keepMs: number
@@ -109,7 +111,9 @@ export class Incidents {
       .filter((entry): entry is [string, Incident] => entry[1] !== null && !isExpired(entry[1]))
       .slice(-incidentLimits.incidents)
     this.#open = new Map(open)
-    this.#raised.replace(open.map(([code, { level, message, since }]) => ({ level, code, message, since })))
+    this.#raised.replace(
+      open.map(([code, { level, message, since }]) => ({ level, code: code as AlertCode, message, since })),
+    )
     if (this.#unsaved.size > 0 || open.length < stored.length) values.note(valueKey, open)
     this.#unsaved.clear()
   }

@@ -1,4 +1,5 @@
 import type { Alert } from '@holdfast/api/contract/overview'
+import type { AlertCode } from './alert-codes.ts'
 import type { Clock } from './clock.ts'
 
 /** The open alerts of this process. Each stays until its part clears it. Report a past event through `data/incidents.ts`. */
@@ -14,7 +15,7 @@ export class Alerts {
    * @param code names the condition; raising it again changes its text and keeps its time
    * @param since of an alert that began before this process
    */
-  raise(level: Alert['level'], code: string, message: string, since?: number): void {
+  raise(level: Alert['level'], code: AlertCode, message: string, since?: number): void {
     this.standing.set(code, {
       level,
       code,
@@ -34,12 +35,12 @@ export class Alerts {
   }
 }
 
-export type Finding = Omit<Alert, 'since'> & { since?: number }
+export type Finding = Omit<Alert, 'code' | 'since'> & { code: AlertCode; since?: number }
 
 /** The alerts of a periodic check, which reports all of its findings each time. */
 export class AlertSet {
   readonly #alerts: Pick<Alerts, 'raise' | 'clear'>
-  #codes = new Set<string>()
+  #codes = new Set<AlertCode>()
 
   constructor(alerts: Pick<Alerts, 'raise' | 'clear'>) {
     this.#alerts = alerts

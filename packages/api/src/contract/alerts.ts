@@ -175,7 +175,7 @@ export interface AlertConfig {
 }
 
 /** The code of the alert that is open while a rule cannot deliver. */
-export const deliveryAlertCode = (ruleId: string): string => `alert-delivery:${ruleId}`
+export const deliveryAlertCode = (ruleId: string): `alert-delivery:${string}` => `alert-delivery:${ruleId}`
 
 export interface AlertsApi {
   list(caller: Caller): Promise<AlertList>

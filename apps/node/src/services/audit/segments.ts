@@ -38,7 +38,7 @@ export interface AuditSegmentsOptions {
   /** Name of the facility, for the headers of new segments. */
   facility(): string
   /** Called when the alert changes; null: the problem is over. */
-  onAlert?(alert: Alert | null): void
+  onAlert?(alert: SegmentAlert | null): void
   clock?: Clock
   /** Told once when the files lacked events at start and have them again. */
   onRestored?: (lacked: { fromSeq: number; events: number }) => void
@@ -59,18 +59,19 @@ export interface SegmentsStatus {
   seq: number
   hash: string
   /** The current alert; null: none. */
-  alert: Alert | null
+  alert: SegmentAlert | null
 }
 
 /** Codes of the alerts raised here. */
 export const segmentAlertCodes = ['audit-not-written', 'audit-ahead', 'audit-damaged'] as const
+type SegmentAlert = Alert & { code: (typeof segmentAlertCodes)[number] }
 
 export class AuditSegments {
   readonly #options: AuditSegmentsOptions
   readonly #clock: Clock
   readonly #tail: SegmentTail
   #state: SegmentsState = 'following'
-  #alert: Alert | null = null
+  #alert: SegmentAlert | null = null
   #queue: AuditRow[] = []
   /** Whether events may be in the database that are not in the queue. */
   #behind = true
@@ -355,7 +356,7 @@ export class AuditSegments {
 function alertOf(
   state: SegmentsState,
   about: { why: string; since: number; folder: string; seq: number },
-): Alert | null {
+): SegmentAlert | null {
   const { why, since, folder, seq } = about
   switch (state) {
     case 'retrying':

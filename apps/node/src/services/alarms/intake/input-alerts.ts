@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import type { AlertCode } from '../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { sentence } from '../../../platform/sentence.ts'
@@ -62,7 +63,7 @@ export class InputAlerts {
   /** @param programId null if the sender is not known */
   dropped(programId: string | null, level: Incident['level'], cause: string, added = 1): void {
     const name = programId && this.#nameOf(programId)
-    const code = `${level === 'alert' ? 'input-dropped' : 'input-refused'}${name ? `:${name}` : ''}`
+    const code: AlertCode = `${level === 'alert' ? 'input-dropped' : 'input-refused'}${name ? (`:${name}` as const) : ''}`
     const count = (this.#incidents.rows.get(code)?.count ?? 0) + added
     const at = this.#o.clock.now()
     const outcome = level === 'alert' ? 'dropped' : 'refused or shortened'
@@ -76,8 +77,8 @@ export class InputAlerts {
     const delays = this.#recordDelays()
     for (const [code, { level, message, at, keepMs }] of this.#incidents.rows) {
       const current = delays.get(code)
-      if (current !== undefined) alerts.raise('alert', code, current)
-      else if (Math.abs(clock.now() - at) < keepMs) alerts.raise(level, code, message)
+      if (current !== undefined) alerts.raise('alert', code as AlertCode, current)
+      else if (Math.abs(clock.now() - at) < keepMs) alerts.raise(level, code as AlertCode, message)
       else {
         this.#incidents.set(code, null)
         alerts.clear(code)
@@ -112,7 +113,7 @@ export class InputAlerts {
     const delays = new Map<string, string>()
     for (const [programId, own] of Map.groupBy(heads, ({ alarm }) => alarm.programId)) {
       const name = this.#nameOf(programId)
-      const code = `input-delayed:${name}`
+      const code: AlertCode = `input-delayed:${name}`
       const count = own.reduce((sum, { lane }) => sum + lane.waiting.length, 0)
       const { alarm, lane } = own.reduce((a, b) => (b.alarm.no < a.alarm.no ? b : a))
       const cause = sentence(lane.obstacle ?? 'The node cannot store messages.')

@@ -4,6 +4,7 @@ import { priorities } from '@holdfast/api/contract/names'
 import type { Alert } from '@holdfast/api/contract/overview'
 import type Database from 'better-sqlite3'
 import type { Standing } from '../../../data/standing.ts'
+import type { AlertCode } from '../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import { firstEscalated } from '../../../state/alarm-policy.ts'
 import { lifecycleLimits } from '../../../state/alarms/alarm-lifecycle.ts'
@@ -34,12 +35,12 @@ export interface AlarmAlertsOptions {
   canRing(current: BoardAlarm, personNo: number): boolean
 }
 
-type Finding = Pick<Alert, 'level' | 'code' | 'message'>
+type Finding = Pick<Alert, 'level' | 'message'> & { code: AlertCode }
 
 export class AlarmAlerts {
   readonly #o: AlarmAlertsOptions
   readonly #rows: AlarmRows
-  #raised = new Set<string>()
+  #raised = new Set<AlertCode>()
 
   constructor(options: AlarmAlertsOptions) {
     this.#o = options

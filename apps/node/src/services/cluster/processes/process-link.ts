@@ -4,6 +4,7 @@ import type { WebSocket } from 'ws'
 import type { Service } from '../../../config/config.ts'
 import { encode, type FromBeside, type Outcome, type ToBeside } from '../../../log/beside/protocol.ts'
 import type { Log, Settle } from '../../../log/log.ts'
+import type { AlertCode } from '../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
@@ -133,7 +134,7 @@ export class ProcessLink {
       return
     }
     this.#raised.add(code)
-    this.#o.alerts.raise(alert.level, code, alert.message)
+    this.#o.alerts.raise(alert.level, code as AlertCode, alert.message)
   }
 
   #say(message: ToBeside): void {

@@ -1,5 +1,6 @@
 import type { Row } from '@holdfast/db'
 import type { Database, Statement } from 'better-sqlite3'
+import type { AlertCode } from '../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
@@ -29,7 +30,7 @@ export class OfflineAlerts {
   readonly name = 'offline-alerts'
   readonly #o: OfflineAlertsOptions
   readonly #watched: Statement<[], Watched>
-  #raised = new Set<string>()
+  #raised = new Set<AlertCode>()
   #startedAt = 0
   readonly jobs = [new Job({ name: 'offline-devices', everyMs: checkMs, run: () => this.#check() })]
 
@@ -48,11 +49,11 @@ export class OfflineAlerts {
 
   #check(): void {
     const { alerts, leads } = this.#o
-    const codeOf = ({ id }: Watched) => `device-offline:${id}`
+    const codeOf = ({ id }: Watched): AlertCode => `device-offline:${id}`
     const isRaised = (device: Watched) => Number(this.#raised.has(codeOf(device)))
     // Raised alerts keep their place, because clearing one would report that the device is back.
     const overdue = leads() ? this.#overdue().sort((a, b) => isRaised(b) - isRaised(a)) : []
-    const messages = new Map<string, string>()
+    const messages = new Map<AlertCode, string>()
     for (const device of overdue.slice(0, maxOfflineAlerts))
       messages.set(
         codeOf(device),

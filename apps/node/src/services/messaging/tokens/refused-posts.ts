@@ -73,7 +73,7 @@ export class RefusedPosts {
     const reason = program.status === 'active' ? (reasons[code] ?? code) : 'the program is suspended'
     incidents.report({
       level: 'alert',
-      code: codePrefix + program.name,
+      code: `${codePrefix}${program.name}`,
       message: (count) =>
         `Posts of the program ${program.name} were refused: ${count}. The latest, at ${utc(clock.now())}: ${reason}. Check the sender for lost alarms; the node's log has the details.`,
       keepMs: keptFor.day,

@@ -72,7 +72,7 @@ export class StoppedWebhooks {
       if (floor > Math.max(next, previous[no]?.floor ?? floor))
         incidents.report({
           level: 'alert',
-          code: lostPrefix + name,
+          code: `${lostPrefix}${name}`,
           message: `Retention deleted messages before the outgoing webhook ${name} had delivered them. Repair the webhook, or lengthen the channel's retention.`,
           keepMs: keptFor.day,
         })

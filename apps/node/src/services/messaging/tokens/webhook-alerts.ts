@@ -1,4 +1,6 @@
 /** Alerts for outgoing webhooks. A stall shows in the replicated receipts, so every node reports it, not only the sender. */
+
+import type { AlertCode } from '../../../platform/alert-codes.ts'
 import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 
@@ -45,7 +47,7 @@ export class WebhookAlerts {
 
   /** A change of an alert's text notifies nobody, so a webhook that gets stuck later also has an alert of its own. */
   #reportStuck(stuck: ReadonlyMap<string, string>): void {
-    const finding = (code: string, detail: string): Finding => ({
+    const finding = (code: AlertCode, detail: string): Finding => ({
       level: 'warning',
       code,
       message: `Outgoing webhooks cannot deliver: ${detail}. The messages are kept and retried. Check the receiver and its certificate.`,

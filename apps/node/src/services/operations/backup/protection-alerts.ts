@@ -37,7 +37,7 @@ export function updateProtectionAlerts(alerts: Pick<Alerts, 'raise' | 'clear'>, 
   }
   for (const [code, message] of Object.entries(messages)) {
     if (message === null) alerts.clear(code)
-    else alerts.raise('warning', code, message)
+    else alerts.raise('warning', code as keyof typeof messages, message)
   }
 }
 

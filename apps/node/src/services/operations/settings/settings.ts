@@ -53,7 +53,7 @@ export class SettingsService implements Part {
 
   private validate(keys: Iterable<string>): void {
     for (const key of keys) {
-      const code = `setting-invalid:${key}`
+      const code = `setting-invalid:${key}` as const
       const message = `The stored setting ${key} is not valid for this version, and is used unchanged. Update this node, or save the setting again.`
       if (this.directory.settings.isInvalid(key)) this.alerts.raise('warning', code, message)
       else this.alerts.clear(code)

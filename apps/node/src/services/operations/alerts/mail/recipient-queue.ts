@@ -5,6 +5,7 @@
 import { deliveryAlertCode } from '@holdfast/api/contract/alerts'
 import * as z from 'zod'
 import type { NodeValues } from '../../../../data/node-values.ts'
+import type { AlertCode } from '../../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../../platform/alerts.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { backoffMs } from '../../../../platform/jobs/backoff.ts'
@@ -57,7 +58,7 @@ export class RecipientQueue {
   readonly #o: RecipientQueueOptions
   readonly #key: string
   /** It differs from the rule's own failure, so the rule mails it to its other recipients. */
-  readonly #alertCode: string
+  readonly #alertCode: AlertCode
   readonly #state: State
   #isRetrying = false
   #isClosed = false
