@@ -32,8 +32,8 @@ export function LineDialog({ edge, onClose }: { edge: EdgeView; onClose: () => v
     <FormDialog form={form} title={t`Link to ${name}`} confirm={t`Save`} variant="small" onClose={onClose}>
       <Content component="p">
         <Trans>
-          Traffic is sent in order of priority. Traffic over an hourly quota is queued until the next hour.
-          Urgent messages still pass, within their sender’s rate limit.
+          Traffic is sent in order of priority. Traffic over an hourly quota is queued until the total of the
+          last 60 minutes falls below it. Urgent messages still pass, within their sender’s rate limit.
         </Trans>
       </Content>
       <OptionalNumber

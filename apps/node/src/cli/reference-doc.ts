@@ -52,7 +52,7 @@ function argumentRow(argument: Argument): string {
 }
 
 function optionRow(option: Option): string {
-  const preset: unknown = option.defaultValue
+  const preset: unknown = option.defaultValueDescription ?? option.defaultValue
   const shown = preset === undefined || preset === true ? '' : ` Default: \`${String(preset)}\`.`
   return `| \`${option.flags}\` | ${cell(sentence(option.description))}${option.mandatory ? ' **Required.**' : ''}${shown} |`
 }

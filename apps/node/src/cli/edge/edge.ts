@@ -98,7 +98,7 @@ export function edgeCommand(): Command {
         .argument('<name>', 'edge node name or id')
         .option(
           '--lost',
-          'the node may be stolen: end the sessions used through it, and flag the messages sent through it since it was lost',
+          'the node may be stolen: revoke the sessions, pagers and tokens used through it, and flag the messages sent through it since it was lost',
         )
         .addOption(
           new Option(

@@ -2,7 +2,7 @@
 import { nameSchema } from '@holdfast/api/contract/names'
 import { type Ability, abilities } from '@holdfast/api/contract/policy'
 import { type NewToken, type ProgramView, tokenLifeMs, tokenOverlapMs } from '@holdfast/api/contract/tokens'
-import { Command, InvalidArgumentError } from 'commander'
+import { Command, InvalidArgumentError, Option } from 'commander'
 import { duration, matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
@@ -35,11 +35,10 @@ export function tokenCommand(): Command {
       withLife(provenCommand(remoteCommand('rotate')))
         .description('Create a new token for a program. Previous tokens stay valid for an overlap period.')
         .argument('<name>', 'name of the program')
-        .option(
-          '--overlap <time>',
-          'how long previous tokens stay valid; 0h expires them immediately',
-          duration(0, tokenOverlapMs.most),
-          tokenOverlapMs.usual,
+        .addOption(
+          new Option('--overlap <time>', 'how long previous tokens stay valid; 0h expires them immediately')
+            .argParser(duration(0, tokenOverlapMs.most))
+            .default(tokenOverlapMs.usual, `${tokenOverlapMs.usual / 86_400_000}d`),
         )
         .action(rotate),
     )
