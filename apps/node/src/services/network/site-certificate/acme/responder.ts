@@ -6,7 +6,10 @@ import { createSecureContext, type SecureContext } from 'node:tls'
 import { acmeChallenges, certificateLimits } from '@holdfast/api/contract/certificate'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
+import { readEnvironment } from '../../../../config/env.ts'
 import { nodeCall, noResult } from '../../../../data/calls/definition.ts'
+import { appliancePaths } from '../../../../machine/paths.ts'
+import { runningSlot } from '../../../../machine/release.ts'
 import { loadX509 } from '../../../../trust/ca.ts'
 import { createKey, signerOf } from '../signing-request.ts'
 
@@ -61,6 +64,8 @@ export class ChallengeResponder {
   }
 
   async #listen(port: number, challenges: Challenge[]): Promise<void> {
+    if (port !== 80 && runningSlot(appliancePaths(readEnvironment().machineRoot)) !== null)
+      throw new HoldfastError('conflict', `The appliance's firewall blocks port ${port}. Use HTTP port 80.`)
     const server = createServer(({ url }, response) => {
       const found = challenges.find(({ token }) => url === `/.well-known/acme-challenge/${token}`)
       response.writeHead(found ? 200 : 404, {
