@@ -1,5 +1,5 @@
 /** A node's certificates, its listening ports, and the destinations that only this node has. */
-import { getServers } from 'node:dns'
+import { Resolver } from 'node:dns'
 import type { DiscoverySettings } from '@holdfast/api/contract/discovery'
 import {
   type ListeningPort,
@@ -98,8 +98,10 @@ export const relayNetwork = (
 /** Other platforms have their time servers in the host system. */
 export function machineDestinations(paths: AppliancePaths, isAppliance: boolean): NodeDestination[] {
   const cards = isAppliance ? savedSettings(paths, networkCards(paths)) : []
+  // A new resolver rereads resolv.conf. If that lists no server, it answers 127.0.0.1, where an appliance has none.
+  const servers = new Resolver().getServers().filter((server) => !isAppliance || server !== '127.0.0.1')
   return [
-    ...destinations('dns', [...cards.flatMap(({ dns }) => dns), ...getServers()]),
+    ...destinations('dns', [...cards.flatMap(({ dns }) => dns), ...servers]),
     ...destinations('time', isAppliance ? savedTimeServers(paths) : []),
   ]
 }
