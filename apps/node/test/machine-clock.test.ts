@@ -38,6 +38,7 @@ const readers: Record<string, string> = {
   'services/operations/backup/machine-sticks.ts': 'how long root takes',
   'machine/machine-clock.ts': 'sets it',
   'machine/console/console-screen.ts': 'shows it',
+  'machine/console/disk-key.ts': 'dates a use of the recovery key',
   'machine/console/machine-facts.ts': 'durations only',
   'machine/update/updater.ts': 'ages of files',
   'machine/update/update-state.ts': 'dates the history of this machine',

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { keyUses } from '../boot/key-uses.ts'
 import { appliancePaths } from '../paths.ts'
 import { ConsoleScreen } from './console-screen.ts'
 
@@ -15,7 +16,7 @@ afterEach(() => rmSync(root, { recursive: true, force: true }))
 const paths = () => appliancePaths(root)
 
 /** Answers each question in turn; a program that is run answers with `output`. @returns what was shown and run */
-async function typing(answers: readonly (readonly [RegExp, string])[], output = '') {
+async function typing(answers: readonly (readonly [RegExp, string])[], output = '', options = {}) {
   const [input, shown] = [new PassThrough(), new PassThrough()]
   const ran: string[][] = []
   let text = ''
@@ -26,7 +27,7 @@ async function typing(answers: readonly (readonly [RegExp, string])[], output = 
     ran.push([program, ...args])
     return output
   }
-  const screen = new ConsoleScreen(paths(), input, shown, { run })
+  const screen = new ConsoleScreen(paths(), input, shown, { run, ...options })
   const running = screen.run()
   let from = 0
   for (const [question, answer] of answers) {
@@ -80,6 +81,37 @@ test('an encrypted machine shows its log before set-up, when nobody has its key'
   writeFileSync(join(paths().node, 'setup-code'), 'FAE4-XX9Z')
   const { ran } = await typing([[/Type a number, then press Enter/, '3'], [/Recover:/, '2'], goesOn])
   expect(ran[0]?.[0]).toBe('journalctl')
+})
+
+test('a serial console hides the recovery key, and records its use', async () => {
+  for (const folder of [paths().encryptedData, paths().disk, join(root, 'run')])
+    mkdirSync(folder, { recursive: true })
+  const { ran } = await typing(
+    [[/Type a number/, '3'], [/Recover:/, '2'], [/Disk recovery key.*not shown/, '1'.repeat(48)], goesOn],
+    '',
+    { serialPort: '/dev/ttyS0' },
+  )
+  expect(ran.map((words) => (words[0] === 'stty' ? words[3] : words[0]))).toEqual([
+    '-echo',
+    'echo',
+    'cryptsetup',
+    'journalctl',
+  ])
+  expect(keyUses(paths())).toMatchObject([{ place: 'console' }])
+})
+
+test('an unanswered recovery function returns to the menu', async () => {
+  const { text } = await typing(
+    [
+      [/Type a number/, '3'],
+      [/Recover:/, '3'],
+      [/Type OWNER.*Type a number/s, '2'],
+      [/Restart:/, ''],
+    ],
+    '',
+    { lockAfterMs: 1 },
+  )
+  expect(text).not.toContain('Failed')
 })
 
 test('it says that it switches off', async () => {

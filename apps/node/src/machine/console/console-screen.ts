@@ -26,12 +26,25 @@ const ownerWord = 'OWNER'
 const codePatienceMs = 30_000
 /** Most lines of a check, so that they fit on the screen. */
 const maxCheckLines = 40
+const defaultLockAfterMs = 5 * 60_000
+
+class IdleError extends Error {}
 
 /** An entry of the menu that belongs to another part of the program. */
 export interface ConsoleAction {
   key: string
   title: string
   run: (dialogue: Dialogue) => Promise<void>
+}
+
+interface ScreenOptions {
+  run?: RunTool
+  facts?: ReadFacts
+  more?: readonly ConsoleAction[]
+  /** The terminal's device, if it is a serial port. Hypervisors log those, so keys are not echoed there. */
+  serialPort?: string | null
+  /** A recovery function returns to the menu after this time without an answer. */
+  lockAfterMs?: number
 }
 
 /**
@@ -46,6 +59,9 @@ export class ConsoleScreen {
   readonly #run: RunTool
   readonly #more: readonly ConsoleAction[]
   readonly #facts: ReadFacts
+  readonly #serialPort: string | null
+  readonly #lockAfterMs: number
+  #isRecovering = false
   #shown = ''
   #hint = ''
   #busy = false
@@ -58,7 +74,9 @@ export class ConsoleScreen {
       run = runTool,
       more = [],
       facts = factsReader(paths),
-    }: { run?: RunTool; facts?: ReadFacts; more?: readonly ConsoleAction[] } = {},
+      serialPort = null,
+      lockAfterMs = defaultLockAfterMs,
+    }: ScreenOptions = {},
   ) {
     this.#paths = paths
     this.#node = new LocalNode(paths)
@@ -66,6 +84,8 @@ export class ConsoleScreen {
     this.#run = run
     this.#more = more
     this.#facts = facts
+    this.#serialPort = serialPort
+    this.#lockAfterMs = lockAfterMs
     this.#lines = createInterface({ input, output, terminal: false })
   }
 
@@ -111,8 +131,11 @@ export class ConsoleScreen {
     try {
       await action()
     } catch (error) {
-      await this.#tell(`Failed: ${(error as Error).message}`)
+      this.#isRecovering = false
+      if (error instanceof IdleError) this.#output.write(clear)
+      else await this.#tell(`Failed: ${(error as Error).message}`)
     } finally {
+      this.#isRecovering = false
       this.#busy = false
       this.#redraw()
     }
@@ -159,6 +182,7 @@ export class ConsoleScreen {
       'Recover: [1] Check this machine        [2] Show recent logs\r\n         [3] An owner cannot sign in   [4] Loss of quorum   Enter: back',
     )
     if (choice === '1') await this.#check()
+    this.#isRecovering = true
     if (!['2', '3', '4'].includes(choice) || !(await hasDiskKey(this.#paths, this.#run, this.#dialogue)))
       return
     this.#output.write(clear)
@@ -172,7 +196,8 @@ export class ConsoleScreen {
         String(maxCheckLines),
         '--no-pager',
         '-o',
-        'cat',
+        'short',
+        '--no-hostname',
       ])
       await this.#tell(log)
     }
@@ -181,7 +206,7 @@ export class ConsoleScreen {
   /** For an owner who lost the password and the recovery kit. Typing the word at the machine is the confirmation. */
   async #ownerCode(): Promise<void> {
     const word = await this.#ask(
-      `This creates a recovery code for an owner who lost their password and recovery\r\nkit. The audit log records it, and all administrators see an alert.\r\nType ${ownerWord} to continue, or press Enter to cancel`,
+      `This creates a recovery code for an owner who lost their password and recovery\r\ncodes, and invalidates those codes.\r\nThe audit log records it, and all administrators see an alert.\r\nType ${ownerWord} to continue, or press Enter to cancel`,
     )
     if (word !== ownerWord) return
     const name = await this.#ask("Owner's login name, or Enter if there is only one owner")
@@ -224,14 +249,32 @@ export class ConsoleScreen {
   }
 
   readonly #dialogue: Dialogue = {
-    ask: (question) => this.#ask(printable(question).replaceAll('\n', '\r\n')),
+    ask: (question, options) => {
+      const text = printable(question).replaceAll('\n', '\r\n')
+      return options?.isSecret ? this.#askSecret(text) : this.#ask(text)
+    },
     tell: (text) => this.#tell(text),
     write: (line) => void this.#output.write(`${printable(line)}\r\n`),
   }
 
   async #ask(question: string): Promise<string> {
-    const answer = this.#lines.question(`\r\n${question}: `)
-    return (await answer).trim()
+    const signal = this.#isRecovering ? AbortSignal.timeout(this.#lockAfterMs) : undefined
+    try {
+      return (await this.#lines.question(`\r\n${question}: `, { signal })).trim()
+    } catch (error) {
+      throw signal?.aborted ? new IdleError() : error
+    }
+  }
+
+  async #askSecret(question: string): Promise<string> {
+    const port = this.#serialPort
+    if (port === null) return await this.#ask(question)
+    await this.#run('stty', ['-F', port, '-echo', 'echonl'])
+    try {
+      return await this.#ask(`${question} (not shown)`)
+    } finally {
+      await this.#run('stty', ['-F', port, 'echo', '-echonl'])
+    }
   }
 
   /** Text from elsewhere, such as a log line, must not contain terminal escapes. */

@@ -12,9 +12,10 @@ export async function runConsole(
   const facts = factsReader(appliancePaths())
   const screens = terminals.flatMap((path) => {
     const terminal = openTerminal(path)
+    const serialPort = path.startsWith('/dev/ttyS') ? path : null
     return terminal === null
       ? []
-      : [new ConsoleScreen(appliancePaths(), terminal.input, terminal.output, { more, facts })]
+      : [new ConsoleScreen(appliancePaths(), terminal.input, terminal.output, { more, facts, serialPort })]
   })
   if (screens.length === 0) throw new Error(`none of ${terminals.join(', ')} can be opened as a terminal`)
   await Promise.all(screens.map((screen) => screen.run()))

@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { bootStatus } from '../boot/boot-status.ts'
+import { recordKeyUse } from '../boot/key-uses.ts'
 import type { AppliancePaths } from '../paths.ts'
 import { onStick } from '../sticks.ts'
 import type { RunTool } from '../tools.ts'
@@ -36,13 +37,16 @@ async function askForRecoveryKey(paths: AppliancePaths, run: RunTool, dialogue: 
   for (;;) {
     const typed = await dialogue.ask(
       `The disk is encrypted.\nDisk recovery key (${keyDigits} digits, in the recovery kit), or Enter to go back`,
+      { isSecret: true },
     )
     if (typed === '') return false
     const digits = typed.replaceAll(/\D/g, '')
     if (digits.length !== keyDigits)
       dialogue.write(`The key has ${keyDigits} digits; you typed ${digits.length}.`)
-    else if (await isRecoveryKey(paths, run, digits.replaceAll(/\d{6}(?!$)/g, '$&-'))) return true
-    else dialogue.write("That is not this disk's recovery key. Each node has its own.")
+    else if (await isRecoveryKey(paths, run, digits.replaceAll(/\d{6}(?!$)/g, '$&-'))) {
+      recordKeyUse(paths, 'console', Date.now())
+      return true
+    } else dialogue.write("That is not this disk's recovery key. Check the digits and the node's name.")
   }
 }
 

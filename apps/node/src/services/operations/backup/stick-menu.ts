@@ -99,12 +99,12 @@ async function restore(
 /** On paper a key may take several lines: asks until it is whole, or until Enter alone. */
 async function askKey(ask: Dialogue['ask'], question: string): Promise<string> {
   const lines: string[] = []
-  let line = await ask(question)
+  let line = await ask(question, { isSecret: true })
   while (line !== '') {
     lines.push(line)
     const missing = recoveryKeyCharacters - lines.join('').replaceAll(/\s/g, '').length
     if (missing <= 0) break
-    line = await ask(`Rest of the key (${missing} more characters), or Enter to finish`)
+    line = await ask(`Rest of the key (${missing} more characters), or Enter to finish`, { isSecret: true })
   }
   return lines.join('\n')
 }
