@@ -25,6 +25,12 @@ async function expectMessage(): Promise<void> {
   expect(await client.run('tail', 'traffic', '--since', '0', '--no-follow')).toContain(text)
 }
 
+async function expectKeyUse(place: string): Promise<void> {
+  const events = () => client.run('audit', 'search', '--action', 'settings.disk-key-used', '--json')
+  await expect.poll(events, { timeout: bootSeconds * 1000, interval: 10_000 }).toContain(place)
+  expect(await client.run('alerts', '--json')).toContain(`disk-key-used:${place}`)
+}
+
 async function expectUnattendedUnlock(): Promise<void> {
   expect((await vm.says(/the TPM (unlocked|did not unlock) the disk/i, bootSeconds))[1]).toBe('unlocked')
 }
@@ -60,6 +66,8 @@ test('the console asks for the key before logs, recovery and restore', async () 
   await vm.answer(key.replaceAll('-', ' '), /Type OWNER/)
   await vm.answer('OWNER', /login name/)
   await vm.answer('', /Recovery code for ingrid/)
+  expect(vm.serial).not.toContain(key.replaceAll('-', ' '))
+  await expectKeyUse('console')
 })
 
 test('it starts unattended through a rollback and an update', async () => {
@@ -93,9 +101,11 @@ test('another TPM needs the recovery key once', async () => {
   await vm.says(prompt, bootSeconds)
   await vm.answer('1'.repeat(48), wrongKey)
   await vm.answer(key, "this machine's TPM unlocks it from now on")
+  await expectMessage()
+  expect(vm.serial).not.toContain(key)
+  await expectKeyUse('boot')
   await vm.powerOn()
   await expectUnattendedUnlock()
-  await expectMessage()
 })
 
 test('a factory reset replaces the keys', async () => {

@@ -18,6 +18,11 @@ test('an owner saves the disk recovery key, updates the boot loader and prints t
   const click = (name: string) => page.getByRole('button', { name, exact: true }).click()
   const row = (name: string) => page.getByRole('listitem', { name, exact: true })
 
+  let keyRequests = 0
+  page.on('request', (request) => {
+    if (request.url().includes('security.diskKeys')) keyRequests++
+  })
+
   await test.step('the kit of the set-up has the key', async () => {
     await page.goto(`${node.url}/setup`)
     await page.getByLabel('Set-up code').fill(node.setupCode ?? '')
@@ -38,6 +43,7 @@ test('an owner saves the disk recovery key, updates the boot loader and prints t
     await page.getByRole('link', { name: 'Security', exact: true }).click()
     await expect(row('Disk recovery key')).toContainText('An owner has saved')
     await expect(row('Second factors of staff')).toContainText(owner.name)
+    expect(keyRequests).toBe(1)
     await expectAccessible(page)
   })
 

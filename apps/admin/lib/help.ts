@@ -80,6 +80,8 @@ export const alertHelp: Readonly<Record<string, string>> = {
   disk: 'operating/troubleshooting#disk-full',
   'disk-key-unsaved': 'operating/security#disk-recovery-keys',
   'bond-link': 'operating/node-network',
+  'card-replaced': 'operating/node-network',
+  'disk-key-used': 'operating/encryption',
   'disk-unlock': 'operating/encryption',
   'entries-left-out': 'operating/disaster-recovery#undelivered-messages',
   'foreign-names': 'operating/names#what-the-ca-may-sign',

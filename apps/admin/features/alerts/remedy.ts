@@ -35,6 +35,7 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'alert-delivery':
       return { label: t`Open rules`, path: paths.alerts('notifications') }
     case 'bond-link':
+    case 'card-replaced':
       return { label: t`Open node`, path: paths.nodes(node, 'network') }
     case 'clock':
       return { label: t`Open clock`, path: paths.settings('clock') }

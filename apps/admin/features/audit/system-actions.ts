@@ -167,6 +167,10 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Disk recovery key saved`,
     meaning: t`An owner confirmed having stored the recovery key of the node’s disk.`,
   },
+  'settings.disk-key-used': {
+    title: t`Disk recovery key used`,
+    meaning: t`Someone typed the key on the node’s machine, at boot or in the console menu.`,
+  },
   'settings.node-rebooted': {
     title: t`Reboot requested`,
     meaning: t`A user requested a reboot of the node’s machine.`,

@@ -12,7 +12,7 @@ export function DiskKeyList({ keys, unreachable }: DiskKeys) {
       {keys.map(({ node, nodeId, recoveryKey }) => (
         <div key={nodeId}>
           <strong>{node}</strong>
-          <div dir="ltr">
+          <div dir="ltr" className="hf-disk-key">
             <CopyableText text={recoveryKey} label={t`disk recovery key of ${node}`} isWrapped />
           </div>
         </div>

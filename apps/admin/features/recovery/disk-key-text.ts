@@ -2,7 +2,7 @@ import type { DiskKeys } from '@holdfast/api/contract/security'
 import { t } from '@lingui/core/macro'
 import { formatList } from '../../lib/format.ts'
 
-export const diskKeyUse = t`Type a node’s key at its console if its TPM was cleared or replaced, or to unlock the console’s recovery functions. Keep the keys away from the machines.`
+export const diskKeyUse = t`The disks are encrypted. A node’s console asks for its key if the TPM or machine is replaced, and before recovery functions; without the key, only a backup remains. Keep 2 copies in separate places, away from the machines. A new recovery kit does not change these keys, so destroy old kits.`
 
 export function missingKeysText(unreachable: readonly string[]): string {
   const nodes = formatList(unreachable)

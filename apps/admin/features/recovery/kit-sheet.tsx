@@ -27,10 +27,16 @@ export function KitSheet({ kit, disks }: { kit: RecoveryKit; disks: ReturnType<t
             {kit.facility} · {kit.nodeName} · {t`account ${{ name: kit.owner }}`} ·{' '}
             {formatDateTime(kit.madeAt)}
           </p>
+          <p>{kit.url}</p>
+          <p>
+            {t`Keep this kit where only you can access it.`}{' '}
+            {t`Anyone who has it can take over the account, with all its permissions.`}
+          </p>
         </div>
         <Title headingLevel="h2" size="md">
           <Trans>Single-use recovery codes</Trans>
         </Title>
+        <p className="hf-print-only">{t`Recovery codes. Each works once: choose "Use a recovery code" on the sign-in page.`}</p>
         <ol className="hf-codes" aria-label={t`Recovery codes`}>
           {kit.recoveryCodes.map((code) => (
             <li key={code} className="hf-code">

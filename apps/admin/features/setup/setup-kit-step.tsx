@@ -38,11 +38,11 @@ export function SetupKitStep({ kit, onDone }: SetupKitStepProps) {
       <Alert variant="warning" isInline title={t`These codes are shown only once`} component="h2">
         <Trans>
           If you forget your password, you can sign in with one of these codes. They cannot be shown again.
-          Without a code, a forgotten password cannot be reset.
+          Without a code, a reset needs another owner or access to the machine.
         </Trans>
       </Alert>
       <KitSheet kit={kit} disks={disks} />
-      <SchemaForm form={form} submit={t`Open the overview`}>
+      <SchemaForm form={form} submit={t`Open the overview`} isReady={!disks.isLoading}>
         <CheckboxField field={form.field('isSaved')} label={t`I have printed or saved the recovery kit`} />
       </SchemaForm>
     </div>

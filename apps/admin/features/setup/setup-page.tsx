@@ -82,6 +82,7 @@ export function SetupPage() {
     }),
   )
   const [draft, setDraft] = useState<Draft>(emptyDraft)
+  const [isFinished, setIsFinished] = useState(false)
   const [kit, setKit] = useState<RecoveryKit | null>(null)
   const [isLoaded, setIsLoaded] = useState(false)
   const [refusal, setRefusal] = useState<string | null>(null)
@@ -133,6 +134,8 @@ export function SetupPage() {
   const finish = () => {
     saveKit(null)
     saveDraft(null)
+    // Clearing the cache remounts the steps, and the kit would fetch the disk keys again.
+    setIsFinished(true)
     queryClient.clear()
     router.replace(paths.overview())
   }
@@ -155,7 +158,7 @@ export function SetupPage() {
       }
     >
       {step === 'code' && <ClockWarning />}
-      {kit !== null && <SetupKitStep kit={kit} onDone={finish} />}
+      {kit !== null && !isFinished && <SetupKitStep kit={kit} onDone={finish} />}
       {step === 'wait' && (
         <SetupWait
           facility={joining || t`the facility`}

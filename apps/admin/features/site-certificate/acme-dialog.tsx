@@ -72,7 +72,7 @@ export function AcmeDialog({ edge, status: { acme, certificate }, onClose }: Dia
           field={form.field('httpPort')}
           label={t`HTTP port`}
           unit="TCP"
-          help={t`Open only during validation. Change it if port 80 is forwarded to another port.`}
+          help={t`Open only during validation. Appliances need port 80; elsewhere, you can forward port 80 to this port.`}
         />
       )}
       <KeyTypeField field={form.field('keyType')} />

@@ -95,6 +95,11 @@ export const alertCodes = [
     action: 'Save the rule or the steps again, without archived channels.',
   },
   {
+    codes: ['card-replaced'],
+    cause: 'A network card with a static address is gone, and a new card uses DHCP.',
+    action: 'Save the [network settings](../operating/node-network.md) of the new card.',
+  },
+  {
     codes: ['certificate'],
     cause: 'Certificate renewal failed.',
     action: 'Read the log; the node retries every minute.',
@@ -157,6 +162,11 @@ export const alertCodes = [
     codes: ['disk-key-unsaved'],
     cause: "No owner has saved the recovery key of this node's encrypted disk.",
     action: '[Save the key](../operating/security.md#disk-recovery-keys).',
+  },
+  {
+    codes: ['disk-key-used'],
+    cause: 'Someone typed the disk recovery key, at boot or in the console menu.',
+    action: 'If unexpected, [replace the key](../operating/encryption.md). Clears after 7 days.',
   },
   {
     codes: ['disk-unlock'],

@@ -101,7 +101,7 @@ export function coreParts(
     new GrantsService(shared),
     new NoticesService(core),
     new NodeRestart(shared, options),
-    nodeSecurityPart(shared, () => nodeNetwork(shared)),
+    nodeSecurityPart(shared, () => nodeNetwork(shared), shared.proposer),
     new SecurityService(shared),
     new AlertsService({ ...shared, edges: edges.registry, isReachable }),
     new CertificateExpiry(shared),

@@ -72,7 +72,7 @@ export async function relay(
   return {
     role: {
       core: { folder },
-      start: () => parts.start([host.values.job]),
+      start: () => parts.start([host.values.job, host.incidents.job]),
       stop: async () => {
         await parts.stop()
         folder.close()

@@ -4,6 +4,7 @@ import type { Api } from '@holdfast/api/client/api'
 import { needsProof } from '@holdfast/api/contract/results'
 import { expect, test } from 'vitest'
 import { isMissingProcedure } from '../../src/cli/node-admin/missing-procedure.ts'
+import { keyUses, recordKeyUse } from '../../src/machine/boot/key-uses.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { runCommand } from '../command.ts'
 import { startEdge } from '../edge-harness.ts'
@@ -171,4 +172,15 @@ test('the commands show the report without secrets, and the key only to an owner
   machine.boot({ encryption: 'none' })
   const doctor = await holdfast('doctor', '--data', node.dataDir, '--port', String(node.port))
   expect(doctor).toMatchObject({ code: 0, out: expect.stringMatching(/warn .*The disk is not encrypted/) })
+})
+
+test('a boot with the disk recovery key raises an alert and is audited', async () => {
+  using machine = new EncryptedMachine()
+  recordKeyUse(machine.paths, 'boot', Date.UTC(2026, 0, 2, 3, 4))
+  await using node = await startNode({ env: machine.env })
+  const { api } = await node.newPerson({ role: 'security' })
+  await expectDiskAlerts(api, ['node1 disk-key-unsaved', 'node1 disk-key-used:boot'])
+  await expect.poll(() => keyUses(machine.paths)).toEqual([])
+  const events = await api.audit.search.query({ action: 'settings.disk-key-used' })
+  expect(JSON.stringify(events)).toContain(String(Date.UTC(2026, 0, 2, 3, 4)))
 })

@@ -13,7 +13,7 @@ const titles: Record<string, string> = {
   backup: t`Scheduled backups`,
   'backup-copy': t`Backup copies`,
   'built-in-programs': t`Built-in program check`,
-  bonds: t`Bond link check`,
+  'network-cards': t`Network card check`,
   'ca-key-transfer': t`CA key transfer`,
   'certificate-expiry': t`Certificate expiry check`,
   'acme-renewal': t`ACME renewal`,

@@ -22,7 +22,7 @@ import { AlertSet } from '../../../platform/alerts.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
-import { bondFindings } from './bond-alerts.ts'
+import { cardFindings } from './card-alerts.ts'
 import { LocalMachine } from './local-machine.ts'
 
 interface MachineOptions
@@ -33,7 +33,7 @@ interface MachineOptions
 }
 
 const submission = z.object({ request: machineRequestSchema, client: z.string().max(64).nullable() })
-const bondCheckMs = 30_000
+const cardCheckMs = 30_000
 const idBytes = 9
 const tokenBytes = 24
 /** Covers the time that root needs to start. Root's own deadline decides whether a confirmation is in time. */
@@ -56,10 +56,10 @@ function machineOperations({ folder, directory, machineClock, nodeCalls, parts, 
       directory.nodes.size > 1 ? (directory.nodes.get(folder.identity.nodeId)?.address ?? null) : null,
     onNewAddresses: () => void parts.tell('addresses'),
   })
-  const bondAlerts = new AlertSet(alerts)
-  const checkBonds = () => bondAlerts.replace(bondFindings(appliancePaths(machineRoot)))
+  const cardAlerts = new AlertSet(alerts)
+  const checkCards = () => cardAlerts.replace(cardFindings(appliancePaths(machineRoot)))
   return {
-    jobs: [...local.jobs, new Job({ name: 'bonds', everyMs: bondCheckMs, run: checkBonds })],
+    jobs: [...local.jobs, new Job({ name: 'network-cards', everyMs: cardCheckMs, run: checkCards })],
     platform: nodeCalls.handle(platformCall, () => local.platform()),
     network: nodeCalls.handle(networkCall, () => local.network()),
     timeServers: nodeCalls.handle(timeServersCall, () => local.timeServers()),

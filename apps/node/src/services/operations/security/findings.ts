@@ -26,7 +26,7 @@ export function encryptionVerdict({ encryption, isAppliance, hasTpm }: MachineSe
     case 'tpm':
       return ok(
         'The disk is encrypted, and the TPM unlocks it. This protects a removed disk, but not a stolen machine.',
-        'To protect against theft, use a key stick instead.',
+        'To protect against theft, use a key stick instead, which needs a factory reset and a restore.',
       )
     case 'stick':
       return ok('The disk is encrypted, and a key stick unlocks it.', 'Lock the stick away after each boot.')

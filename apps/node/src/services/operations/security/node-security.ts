@@ -1,5 +1,6 @@
 import { securityLimits } from '@holdfast/api/contract/security'
 import { readEnvironment } from '../../../config/env.ts'
+import type { Authority } from '../../../data/authority.ts'
 import type { CallHandlers } from '../../../data/calls/relay-calls.ts'
 import type { Host } from '../../../data/host.ts'
 import type { Part } from '../../../data/part.ts'
@@ -8,6 +9,7 @@ import { appliancePaths } from '../../../machine/paths.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { version } from '../../../platform/version.ts'
 import { diskKeyCall, factsCall, markSavedCall } from './calls.ts'
+import { reportKeyUses } from './key-use-report.ts'
 import { diskKeyState, machineSecurity, markDiskKeySaved, validBootStatus } from './machine-security.ts'
 import { machineDestinations, type NodeNetwork } from './node-network.ts'
 
@@ -15,9 +17,11 @@ const checkMs = 60_000
 
 /** On every node, including relays: answers the security calls, and raises the alerts about the disk's encryption. */
 export function nodeSecurityPart(
-  { folder, alerts, nodeCalls }: Pick<Host, 'folder' | 'alerts'> & { nodeCalls: CallHandlers },
+  host: Pick<Host, 'folder' | 'alerts' | 'incidents'> & { nodeCalls: CallHandlers },
   network: () => NodeNetwork,
+  proposer?: Authority['proposer'],
 ): Part {
+  const { folder, alerts, nodeCalls } = host
   const { machineRoot } = readEnvironment()
   const paths = appliancePaths(machineRoot)
 
@@ -36,6 +40,11 @@ export function nodeSecurityPart(
         'The TPM is missing or faulty, so the next boot will wait for the disk recovery key. Repair or replace the TPM, then reboot and type the key at the console.',
       )
     else alerts.clear('disk-unlock')
+  }
+
+  async function check(): Promise<void> {
+    await updateAlerts()
+    await reportKeyUses(paths, host, proposer)
   }
 
   nodeCalls.handle(factsCall, async () => {
@@ -58,6 +67,6 @@ export function nodeSecurityPart(
     name: 'node-security',
     // The core fetches a relay's alerts as soon as its link is up, and then rarely.
     start: updateAlerts,
-    jobs: [new Job({ name: 'disk-encryption', everyMs: checkMs, run: updateAlerts })],
+    jobs: [new Job({ name: 'disk-encryption', everyMs: checkMs, runsAtStart: true, run: check })],
   }
 }
