@@ -54,10 +54,10 @@ afterAll(() => rmSync(bundles, { recursive: true, force: true }))
 const messages = (client: CommandLine) => client.run('tail', 'traffic', '--since', '0', '--no-follow')
 
 async function updateBootLoader(client: CommandLine): Promise<void> {
-  // Under emulation, root can take longer than the command waits for it.
+  // Under emulation, root can take longer than the command waits for it, and `run` may repeat the command meanwhile.
   await client
     .run('security', 'update-boot-loader')
-    .catch(({ message }) => expect(message).toContain('has not answered yet'))
+    .catch(({ message }) => expect(message).toMatch(/has not answered yet|handling another request/))
   await expect
     .poll(() => client.security(), { timeout: bootSeconds * 1000, interval: 5000 })
     .toMatchObject({ bootLoader: expect.stringMatching(/pending|current/) })

@@ -225,7 +225,7 @@ export class LocalMachine {
     }
     // Root still applies the change, and `timeServers` reports it as pending.
     if (kind === 'time') return
-    throw new HoldfastError('busy', 'The machine has not answered yet. Reload the page to see the result.')
+    throw new HoldfastError('busy', 'The machine has not answered yet. Check the result in 1 minute.')
   }
 
   /** A member that loses its cluster address loses quorum, and could not record the confirmation. */
