@@ -67,9 +67,9 @@ async function signIn(page: Page): Promise<void> {
 const openPage = (page: Page, name: string) =>
   page.getByRole('navigation').getByRole('link', { name, exact: true }).click()
 
-/** With a single node, Nodes opens that node's page. */
 async function openNodeTab(page: Page, name: string): Promise<void> {
   await openPage(page, 'Nodes')
+  await page.getByRole('main').getByRole('link', { name: 'kaldvik-1', exact: true }).last().click()
   await page.getByRole('tab', { name, exact: true }).click()
 }
 
