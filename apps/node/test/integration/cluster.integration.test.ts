@@ -53,6 +53,18 @@ async function servesNobody(node: TestNode, why: RegExp): Promise<void> {
   expect(client.frames).toEqual([expect.objectContaining({ t: 'error', code: 'no-quorum', fatal: true })])
 }
 
+const admit = async (code: string) =>
+  cluster.first.api().cluster.admit.mutate({
+    secret: decodeJoinCode(code).secret,
+    nodeId: 'n_00000000000000000009',
+    nodeName: 'late',
+    version: (await cluster.view(cluster.first)).members.find(({ self }) => self)?.version ?? '',
+    address: '127.0.0.1',
+    httpsPort: 1,
+    peerPort: 2,
+    raftPort: 3,
+  })
+
 const bodies = async (node: TestNode, channel: string): Promise<string[]> =>
   (await cluster.api(node).messages.page.query({ channel, limit: 200 })).entries.map((entry) => entry.body)
 
@@ -63,6 +75,8 @@ test(
     const twin = await cluster.join('twin')
     await cluster.settled()
     await twin.stop()
+    // Refusing a used invitation needs no quorum.
+    await expect(admit(readFileSync(`${twin.dataDir}-code`, 'utf8'))).rejects.toThrow('already used')
     changeClusterDb(twin.dataDir, "UPDATE applied SET chain = x'00' || substr(chain, 2) WHERE id = 1")
     await twin.startAgain()
     for (const node of [cluster.first, twin])
@@ -74,17 +88,7 @@ test(
     const { members } = await cluster.view(cluster.first)
     expect(members.find((member) => !member.self)).toMatchObject({ state: 'online', chainAgrees: false })
     const { code } = await cluster.api(cluster.first).cluster.invite.mutate({})
-    const candidate = {
-      secret: decodeJoinCode(code).secret,
-      nodeId: 'n_00000000000000000009',
-      nodeName: 'late',
-      version: members[0]?.version ?? '',
-      address: '127.0.0.1',
-      httpsPort: 1,
-      peerPort: 2,
-      raftPort: 3,
-    }
-    await expect(cluster.first.api().cluster.admit.mutate(candidate)).rejects.toMatchObject({
+    await expect(admit(code)).rejects.toMatchObject({
       code: 'busy',
       message: expect.stringContaining('states have diverged'),
     })

@@ -15,6 +15,8 @@ import { decodeJoinCode } from './join-code.ts'
 /** A cluster that elects its leader, or adds another node, refuses; the request is repeated for this long. */
 const patienceTries = 90
 const patienceMs = 1000
+/** Without a quorum, each refusal takes seconds. Callers must get its cause before their own timeout. */
+const retryLimitMs = 3 * 60_000
 
 export type Candidate = Omit<ClusterAdmit, 'secret'>
 /** Private keys that this node has made for its certificates, PEM. */
@@ -64,12 +66,13 @@ export async function requestAdmission(
 
 async function patiently<T>(ask: () => Promise<T>, onWait: (reason: string) => void): Promise<T> {
   let told: string | null = null
+  const deadline = performance.now() + retryLimitMs
   for (let tries = 1; ; tries += 1) {
     try {
       return await ask()
     } catch (error) {
       const later = error instanceof HoldfastError && (error.code === 'no-quorum' || error.code === 'busy')
-      if (!later || tries === patienceTries) throw error
+      if (!later || tries === patienceTries || performance.now() > deadline) throw error
       if (error.message !== told) onWait(error.message)
       told = error.message
       await new Promise((resolve) => setTimeout(resolve, patienceMs))

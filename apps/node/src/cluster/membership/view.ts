@@ -28,6 +28,8 @@ export function invitations(core: Authority): InvitationView[] {
   }))
 }
 
+export const unknownInvitation = 'The invitation is unknown; create a new one.'
+
 /** Why no node can join with this secret, as far as this node knows; null: one can. */
 export function whyNotInvited(
   core: Authority,
@@ -38,7 +40,7 @@ export function whyNotInvited(
     .get(secretHash(secret)) as
     | { usedAt: number | null; usedBy: string | null; expiresAt: number }
     | undefined
-  if (row === undefined) return 'The invitation is unknown; create a new one.'
+  if (row === undefined) return unknownInvitation
   const asksAgain = row.usedBy === nodeId && isAwaited(core.directory.nodes.get(nodeId))
   if (row.usedAt !== null && !asksAgain) return 'The invitation was already used; create a new one.'
   if (row.expiresAt < core.clock.now()) return 'The invitation has expired; create a new one.'

@@ -30,7 +30,7 @@ import { sealCode } from '../../../cluster/join/sealed-code.ts'
 import { hurryCall } from '../../../cluster/key-rotation/rotation.ts'
 import { codeMembers } from '../../../cluster/membership/client-addresses.ts'
 import { Members } from '../../../cluster/membership/members.ts'
-import { clusterView, whyNotInvited } from '../../../cluster/membership/view.ts'
+import { clusterView, unknownInvitation, whyNotInvited } from '../../../cluster/membership/view.ts'
 import { rejoinCall } from '../../../cluster/raft-safety/raft-check.ts'
 import { type PendingRecovery, writePendingRecovery } from '../../../cluster/recovery/pending-recovery.ts'
 import { recoveryPlan } from '../../../cluster/recovery/recovery.ts'
@@ -115,7 +115,8 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
 
   async admit(value: ClusterAdmit, origin: Origin): Promise<Admission> {
     // A wrong code is refused from memory: guessing writes nothing into the log.
-    if (whyNotInvited(this.o.core, value) !== null) await this.#barrier.require()
+    // Only an unknown code can be due to replication lag, so the other refusals need no quorum.
+    if (whyNotInvited(this.o.core, value) === unknownInvitation) await this.#barrier.require()
     const whyNot = whyNotInvited(this.o.core, value)
     if (whyNot !== null) throw new HoldfastError('wrong-code', whyNot)
     return (await this.o.core.nodeCalls.callLeader(admitCall, { value, remote: origin.remote })).result
