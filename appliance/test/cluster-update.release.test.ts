@@ -41,8 +41,11 @@ test('three machines are updated under load: no send fails, no message is lost, 
     const said = await patient.run('update', 'cluster', join(folder, `holdfast-${releases.next}.raucb`))
     const seconds = (performance.now() - startedAt) / 1000
     expect(said).toContain(`All nodes are running ${releases.next}.`)
+    // A node admits clients before it prints the confirmation.
     for (const vm of machines)
-      expect(vm.serial).toMatch(pattern`UPDATE-CONFIRMED ${releases.current} to ${releases.next}`)
+      await expect
+        .poll(() => vm.serial, { timeout: bootSeconds * 1000 })
+        .toMatch(pattern`UPDATE-CONFIRMED ${releases.current} to ${releases.next}`)
     await load.recovered()
     const { longestGapMs, p99Ms, refusals } = await load.phase()
     const record = await load.stop()
