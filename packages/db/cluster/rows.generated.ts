@@ -408,6 +408,7 @@ export interface Tables {
     isEscalationTaken: number
     copiedRevision: string | null
     escalatedHelp: string | null
+    firstTakenAt: number | null
   }
   alarm_recipients: {
     id: string

@@ -32,7 +32,11 @@ export const pastTimes: readonly { table: string; kind?: RecordKind; columns: re
   { table: 'setting', columns: ['updatedAt'] },
   { table: 'branch', columns: ['at'] },
   { table: 'set_aside', kind: 'set_aside', columns: ['at'] },
-  { table: 'alarm', kind: 'alarm', columns: ['at', 'takenAt', 'closedAt', 'reportedAt', 'clearedAt'] },
+  {
+    table: 'alarm',
+    kind: 'alarm',
+    columns: ['at', 'takenAt', 'firstTakenAt', 'closedAt', 'reportedAt', 'clearedAt'],
+  },
   { table: 'acknowledgement', kind: 'acknowledgement', columns: ['at'] },
   { table: 'factor', columns: ['createdAt', 'usedAt'] },
   { table: 'identity', columns: ['linkedAt', 'signedInAt'] },

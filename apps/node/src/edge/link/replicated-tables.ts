@@ -203,6 +203,7 @@ const records = {
       ['isEscalationTaken', 'alarmLifecycle'],
       ['copiedRevision', 'alarmLifecycle'],
       ['escalatedHelp', 'alarmLifecycle'],
+      ['firstTakenAt', 'alarmLifecycle'],
     ],
   },
   acknowledgement: { since: 'alarms', scope: 'custom', columns: ['personNo', 'alarmId', 'at', 'site'] },

@@ -145,6 +145,7 @@ class AlarmRules implements Rules {
     const revised: Alarm = {
       ...{ ...alarm, ...changes, revision: clientId, revisionSeq: position, textSeq },
       ...{ taken: null, closed: null, isEscalationTaken: false },
+      firstTakenAt: alarm.firstTakenAt ?? alarm.taken?.at ?? null,
       help: alarm.help.map(({ takenBy: _, ...request }) => request),
     }
     // A running deadline is never postponed. People who answered before it passed get their time again.

@@ -51,6 +51,8 @@ export interface Alarm {
   readonly copiedRevision: string | null
   /** Of an escalation: the `helpId` that it is about; null: the deadline. */
   readonly escalatedHelp: string | null
+  /** Time of the first acknowledgement, if the alarm has asked again since. */
+  readonly firstTakenAt: number | null
 }
 
 export interface HelpRequest {
@@ -164,6 +166,7 @@ export function newAlarm(message: AlarmMessage, ack: AckRequest): Alarm {
     ...{ grouped: 0, isMixed: false, reminders: 0, reminderId: null, taken: null, closed: null },
     ...{ revision: null, revisionSeq: null, textSeq: null, digest: null, reportedAt: null, clearedAt: null },
     ...{ timer: null, help: [], isEscalationTaken: false, copiedRevision: null, escalatedHelp: null },
+    firstTakenAt: null,
   }
 }
 
