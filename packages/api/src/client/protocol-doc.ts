@@ -13,6 +13,7 @@ const onAlarm = {
   queued: 'Sender and ID of a queued message, in place of its sequence.',
   seq: 'Sequence of the alarm’s message, or of a message that joined it.',
 }
+const onRole = { channel: 'ID of the role’s channel.', id: onAlarm.id, role: 'ID of the duty role.' }
 
 /** What each field is for, where its name and type do not say it all. */
 const meanings: {
@@ -107,6 +108,19 @@ const meanings: {
   },
   remind: onAlarm,
   cancelAlarm: onAlarm,
+  clearAlarm: onAlarm,
+  reopenAlarm: onAlarm,
+  takeDuty: { ...onRole, forMs: 'Duration. Absent: until the next planned handover, if there is one.' },
+  releaseDuty: { ...onRole, holder: 'For a manager: ID of the person who took the role.' },
+  silence: {
+    channel: 'Channel ID.',
+    id: 'Client-generated ID, which becomes that of the silence.',
+    source: 'ID of a program or device. Give this, `key` or both.',
+    key: 'An `alarmKey`.',
+    forMs: 'Duration. It replaces that of a silence with the same source and key.',
+    reason: 'Shown to the channel’s members, and audited.',
+  },
+  endSilence: { channel: 'Channel ID.', id: onAlarm.id, silence: 'ID of the silence.' },
   sign: {
     id: 'ID of the queued entry.',
     proof: 'A DPoP proof with the entry’s digest as its nonce.',

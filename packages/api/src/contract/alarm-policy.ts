@@ -1,7 +1,10 @@
 /** A channel's escalation steps and alarm templates: inputs, and the service behind the procedures. */
+
 import * as z from 'zod'
 import type { AckRequest } from './alarm-state.ts'
 import { type Caller, reference } from './calls.ts'
+import { dutyName } from './duty.ts'
+import { dutyLimits } from './duty-limits.ts'
 import { limits } from './limits.ts'
 import { lineSchema, type Priority, priorities } from './names.ts'
 import { ackRequestSchema } from './operations.ts'
@@ -11,6 +14,7 @@ export const alarmPolicyLimits = {
   /** People and channels of one step, together. */
   stepTargets: 20,
   minStepDelayMs: 1000,
+  repeats: 9,
   templates: 10,
   templateNameLength: 60,
   templateTextLength: 1000,
@@ -38,24 +42,41 @@ export const escalationStep = z
     afterMs: z.int().min(0).max(limits.ackDeadlineMs).default(0),
     people: targets,
     channels: targets,
+    /** Duty roles. The copy is posted in the role's channel, where it rings the holder first. */
+    roles: z.array(dutyName).max(alarmPolicyLimits.stepTargets).optional(),
   })
   .refine(
-    ({ people, channels }) => people.length + channels.length > 0,
+    ({ people, channels, roles = [] }) => people.length + channels.length + roles.length > 0,
     'An escalation step needs at least 1 person or channel.',
   )
   .refine(
-    ({ people, channels }) => people.length + channels.length <= alarmPolicyLimits.stepTargets,
+    ({ people, channels, roles = [] }) =>
+      people.length + channels.length + roles.length <= alarmPolicyLimits.stepTargets,
     `An escalation step can have at most ${alarmPolicyLimits.stepTargets} people and channels.`,
   )
 export type EscalationStep = z.infer<typeof escalationStep>
 
+const delayMs = z.int().min(alarmPolicyLimits.minStepDelayMs).max(limits.ackDeadlineMs)
+
+/** The steps start again `afterMs` after the last one, up to `times` times. */
+export const escalationRepeat = z.object({
+  times: z.int().min(1).max(alarmPolicyLimits.repeats),
+  afterMs: delayMs,
+})
+export type EscalationRepeat = z.infer<typeof escalationRepeat>
+
 export const alarmPolicyGet = z.object({ channel: reference })
 
-/** A list that is present replaces the stored one. */
+/** A field that is present replaces the stored one. */
 export const alarmPolicySet = z.object({
   channel: reference,
   /** The version that the change is based on; the call fails with `conflict` if it is outdated. */
   version: z.int().min(0).optional(),
+  /** The duty roles whose holders an alarm for anyone rings first. */
+  ringFirst: z.array(dutyName).max(dutyLimits.ringFirst).optional(),
+  repeat: escalationRepeat.nullable().optional(),
+  /** An alarm for anyone rings again if it is not cleared within this time after it was taken; null: never. */
+  clearWithinMs: delayMs.nullable().optional(),
   steps: z
     .array(escalationStep)
     .max(alarmPolicyLimits.steps, `A channel can have at most ${alarmPolicyLimits.steps} escalation steps.`)
@@ -89,9 +110,9 @@ export type TargetProblem =
   | 'author-left'
 
 export interface EscalationTarget {
-  kind: 'person' | 'channel'
+  kind: 'person' | 'channel' | 'role'
   id: string
-  /** The login or channel name; null: an erased person, or a channel that the caller is not in. */
+  /** The login, the channel's name or the role's handle; null: an erased person, or a channel that the caller is not in. */
   name: string | null
   displayName: string | null
   /** Always null for a channel that the caller is not in. */
@@ -106,6 +127,9 @@ export interface AlarmPolicyView {
   steps: { afterMs: number; targets: EscalationTarget[] }[]
   /** The program that posts escalations is suspended or erased, so no step is posted. */
   isSenderDisabled: boolean
+  ringFirst: { id: string; name: string }[]
+  repeat: EscalationRepeat | null
+  clearWithinMs: number | null
   templates: AlarmTemplate[]
 }
 

@@ -56,6 +56,20 @@ export interface AlarmView extends AlarmRef {
   /** Display name of the person who acknowledged the escalation of that request. */
   helpTakenBy?: string
   priority: Priority
+  /** The sender's name for the condition. */
+  alarmKey?: string
+  /** Display names of the people on duty, while the alarm rings only them. */
+  onDuty?: string[]
+  /** The end of the maintenance silence during which the alarm neither rings nor escalates. */
+  silencedUntil?: number
+  /** Because of `onDuty` or `silencedUntil`, the alarm must not ring this user, who can still acknowledge it. */
+  standby?: true
+  /** The current revision asks again because the alarm was taken but not cleared. Its text is unchanged. */
+  reopened?: true
+  /** The time at which this taken alarm rings again, unless it is cleared. */
+  reopensAt?: number
+  /** The user may send `clearAlarm`. */
+  canClear?: true
   at: number
   ack: AckRequest
   /** Time until the deadline, as the node measures it; 0: overdue. Clients count down from it, whatever their clock shows. */
@@ -94,6 +108,8 @@ export interface AlarmRecipient {
   helpTakenBy?: string
   /** A muted channel or quiet hours silence this alarm, so `reachable` is null. */
   silenced?: true
+  /** The alarm does not ring the person now, because others are on duty or because of maintenance. */
+  standby?: true
   /** The person is no recipient, but has acknowledged an escalation. */
   viaEscalation?: true
   /** The person has left the channel or is suspended, so the alarm does not wait for an answer. Never in a roll call. */

@@ -16,11 +16,11 @@ export type AlarmTarget = z.infer<typeof alarmTarget>
 export const alarmsQuery = z
   .object({
     channel: reference.optional(),
-    /** `all` adds closed alarms. */
-    state: z.enum(['open', 'all']).default('open'),
+    /** `all` adds closed alarms. `taken` lists only those that were taken within 7 days, and still wait to be cleared. */
+    state: z.enum(['open', 'all', 'taken']).default('open'),
     /** With `channel`: the alarms of these messages, open or closed. A grouped message yields the alarm that it joined. */
     seqs: z.array(seqSchema).max(limits.pageEntries).optional(),
-    /** Only the alarms that wait for the caller's answer. */
+    /** Only the alarms that wait for the caller's answer, without those on `standby`. */
     waiting: z.boolean().optional(),
     /** Number of alarms to skip, for the next page. */
     offset: z.int().min(0).max(100_000).optional(),

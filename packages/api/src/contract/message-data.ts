@@ -20,6 +20,8 @@ export interface MessageData {
   joins?: number
   /** An unchanged repeat of an alarm that someone has acknowledged. It notifies nobody. Only the core sets it. */
   repeats?: true
+  /** It was sent during a maintenance silence, and notifies nobody. Only a node sets it. */
+  silenced?: true
   /** The message is an escalation step of this alarm. Only a node sets it. */
   escalates?: AlarmRef & {
     step: number
@@ -27,6 +29,8 @@ export interface MessageData {
     revision?: string | undefined
     /** It escalates this request for help instead of the deadline. */
     help?: string | undefined
+    /** IDs of the duty roles that it rings first. */
+    roles?: string[] | undefined
   }
   /** The message or reaction was imported from another chat server. It counts as read and notifies nobody. */
   imported?: true

@@ -22,12 +22,15 @@ export function notifies(
     from: string
     priority?: Priority | undefined
     deleted?: true
-    data?: Pick<MessageData, 'imported' | 'repeats' | 'thread'> | undefined
+    data?: Pick<MessageData, 'imported' | 'repeats' | 'silenced' | 'thread'> | undefined
   },
   { personId, level = 'all', isDirect, isMentioned, quietHours }: Recipient,
   now: number,
 ): boolean {
-  if (entry.kind === 'edit' ? !isMentioned : isChange(entry.kind) || entry.data?.repeats) return false
+  if (
+    entry.kind === 'edit' ? !isMentioned : isChange(entry.kind) || entry.data?.repeats || entry.data?.silenced
+  )
+    return false
   if (entry.deleted || entry.data?.imported || entry.from === personId) return false
   if (entry.priority === 'urgent') return true
   const thread = entry.data?.thread

@@ -4,9 +4,10 @@
  */
 
 import * as z from 'zod'
+import { dutyLimits, silenceLimits } from './duty-limits.ts'
 import type { Feature } from './features.ts'
 import { limits } from './limits.ts'
-import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
+import { clientIdSchema, idSchema, lineSchema, prioritySchema, seqSchema } from './names.ts'
 import { notifyLevels } from './preferences.ts'
 import { entryKinds, type OperationKind } from './protocol.ts'
 import { type Reaction, withReaction } from './reactions.ts'
@@ -66,6 +67,7 @@ export const alarmDataSchema = z.object({
       step: z.int().min(1).max(255),
       revision: clientIdSchema.optional(),
       help: z.string().max(40).optional(),
+      roles: z.array(idSchema).max(dutyLimits.roles).optional(),
     })
     .optional(),
 })
@@ -136,6 +138,18 @@ const onAlarm = {
   revises: false,
   isPrivate: true,
 } as const
+
+/** They change a setting, and the core announces that in a notice. state/duty/admit.ts has their permissions. */
+const onChannel = {
+  permission: 'change',
+  target: null,
+  feature: 'dutyRoles',
+  isQueued: true,
+  isUnread: false,
+  isIndexed: false,
+  revises: false,
+} as const
+const inChannel = { channel: idSchema, id: clientIdSchema }
 
 export const operations = {
   send: {
@@ -262,6 +276,62 @@ export const operations = {
     schema: z.object({ t: z.literal('cancelAlarm'), ...onMessage }),
     kind: 'cancellation',
     describe: (_, target) => `cancelled the alarm of ${target}`,
+  },
+  clearAlarm: {
+    ...onAlarm,
+    schema: z.object({ t: z.literal('clearAlarm'), ...onMessage }),
+    kind: 'clearance',
+    feature: 'dutyRoles',
+    describe: (_, target) => `cleared the alarm of ${target}`,
+  },
+  /** A node accepts it only from its alarm program. It is an operation so that a site can queue it. */
+  reopenAlarm: {
+    ...onAlarm,
+    schema: z.object({ t: z.literal('reopenAlarm'), ...onMessage }),
+    kind: 'reopening',
+    feature: 'dutyRoles',
+    describe: (_, target) => `reopened the alarm of ${target}`,
+  },
+  takeDuty: {
+    ...onChannel,
+    schema: z.object({
+      t: z.literal('takeDuty'),
+      ...inChannel,
+      role: idSchema,
+      forMs: z.int().min(1000).max(dutyLimits.overrideMs).optional(),
+    }),
+    kind: 'duty',
+    describe: () => 'took a duty role',
+  },
+  releaseDuty: {
+    ...onChannel,
+    schema: z.object({
+      t: z.literal('releaseDuty'),
+      ...inChannel,
+      role: idSchema,
+      holder: idSchema.optional(),
+    }),
+    kind: 'duty',
+    describe: () => 'released a duty role',
+  },
+  silence: {
+    ...onChannel,
+    schema: z.object({
+      t: z.literal('silence'),
+      ...inChannel,
+      source: idSchema.optional(),
+      key: alarmFields.alarmKey,
+      forMs: z.int().min(1000).max(silenceLimits.durationMs),
+      reason: lineSchema(silenceLimits.reasonLength).min(1),
+    }),
+    kind: 'silence',
+    describe: () => 'started a maintenance silence',
+  },
+  endSilence: {
+    ...onChannel,
+    schema: z.object({ t: z.literal('endSilence'), ...inChannel, silence: clientIdSchema }),
+    kind: 'silence',
+    describe: () => 'ended a maintenance silence',
   },
 } as const satisfies Record<string, OperationRule>
 

@@ -25,6 +25,10 @@ export const operationKinds = [
   'acknowledgement',
   'reminder',
   'cancellation',
+  'clearance',
+  'reopening',
+  'duty',
+  'silence',
 ] as const
 export type OperationKind = (typeof operationKinds)[number]
 

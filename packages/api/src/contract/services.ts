@@ -16,6 +16,7 @@ import type { ClusterApi } from './cluster.ts'
 import type { CopiesApi } from './copies.ts'
 import type { DevicesApi } from './devices.ts'
 import type { DiscoveryApi } from './discovery.ts'
+import type { DutyApi } from './duty.ts'
 import type { EdgesApi } from './edges.ts'
 import type { FactorsApi } from './factors.ts'
 import type { FailoverApi } from './failover.ts'
@@ -47,6 +48,7 @@ import type { SecurityApi } from './security.ts'
 import type { SettingsApi } from './settings.ts'
 import type { SetupApi } from './setup.ts'
 import type { SharedAddressApi } from './shared-address.ts'
+import type { SilencesApi } from './silences.ts'
 import type { SiteUpdatesApi } from './site-updates.ts'
 import type { StoredFilesApi } from './stored-files.ts'
 import type { TerminalsApi } from './terminals.ts'
@@ -96,6 +98,8 @@ export interface Services {
   channels: ChannelsApi
   alarms: AlarmsApi
   alarmPolicy: AlarmPolicyApi
+  duty: DutyApi
+  silences: SilencesApi
   messages: MessagesApi
   files: FilesApi
   storedFiles: StoredFilesApi

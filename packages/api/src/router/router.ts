@@ -13,6 +13,7 @@ import { cluster } from './cluster.ts'
 import { copies } from './copies.ts'
 import { devices } from './devices.ts'
 import { discovery } from './discovery.ts'
+import { duty } from './duty.ts'
 import { edges } from './edges.ts'
 import { factors } from './factors.ts'
 import { files } from './files.ts'
@@ -42,6 +43,7 @@ import { security } from './security.ts'
 import { settings } from './settings.ts'
 import { setup } from './setup.ts'
 import { sharedAddress } from './shared-address.ts'
+import { silences } from './silences.ts'
 import { siteUpdates } from './site-updates.ts'
 import { storedFiles } from './stored-files.ts'
 import { terminals } from './terminals.ts'
@@ -72,6 +74,8 @@ export const appRouter = router({
   channels,
   alarms,
   alarmPolicy,
+  duty,
+  silences,
   messages,
   files,
   storedFiles,

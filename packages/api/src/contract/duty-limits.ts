@@ -1,0 +1,23 @@
+/** Limits of duty roles and maintenance silences. No schemas here, so that any client can load this file. */
+const dayMs = 86_400_000
+
+export const dutyLimits = {
+  roles: 100,
+  nameLength: 60,
+  shifts: 50,
+  /** Of one shift or override. */
+  people: 30,
+  turnDays: 31,
+  /** Current and future overrides of one role. */
+  overrides: 100,
+  overrideMs: 366 * dayMs,
+  /** Also the range in which the next handover is sought. */
+  calendarDays: 42,
+  /** The roles that one channel rings first. */
+  ringFirst: 10,
+  /** The notice period for a gap in the plan, and for a holder who cannot be rung. */
+  gapWarningMs: 3 * dayMs,
+  unreachableWarningMs: 3_600_000,
+} as const
+
+export const silenceLimits = { perChannel: 50, durationMs: 7 * dayMs, reasonLength: 200 } as const

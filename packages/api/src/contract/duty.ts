@@ -1,0 +1,160 @@
+/** Duty roles: inputs, views and the service. Taking and releasing a role are operations, so that they work during an outage. */
+import * as z from 'zod'
+import { type Caller, reference } from './calls.ts'
+import { dutyLimits } from './duty-limits.ts'
+import { limits } from './limits.ts'
+import { idSchema, lineSchema } from './names.ts'
+import { isTimeZone } from './notifications.ts'
+
+export const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const
+export type Weekday = (typeof weekdays)[number]
+
+/** A role's name; of an existing role, also its handle or ID. */
+export const dutyName = lineSchema(dutyLimits.nameLength).regex(
+  /[\p{L}\p{N}]/u,
+  'Enter a name with a letter or digit.',
+)
+
+const timeZone = z
+  .string()
+  .max(limits.nameLength)
+  .refine(isTimeZone, 'Use a time zone such as Europe/Berlin.')
+const timeOfDay = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'Use a time from 00:00 to 23:59.')
+const date = z.iso.date('Use a date such as 2027-03-01.')
+/** Without an offset, it is in the role's time zone. */
+const dateTime = z
+  .string()
+  .max(40)
+  .regex(
+    /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)?)?$/,
+    'Use a time such as 2027-03-01 08:00.',
+  )
+const people = z
+  .array(reference)
+  .min(1, 'Name at least 1 person.')
+  .max(dutyLimits.people, `Name at most ${dutyLimits.people} people.`)
+
+export const dutyShift = z.strictObject({
+  /** The days on which the shift starts. */
+  days: z.array(z.enum(weekdays)).min(1, 'Choose at least 1 day.').max(weekdays.length),
+  from: timeOfDay,
+  /** On the next day, unless it is later than `from`. */
+  to: timeOfDay,
+  people,
+  /** The people take turns of `everyDays` days, the first from `startsOn`. Absent: they hold the role together. */
+  rotation: z.strictObject({ startsOn: date, everyDays: z.int().min(1).max(dutyLimits.turnDays) }).optional(),
+})
+export type DutyShift = z.infer<typeof dutyShift>
+
+export const dutyRef = z.object({ role: dutyName })
+
+export const dutyCreate = z.object({
+  name: dutyName,
+  /** Its members can hold the role, and its managers plan it. */
+  channel: reference,
+  timeZone,
+  /** Whether that channel's alarms ring the holder first. */
+  ringFirst: z.boolean().default(true),
+})
+export type DutyCreate = z.infer<typeof dutyCreate>
+
+export const dutyUpdate = dutyRef.extend({
+  /** The version that the change is based on; the call fails with `conflict` if it is outdated. */
+  version: z.int().min(0).optional(),
+  name: dutyName.optional(),
+  timeZone: timeZone.optional(),
+  /** Replaces the plan. The people of overlapping shifts hold the role together. */
+  shifts: z
+    .array(dutyShift)
+    .max(dutyLimits.shifts, `A plan can have at most ${dutyLimits.shifts} shifts.`)
+    .optional(),
+})
+export type DutyUpdate = z.infer<typeof dutyUpdate>
+
+/** Replaces the planned holders. Of overlapping overrides, the newest applies. `from` is by default now. */
+export const dutyOverride = dutyRef.extend({ people, from: dateTime.optional(), until: dateTime })
+export type DutyOverrideInput = z.infer<typeof dutyOverride>
+
+export const dutyOverrideRef = dutyRef.extend({ id: idSchema })
+
+/** `from` is a day in the role's time zone, by default today. */
+export const dutyCalendarQuery = dutyRef.extend({
+  from: date.optional(),
+  days: z.int().min(1).max(dutyLimits.calendarDays).default(7),
+})
+export type DutyCalendarQuery = z.infer<typeof dutyCalendarQuery>
+
+export interface DutyPerson {
+  id: string
+  /** Login name. */
+  name: string
+  displayName: string
+  /** Only in shifts and overrides: the person is suspended or no longer in the role's channel, and is skipped. */
+  isUnavailable?: true
+}
+
+export type DutySource = 'plan' | 'override' | 'taken'
+
+/** Times are ms since 1970. Without people, it is a gap. */
+export interface DutyPeriod {
+  from: number
+  until: number
+  people: DutyPerson[]
+  source: DutySource
+}
+
+export type DutyWarning =
+  /** The first gap of the plan within the notice period. `until` null: no later shift has a holder. */
+  | { kind: 'gap'; from: number; until: number | null }
+  /** The person has no connected pager or chat. `from` null: they are on duty now. */
+  | { kind: 'unreachable'; person: DutyPerson; from: number | null }
+  /** The node doubts its clock, so alarms ignore the plan and ring the whole channel. */
+  | { kind: 'clock' }
+
+export interface DutyRoleView {
+  id: string
+  name: string
+  /** The name in a mention, without `@`. */
+  handle: string
+  /** Null: the caller is not in the role's channel. */
+  channel: { id: string; name: string } | null
+  timeZone: string
+  /** Login names of `holders`. */
+  people: string[]
+  holders: DutyPerson[]
+  source: DutySource
+  /** The next change of the holders; null: none is planned. */
+  until: number | null
+  /** The next holders, who may follow a gap. */
+  next: { from: number; people: DutyPerson[] } | null
+  /** IDs of the caller's channels whose alarms ring this role first. */
+  ringsFirstIn: string[]
+  warnings: DutyWarning[]
+  canTake: boolean
+  /** The role was taken, by the caller or in a channel that the caller manages. */
+  canRelease: boolean
+  canManage: boolean
+}
+
+export interface DutyCalendar {
+  role: DutyRoleView
+  version: number
+  shifts: (Omit<DutyShift, 'people'> & { people: DutyPerson[] })[]
+  /** Current and future overrides, oldest first. */
+  overrides: { id: string; from: number; until: number; people: DutyPerson[]; canRemove: boolean }[]
+  /** Each day's periods are cut at midnight. Time that has passed has none, because the plan may have changed since. */
+  days: { date: string; from: number; until: number; periods: DutyPeriod[] }[]
+}
+
+export interface DutyApi {
+  /** Every role of the facility, by name. `now` is the node's time. */
+  list(caller: Caller): Promise<{ roles: DutyRoleView[]; now: number }>
+  /** For the members of the role's channel. */
+  calendar(query: DutyCalendarQuery, caller: Caller): Promise<DutyCalendar>
+  create(value: DutyCreate, caller: Caller): Promise<DutyRoleView>
+  update(value: DutyUpdate, caller: Caller): Promise<DutyRoleView>
+  remove(value: { role: string }, caller: Caller): Promise<void>
+  /** Members who are not managers can add and remove only overrides that name themselves alone. */
+  addOverride(value: DutyOverrideInput, caller: Caller): Promise<{ id: string; from: number; until: number }>
+  removeOverride(value: { role: string; id: string }, caller: Caller): Promise<void>
+}

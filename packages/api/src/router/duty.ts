@@ -1,0 +1,29 @@
+import {
+  dutyCalendarQuery,
+  dutyCreate,
+  dutyOverride,
+  dutyOverrideRef,
+  dutyRef,
+  dutyUpdate,
+} from '../contract/duty.ts'
+import { procedure, router } from './trpc.ts'
+
+export const duty = router({
+  list: procedure.query(({ ctx }) => ctx.services.duty.list(ctx.caller)),
+  calendar: procedure
+    .input(dutyCalendarQuery)
+    .query(({ ctx, input }) => ctx.services.duty.calendar(input, ctx.caller)),
+  create: procedure
+    .input(dutyCreate)
+    .mutation(({ ctx, input }) => ctx.services.duty.create(input, ctx.caller)),
+  update: procedure
+    .input(dutyUpdate)
+    .mutation(({ ctx, input }) => ctx.services.duty.update(input, ctx.caller)),
+  remove: procedure.input(dutyRef).mutation(({ ctx, input }) => ctx.services.duty.remove(input, ctx.caller)),
+  addOverride: procedure
+    .input(dutyOverride)
+    .mutation(({ ctx, input }) => ctx.services.duty.addOverride(input, ctx.caller)),
+  removeOverride: procedure
+    .input(dutyOverrideRef)
+    .mutation(({ ctx, input }) => ctx.services.duty.removeOverride(input, ctx.caller)),
+})
