@@ -16,6 +16,9 @@ const constrained: Record<string, fc.Arbitrary<unknown>> = {
   shown: fc.stringMatching(/^[!-~]{1,20}$/),
   emoji: fc.constantFrom('👍', '🚒'),
   body: fc.string({ unit: 'grapheme', maxLength: 40 }).map((text) => `**>5 mg** @bo ${text}`),
+  ...{ role: reference, holder: reference, source: reference, silence: reference },
+  forMs: fc.integer({ min: 3_600_000, max: 86_400_000 }),
+  reason: fc.constantFrom('Seal change', ' Prüfung >5 bar '),
   // Few keys, so that messages join and clear alarms.
   alarmKey: fc.constantFrom('pump 3', 'Tür'),
 }
@@ -50,9 +53,11 @@ function withoutIgnored(frame: Record<string, unknown>): Record<string, unknown>
 /** Each operation with no optional field, with each alone, with random subsets and with all. */
 export const operationCases = fc.tuple(
   ...operationNames.flatMap((name) => {
+    // Only a node may send it; duty.integration.test.ts follows it through a site.
+    if (name === 'reopenAlarm') return []
     const schema = z.toJSONSchema(ruleOf(name).schema)
     const fields = Object.keys(schema.properties ?? {}).filter((field) => !omitted.includes(field))
-    const required = fields.filter((field) => schema.required?.includes(field))
+    const required = fields.filter((field) => schema.required?.includes(field) || field === 'key')
     const optional = fields.filter((field) => !required.includes(field))
     return [
       ...[[], ...optional.map((field) => [field])].map((subset) => fc.constant(subset)),

@@ -10,6 +10,7 @@ export const memberSources = [
   // Notices and escalations
   'state/apply/{escalation-notices,lost-edges}#body',
   'state/apply/members#notice',
+  'state/apply/duty-operations',
   `${contract}/policy#roleTitles`,
   'services/alarms/runtime/escalation-text',
   // Banners
@@ -66,6 +67,8 @@ export const staffSources = [
   // Errors
   'services/alarms/pagers/pagers',
   'state/{file-rules,built-in-programs}',
+  'state/{apply/duty,duty/admit}',
+  'services/alarms/duty/{duty-service,zoned-time}',
   'state/apply/{channels,members,messages,entries,files,groups,people,devices,pagers}',
   'services/files/upload/room',
   'services/messaging/messages/search-{days,scope}',

@@ -186,6 +186,16 @@ export const alertCodes = [
       'See [undelivered messages](../operating/disaster-recovery.md#undelivered-messages). The first 2 clear after 7 days.',
   },
   {
+    codes: ['duty-gap'],
+    cause: 'The plan of a duty role has no holder at some time in the next 3 days.',
+    action: '[Add a shift or an override](../using/duty.md).',
+  },
+  {
+    codes: ['duty-unreachable'],
+    cause: 'A person who is on duty now or within 1 hour has no connected pager or chat.',
+    action: 'Call the person, or [let someone else take the role](../using/duty.md).',
+  },
+  {
     codes: ['escalation-empty'],
     cause: 'An escalation step reaches nobody and is skipped, or has paused targets.',
     action: '[Correct its targets](../using/escalation.md).',

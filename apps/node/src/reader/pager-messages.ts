@@ -104,6 +104,7 @@ function classOf(row: Candidate, user: PagerMessagesQuestion['user'], isDirect: 
   const kind = row.kind === 0 ? 'text' : 'edit'
   if (row.from === user.id || (kind === 'text' && data?.repeats)) return null
   if (data?.ack !== undefined) return 'alarm'
+  if (kind === 'text' && data?.silenced) return null
   if (row.priority === urgent) return 'urgent'
   if (kind === 'text' && data?.allClear) return 'allClear'
   return (isDirect && kind === 'text') || addsMention({ ...row, kind, data }, user) ? 'chat' : null

@@ -10,10 +10,12 @@ import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
 import { BesideLog } from '../log/beside/beside-log.ts'
 import { requestSocket } from '../log/beside/protocol.ts'
+import { DutyService } from '../services/alarms/duty/duty-service.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
 import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
+import { SilenceList } from '../services/alarms/runtime/routing/silence-list.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { devicesPart } from '../services/devices/registry/devices.ts'
 import { Files } from '../services/files/files.ts'
@@ -64,6 +66,8 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('identity') && new TokensService(shared),
     has('messaging') && messagesPart(shared, new LostEntries(core)),
     has('messaging') && new AlarmQueries(shared),
+    has('messaging') && new DutyService(shared),
+    has('messaging') && new SilenceList(shared),
     alarmRuntimePart(shared, { isWorker: true }),
     has('channels') && new ChannelsService(shared),
     has('channels') && new AlarmPolicyService(shared),

@@ -3,12 +3,15 @@ import { accessPart } from '../gateway/access-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
 import { profilesPart } from '../gateway/profiles-part.ts'
+import { DutyAlerts } from '../services/alarms/duty/duty-alerts.ts'
+import { DutyService } from '../services/alarms/duty/duty-service.ts'
 import { Intake } from '../services/alarms/intake/intake.ts'
 import type { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
 import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
+import { SilenceList } from '../services/alarms/runtime/routing/silence-list.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { AuditForwarding } from '../services/audit/forwarding/audit-forwarding.ts'
 import { NodeRestart } from '../services/cluster/nodes/restart.ts'
@@ -111,6 +114,9 @@ export function coreParts(
     new AlarmPolicyService(shared),
     messagesPart(shared, lost),
     new AlarmQueries(shared),
+    new DutyService(shared),
+    new DutyAlerts(shared),
+    new SilenceList(shared),
     alarmRuntimePart(shared),
     shared.unstored,
     pagerFeed,

@@ -13,6 +13,7 @@ import { CoreRequests } from '../http/proxy/core-requests.ts'
 import { ReadyNodes } from '../http/server/ready-nodes.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { DutyService } from '../services/alarms/duty/duty-service.ts'
 import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
 import { siteIntake } from '../services/alarms/intake/site-intake.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
@@ -20,6 +21,7 @@ import { pagersPart } from '../services/alarms/pagers/pagers.ts'
 import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
+import { SilenceList } from '../services/alarms/runtime/routing/silence-list.ts'
 import { edgeCallsPart } from '../services/cluster/nodes/edge-calls.ts'
 import { NodeRestart } from '../services/cluster/nodes/restart.ts'
 import { edgeClock } from '../services/cluster/time/edge-clock.ts'
@@ -158,6 +160,8 @@ export async function edge(
     new AlarmPolicyService(shared),
     messagesPart(shared, null),
     new AlarmQueries(shared),
+    new DutyService(shared),
+    new SilenceList(shared),
     alarmRuntimePart(shared),
     shared.unstored,
     pagerFeed,

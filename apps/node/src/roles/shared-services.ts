@@ -14,6 +14,7 @@ import { readRelease } from '../machine/release.ts'
 import { JobRunner } from '../platform/jobs/job-runner.ts'
 import { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
+import { Roster } from '../services/alarms/duty/roster.ts'
 import { PagerRegistry } from '../services/alarms/pagers/pager-registry.ts'
 import { AlarmAges } from '../services/alarms/runtime/alarm-ages.ts'
 import { AlarmBoard } from '../services/alarms/runtime/alarm-board.ts'
@@ -67,7 +68,9 @@ export function sharedServices(
   const slices = new TimeSlices(machineClock)
   const presence = new Presence({ directory, log, clock, site: siteName, lastSite: lastSiteReader(core.db) })
   if (peers !== null) presence.join(peers, { nodeName: folder.identity.nodeName })
+  const roster = new Roster({ directory, clock, home })
   const messaging = messageServices(core, {
+    roster,
     budgets,
     home,
     spread,
@@ -78,6 +81,8 @@ export function sharedServices(
     ...core,
     conversations: messaging.conversations,
     ages: alarmAges,
+    roster,
+    presence,
     home,
   })
   const overview = new Overview({ ...core, config, standing, parts, httpsPort, presence })
@@ -134,6 +139,7 @@ export function sharedServices(
     gateway,
     alarmAges,
     liveAlarms,
+    roster,
     unstored,
     alarmFrames: new AlarmFrames({ board: liveAlarms, fanOut: gateway.fanOut, directory, clock }),
     /** The `AlarmFeed` of this process. */

@@ -1,10 +1,26 @@
-/** Payloads of the command that saves escalation steps and alarm templates, for property tests. */
+/** Payloads of the commands that save alarm policies and duty roles, for property tests. */
 import fc from 'fast-check'
 import { channelId, line, pick } from './value-fixture.ts'
 
 const few = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 2 })
 
+const role = pick('dr', 1)
+const people = fc.array(pick('p', 2), { minLength: 1, maxLength: 2 })
+const shift = people.map((ids) => ({ days: ['mon'], from: '22:00', to: '06:00', people: ids }))
+
 export const alarmPolicyPayloads = {
+  'duty.create': fc.record({
+    id: role,
+    name: line,
+    handle: fc.constantFrom('duty', 'anna'),
+    channel: channelId,
+    timeZone: fc.constant('UTC'),
+    ringFirst: fc.boolean(),
+  }),
+  'duty.update': fc.record({ role, changes: fc.record({ shifts: few(shift) }) }),
+  'duty.remove': fc.record({ role }),
+  'duty.addOverride': fc.record({ role, id: pick('do', 1), people, from: fc.nat(), until: fc.maxSafeNat() }),
+  'duty.removeOverride': fc.record({ role, id: pick('do', 1) }),
   'alarmPolicy.set': fc.record(
     {
       channel: channelId,

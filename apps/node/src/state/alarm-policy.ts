@@ -22,6 +22,18 @@ export function firstEscalated(
   return mayRead(directory.channels.get(channelId), personNo) ? author.from : Infinity
 }
 
+/** The account for the program "Holdfast alarms", in case it does not exist yet. */
+export function newAlarmSender(directory: Directory, id: string): { id: string; name: string } {
+  const name = 'holdfast-alarms'
+  const isTaken =
+    directory.settings.get('alarms.sender') !== null || directory.personNamed(name) !== undefined
+  return { id, name: isTaken ? `${name}-${id.slice(-5)}` : name }
+}
+
+/** Whether a member may change the channel's policy, duty roles and silences. */
+export const managesAlarms = (channel: ChannelRecord, person: PersonRecord): boolean =>
+  channel.kind !== 'direct' && (isManager(channel, person) || allowed('channels.listAll', person.role))
+
 /**
  * A role that manages every channel suffices only for its members, because an escalation copies the text of an alarm.
  * @throws HoldfastError unless the person may see and change the channel's policy
@@ -34,7 +46,7 @@ export function demandPolicyManager(
     throw new HoldfastError('not-found', 'There is no such channel, or you are not in it.')
   if (channel.kind === 'direct')
     throw new HoldfastError('bad-request', 'A direct conversation has no alarm settings.')
-  if (!isManager(channel, person) && !allowed('channels.listAll', person.role))
+  if (!managesAlarms(channel, person))
     throw new HoldfastError(
       'forbidden',
       'Only a manager of the channel may see or change its alarm settings.',

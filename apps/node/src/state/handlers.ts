@@ -13,6 +13,7 @@ import { copyHandlers } from './apply/copies.ts'
 import { defaultChannelHandlers } from './apply/default-channels.ts'
 import { deviceHandlers } from './apply/devices.ts'
 import { diskHandlers } from './apply/disks.ts'
+import { dutyHandlers } from './apply/duty.ts'
 import { edgeHandlers } from './apply/edges.ts'
 import { erasedNameHandlers } from './apply/erased-names.ts'
 import { factorHandlers } from './apply/factors.ts'
@@ -65,6 +66,7 @@ const table = {
   ...channelHandlers,
   ...defaultChannelHandlers,
   ...alarmPolicyHandlers,
+  ...dutyHandlers,
   ...profileHandlers,
   ...messageHandlers,
   ...alarmHandlers,

@@ -5,6 +5,7 @@
 
 import { keptFrom } from './agreed-time.ts'
 import type { Applying } from './applying.ts'
+import { restampDuty } from './duty/restamp.ts'
 import type { RecordKind } from './effects.ts'
 import { messageKey } from './keys.ts'
 import { idSql } from './record-key.ts'
@@ -60,6 +61,7 @@ export function restamp(applying: Applying, at: number): number {
   }
   note('person', applying.all('UPDATE person SET lockedUntil = 0 WHERE lockedUntil > ? RETURNING id', at))
   const entries = restampEntries(applying, at)
+  restampDuty(applying, at)
   for (const { table, kind, columns } of pastTimes)
     for (const column of columns) {
       const update = `UPDATE "${table}" SET "${column}" = ? WHERE "${column}" > ?`

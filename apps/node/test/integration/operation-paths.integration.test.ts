@@ -37,6 +37,20 @@ async function prepare(cases: OperationCase[]): Promise<Script> {
   const post = (by: Person, id: string, fields = {}) =>
     core.api(by.token).messages.post.mutate({ channel, id: `${channel}.${id}`, text: 'target', ...fields })
   const first = await post(ann, 'file', { files: [file] })
+  const { api } = core.owner
+  await api.channels.addMembers.mutate({ id: channel, members: [ann.id], role: 'manager' })
+  const role = await api.duty.create.mutate({ name: channel, channel, timeZone: 'UTC', ringFirst: false })
+  const { program } = await api.tokens.create.mutate({
+    name: `${channel}pump`,
+    channels: [channel],
+    can: ['post'],
+  })
+  const duty = {
+    role: role.id,
+    holder: ann.id,
+    source: program.id,
+    silence: `${channel}.${cases.findLastIndex(({ t }) => t === 'silence')}`,
+  }
   const steps: Script['steps'] = []
   for (const [n, each] of cases.entries()) {
     const author = each.t === 'acknowledge' ? bo : ann
@@ -48,7 +62,19 @@ async function prepare(cases: OperationCase[]): Promise<Script> {
     if (each.queued)
       steps.push({ by: author, frame: { t: 'send', channel, id: queued.id, body: 'target', ...fields } })
     else if (each.seq || each.reply || each.saved) ({ seq } = await post(author, `target${n}`, fields))
-    const references = Object.entries({ seq, reply: seq, unreadFrom: first.seq, queued, files: [file] })
+    if (each.t === 'clearAlarm')
+      steps.push({
+        by: bo,
+        frame: { t: 'acknowledge', channel, id: `${channel}.take${n}`, seq, ...(each.queued && { queued }) },
+      })
+    const references = Object.entries({
+      ...duty,
+      seq,
+      reply: seq,
+      unreadFrom: first.seq,
+      queued,
+      files: [file],
+    })
     const used = Object.fromEntries(
       references.filter(([field]) => field in each || (field === 'seq' && each.saved)),
     )
@@ -95,7 +121,8 @@ async function resultOf({ channel }: Script) {
   const { entries, ...state } = await entriesOf(channel)
   const { alarms } = await core.api(ann.token).alarms.list.query({ channel, state: 'all' })
   const own = entries.filter(({ id }) => id.startsWith(channel))
-  const result = { ...state, entries: own, alarms: alarms.toSorted((a, b) => a.seq - b.seq) }
+  const notices = entries.filter(({ id }) => /^(duty|silence)-/.test(id)).map(({ body }) => body)
+  const result = { ...state, notices, entries: own, alarms: alarms.toSorted((a, b) => a.seq - b.seq) }
   const text = JSON.stringify(result, (field, value) => {
     if (/^(at|\w+At|remainingMs|channelName|site|revision)$/.test(field)) return undefined
     return /^(seq|\w+Seq|target|joins|root)$/.test(field)
@@ -142,6 +169,9 @@ test('direct: an entry has every field of its operation', () => {
   }
   expect(direct.all.preferences).toBeDefined()
   expect(direct.all.alarms).not.toEqual([])
+  expect(new Set(direct.all.notices.map((text) => text.split(' ')[0]))).toEqual(
+    new Set(['Took', 'Released', 'Silenced', 'Ended']),
+  )
 })
 
 test('outgoing webhook', async () => {

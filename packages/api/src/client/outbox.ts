@@ -231,7 +231,7 @@ export class Outbox {
   /** Another branch: messages that name an entry behind `shared` would name another one, or none, and are refused. */
   goBack(shared: ReadonlyMap<string, number>): void {
     for (const { frame } of [...this.#pending.values()]) {
-      const named = frame.t === 'send' ? frame.reply : frame.seq
+      const named = frame.t === 'send' ? frame.reply : 'seq' in frame ? frame.seq : undefined
       if (named === undefined || named <= (shared.get(frame.channel) ?? 0)) continue
       const text = `Entry ${named}, which message ${frame.id} refers to, was lost when the node was rolled back.`
       this.cancel(frame.id, new HoldfastError('not-found', text))

@@ -38,6 +38,8 @@ const facilityCodes: ReadonlySet<string> = new Set([
   'devices-offline',
   'directory-sync-failing',
   'directory-sync-held',
+  'duty-gap',
+  'duty-unreachable',
   'escalation-empty',
   'group-leftovers',
   'program-unassigned',

@@ -322,7 +322,15 @@ export const operations = {
       source: idSchema.optional(),
       key: alarmFields.alarmKey,
       forMs: z.int().min(1000).max(silenceLimits.durationMs),
-      reason: lineSchema(silenceLimits.reasonLength).min(1),
+      // Not trimmed, because a device's signature covers it.
+      reason: z
+        .string()
+        .min(1)
+        .max(silenceLimits.reasonLength)
+        .refine(
+          (text) => lineSchema(text.length).min(1).safeParse(text).success,
+          'give the reason as 1 line of text',
+        ),
     }),
     kind: 'silence',
     describe: () => 'started a maintenance silence',

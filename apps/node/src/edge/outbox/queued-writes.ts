@@ -119,7 +119,9 @@ export class QueuedWrites {
     const { channelNo, personNo } = entry
     if (this.has(personNo) || this.#o.attachments?.()?.needsLink(entry)) return true
     // It may refer to a queued alarm or edit of any author.
-    const mayDepend = entry.queued !== undefined || entry.name === 'acknowledge'
+    const mayDepend =
+      entry.queued !== undefined ||
+      ['acknowledge', 'clearAlarm', 'endSilence', 'releaseDuty'].includes(entry.name)
     for (const [no, channels] of this.#counts)
       if (channels.has(channelNo) && (mayDepend || (!this.#muted.has(no) && this.#hasQuota(no)))) return true
     return false

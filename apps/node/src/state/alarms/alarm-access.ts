@@ -1,8 +1,8 @@
 /** Who may act on an alarm. A node checks this before it proposes or queues, and the state machine again. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { OperationName } from '@holdfast/api/contract/operations'
+import { type OperationName, operations } from '@holdfast/api/contract/operations'
 import { allowed } from '@holdfast/api/contract/policy'
-import { isManager, type Participant } from '../conversation.ts'
+import { admit, isManager, type Participant } from '../conversation.ts'
 import { type Directory, type PersonRecord, readsNothing } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
@@ -11,7 +11,23 @@ import { transitionsOf } from './alarm-lifecycle.ts'
 import type { AlarmRows } from './alarm-rows.ts'
 
 export const isAlarmOperation = (name: OperationName): boolean =>
-  name === 'acknowledge' || name === 'remind' || name === 'cancelAlarm'
+  name === 'acknowledge' ||
+  name === 'remind' ||
+  name === 'cancelAlarm' ||
+  name === 'clearAlarm' ||
+  name === 'reopenAlarm'
+
+/** Checks an operation's channel permission. The alarm program reopens alarms without being a member, which a site could not arrange. */
+export function admitParticipant(
+  directory: Directory,
+  { name, channelNo }: Operation,
+  person: PersonRecord | undefined,
+): Participant {
+  const channel = directory.channelsByNo.get(channelNo)
+  if (name !== 'reopenAlarm') return admit(operations[name].permission, channel, person)
+  if (channel && person?.id === directory.settings.get('alarms.sender')) return { channel, person }
+  throw new HoldfastError('forbidden', 'Only the node itself may reopen an alarm.')
+}
 
 export const canAnswer = (person: PersonRecord | undefined): boolean =>
   person?.kind === 'person' && person.status === 'active'
@@ -85,6 +101,16 @@ export function admitAlarmOperation(
         ? 'You cannot acknowledge your own alarm. Cancel it instead.'
         : 'Only users who were in the channel when the alarm was sent can acknowledge it.',
     )
+  }
+  if (name === 'reopenAlarm') return
+  if (name === 'clearAlarm') {
+    if (alarm.ack.from === 'all' || alarm.escalates !== null)
+      throw new HoldfastError(
+        'bad-request',
+        'An escalation or an alarm for everyone cannot be marked as cleared.',
+      )
+    if (canAnswer(by.person) || canManageAlarm(alarm, by)) return
+    throw new HoldfastError('forbidden', 'A program may clear only its own alarms.')
   }
   if (!canManageAlarm(alarm, by))
     throw new HoldfastError(

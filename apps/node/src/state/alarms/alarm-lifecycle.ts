@@ -1,5 +1,5 @@
 /** The life cycle of an alarm as a state table. alarm-rules.ts performs its actions. A released row or limit must never change. */
-import type { Alarm, AlarmMessage } from './alarm.ts'
+import { type Alarm, type AlarmMessage, isReopened } from './alarm.ts'
 
 export const lifecycleLimits = {
   /** Repeats of a taken alarm are silent for this long. A source that sends no all-clear may mean a new fault. */
@@ -49,6 +49,12 @@ export function stateOf({ closed, taken, clearedAt }: Alarm): AlarmState {
   if (closed.reason === 'acknowledged' && clearedAt === null) return 'taken'
   return closed.reason === 'all-clear' && taken === null ? 'missed' : 'ended'
 }
+
+/** Only an alarm whose current text someone has acknowledged can be marked as cleared. */
+export const isClearable = (alarm: Alarm): boolean =>
+  alarm.ack.from === 'any' &&
+  alarm.escalates === null &&
+  (alarm.closed === null ? isReopened(alarm) : stateOf(alarm) === 'taken')
 
 export const transitionsOf = (alarm: Alarm): Transitions => lifecycle[stateOf(alarm)]
 

@@ -171,6 +171,13 @@ export class AlarmRows implements AlarmSource {
     return this.#select('channelNo = ? AND seq >= ? ORDER BY seq DESC LIMIT ?', channelNo, fromSeq, limit)
   }
 
+  /** A channel's alarms for anyone that were taken in this period, and are neither cleared nor deleted. */
+  takenBetween(channelNo: number, from: number, until: number): Alarm[] {
+    const where = `channelNo = ? AND clearedAt IS NULL AND closedAt BETWEEN ? AND ? AND +closeReason = 'acknowledged' AND ackFrom = 'any'
+      AND +escalates IS NULL AND (SELECT body <> '' FROM message WHERE key = alarm.channelNo * 4294967296 + alarm.seq)`
+    return this.#select(where, channelNo, from, until)
+  }
+
   /** The alarm that a stored message opened or joined. */
   ofMessage(channelNo: number, seq: number): Alarm | undefined {
     const at = (each: number) => this.#select('channelNo = ? AND seq = ?', channelNo, each)[0]

@@ -2,6 +2,7 @@
  * Performs the actions of alarm-lifecycle.ts. The rules use no clock and no database: the state machine runs them on its rows, and a
  * site on an `AlarmOverlay` for its queued operations. alarm-access.ts has the permissions.
  */
+
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
@@ -15,14 +16,17 @@ import {
   type Audience,
   helpId,
   isCurrentCopy,
+  isReopened,
   newAlarm,
   type Reply,
   type Rules,
+  reopenId,
   revisionId,
   timerOf,
 } from './alarm.ts'
 import { audienceOf, isAwaited, recipientsOf } from './alarm-access.ts'
 import {
+  isClearable,
   lifecycleLimits,
   type ReportAction,
   reportAction,
@@ -102,6 +106,22 @@ class AlarmRules implements Rules {
     return true
   }
 
+  reopen(id: string, clientId: string, at: number): boolean {
+    const alarm = this.#store.get(id)
+    if (!alarm?.closed || !isClearable(alarm) || clientId !== reopenId(alarm)) return false
+    const { seq, revisionSeq, textSeq } = alarm
+    this.#revise(alarm, { clientId, position: revisionSeq ?? seq, textSeq: textSeq ?? seq, at }, {})
+    return true
+  }
+
+  markCleared(id: string, at: number, by: number | null): boolean {
+    const alarm = this.#store.get(id)
+    if (alarm === undefined || !isClearable(alarm)) return false
+    this.#store.update({ ...alarm, clearedAt: at }, 'cleared')
+    this.close(id, 'all-clear', at, by)
+    return true
+  }
+
   close(id: string, reason: CloseReason, at: number, by: number | null): boolean {
     const alarm = this.#store.get(id)
     if (alarm === undefined || transitionsOf(alarm).end === 'ignore') return false
@@ -153,7 +173,10 @@ class AlarmRules implements Rules {
     const restarts = alarm.closed !== null || (alarm.taken !== null && hasPassed)
     this.#store.removeAcknowledgements(alarm.id)
     this.#addRecipients(alarm)
-    this.#store.update(restarts ? { ...revised, timer: revisionId(revised), step: 0 } : revised, 'revised')
+    this.#store.update(
+      restarts ? { ...revised, timer: revisionId(revised), step: 0 } : revised,
+      isReopened(revised) ? 'reopened' : 'revised',
+    )
     this.#reconcile(alarm.id, at, null)
   }
 

@@ -6,8 +6,9 @@ import { priorities } from '@holdfast/api/contract/names'
 import { firstReadable, mayRead } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
-import { type Alarm, queuedPositions, revisionOf } from './alarm.ts'
-import { canManageAlarm } from './alarm-access.ts'
+import { type Alarm, isReopened, queuedPositions, revisionOf } from './alarm.ts'
+import { canAnswer, canManageAlarm } from './alarm-access.ts'
+import { isClearable } from './alarm-lifecycle.ts'
 
 /** The fields of a view that are the same for every user. */
 export type SharedAlarmView = Omit<AlarmView, 'mine' | 'canManage'>
@@ -44,6 +45,8 @@ export function sharedAlarmView(
     ...(coreSupports(directory, 'alarmLifecycle') && { revision: revisionOf(alarm) }),
     ...(currentSeq !== seq && { textSeq: currentSeq }),
     ...(clearedAt !== null && { clearedAt }),
+    ...(alarm.alarmKey !== null && { alarmKey: alarm.alarmKey }),
+    ...(isReopened(alarm) && { reopened: true }),
     ...(help.length > 0 && { helpRequests: help.length }),
     channelName: channel?.kind === 'direct' ? null : (channel?.name ?? null),
     senderName: directory.peopleByNo.get(alarm.senderNo)?.displayName ?? '',
@@ -51,6 +54,18 @@ export function sharedAlarmView(
     takenBy: taken && actor(taken.personNo, taken.at),
     closed: closed && { reason: closed.reason, at: closed.at, by: actor(closed.by, closed.at) },
   }
+}
+
+/** Clearing is offered for a fault with a key, and for any alarm that rings again. */
+export function clearingFields(
+  directory: Directory,
+  { alarm, reopensAt }: { alarm: Alarm; reopensAt: number | undefined },
+  personNo: number,
+): Pick<AlarmView, 'reopensAt' | 'canClear'> {
+  const isUseful = reopensAt !== undefined || alarm.alarmKey !== null || isReopened(alarm)
+  if (!isUseful || !isClearable(alarm) || !coreSupports(directory, 'dutyRoles')) return {}
+  const canClear = canAnswer(directory.peopleByNo.get(personNo)) || mayManage(directory, alarm, personNo)
+  return { ...(reopensAt !== undefined && { reopensAt }), ...(canClear && { canClear }) }
 }
 
 export function helpFields(

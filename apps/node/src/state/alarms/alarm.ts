@@ -1,4 +1,5 @@
 /** An alarm's state, and the storage interface that the rules need. People and channels are identified by their numbers. */
+import { hash } from 'node:crypto'
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
 
 /** Entries that are queued at a site have positions above this, and so after every sequence. */
@@ -129,6 +130,7 @@ export type AlarmEvent =
   | 'reminded'
   | 'closed'
   | 'revised'
+  | 'reopened'
   | 'cleared'
   | 'changed'
   | Answer
@@ -151,6 +153,10 @@ export interface Rules {
   acknowledge(id: string, acknowledgement: Acknowledgement, reply?: Reply): boolean
   /** @returns false for a retry, or if the alarm is closed */
   remind(id: string, reminderId: string): boolean
+  /** Asks again for a taken alarm. @returns false unless `clientId` is its current `reopenId` */
+  reopen?(id: string, clientId: string, at: number): boolean
+  /** A person's all-clear. @returns false unless the alarm `isClearable` */
+  markCleared?(id: string, at: number, by: number | null): boolean
   /** Closes an alarm and its escalations. @returns false if it was not open */
   close(id: string, reason: CloseReason, at: number, by: number | null): boolean
   /** Closes an acknowledged alarm whose missing recipients can no longer answer. */
@@ -177,6 +183,10 @@ export const senderIdOf = ({ id }: Pick<Alarm, 'id'>): string => id.slice(0, id.
 export const revisionOf = ({ id, revision }: Revised): string => revision ?? id.slice(id.indexOf(' ') + 1)
 /** Unique in the facility. For the first revision, it is the alarm's ID. */
 export const revisionId = (alarm: Revised): string => `${senderIdOf(alarm)} ${revisionOf(alarm)}`
+/** The next revision of a taken alarm. It is equal on every node, so both sides of an outage reopen the alarm once. */
+export const reopenId = (alarm: Revised): string => `reopen-${hash('sha256', revisionId(alarm), 'base64url')}`
+export const isReopened = ({ revision }: Revised): boolean =>
+  revision !== null && /^reopen-[\w-]{43}$/.test(revision)
 export const timerOf = ({ id, timer }: Pick<Alarm, 'id' | 'timer'>): string => timer ?? id
 export const helpId = ({ personNo, at }: HelpRequest): string => `${personNo} ${at}`
 

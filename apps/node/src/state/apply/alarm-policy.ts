@@ -1,5 +1,5 @@
 /** Saves a channel's escalation steps and alarm templates, and prepares every target, so that a site can escalate during an outage. */
-import type { AlarmTemplate, EscalationStep } from '@holdfast/api/contract/alarm-policy'
+import type { AlarmPolicySet, AlarmTemplate, EscalationStep } from '@holdfast/api/contract/alarm-policy'
 import { demandPolicyManager, type StoredStep, type TargetAuthor } from '../alarm-policy.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
@@ -8,12 +8,13 @@ import { directChannelId } from '../direct-pairs.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { facilitySettings } from '../facility-settings.ts'
 import { coreSupports } from '../feature-gates.ts'
+import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
 import { openPair } from './channels.ts'
 import { announceRecipients } from './escalation-notices.ts'
 import { insertPerson, personOf } from './people.ts'
 
-interface PolicyPayload {
+interface PolicyPayload extends Pick<AlarmPolicySet, 'ringFirst' | 'repeat' | 'clearWithinMs'> {
   channel: string
   version?: number | undefined
   /** With IDs. */
@@ -32,7 +33,7 @@ interface Saving {
 }
 
 /** The program has no token and no address, so only nodes post in its name, and it cannot read. */
-function ensureSender(applying: Applying, { id, name }: PolicyPayload['newSender'], actor: Actor) {
+export function ensureSender(applying: Applying, { id, name }: PolicyPayload['newSender'], actor: Actor) {
   const known = applying.directory.people.get(applying.directory.settings.get('alarms.sender') ?? '')
   if (known?.status === 'suspended')
     refuse('forbidden', `The program ${known.name}, which posts escalations, is suspended. Resume it first.`)
@@ -88,7 +89,13 @@ function prepareStep(saving: Saving, step: EscalationStep, index: number): Store
     ...people.map((id) => preparePerson(saving, id)),
     ...channels.map((id) => prepareChannel(saving, id)),
   ]
-  return { afterMs: index === 0 ? 0 : step.afterMs, people, channels, targets }
+  return {
+    afterMs: index === 0 ? 0 : step.afterMs,
+    people,
+    channels,
+    targets,
+    ...(step.roles && { roles: step.roles }),
+  }
 }
 
 /** Records the author of each target, and announces the targets that are new or have changed hands. */
@@ -120,18 +127,36 @@ function authorize(
   return authors
 }
 
+type Rules = Pick<Setting<'alarms.policy.'>, 'ringFirst' | 'repeat' | 'clearing'>
+
+function changeRules(applying: Applying, before: Rules, p: PolicyPayload, actor: Actor): Rules {
+  if (p.ringFirst === undefined && p.repeat === undefined && p.clearWithinMs === undefined) return before
+  const {
+    ringFirst = before.ringFirst ?? [],
+    repeat = before.repeat ?? null,
+    clearWithinMs = before.clearing?.withinMs ?? null,
+  } = p
+  if (p.clearWithinMs) ensureSender(applying, p.newSender, actor)
+  const detail = { name: applying.directory.channels.get(p.channel)?.name, ringFirst, repeat, clearWithinMs }
+  applying.audit(actor, { action: 'channel.alarm-rules-changed', target: p.channel, detail })
+  const since = before.clearing?.since ?? applying.at
+  return { ringFirst, repeat, clearing: clearWithinMs === null ? null : { withinMs: clearWithinMs, since } }
+}
+
 const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
   const { directory } = applying
   const channel = demandPolicyManager(directory.channels.get(p.channel), directory.people.get(actor.id))
   if (p.version !== undefined && p.version !== directory.settings.version(`alarms.policy.${channel.id}`))
     refuse('conflict', 'Someone else changed the alarm settings; reload them and try again.')
-  let { senderId, steps, templates, authors } = directory.settings.get(`alarms.policy.${channel.id}`)
+  let { senderId, steps, templates, authors, ...rules } = directory.settings.get(
+    `alarms.policy.${channel.id}`,
+  )
   if (p.steps !== undefined) {
     const kept = new Set(steps.flatMap(({ people, channels }) => [...people, ...channels]))
     const sender = p.steps.length === 0 ? null : ensureSender(applying, p.newSender, actor)
     senderId = sender?.id ?? null
     steps = sender ? p.steps.map((step, i) => prepareStep({ applying, actor, sender, kept }, step, i)) : []
-    const named = steps.map(({ afterMs, people, channels }) => ({ afterMs, people, channels }))
+    const named = steps.map(({ targets: _, ...step }) => step)
     const detail = { name: channel.name, steps: named }
     applying.audit(actor, { action: 'channel.escalation-changed', target: channel.id, detail })
     if (coreSupports(directory, 'escalationAccess'))
@@ -148,6 +173,7 @@ const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
     steps,
     templates,
     ...(authors && { authors }),
+    ...changeRules(applying, rules, p, actor),
   })
 }
 

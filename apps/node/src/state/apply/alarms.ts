@@ -21,10 +21,11 @@ import { lifecycleLimits } from '../alarms/alarm-lifecycle.ts'
 import { alarmMessageOf } from '../alarms/alarm-message.ts'
 import { AlarmRows, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
 import { rulesFor } from '../alarms/alarm-rules.ts'
-import type { Applying, Handler, Handlers } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { type Actor, systemActor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
+import { maySilence, withSilence } from '../duty/silences.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
@@ -68,6 +69,7 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
     if (event === 'escalated') this.#audit('alarm.escalated', alarm, { step: alarm.step })
     else if (event === 'reminded') this.#audit('alarm.reminded', alarm)
     else if (event === 'revised') this.#audit('alarm.revised', alarm, { by: alarm.revisionSeq, ...alarm.ack })
+    else if (event === 'reopened') this.#audit('alarm.reopened', alarm)
     else if (event === 'cleared') this.#audit('alarm.cleared', alarm)
     else if (event === 'help') this.#audit('alarm.help-requested', alarm)
     else if (event === 'safe') this.#audit('alarm.help-withdrawn', alarm)
@@ -102,10 +104,18 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
 /** Stores a message with `append`, and opens, joins or clears an alarm if the message says so. */
 export function withAlarm(
   applying: Applying,
-  operation: Operation,
+  sent: Operation,
   { channel, person }: Participant,
   append: (data: Operation['data']) => Stored,
 ): Stored {
+  const operation = maySilence(sent, person)
+    ? withSilence(
+        sent,
+        person,
+        applying.directory.settings.get(`alarms.silences.${channel.id}`),
+        timeOf(applying, sent),
+      )
+    : sent
   if (operation.data === undefined) return append(undefined)
   admitEscalation(applying.directory, operation)
   const alarms = new StoredAlarms(applying, actorOf(person))
@@ -152,7 +162,7 @@ function isCovered(
   return applying.get('SELECT 1 FROM message WHERE key = ? AND edge = ?', key, edge) !== undefined
 }
 
-/** The handler of `acknowledge`, `remind` and `cancelAlarm`. */
+/** The handler of the operations on an alarm. */
 export function applyAlarmOperation(
   applying: Applying,
   operation: Operation,
@@ -175,7 +185,12 @@ export function applyAlarmOperation(
   if (name === 'acknowledge')
     isNew = alarms.rules.acknowledge(alarm.id, { personNo, at, site }, { answer, isOutdated })
   else if (name === 'remind') isNew = alarms.rules.remind(alarm.id, clientId)
-  else isNew = alarms.rules.close(alarm.id, 'cancelled', at, personNo)
+  else if (name === 'reopenAlarm') isNew = alarms.rules.reopen?.(alarm.id, clientId, at) === true
+  else if (name === 'clearAlarm') {
+    isNew = alarms.rules.markCleared?.(alarm.id, at, personNo) === true
+    if (!isNew && alarm.closed === null)
+      refuse('conflict', 'Acknowledge this alarm before you mark it as cleared.')
+  } else isNew = alarms.rules.close(alarm.id, 'cancelled', at, personNo)
   return isNew ? { seq } : { seq, duplicate: true }
 }
 
@@ -218,5 +233,5 @@ export const alarmHandlers = {
 } satisfies Handlers
 
 /** An operation that was queued at a site counts from the time at which it was written. */
-const timeOf = ({ at }: Applying, { writtenAt = at }: Operation): number => Math.min(writtenAt, at)
-const actorOf = (person: PersonRecord): Actor => ({ id: person.id, name: person.name, remote: '' })
+export const timeOf = ({ at }: Applying, { writtenAt = at }: Operation): number => Math.min(writtenAt, at)
+export const actorOf = (person: PersonRecord): Actor => ({ id: person.id, name: person.name, remote: '' })

@@ -1,13 +1,15 @@
 /** Applies an operation: the checks that all kinds share, then the handler of its kind. */
 
 import { kindNumber, type OperationName, operations, ruleOf } from '@holdfast/api/contract/operations'
+import { admitParticipant } from '../alarms/alarm-access.ts'
 import { type Applying, refuse } from '../applying.ts'
-import { admit, type Participant } from '../conversation.ts'
+import type { Participant } from '../conversation.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { admitTarget, type TargetRow, targetSql } from '../operations/target.ts'
 import { applyAlarmOperation } from './alarms.ts'
 import { applyAnnotation } from './annotations.ts'
+import { applyRelease, applySilence, applyTake } from './duty-operations.ts'
 import { type Stored, storedBefore } from './entries.ts'
 import { applyDelete, applyMessage, applyPin, applyWithdrawal, type OnMessage } from './messages.ts'
 import { applyPreference } from './preferences.ts'
@@ -27,6 +29,12 @@ const handlers: Record<OperationName, Handler> = {
   acknowledge: onMessage(applyAlarmOperation),
   remind: onMessage(applyAlarmOperation),
   cancelAlarm: onMessage(applyAlarmOperation),
+  clearAlarm: onMessage(applyAlarmOperation),
+  reopenAlarm: onMessage(applyAlarmOperation),
+  takeDuty: applyTake,
+  releaseDuty: applyRelease,
+  silence: applySilence,
+  endSilence: applySilence,
 }
 
 export function applyOperation(applying: Applying, operation: Operation): Stored {
@@ -34,8 +42,7 @@ export function applyOperation(applying: Applying, operation: Operation): Stored
   const { name, channelNo, personNo, edge, queued } = operation
   if (edge !== undefined && !directory.edgesByNo.has(edge))
     refuse('forbidden', 'The edge node that forwarded this message was removed.')
-  const { permission } = operations[name]
-  const by = admit(permission, directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo))
+  const by = admitParticipant(directory, operation, directory.peopleByNo.get(personNo))
   if (queued === undefined) return handlers[name](applying, operation, by)
   const sender = directory.people.get(queued.from)?.no ?? 0
   const sql = 'SELECT key FROM message WHERE sender = ? AND clientId = ?'

@@ -43,12 +43,20 @@ export function featureFor({ name, queued, data }: Operation): Feature {
   return queued !== undefined && feature === 'base' ? 'genericOperations' : feature
 }
 
-/** Includes alarms of any priority, and the operations that end an alarm, because a delay would let the core escalate it. */
+const urgentKinds: ReadonlySet<string> = new Set([
+  'acknowledgement',
+  'cancellation',
+  'clearance',
+  'reopening',
+  'duty',
+  'silence',
+])
+
+/** Includes alarms of any priority, and the operations that end or redirect an alarm, because a delay would let the core escalate it. */
 export const isUrgent = ({ name, priority, data }: Operation): boolean =>
   priorities[priority] === 'urgent' ||
   data?.ack !== undefined ||
-  name === 'acknowledge' ||
-  name === 'cancelAlarm' ||
+  urgentKinds.has(operations[name].kind) ||
   data?.allClear === true
 
 export const isOperationCommand = (command: Command): command is OperationCommand =>

@@ -43,7 +43,7 @@ export function admitTarget(
   admitAuthor(operation, row.sender, by)
   // The next shift answers alarms that precede its history; `admitAlarmOperation` checks the recipients.
   const isAnswer =
-    operation.name === 'acknowledge' &&
+    (operation.name === 'acknowledge' || operation.name === 'clearAlarm') &&
     by.channel.kind !== 'direct' &&
     coreSupports(directory, 'alarmLifecycle')
   if (!isAnswer) admitRewrite(seq, by)

@@ -1,6 +1,6 @@
 /** Declares every key of the table `setting` in cluster.db. Keys and released fields are stored data, and never change. */
 
-import { alarmTemplate } from '@holdfast/api/contract/alarm-policy'
+import { alarmTemplate, escalationRepeat } from '@holdfast/api/contract/alarm-policy'
 import { forwardingFailure, logServer } from '@holdfast/api/contract/audit-forwarding'
 import { backupTargetSchema } from '@holdfast/api/contract/backup-target'
 import { backupCopy, backupMade, backupSettingsInput } from '@holdfast/api/contract/backups'
@@ -15,6 +15,7 @@ import { drawingSchema, topologySetPicture } from '@holdfast/api/contract/topolo
 import * as z from 'zod'
 import { snmpCredentials } from '../../trust/snmp-keys.ts'
 import { alertConfigSchema, notifiedSchema } from '../alert-settings.ts'
+import { dutyRoleSchema } from '../duty/roles.ts'
 import { ldapSyncSchema, neverSynced } from '../identities/ldap-sync-state.ts'
 import { rolloutSchema } from '../rollout.ts'
 import { rotationSchema } from '../rotation.ts'
@@ -67,6 +68,8 @@ const escalationStep = z.object({
   channels: ids,
   /** The channels that get the escalation: `channels`, and each person's direct conversation with the sender. */
   targets: ids,
+  /** Duty roles. Their channels are in `channels`. */
+  roles: ids.optional(),
 })
 
 export const maxOfflineUsers = 20_000
@@ -113,8 +116,10 @@ export const settingsByKey = {
     sealedSecret: null,
   }),
 
-  /** The ID of the program "Holdfast alarms"; null until the first escalation step is saved. */
+  /** The ID of the program "Holdfast alarms"; null until the first escalation step, time to clear or silence is saved. */
   'alarms.sender': optional(text, 'all'),
+  /** The IDs of the duty roles. */
+  'duty.roles': setting(ids, [], 'all'),
   'alerts.config': setting(alertConfigSchema, { rules: [], relay: null, senderId: null }),
   /** The end of each mute, by `alertKey`. */
   'alerts.mutes': map(time),
@@ -182,10 +187,33 @@ export const settingsByPrefix = {
        */
       authors: z.record(z.string(), z.object({ from: z.number(), byRole: text.optional() })).optional(),
       templates: z.array(alarmTemplate),
+      /** Duty roles, which may have been removed since. */
+      ringFirst: ids.optional(),
+      repeat: escalationRepeat.nullish(),
+      /** The time to clear a taken alarm. It does not apply to those that were taken before `since`. */
+      clearing: z.object({ withinMs: z.number(), since: time }).nullish(),
     }),
     { senderId: null, steps: [], templates: [] },
     'channel',
   ),
+  /** By channel: its active and recently ended maintenance silences. */
+  'alarms.silences.': setting(
+    z.array(
+      z.object({
+        id: text,
+        source: text.nullable(),
+        key: text.nullable(),
+        reason: text,
+        by: text,
+        at: time,
+        until: time,
+      }),
+    ),
+    [],
+    'channel',
+  ),
+  /** By duty role. */
+  'duty.role.': optional(dutyRoleSchema, 'all'),
   /** By program. A removed rule is stored as null, so that edge nodes learn of it. */
   'alarms.rule.': optional(deviceRule, 'program'),
   /** By device or outgoing webhook: its assigned channels. */

@@ -49,6 +49,11 @@ export class AlarmAges {
     else starts?.set(-withinMs, starts.get(0) ?? 0)
   }
 
+  /** The next `begin` counts from 0. */
+  reset(id: string): void {
+    this.#starts.delete(id)
+  }
+
   /** Time until the earliest of a timer's deadlines, at most `withinMs`. */
   remainingMs(id: string, withinMs: number): number {
     let remaining = withinMs

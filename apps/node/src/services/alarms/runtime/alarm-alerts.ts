@@ -63,7 +63,9 @@ export class AlarmAlerts {
   *#emptySteps(plan: EscalationPlan): Generator<Finding> {
     for (const { id, name, kind, archivedAt } of this.#o.directory.channels.values()) {
       if (kind === 'direct' || archivedAt !== null) continue
-      const empty = plan.stepsOf(id).flatMap(({ isEmpty }, index) => (isEmpty ? index + 1 : []))
+      const empty = plan
+        .stepsOf(id)
+        .flatMap(({ isEmpty, round }, index) => (isEmpty && round === 0 ? index + 1 : []))
       const { directory } = this.#o
       const authors = Object.values(directory.settings.get(`alarms.policy.${id}`).authors ?? {})
       if (authors.some((author) => firstEscalated(directory, id, author) === Infinity)) {
@@ -138,7 +140,8 @@ export class AlarmAlerts {
     const { ages, canRing } = this.#o
     const { alarm, ref } = current
     const { patienceMs } = alertLimits
-    const lastStep = plan.stepsOf(ref.channel, alarm).findLastIndex(({ isEmpty }) => !isEmpty) + 1
+    const lastStep =
+      plan.stepsOf(ref.channel, alarm).findLastIndex(({ isEmpty, round }) => !isEmpty && round === 0) + 1
     if (lastStep > 0 && ages.ageMs(timer, lastStep) < Math.min(alarm.ack.withinMs, patienceMs)) return null
     if (help !== null) return 'has a request for help that nobody has taken'
     if (alarm.taken !== null)

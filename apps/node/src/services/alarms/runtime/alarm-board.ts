@@ -13,6 +13,7 @@ import {
   accessTo,
   alarmRefOf,
   alarmText,
+  clearingFields,
   helpFields,
   mayManage,
   sharedAlarmView,
@@ -22,6 +23,8 @@ import { coreSupports } from '../../../state/feature-gates.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import { timersOf } from './alarm-deadlines.ts'
 import { concernsAlarms, QueuedAlarms, type QueuedAlarmsOptions } from './queued-alarms.ts'
+import { reopenTime } from './reopening/reopen-time.ts'
+import { AlarmRouter, type AlarmRouterOptions, type Routing, routingFields } from './routing/alarm-router.ts'
 
 const boardLimits = {
   /** The newest entries of the outbox that are read at start. */
@@ -42,6 +45,8 @@ export interface BoardAlarm {
   readonly data: MessageData | undefined
   readonly recipients: ReadonlySet<number>
   readonly acknowledged: Set<number>
+  readonly routing: Routing
+  readonly reopensAt: number | undefined
 }
 
 export interface BoardListener {
@@ -50,11 +55,11 @@ export interface BoardListener {
   acknowledged(current: BoardAlarm, personNo: number): void
 }
 
-export interface AlarmBoardOptions extends Omit<QueuedAlarmsOptions, 'rows'> {
+export interface AlarmBoardOptions extends Omit<QueuedAlarmsOptions, 'rows'>, AlarmRouterOptions {
   db: Database.Database
   clock: Clock
   ages: AlarmAges
-  home: Pick<Home, 'pending'> | null
+  home: Pick<Home, 'pending' | 'state'> | null
 }
 
 /** The open alarms in memory. It turns commits and a site's queued operations into changes of single alarms. */
@@ -62,6 +67,7 @@ export class AlarmBoard {
   readonly committed: Listeners
   readonly #o: AlarmBoardOptions
   readonly #rows: AlarmRows
+  readonly #router: AlarmRouter
   /** The writer thread may commit between 2 statements, which would pair an open alarm with the answer that closed it. */
   readonly #readSnapshot: (id: string, previous: BoardAlarm | undefined) => BoardAlarm | undefined
   readonly #open = new Map<string, BoardAlarm>()
@@ -83,6 +89,7 @@ export class AlarmBoard {
   constructor(options: AlarmBoardOptions) {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
+    this.#router = new AlarmRouter(options)
     this.#readSnapshot = options.db.transaction(this.#read.bind(this))
     this.#overlay = new QueuedAlarms({ ...options, rows: this.#rows })
     const dequeue = (all: readonly { entry: PendingEffect }[]) => {
@@ -154,16 +161,19 @@ export class AlarmBoard {
         remainingMs: this.remainingMs(alarm),
       }),
       ...helpFields(directory, alarm, personNo),
+      ...routingFields(directory, current.routing, personNo),
+      ...clearingFields(directory, current, personNo),
       mine: recipients.has(personNo) ? answer : null,
       canManage: mayManage(directory, alarm, personNo),
     }
   }
 
-  /** Catches up with the queue, the channels' members and the core's version. */
+  /** Catches up with the queue, the channels' members, handovers, silences and the core's version. */
   update(): void {
     const { ages, clock, directory } = this.#o
     this.replayIfDue()
     this.#followMembers()
+    this.#reroute()
     if (this.#hasLifecycle !== coreSupports(directory, 'alarmLifecycle')) {
       this.#hasLifecycle = !this.#hasLifecycle
       this.#refreshAll([...this.#open.keys()])
@@ -171,6 +181,26 @@ export class AlarmBoard {
     if (clock.monotonic() < this.#sweepAt) return
     this.#sweepAt = clock.monotonic() + boardLimits.sweepEveryMs
     ages.sweep(new Set([...this.#open.values()].flatMap(({ alarm }) => timersOf(alarm))))
+  }
+
+  #reroute(): void {
+    this.#router.reset()
+    for (const previous of this.#open.values()) {
+      const routing = this.#route(previous, previous)
+      const current = routing === previous.routing ? previous : { ...previous, routing }
+      if (current !== previous || routing.silencedUntil !== null) this.#remember(current)
+      if (current !== previous) this.#listener?.changed(current, previous)
+    }
+  }
+
+  #route(current: Omit<BoardAlarm, 'routing'>, previous: BoardAlarm | undefined): Routing {
+    const { alarm } = current
+    const continues = previous?.alarm.closed === null && timerOf(previous.alarm) === timerOf(alarm)
+    return this.#router.route(current, {
+      previous: continues ? previous.routing : undefined,
+      original: this.#open.get(alarm.escalates ?? '')?.routing,
+      isOverdue: this.remainingMs(alarm) === 0,
+    })
   }
 
   #followMembers(): void {
@@ -212,7 +242,8 @@ export class AlarmBoard {
     this.#needsReplay = false
     const previous = this.#overlay
     this.#overlay = new QueuedAlarms({ ...this.#o, rows: this.#rows })
-    for (const entry of this.#queue.values()) this.#overlay.apply(entry)
+    this.#o.roster.resetQueue()
+    for (const entry of this.#queue.values()) if (!this.#o.roster.enqueue(entry)) this.#overlay.apply(entry)
     for (const { alarms, added } of [previous, this.#overlay])
       this.#refreshAll([...alarms.keys(), ...added.keys()])
   }
@@ -230,7 +261,7 @@ export class AlarmBoard {
     for (const entry of entries) {
       if (this.#listener === null || this.#queue.has(keyOf(entry))) continue
       this.#queue.set(keyOf(entry), entry)
-      changed.push(...this.#overlay.apply(entry))
+      if (!this.#o.roster.enqueue(entry)) changed.push(...this.#overlay.apply(entry))
     }
     this.#refreshAll(changed)
   }
@@ -309,8 +340,9 @@ export class AlarmBoard {
     }
     const { alarm, content, isComplete } = this.#overlay.withContent(latest, previous?.alarm)
     if (!isComplete && alarm.closed === null) this.#incomplete.add(id)
-    return {
+    const current = {
       alarm,
+      reopensAt: reopenTime(this.#o, this.#overlay, alarm),
       ref: alarmRefOf(this.#o.directory, alarm),
       text: content ? alarmText(content) : (previous?.text ?? ''),
       files: this.#overlay.filesOf(alarm),
@@ -318,6 +350,8 @@ export class AlarmBoard {
       recipients: this.#recipientsOf(alarm),
       acknowledged: new Set(this.#overlay.acknowledgements(id).map(({ personNo }) => personNo)),
     }
+    this.#router.reset()
+    return { ...current, routing: this.#route(current, previous) }
   }
 
   #remember(current: BoardAlarm): void {
@@ -325,6 +359,9 @@ export class AlarmBoard {
     if (closed === null) {
       this.#closed.delete(id)
       this.#open.set(id, current)
+      // The deadline and the expiry count from the end of a silence.
+      if (current.routing.silencedUntil !== null)
+        for (const timer of timersOf(current.alarm)) this.#o.ages.reset(timer)
       this.#o.ages.begin(revisionId(current.alarm), 0)
       this.#o.ages.beginDeadline(timerOf(current.alarm), current.alarm.ack.withinMs)
       return

@@ -5,8 +5,8 @@ import type { AlarmAges } from './alarm-ages.ts'
 /** An alarm expires this long after its last deadline. */
 export const expiryMs = 86_400_000
 
-/** `isEmpty`: it would reach nobody, so the next step does not wait. */
-type Steps = readonly { afterMs: number; isEmpty?: boolean }[]
+/** `isEmpty`: it would reach nobody, so the next step does not wait, unless it starts a repeat. */
+type Steps = readonly { afterMs: number; isEmpty?: boolean; round?: number }[]
 
 /** One pass through a channel's steps: for an alarm's deadline, or for one of its requests for help. */
 export interface Chain {
@@ -37,8 +37,9 @@ export function advanceSteps(
   ages: AlarmAges,
 ): number {
   let due = 0
-  for (const { afterMs } of steps) {
-    const isDue = due === 0 ? hasStarted : steps[due - 1]?.isEmpty || ages.ageMs(timer, due) >= afterMs
+  for (const { afterMs, round } of steps) {
+    const isSkipping = steps[due - 1]?.isEmpty && steps[due - 1]?.round === round
+    const isDue = due === 0 ? hasStarted : isSkipping || ages.ageMs(timer, due) >= afterMs
     if (postedStep <= due && !isDue) break
     due += 1
     ages.begin(timer, due)

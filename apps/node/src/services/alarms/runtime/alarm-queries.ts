@@ -12,6 +12,7 @@ import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import {
   accessTo,
   alarmText,
+  clearingFields,
   helpFields,
   mayManage,
   sharedAlarmView,
@@ -24,9 +25,11 @@ import type { ChannelViews } from '../../messaging/channels/channel-views.ts'
 import type { AlarmBoard } from './alarm-board.ts'
 import { AlarmReach, type AlarmReachOptions } from './alarm-reach.ts'
 import { AlarmHealth } from './health/alarm-health.ts'
+import { awaitsClearing, type ReopenOptions, reopenTime } from './reopening/reopen-time.ts'
+import { everyone, type Routing, rings, routingFields } from './routing/alarm-router.ts'
 import type { UnstoredAlarms } from './unstored-alarms.ts'
 
-interface AlarmQueriesOptions extends AlarmReachOptions {
+interface AlarmQueriesOptions extends AlarmReachOptions, ReopenOptions {
   clock: Pick<Clock, 'now' | 'monotonic'>
   unstored: Pick<UnstoredAlarms, 'readableBy'>
   views: Pick<ChannelViews, 'mark'>
@@ -64,15 +67,21 @@ export class AlarmQueries implements Part, AlarmsApi {
     const stored = [...firstSeqs].flatMap(([no, first]) => [
       ...this.#rows.openIn(no),
       ...(state === 'all' ? this.#rows.newest(no, first, offset + limit) : []),
+      ...(state === 'taken'
+        ? this.#rows.takenBetween(no, this.#o.clock.now() - limits.ackDeadlineMs, Infinity)
+        : []),
     ])
     const queued = this.#o.liveAlarms.overlay.alarms.values()
     const alarms = [...new Map([...stored, ...queued].map((alarm) => [alarm.id, alarm])).values()]
       .filter((alarm) => firstSeqs.has(alarm.channelNo) && this.#mayRead(alarm, personNo))
       .filter((alarm) => !waiting || (alarm.closed === null && this.#answerOf(alarm, personNo) === 'waiting'))
-      .filter(({ closed }) => state === 'all' || closed === null)
+      .filter((alarm) => !waiting || rings(this.#routingOf(alarm), personNo))
+      .filter((alarm) =>
+        state === 'taken' ? this.#isTaken(alarm) : state === 'all' || alarm.closed === null,
+      )
       .sort((a, b) => b.at - a.at || b.seq - a.seq)
     const page = alarms.slice(offset, offset + limit).map((alarm) => this.#view(alarm, personNo))
-    return { alarms: page, ...(state === 'open' && { total: alarms.length }) }
+    return { alarms: page, ...(state !== 'all' && { total: alarms.length }) }
   }
 
   health(caller: Caller) {
@@ -118,7 +127,7 @@ export class AlarmQueries implements Part, AlarmsApi {
         if (recipient === undefined) return []
         const row = { ...recipient, ...this.#reach.of(ringing, no), ...helpFields(directory, alarm, no) }
         if (!asked.has(no)) return [{ ...row, viaEscalation: true }]
-        if (members.has(no)) return [row]
+        if (members.has(no)) return [rings(this.#routingOf(alarm), no) ? row : { ...row, standby: true }]
         return [{ ...row, reachable: null, ...(!isAwaited(alarm, members, no) && { hasLeft: true }) }]
       })
       .sort((a, b) => (a.person < b.person ? -1 : 1))
@@ -155,6 +164,17 @@ export class AlarmQueries implements Part, AlarmsApi {
     })
   }
 
+  #routingOf({ id }: Alarm): Routing {
+    return this.#o.liveAlarms.open.get(id)?.routing ?? everyone
+  }
+
+  /** An alarm without a key is finished when it is taken, unless its channel asks for more. */
+  #isTaken(alarm: Alarm): boolean {
+    return alarm.alarmKey === null
+      ? reopenTime(this.#o, this.#source, alarm) !== undefined
+      : awaitsClearing(this.#source, alarm)
+  }
+
   #mayRead(alarm: Alarm, personNo: number): boolean {
     const isAsked = () => alarm.closed === null && this.#answerOf(alarm, personNo) !== null
     return accessTo(this.#o.directory, alarm, personNo, isAsked) !== null
@@ -183,6 +203,8 @@ export class AlarmQueries implements Part, AlarmsApi {
         acknowledged: this.#source.countAcknowledged(id),
       }),
       ...helpFields(directory, alarm, personNo),
+      ...routingFields(directory, this.#routingOf(alarm), personNo),
+      ...clearingFields(directory, { alarm, reopensAt: reopenTime(this.#o, this.#source, alarm) }, personNo),
       mine: this.#answerOf(alarm, personNo),
       canManage: mayManage(directory, alarm, personNo),
     }

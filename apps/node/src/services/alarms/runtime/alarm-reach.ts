@@ -1,16 +1,16 @@
 import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
 import { mentionsUser } from '@holdfast/api/contract/mentions'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { notifies } from '@holdfast/api/contract/notifications'
 import type { ChannelPreferences } from '@holdfast/api/contract/preferences'
 import type Database from 'better-sqlite3'
 import type { Clock } from '../../../platform/clock.ts'
-import { senderIdOf } from '../../../state/alarms/alarm.ts'
+import { type Alarm, senderIdOf } from '../../../state/alarms/alarm.ts'
 import { isDirectGroup } from '../../../state/direct-pairs.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
-import type { BoardAlarm } from './alarm-board.ts'
 
 export interface AlarmReachOptions {
   directory: Directory
@@ -19,7 +19,10 @@ export interface AlarmReachOptions {
   presence: Pick<Presence, 'reachOf'>
 }
 
-type Ringing = Pick<BoardAlarm, 'alarm' | 'data'>
+export interface Ringing {
+  alarm: Alarm
+  data: MessageData | undefined
+}
 
 interface AlarmDraft {
   channelNo: number

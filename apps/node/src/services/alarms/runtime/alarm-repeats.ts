@@ -1,7 +1,9 @@
 import { priorities } from '@holdfast/api/contract/names'
+import { isReopened } from '../../../state/alarms/alarm.ts'
 import type { AlarmBoard, BoardAlarm, BoardListener } from './alarm-board.ts'
 import type { AlarmReach } from './alarm-reach.ts'
 import { type AlarmRinger, repeatIntervalMs } from './alarm-ringer.ts'
+import { rings } from './routing/alarm-router.ts'
 
 export interface AlarmRepeatsOptions {
   board: Pick<AlarmBoard, 'viewFor'>
@@ -19,7 +21,7 @@ export class AlarmRepeats implements BoardListener {
 
   changed(current: BoardAlarm, previous: BoardAlarm | undefined): void {
     const { board, ringer, reach } = this.#o
-    const { alarm, ref, recipients, acknowledged } = current
+    const { alarm, ref, recipients, acknowledged, routing } = current
     const priority = priorities[alarm.priority] ?? 'normal'
     ringer.set(
       {
@@ -28,14 +30,22 @@ export class AlarmRepeats implements BoardListener {
         viewFor: (personNo) => board.viewFor(current, personNo),
         notifies: (personNo) => reach.notifies(current, personNo),
       },
-      alarm.closed === null ? [...recipients].filter((personNo) => !acknowledged.has(personNo)) : [],
+      alarm.closed === null
+        ? [...recipients].filter((personNo) => !acknowledged.has(personNo) && rings(routing, personNo))
+        : [],
     )
-    // An edit, or a message without `ack`, does not ring by itself.
-    const isSilent = alarm.revisionSeq !== alarm.textSeq || current.data?.ack === undefined
+    // An edit, a reopening or a message without `ack`, does not ring by itself.
+    const isSilent =
+      alarm.revisionSeq !== alarm.textSeq || current.data?.ack === undefined || isReopened(alarm)
     if (isSilent && alarm.revision !== (previous?.alarm.revision ?? null)) ringer.remind(alarm.id)
     else if (previous !== undefined && alarm.reminders > previous.alarm.reminders) ringer.remind(alarm.id)
-    else if (previous?.alarm.revision === alarm.revision && previous.recipients !== recipients) {
-      const added = [...recipients].filter((personNo) => !previous.recipients.has(personNo))
+    else if (
+      previous?.alarm.revision === alarm.revision &&
+      (previous.recipients !== recipients || previous.routing !== routing)
+    ) {
+      const added = [...recipients].filter(
+        (personNo) => !previous.recipients.has(personNo) || !rings(previous.routing, personNo),
+      )
       if (added.length > 0) ringer.remind(alarm.id, added)
     }
   }

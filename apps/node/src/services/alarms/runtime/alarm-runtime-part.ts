@@ -10,12 +10,14 @@ import { AlarmReach, type AlarmReachOptions } from './alarm-reach.ts'
 import { AlarmRepeats } from './alarm-repeats.ts'
 import type { AlarmRinger } from './alarm-ringer.ts'
 import { Escalator, type EscalatorOptions } from './escalator.ts'
+import { Reopener, type ReopenerOptions } from './reopening/reopener.ts'
 
 /** The resolution of deadlines, repeats and reminders. */
 const tickMs = 250
 /** A crash loses at most this much of an age, which delays a deadline by as much. */
 const saveAgesEveryMs = 5000
 const alertsEveryMs = 2000
+const reopenEveryMs = 2000
 const critical = { everyMs: tickMs, alertAfterMs: 10_000, alertLevel: 'alert' } as const
 
 /** Sends alarms to the connected clients. */
@@ -24,9 +26,11 @@ interface AlarmOutput extends BoardListener, Pick<AlarmListener, 'ring'> {
 }
 
 interface AlarmRuntimeOptions
-  extends Omit<EscalatorOptions, 'board' | 'ages' | 'clock' | 'standing'>,
+  extends Omit<EscalatorOptions, 'board' | 'ages' | 'clock' | 'standing' | 'conversations'>,
+    Pick<ReopenerOptions, 'roster'>,
     Pick<AlarmReachOptions, 'db' | 'presence'>,
     Pick<AlarmAlertsOptions, 'alerts'> {
+  conversations: EscalatorOptions['conversations'] & ReopenerOptions['conversations']
   liveAlarms: AlarmBoard
   alarmAges: AlarmAges
   alarmFeed: AlarmRinger
@@ -50,6 +54,7 @@ export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = fals
     canRing: (current, personNo) => reach.of(current, personNo).reachable !== null,
   })
   const escalator = isWorker || standing.isGateway ? null : new Escalator({ ...options, board, ages })
+  const reopener = new Reopener({ ...options, board })
   const repeat = () => {
     board.update()
     ringer.ringDue()
@@ -63,6 +68,7 @@ export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = fals
   if (escalator !== null)
     jobs.push(
       new Job({ name: 'alarm-escalation', ...critical, run: escalate }),
+      new Job({ name: 'alarm-reopening', ...critical, everyMs: reopenEveryMs, run: () => reopener.run() }),
       new Job({ name: 'alarm-alerts', everyMs: alertsEveryMs, run: () => alerts.check() }),
     )
   if (!isWorker) jobs.push(new Job({ name: 'alarm-ages', everyMs: saveAgesEveryMs, run: () => ages.save() }))

@@ -8,13 +8,14 @@ import type { AlarmAges } from './alarm-ages.ts'
 import type { BoardAlarm } from './alarm-board.ts'
 import { type Chain, helpTimer } from './alarm-deadlines.ts'
 
-export interface PlannedStep extends Pick<StoredStep, 'afterMs' | 'targets'> {
+export interface PlannedStep extends Pick<StoredStep, 'afterMs' | 'targets' | 'roles'> {
+  /** 0, or the number of its repeat. */
+  round: number
   isEmpty: boolean
 }
 
 /** `from`: the first sequence whose alarms the target may receive. */
-interface ReachingStep {
-  afterMs: number
+interface ReachingStep extends Pick<PlannedStep, 'afterMs' | 'roles' | 'round'> {
   targets: { id: string; from: number }[]
 }
 
@@ -32,13 +33,13 @@ export class EscalationPlan {
     this.#hasLifecycle = coreSupports(directory, 'alarmLifecycle')
   }
 
-  /** A channel's steps, without the targets that reach nobody or whose author may not read the alarm. Default: a new alarm. */
+  /** A channel's steps and their repeats, without the targets that reach nobody or whose author may not read the alarm. Default: a new alarm. */
   stepsOf(channelId: string, alarm?: Pick<Alarm, 'seq' | 'textSeq'>): PlannedStep[] {
     // A queued alarm has the sequence 0.
     const seq = (alarm?.textSeq ?? alarm?.seq) || Number.MAX_SAFE_INTEGER
-    return this.#reachingSteps(channelId).map(({ afterMs, targets: all }) => {
+    return this.#reachingSteps(channelId).map(({ targets: all, ...step }) => {
       const targets = all.filter(({ from }) => from <= seq).map(({ id }) => id)
-      return { afterMs, targets, isEmpty: targets.length === 0 }
+      return { ...step, targets, isEmpty: targets.length === 0 }
     })
   }
 
@@ -56,14 +57,23 @@ export class EscalationPlan {
         (sender !== undefined && may('send', channel, sender) && this.#membersOf(channel.no).size > 0)
       )
     }
-    const steps = policy.steps.map((step) => {
+    const first = policy.steps.map((step) => {
       const named = [...step.people, ...step.channels]
       const targets = step.targets.map((id, index) => ({
         id,
         from: firstEscalated(this.#directory, channelId, policy.authors?.[named[index] ?? '']),
       }))
-      return { afterMs: step.afterMs, targets: targets.filter(({ id }) => reachesSomeone(id)) }
+      return {
+        afterMs: step.afterMs,
+        roles: step.roles,
+        round: 0,
+        targets: targets.filter(({ id }) => reachesSomeone(id)),
+      }
     })
+    const { times = 0, afterMs = 0 } = policy.repeat ?? {}
+    const steps = [...first]
+    for (let round = 1; round <= times; round++)
+      steps.push(...first.map((step, index) => ({ ...step, round, ...(index === 0 && { afterMs }) })))
     this.#steps.set(channelId, steps)
     return steps
   }
@@ -71,7 +81,7 @@ export class EscalationPlan {
   /** The chains that nobody has taken yet. */
   chainsOf(current: BoardAlarm): Chain[] {
     const { alarm } = current
-    if (alarm.escalates !== null) return []
+    if (alarm.escalates !== null || current.routing.silencedUntil !== null) return []
     const chains = alarm.help.flatMap((help): Chain[] =>
       help.takenBy === undefined
         ? [{ timer: helpTimer(alarm, help), hasStarted: true, postedStep: 0, help }]

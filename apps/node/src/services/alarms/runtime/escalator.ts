@@ -9,6 +9,7 @@ import type { Logger } from '../../../platform/logger.ts'
 import { type Alarm, type HelpRequest, helpId, revisionId } from '../../../state/alarms/alarm.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { storedRoles } from '../../../state/duty/admit.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import type { AlarmAges } from './alarm-ages.ts'
@@ -153,18 +154,23 @@ export class Escalator {
     if (current?.data === undefined || sender === undefined) return false
     if (!plan.chainsOf(current).some((chain) => subjectOf(current.alarm, chain.help) === subject))
       return false
-    if (!plan.stepsOf(current.ref.channel, current.alarm)[step - 1]?.targets.includes(target)) return false
+    const [due, next] = plan.stepsOf(current.ref.channel, current.alarm).slice(step - 1)
+    if (!due?.targets.includes(target)) return false
+    const roles = storedRoles(directory, due.roles ?? []).flatMap(({ id, channel }) =>
+      channel === target ? id : [],
+    )
     const { revision } = current.alarm
     const by = { personNo: sender.no, personId: sender.id, sessionId: deviceSession, edge: undefined }
     const message = {
       channel: target,
       id: clientId,
       body: escalationText(directory, current, { step, help, missing: [...plan.missing(current)] }),
-      ack: { withinMs: policy.steps[step]?.afterMs ?? current.alarm.ack.withinMs, from: 'any' } as const,
+      ack: { withinMs: next?.afterMs ?? current.alarm.ack.withinMs, from: 'any' } as const,
       escalates: {
         ...current.ref,
         step,
         ...(revision !== null && { revision }),
+        ...(roles.length > 0 && { roles }),
         ...(help && { help: helpId(help) }),
       },
     }

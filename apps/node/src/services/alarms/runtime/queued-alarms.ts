@@ -18,6 +18,7 @@ import { AlarmOverlay } from '../../../state/alarms/alarm-overlay.ts'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { rulesFor } from '../../../state/alarms/alarm-rules.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { isDutyOperation, isSilenceOperation } from '../../../state/duty/admit.ts'
 import type { PendingEffect } from '../../../state/effects.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import { type AlarmContent, storedContent } from './alarm-content.ts'
@@ -31,7 +32,11 @@ export interface QueuedAlarmsOptions {
 export const concernsAlarms = ({ name, data, views }: PendingEffect): boolean =>
   name === 'send'
     ? data?.ack !== undefined || data?.alarmKey !== undefined || views !== undefined
-    : name === 'delete' || name === 'edit' || isAlarmOperation(name)
+    : name === 'delete' ||
+      name === 'edit' ||
+      isAlarmOperation(name) ||
+      isDutyOperation(name) ||
+      isSilenceOperation(name)
 
 /** The stored alarms with a site's queued operations applied in order. On a core node, the queue is always empty. */
 export class QueuedAlarms extends AlarmOverlay {
@@ -189,11 +194,15 @@ export class QueuedAlarms extends AlarmOverlay {
     if (alarm?.channelNo !== channelNo) return
     if (name === 'delete') {
       const hasOpened = queued ? alarmId(queued) === alarm.id : target === alarm.seq
-      if (hasOpened) this.#rules.close(alarm.id, 'cancelled', at, personNo)
+      // A deleted alarm that was taken must not ring again.
+      if (hasOpened && !this.#rules.close(alarm.id, 'cancelled', at, personNo))
+        this.#rules.markCleared?.(alarm.id, at, personNo)
     } else if (name === 'edit') this.#edit(entry, alarm)
     else if (name === 'acknowledge') this.#acknowledge(entry, alarm)
     else if (!this.#isAdmitted(entry, alarm)) return
     else if (name === 'remind') this.#rules.remind(alarm.id, clientId)
+    else if (name === 'reopenAlarm') this.#rules.reopen?.(alarm.id, clientId, at)
+    else if (name === 'clearAlarm') this.#rules.markCleared?.(alarm.id, at, personNo)
     else this.#rules.close(alarm.id, 'cancelled', at, personNo)
   }
 

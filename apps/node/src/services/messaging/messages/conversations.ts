@@ -22,6 +22,7 @@ import type { Reader } from '../../../reader/reader.ts'
 import {
   admitAlarmOperation,
   admitEscalation,
+  admitParticipant,
   isAlarmOperation,
   notAnAlarm,
   shownAlarm,
@@ -36,6 +37,12 @@ import {
   mayRead,
 } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
+import {
+  admitDutyOperation,
+  admitSilenceOperation,
+  isDutyOperation,
+  isSilenceOperation,
+} from '../../../state/duty/admit.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../../../state/keys.ts'
 import {
@@ -55,7 +62,7 @@ import {
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { MarkCollector } from './mark-collector.ts'
-import { type Target, withMessageData, withValidThreadOnly } from './message-data.ts'
+import { type DutyContext, type Target, withMessageData, withValidThreadOnly } from './message-data.ts'
 import { storeWithFiles } from './store-with-files.ts'
 
 /** A participant, for as long as their connection lasts; each protocol keeps its own. */
@@ -134,6 +141,7 @@ export interface ConversationsOptions {
   refusal: () => HoldfastError | null
   /** Whether this is an edge node whose link is down, so that its users can know no later entries than it has. */
   isDisconnected?: () => boolean
+  roster?: DutyContext
 }
 
 /**
@@ -235,7 +243,7 @@ export class Conversations {
     const rule = operations[name]
     const person = directory.peopleByNo.get(personNo)
     const acting = isOffline && person ? { ...person, role: 'member' as const } : person
-    const by = admit(rule.permission, directory.channelsByNo.get(channelNo), acting)
+    const by = admitParticipant(directory, operation, acting)
     const feature = featureFor(operation)
     if (feature !== 'base' && !coreSupports(directory, feature))
       throw new HoldfastError(
@@ -243,6 +251,8 @@ export class Conversations {
         `This feature needs version ${features[feature]} on every core node; update them first.`,
       )
     admitEscalation(directory, operation)
+    if (isDutyOperation(name)) admitDutyOperation(directory, operation, by)
+    if (isSilenceOperation(name)) admitSilenceOperation(directory, operation, by, this.options.clock.now())
     if (queued !== undefined) admitAuthor(operation, directory.people.get(queued.from)?.no ?? 0, by)
     if (queued !== undefined || target === null) return
     if ((target < 1 || target > by.channel.head) && isDisconnected?.()) throw noSuchMessage(target)
@@ -385,9 +395,17 @@ export class Conversations {
   private propose(by: Participant, operation: Operation, settled: Settled): void {
     const refusal = this.options.refusal()
     if (refusal) throw refusal
-    const { budgets, audience, log, directory } = this.options
+    const { budgets, audience, log, directory, roster } = this.options
     const command = operationText(
-      withValidThreadOnly(directory, withMessageData(directory, operation, this.targetOf(operation))),
+      withValidThreadOnly(
+        directory,
+        withMessageData(
+          directory,
+          roster?.complete(operation) ?? operation,
+          this.targetOf(operation),
+          roster,
+        ),
+      ),
     )
     budgets.spend('storedBytes', by.personId, command.length)
     const recipients = ruleOf(operation.name).isPrivate ? 1 : audience(operation.channelNo)

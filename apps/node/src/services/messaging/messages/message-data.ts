@@ -21,13 +21,33 @@ import type { TargetRow } from '../../../state/operations/target.ts'
 /** The message that an operation answers or edits. */
 export type Target = Pick<TargetRow, 'sender' | 'data'>
 
+export interface RoleMention {
+  id: string
+  /** Person numbers. */
+  holders: number[]
+  /** The channel is the role's own, or rings it first. Without a holder there, the mention addresses all members. */
+  servesChannel: boolean
+}
+
+/** The duty roles and silences, as far as operations depend on them. */
+export interface DutyContext {
+  mention(handle: string, channelId: string): RoleMention | undefined
+  /** Adds the data that the state machine cannot compute, or that a queued message needs. */
+  complete(operation: Operation): Operation
+}
+
 /** Adds the mentions. While a core node runs an older version, it drops all data instead, so that the text is still sent. */
-export function withMessageData(directory: Directory, operation: Operation, target?: Target): Operation {
+export function withMessageData(
+  directory: Directory,
+  operation: Operation,
+  target?: Target,
+  duty?: DutyContext,
+): Operation {
   const { name, body, data } = operation
   if ((data === undefined && target === undefined && !atSign.test(body)) || !carriesMessageData(name))
     return operation
   if (!coreSupports(directory, 'messageData')) return { ...operation, data: undefined }
-  const named = resolveMentions(directory, operation)
+  const named = resolveMentions(directory, operation, duty)
   const mentions =
     name === 'edit' ? afterEdit(named, operation, target) : withReply(named, directory, operation, target)
   return mentions === undefined ? operation : { ...operation, data: { ...data, mentions } }
@@ -80,10 +100,12 @@ function afterEdit(
 function resolveMentions(
   directory: Directory,
   { body, channelNo, personNo }: Operation,
+  duty: DutyContext | undefined,
 ): Mentions | undefined {
   // An alarm's text is not addressed to anybody: "root@channel" or "@reboot" may occur in any log line.
   if (!atSign.test(body) || directory.peopleByNo.get(personNo)?.can?.includes('device')) return undefined
-  const members = directory.channelsByNo.get(channelNo)?.members
+  const { id: channelId = '', members } = directory.channelsByNo.get(channelNo) ?? {}
+  const roles = new Map<string, RoleMention>()
   let groupIds: Map<string, string> | undefined
   const found = findMentions(ownText(body), (name) => {
     if (name === channelMention) return channelMention
@@ -91,16 +113,26 @@ function resolveMentions(
     if (person !== undefined && members?.has(person.no)) return person.id
     groupIds ??= new Map([...directory.groups.values()].map(({ name, id }) => [name, id]))
     if (groupIds.has(name)) return groupIds.get(name)
+    const role = duty?.mention(name, channelId)
+    if (role !== undefined) {
+      roles.set(role.id, { ...role, holders: role.holders.filter((no) => members?.has(no)) })
+      return role.id
+    }
     // The name of somebody outside the channel is neither an alias nor split into a shorter name.
     if (person !== undefined) return null
     return channelAliases.includes(name) ? channelMention : undefined
   })
   const targets = new Map(found.flatMap(({ name, target }) => (target === null ? [] : [[name, target]])))
   if (targets.size === 0) return undefined
-  const isForChannel = [...targets.values()].includes(channelMention)
+  const isForChannel =
+    [...targets.values()].includes(channelMention) ||
+    [...roles.values()].some(({ holders, servesChannel }) => servesChannel && holders.length === 0)
   const named = [...targets].filter(([, id]) => id !== channelMention).slice(0, limits.messageMentions)
   const ids = named.map(([, id]) => id)
-  const people = ids.filter((id) => directory.people.has(id))
+  const holders = ids
+    .flatMap((id) => roles.get(id)?.holders ?? [])
+    .flatMap((no) => directory.peopleByNo.get(no)?.id ?? [])
+  const people = [...new Set([...ids.filter((id) => directory.people.has(id)), ...holders])]
   const groups = ids.filter((id) => directory.groups.has(id))
   return {
     ...(people.length > 0 && { people }),

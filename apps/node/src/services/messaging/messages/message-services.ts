@@ -7,7 +7,7 @@ import { MentionInbox } from './mention-inbox.ts'
 import { MessagesService } from './messages.ts'
 import { Searches } from './searches.ts'
 
-interface MessageOptions extends Pick<ConversationsOptions, 'budgets' | 'audience' | 'spread'> {
+interface MessageOptions extends Pick<ConversationsOptions, 'budgets' | 'audience' | 'spread' | 'roster'> {
   home: Home | null
 }
 

@@ -1,6 +1,8 @@
 /** Passes changes of alarms to the streams, after the whole commit is known. */
+
 import { type AlarmRef, type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Clock } from '../../../../platform/clock.ts'
+import { isReopened } from '../../../../state/alarms/alarm.ts'
 import type { AlarmListener, RingCause } from '../../runtime/alarm-feed.ts'
 import type { PageForwarder } from '../forwarding/page-forwarder.ts'
 import type { Ask } from './backlog.ts'
@@ -117,7 +119,7 @@ export class AlarmDispatch implements AlarmListener {
     const alarm = liveAlarms.open.get(id)?.alarm ?? liveAlarms.overlay.get(id)
     if (page !== null && alarm?.closed) sendMessages(alarms.endedPages(page, alarm))
     const head = page === null ? undefined : { id: page.id, at: page.entry.at }
-    const ask: Ask = { id, cause: alarm?.revision ? 'updated' : 'new', head }
+    const ask: Ask = { id, cause: alarm?.revision && !isReopened(alarm) ? 'updated' : 'new', head }
     const step = this.#step(ask)
     this.#o.forwarder.alarmChanged(ask, asked)
     plan(subscriptions.of(ended.length === 0 ? asked : new Set([...asked, ...ended])), step)

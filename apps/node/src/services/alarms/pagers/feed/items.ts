@@ -6,7 +6,7 @@ import type { CloseReason, UnstoredAlarm } from '@holdfast/api/contract/alarm-st
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
-import { type Alarm, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
+import { type Alarm, isReopened, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
 import { isBuiltInSender } from '../../../../state/built-in-programs.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
@@ -127,7 +127,7 @@ export class Items {
 
   #alarm({ alarm, ref, text, files }: BoardAlarm, say: Say): Item {
     const isRollCall = alarm.ack.rollCall === true && alarm.ack.from === 'all'
-    const kind = isRollCall ? say`Roll call` : say`Alarm`
+    const kind = isRollCall ? say`Roll call` : isReopened(alarm) ? say`Uncleared alarm` : say`Alarm`
     const attached = files.length === 0 ? '' : `\n${say`Tap to open: ${fileNames(files)}`}`
     const message = this.#hasText() ? this.translate(text.trim(), ref, say) + attached : ''
     // A pager cannot play a voice note.

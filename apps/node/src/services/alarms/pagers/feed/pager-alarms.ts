@@ -10,6 +10,7 @@ import type { Directory } from '../../../../state/directory.ts'
 import { coreSupports } from '../../../../state/feature-gates.ts'
 import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
+import { rings } from '../../runtime/routing/alarm-router.ts'
 import { english, type Say } from '../pager-languages.ts'
 import type { Items } from './items.ts'
 import type { Item } from './notifications.ts'
@@ -118,7 +119,7 @@ export class PagerAlarms {
       const isWithdrawn = isHelp && (alarm.closed === null || alarm.help.length === 0)
       const outcome = isWithdrawn
         ? say`Request for help withdrawn`
-        : this.#items.outcome(alarm, personNo, say)
+        : (this.#standby(alarm, personNo, say) ?? this.#items.outcome(alarm, personNo, say))
       const byOutcome = byLanguage.get(say) ?? new Map<string, Item>()
       const item = byOutcome.get(outcome) ?? this.#items.notice(say, subject, textIn(say), outcome)
       byLanguage.set(say, byOutcome.set(outcome, item))
@@ -148,8 +149,16 @@ export class PagerAlarms {
   endedPages(page: Page, alarm: Alarm, personNo = 0): Page[] {
     const { entry } = page
     if (entry.kind === 'edit' || (entry.seq === 0 && !opens(entry, alarm))) return []
+    if (entry.data?.silenced || this.#standby(alarm, personNo, english) !== undefined) return []
     const outcomeIn = (say: Say) => this.#items.outcome(alarm, personNo, say)
     return [{ ...page, outcome: outcomeIn(english), outcomeIn }]
+  }
+
+  /** The reason why an open alarm does not ring the user. */
+  #standby({ id }: Alarm, personNo: number, say: Say): string | undefined {
+    const routing = this.#o.liveAlarms.open.get(id)?.routing
+    if (routing === undefined || rings(routing, personNo)) return undefined
+    return routing.silencedUntil === null ? say`Handed over` : say`Silenced for maintenance`
   }
 
   #mayRead(alarm: Alarm, personNo: number): boolean {

@@ -123,7 +123,7 @@ export class PageRules {
     const channel = this.#directory.channels.get(entry.channel)
     if (channel === undefined || !mayRead(channel, personNo) || entry.from === personId) return false
     if (entry.seq > 0 && (entry.seq < firstReadable(channel, personNo) || entry.at < createdAt)) return false
-    if (entry.data?.repeats && entry.kind === 'text') return false
+    if (entry.kind === 'text' && (entry.data?.repeats || (entry.data?.silenced && !isAlarm))) return false
     if (entry.kind === 'edit' && entry.target && entry.target < firstReadable(channel, personNo)) return false
     // `notifies` says the same, but an alarm to thousands should not read their preferences.
     if (entry.priority === 'urgent') return true

@@ -50,7 +50,7 @@ export class AlarmHealth implements AlarmHealthApi {
     liveAlarms.update()
     const open = [...liveAlarms.open.values()].filter(({ alarm }) => alarm.escalates === null)
     const overdue = open
-      .filter(({ alarm }) => liveAlarms.remainingMs(alarm) === 0)
+      .filter(({ alarm, routing }) => routing.silencedUntil === null && liveAlarms.remainingMs(alarm) === 0)
       .sort((a, b) => a.alarm.at - b.alarm.at)
     const joined = allowed('channels.get', caller.role)
       ? channels.filter(({ id }) => mayRead(directory.channels.get(id), personNo))

@@ -3,23 +3,25 @@ import type {
   AlarmPolicySet,
   AlarmPolicyView,
   AlarmTemplateView,
+  EscalationStep,
   EscalationTarget,
   TargetProblem,
 } from '@holdfast/api/contract/alarm-policy'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { features } from '@holdfast/api/contract/features'
 import { allowed } from '@holdfast/api/contract/policy'
 import type { Part } from '../../../../data/part.ts'
 import type { Proposer } from '../../../../log/proposer.ts'
 import { newId } from '../../../../platform/random.ts'
-import { demandPolicyManager, firstEscalated } from '../../../../state/alarm-policy.ts'
+import { demandPolicyManager, firstEscalated, newAlarmSender } from '../../../../state/alarm-policy.ts'
 import { audienceOf } from '../../../../state/alarms/alarm-access.ts'
 import { callerActor } from '../../../../state/commands.ts'
 import { may, mayRead } from '../../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
+import { demandRole, storedRoles } from '../../../../state/duty/admit.ts'
+import { coreSupports } from '../../../../state/feature-gates.ts'
 import { withOutageGaps } from './outage-gaps.ts'
-
-const senderName = 'holdfast-alarms'
 
 /** Escalation steps and alarm templates. See DESIGN.md. */
 export class AlarmPolicyService implements Part, AlarmPolicyApi {
@@ -39,7 +41,15 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
     const me = this.#person(caller)
     const source = demandPolicyManager(directory.findChannel(channel), me)
     const { id } = source
-    const { senderId, steps, templates, authors } = directory.settings.get(`alarms.policy.${id}`)
+    const {
+      senderId,
+      steps,
+      templates,
+      authors,
+      ringFirst = [],
+      repeat = null,
+      clearing,
+    } = directory.settings.get(`alarms.policy.${id}`)
     const sender = directory.people.get(senderId ?? '')
     const withAuthor = (target: EscalationTarget): EscalationTarget =>
       target.problem === null && firstEscalated(directory, id, authors?.[target.id]) === Infinity
@@ -48,17 +58,21 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
     return {
       channel: id,
       version: directory.settings.version(`alarms.policy.${id}`),
-      steps: steps.map(({ afterMs, people, channels }) => ({
+      steps: steps.map(({ afterMs, people, channels, roles = [] }) => ({
         afterMs,
         targets: [
           ...people.map((person) => this.#personTarget(person)),
           ...channels.map((target) => this.#channelTarget(target, me, sender)),
         ]
           .map(withAuthor)
-          .map(withOutageGaps(directory, source)),
+          .map(withOutageGaps(directory, source))
+          .flatMap((target) => this.#asRoles(target, roles)),
       })),
       isSenderDisabled: sender !== undefined && sender.status !== 'active',
       templates,
+      ringFirst: storedRoles(directory, ringFirst).map(({ id, name }) => ({ id, name })),
+      repeat,
+      clearWithinMs: clearing?.withinMs ?? null,
     }
   }
 
@@ -67,20 +81,25 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
     const me = this.#person(caller)
     const { id: channel } = demandPolicyManager(directory.findChannel(value.channel), me)
     const kept = directory.settings.get(`alarms.policy.${channel}`).steps.flatMap(({ channels }) => channels)
-    const steps = value.steps?.map(({ afterMs, people, channels }) => ({
-      afterMs,
-      people: people.map((person) => this.#personId(person)),
-      channels: channels.map((target) => (kept.includes(target) ? target : this.#ownChannelId(target, me))),
-    }))
-    const id = newId('p')
-    const isTaken =
-      directory.settings.get('alarms.sender') !== null || directory.personNamed(senderName) !== undefined
-    const newSender = { id, name: isTaken ? `${senderName}-${id.slice(-5)}` : senderName }
+    const steps = value.steps?.map((step) => this.#withIds(step, kept, me))
+    const ringFirst = value.ringFirst && [
+      ...new Set(value.ringFirst.map((role) => demandRole(directory, role).id)),
+    ]
+    // An older node would ignore these fields.
+    if (
+      [ringFirst, value.repeat, value.clearWithinMs].some((each) => each !== undefined) &&
+      !coreSupports(directory, 'dutyRoles')
+    )
+      throw new HoldfastError(
+        'conflict',
+        `This feature needs version ${features.dutyRoles} on every core node; update them first.`,
+      )
     await this.#proposer.propose('alarmPolicy.set', callerActor(caller), {
       ...value,
       channel,
       steps,
-      newSender,
+      ringFirst,
+      newSender: newAlarmSender(directory, newId('p')),
     })
     return this.get({ channel }, caller)
   }
@@ -101,6 +120,45 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
       }))
     })
     return { templates: templates.sort((a, b) => a.channelName.localeCompare(b.channelName)) }
+  }
+
+  /** @param kept IDs of the channels that the policy names already */
+  #withIds(step: EscalationStep, kept: readonly string[], me: PersonRecord): EscalationStep {
+    const channelId = (target: string) => (kept.includes(target) ? target : this.#ownChannelId(target, me))
+    const people = step.people.map((person) => this.#personId(person))
+    const channels = step.channels.map(channelId)
+    const roles = [...new Set(step.roles?.map((role) => demandRole(this.#directory, role)))]
+    for (const { name, channel } of roles) {
+      if (channels.includes(channel))
+        throw new HoldfastError(
+          'bad-request',
+          `A step cannot name both the duty role "${name}" and its channel.`,
+        )
+      if (!kept.includes(channel) && !mayRead(this.#directory.channels.get(channel), me.no))
+        throw new HoldfastError(
+          'forbidden',
+          `Cannot escalate to the duty role "${name}": you are not in its channel.`,
+        )
+    }
+    return {
+      afterMs: step.afterMs,
+      people,
+      channels: [...channels, ...roles.map(({ channel }) => channelId(channel))],
+      ...(roles.length > 0 && { roles: roles.map(({ id }) => id) }),
+    }
+  }
+
+  /** A step stores a duty role together with its channel. */
+  #asRoles(target: EscalationTarget, ids: readonly string[]): EscalationTarget[] {
+    const roles = storedRoles(this.#directory, ids).filter(({ channel }) => channel === target.id)
+    if (roles.length === 0) return [target]
+    return roles.map(({ id, handle, name }) => ({
+      ...target,
+      kind: 'role',
+      id,
+      name: handle,
+      displayName: name,
+    }))
   }
 
   #personTarget(id: string): EscalationTarget {

@@ -425,8 +425,8 @@ export class Replicator {
     this.#dormant.delete(channel.no)
     this.#members.forget(channel.members)
     this.#unmarked.push(channel.no)
-    const policy = `alarms.policy.${channel.id}` as const
-    if (this.#o.directory.settings.has(policy)) this.#due.push({ kind: 'setting', id: policy })
+    for (const id of [`alarms.policy.${channel.id}`, `alarms.silences.${channel.id}`] as const)
+      if (this.#o.directory.settings.has(id)) this.#due.push({ kind: 'setting', id })
     this.#copyAlarms(channel)
     this.#entries.begin(channel.no, {
       after: Math.max(this.#beforeDays(channel, clock.now()), head ?? 0),

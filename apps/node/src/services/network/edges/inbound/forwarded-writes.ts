@@ -449,7 +449,8 @@ export class ForwardedWrites {
   }
 }
 
-const isEscalation = ({ name, data }: Operation): boolean => name === 'send' && data?.escalates !== undefined
+const isEscalation = ({ name, data }: Operation): boolean =>
+  name === 'reopenAlarm' || (name === 'send' && data?.escalates !== undefined)
 
 const isAlarm = ({ name }: Operation, { can }: PersonRecord): boolean =>
   name === 'send' && (can?.includes('device') ?? false)

@@ -1,0 +1,71 @@
+import type { DutyWarning } from '@holdfast/api/contract/duty'
+import type { Alert } from '@holdfast/api/contract/overview'
+import type { Part } from '../../../data/part.ts'
+import type { AlertCode } from '../../../platform/alert-codes.ts'
+import type { Alerts } from '../../../platform/alerts.ts'
+import { Job } from '../../../platform/jobs/job.ts'
+import type { DutyRole } from '../../../state/duty/roles.ts'
+import { DutyViews, type DutyViewsOptions } from './duty-views.ts'
+import { zonedTime } from './zoned-time.ts'
+
+/** A phone may change its network, and all of them reconnect after a restart. */
+const reconnectMs = 45_000
+
+interface DutyAlertsOptions extends DutyViewsOptions {
+  alerts: Pick<Alerts, 'raise' | 'clear'>
+  leads(): boolean
+}
+
+type Finding = Pick<Alert, 'level' | 'message'> & { code: AlertCode }
+
+/** The leader raises the warnings of the duty roles as alerts. */
+export class DutyAlerts implements Part {
+  readonly name = 'duty-alerts'
+  readonly jobs = [new Job({ name: 'duty-alerts', everyMs: 5000, run: () => this.#check() })]
+  readonly #o: DutyAlertsOptions
+  /** The monotonic time at which each finding appeared. */
+  #since = new Map<AlertCode, number>()
+
+  constructor(options: DutyAlertsOptions) {
+    this.#o = options
+  }
+
+  #check(): void {
+    const { roster, alerts, clock, leads } = this.#o
+    const [views, now] = [new DutyViews(this.#o), clock.monotonic()]
+    const found = (leads() ? roster.roles() : []).flatMap((role) => [
+      ...findings(role, views.warnings(role), clock.now()),
+    ])
+    const since = new Map(found.map(({ code }) => [code, this.#since.get(code) ?? now]))
+    for (const code of this.#since.keys()) if (!since.has(code)) alerts.clear(code)
+    for (const { level, code, message } of found)
+      if (code.startsWith('duty-gap') || now - (since.get(code) ?? now) >= reconnectMs)
+        alerts.raise(level, code, message)
+    this.#since = since
+  }
+}
+
+function* findings(
+  { name, handle, timeZone }: DutyRole,
+  warnings: readonly DutyWarning[],
+  now: number,
+): Generator<Finding> {
+  const gap = warnings.find((each) => each.kind === 'gap')
+  if (gap !== undefined) {
+    const start = `${zonedTime(gap.from, timeZone).toString().slice(0, 16).replace('T', ' ')} (${timeZone})`
+    const message =
+      gap.from <= now
+        ? `Nobody holds the duty role "${name}". Add a shift or an override, or its alarms ring the whole channel.`
+        : `Nobody is planned for the duty role "${name}" from ${start}. Add a shift or an override, or its alarms ring the whole channel.`
+    yield { level: 'warning', code: `duty-gap:${handle}`, message }
+  }
+  const names = warnings
+    .flatMap((each) => (each.kind === 'unreachable' ? each.person.displayName : []))
+    .join(', ')
+  if (names !== '')
+    yield {
+      level: 'warning',
+      code: `duty-unreachable:${handle}`,
+      message: `These current or next holders of the duty role "${name}" have no connected pager or chat: ${names}.`,
+    }
+}

@@ -1,0 +1,132 @@
+import type {
+  DutyCalendar,
+  DutyCalendarQuery,
+  DutyPerson,
+  DutyRoleView,
+  DutyWarning,
+} from '@holdfast/api/contract/duty'
+import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import type { Clock } from '../../../platform/clock.ts'
+import { managesAlarms } from '../../../state/alarm-policy.ts'
+import { mayRead } from '../../../state/conversation.ts'
+import type { Directory, PersonRecord } from '../../../state/directory.ts'
+import { canHold } from '../../../state/duty/admit.ts'
+import { type DutyRole, takeOf } from '../../../state/duty/roles.ts'
+import type { Presence } from '../../devices/presence/presence.ts'
+import type { Roster } from './roster.ts'
+import { afterHandover } from './schedule.ts'
+import { dateOf, dayAt, dayOf, instantOf } from './zoned-time.ts'
+
+export interface DutyViewsOptions {
+  directory: Directory
+  roster: Roster
+  clock: Clock
+  presence: Pick<Presence, 'reachOf'>
+}
+
+export class DutyViews {
+  readonly #o: DutyViewsOptions
+
+  constructor(options: DutyViewsOptions) {
+    this.#o = options
+  }
+
+  role(role: DutyRole, me: PersonRecord): DutyRoleView {
+    const { directory, roster, clock } = this.#o
+    const { id, name, handle, timeZone } = role
+    const stored = directory.channels.get(role.channel)
+    const channel = mayRead(stored, me.no) ? stored : undefined
+    const periods = roster.upcoming(role)
+    const later = afterHandover(periods)
+    const next = later.find(({ people }) => people.length > 0)
+    const holders = this.#people(role, periods[0].people)
+    const canManage = channel !== undefined && managesAlarms(channel, me)
+    const take = periods[0].source === 'taken' ? takeOf(role, clock.now()) : undefined
+    return {
+      ...{ name, people: holders.map((each) => each.name), id, handle, timeZone, holders, canManage },
+      channel: channel ? { id: channel.id, name: channel.name ?? '' } : null,
+      source: periods[0].source,
+      until: later[0]?.from ?? take?.until ?? null,
+      next: next ? { from: next.from, people: this.#people(role, next.people) } : null,
+      ringsFirstIn: [...directory.channelsOf(me.no)]
+        .filter(
+          (each) =>
+            each.kind !== 'direct' &&
+            directory.settings.get(`alarms.policy.${each.id}`).ringFirst?.includes(id),
+        )
+        .map((each) => each.id),
+      warnings: this.warnings(role),
+      canTake: channel !== undefined && canHold(directory, role, me),
+      canRelease: channel !== undefined && take !== undefined && (canManage || take.people.includes(me.id)),
+    }
+  }
+
+  warnings(role: DutyRole): DutyWarning[] {
+    const { directory, roster, clock, presence } = this.#o
+    const channel = directory.channels.get(role.channel)
+    if (channel?.archivedAt != null) return []
+    const [now, periods] = [clock.now(), roster.upcoming(role)]
+    const warnings: DutyWarning[] =
+      roster.doubtsClock && periods[0].source !== 'taken' ? [{ kind: 'clock' }] : []
+    const gap = periods.find(
+      ({ from, people }) => people.length === 0 && from < now + dutyLimits.gapWarningMs,
+    )
+    if (gap !== undefined && role.shifts.length > 0)
+      warnings.push({
+        kind: 'gap',
+        from: Math.max(now, gap.from),
+        until: gap === periods.at(-1) ? null : gap.until,
+      })
+    const soon = periods.filter(({ from }) => from < now + dutyLimits.unreachableWarningMs)
+    for (const person of this.#people(role, [...new Set(soon.flatMap(({ people }) => people))])) {
+      const first = soon.find(({ people }) => people.includes(person.id))
+      if (presence.reachOf(person.id, channel) === null)
+        warnings.push({
+          kind: 'unreachable',
+          person,
+          from: first && first !== periods[0] ? first.from : null,
+        })
+    }
+    return warnings
+  }
+
+  calendar(role: DutyRole, me: PersonRecord, query: DutyCalendarQuery): DutyCalendar {
+    const { roster, clock } = this.#o
+    const [now, view] = [clock.now(), this.role(role, me)]
+    const first = query.from === undefined ? dayAt(now, role.timeZone) : dayOf(query.from)
+    const days = Array.from({ length: query.days }, (_, index) => {
+      const day = first + index
+      const [from, until] = [
+        instantOf(day, '00:00', role.timeZone),
+        instantOf(day + 1, '00:00', role.timeZone),
+      ]
+      const periods = until <= now ? [] : roster.periods(role, Math.max(from, now), until)
+      return {
+        date: dateOf(day),
+        from,
+        until,
+        periods: periods.map((each) => ({ ...each, people: this.#people(role, each.people) })),
+      }
+    })
+    return {
+      role: view,
+      version: role.version,
+      shifts: role.shifts.map((shift) => ({ ...shift, people: this.#people(role, shift.people) })),
+      overrides: role.overrides.flatMap(({ id, from, until, people, isTaken }) => {
+        if (isTaken || until === null || until <= now) return []
+        const canRemove = view.canManage || people.every((each) => each === me.id)
+        return { id, from, until, people: this.#people(role, people), canRemove }
+      }),
+      days,
+    }
+  }
+
+  #people(role: DutyRole, ids: readonly string[]): DutyPerson[] {
+    const { directory } = this.#o
+    return ids.map((id) => {
+      const person = directory.people.get(id)
+      const names = { name: person?.name ?? id, displayName: person?.displayName ?? id }
+      return { id, ...names, ...(!canHold(directory, role, person) && { isUnavailable: true }) }
+    })
+  }
+}

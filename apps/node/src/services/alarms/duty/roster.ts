@@ -1,0 +1,167 @@
+import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import type { Home } from '../../../data/standing.ts'
+import type { FacilityTime } from '../../../log/facility-time.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { canHold, isDutyOperation, isSilenceOperation, storedRoles } from '../../../state/duty/admit.ts'
+import { afterRelease, afterTake, type DutyRole } from '../../../state/duty/roles.ts'
+import { afterSilenceOperation, maySilence, type Silence, withSilence } from '../../../state/duty/silences.ts'
+import type { PendingEffect } from '../../../state/effects.ts'
+import type { Operation } from '../../../state/operations/codec.ts'
+import type { DutyContext, RoleMention } from '../../messaging/messages/message-data.ts'
+import { afterHandover, type Period, periodsOf } from './schedule.ts'
+import { dayMs } from './zoned-time.ts'
+
+const horizonMs = dutyLimits.calendarDays * dayMs
+
+interface RosterOptions {
+  directory: Directory
+  clock: Pick<FacilityTime, 'now' | 'offMs'>
+  home: Pick<Home, 'state'> | null
+}
+
+interface Schedule {
+  computedAt: number
+  /** Whether each named person could hold the role then. */
+  available: [personId: string, isAvailable: boolean][]
+  periods: Period[]
+}
+
+/** The duty roles and silences as this node knows them, with a site's queued operations applied. */
+export class Roster implements DutyContext {
+  readonly #o: RosterOptions
+  #queue: PendingEffect[] = []
+  /** By the stored value, which is replaced at each change. */
+  #roles = new WeakMap<DutyRole, DutyRole>()
+  readonly #schedules = new WeakMap<DutyRole, Schedule>()
+
+  constructor(options: RosterOptions) {
+    this.#o = options
+  }
+
+  /** A connected edge node has the core's time, whatever its own clock shows. */
+  get doubtsClock(): boolean {
+    return this.#o.clock.offMs !== 0 && !this.#o.home?.state.isLive
+  }
+
+  resetQueue(): void {
+    this.#queue = []
+    this.#roles = new WeakMap()
+  }
+
+  /** @returns whether the operation concerns a role or a silence */
+  enqueue(entry: PendingEffect): boolean {
+    if (!isDutyOperation(entry.name) && !isSilenceOperation(entry.name)) return false
+    this.#queue.push(entry)
+    this.#roles = new WeakMap()
+    return true
+  }
+
+  /** The roles with these IDs, by default all. */
+  roles(ids?: readonly string[]): DutyRole[] {
+    return storedRoles(this.#o.directory, ids).map((stored) => {
+      const role =
+        this.#roles.get(stored) ?? this.#queue.reduce((each, entry) => this.#afterQueued(each, entry), stored)
+      this.#roles.set(stored, role)
+      return role
+    })
+  }
+
+  ringFirst(channelId: string): DutyRole[] {
+    return this.roles(this.#o.directory.settings.get(`alarms.policy.${channelId}`).ringFirst ?? [])
+  }
+
+  /** Includes those that ended recently. */
+  silences(channelId: string): Silence[] {
+    const { settings, channelsByNo } = this.#o.directory
+    let silences = settings.get(`alarms.silences.${channelId}`)
+    for (const entry of this.#queue)
+      if (isSilenceOperation(entry.name) && channelsByNo.get(entry.channelNo)?.id === channelId)
+        silences = afterSilenceOperation(silences, entry, this.#authorOf(entry), entry.at)
+    return silences
+  }
+
+  periods(role: DutyRole, from: number, until: number): Period[] {
+    return periodsOf(role, from, until, (id) => this.#canHold(role, id))
+  }
+
+  /** The current period and those of the following weeks. */
+  upcoming(role: DutyRole): [Period, ...Period[]] {
+    const now = this.#o.clock.now()
+    let known = this.#schedules.get(role)
+    if (
+      known === undefined ||
+      now < known.computedAt ||
+      now > known.computedAt + dayMs ||
+      known.available.some(([id, was]) => this.#canHold(role, id) !== was)
+    ) {
+      const named = new Set([...role.shifts, ...role.overrides].flatMap(({ people }) => people))
+      known = {
+        computedAt: now,
+        available: [...named].map((id) => [id, this.#canHold(role, id)]),
+        periods: this.periods(role, now, now + horizonMs),
+      }
+      this.#schedules.set(role, known)
+    }
+    return known.periods.slice(known.periods.findIndex(({ until }) => until > now)) as [Period, ...Period[]]
+  }
+
+  /** The numbers of the people whom alarms and mentions address. A doubtful clock could select the wrong shift. */
+  holders(roles: readonly DutyRole[]): number[] {
+    return roles.flatMap((role) => {
+      const [{ people, source }] = this.upcoming(role)
+      if (source !== 'taken' && this.doubtsClock) return []
+      return people.flatMap((id) => this.#o.directory.people.get(id)?.no ?? [])
+    })
+  }
+
+  mention(handle: string, channelId: string): RoleMention | undefined {
+    const role = this.roles().find((each) => each.handle === handle)
+    if (role === undefined) return undefined
+    const servesChannel = role.channel === channelId || this.ringFirst(channelId).includes(role)
+    return { id: role.id, holders: this.holders([role]), servesChannel }
+  }
+
+  complete(operation: Operation): Operation {
+    const { directory, clock, home } = this.#o
+    if (home !== null) {
+      // The core marks a message when it stores it, but a queued one must be silent before.
+      const sender = directory.peopleByNo.get(operation.personNo)
+      if (sender === undefined || !maySilence(operation, sender)) return operation
+      return withSilence(
+        operation,
+        sender,
+        this.silences(directory.channelsByNo.get(operation.channelNo)?.id ?? ''),
+        clock.now(),
+      )
+    }
+    const role = operation.name === 'takeDuty' && this.roles([String(operation.data?.role)])[0]
+    if (!role) return operation
+    const until = this.#endOfTake(role, operation, Math.min(operation.writtenAt ?? Infinity, clock.now()))
+    return { ...operation, data: { ...operation.data, until } }
+  }
+
+  #endOfTake(role: DutyRole, { data }: Operation, at: number): number | null {
+    if (typeof data?.forMs === 'number') return at + data.forMs
+    const overrides = role.overrides.filter(({ isTaken }) => !isTaken)
+    const [handover] = afterHandover(this.periods({ ...role, overrides }, at, at + horizonMs))
+    // An override or a rotation may start beyond the horizon.
+    const hasLater = overrides.some(({ from }) => from > at) || role.shifts.some(({ rotation }) => rotation)
+    return handover?.from ?? (hasLater ? at + horizonMs : null)
+  }
+
+  #afterQueued(role: DutyRole, entry: PendingEffect): DutyRole {
+    const { name, clientId: id, data, at } = entry
+    if (data?.role !== role.id) return role
+    const author = this.#authorOf(entry)
+    if (name === 'releaseDuty') return afterRelease(role, String(data.holder ?? author), at)
+    return afterTake(role, { id, people: [author], at, until: this.#endOfTake(role, entry, at) }, at)
+  }
+
+  #authorOf({ personNo }: Operation): string {
+    return this.#o.directory.peopleByNo.get(personNo)?.id ?? ''
+  }
+
+  #canHold(role: DutyRole, personId: string): boolean {
+    return canHold(this.#o.directory, role, this.#o.directory.people.get(personId))
+  }
+}

@@ -1,0 +1,80 @@
+import type Database from 'better-sqlite3'
+import type { Standing } from '../../../../data/standing.ts'
+import type { Clock } from '../../../../platform/clock.ts'
+import { type Alarm, reopenId } from '../../../../state/alarms/alarm.ts'
+import { lifecycleLimits } from '../../../../state/alarms/alarm-lifecycle.ts'
+import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
+import { alarmRefOf } from '../../../../state/alarms/alarm-view.ts'
+import type { PersonRecord } from '../../../../state/directory.ts'
+import { endedSilenceMs } from '../../../../state/duty/silences.ts'
+import { deviceSession } from '../../../../state/newest-token.ts'
+import type { Conversations } from '../../../messaging/messages/conversations.ts'
+import type { AlarmBoard } from '../alarm-board.ts'
+import { type ReopenOptions, reopenTime } from './reopen-time.ts'
+
+const reopenLimits = {
+  perRun: 100,
+  /** An alarm that a silence or a downtime has delayed for longer is not found any more. */
+  overdueMs: 14 * 86_400_000,
+} as const
+
+export interface ReopenerOptions extends ReopenOptions {
+  board: Pick<AlarmBoard, 'overlay'>
+  db: Database.Database
+  clock: Pick<Clock, 'now'>
+  conversations: Pick<Conversations, 'perform'>
+  standing: Pick<Standing, 'home' | 'leads' | 'readOnly'>
+}
+
+/** Reopens the alarms that were taken but not cleared in time: on the leader, and at a site during an outage. */
+export class Reopener {
+  readonly #o: ReopenerOptions
+  readonly #rows: AlarmRows
+
+  constructor(options: ReopenerOptions) {
+    this.#o = options
+    this.#rows = AlarmRows.of(options.db)
+  }
+
+  async run(): Promise<void> {
+    const { directory, standing, clock, board } = this.#o
+    const sender = directory.people.get(directory.settings.get('alarms.sender') ?? '')
+    const isResponsible = standing.home === null ? standing.leads() : !standing.home.state.isLive
+    if (sender === undefined || !isResponsible || standing.readOnly() !== null) return
+    const now = clock.now()
+    const all = [...this.#candidates(now), ...board.overlay.alarms.values()]
+    const due = [...new Map(all.map((alarm) => [alarm.id, alarm])).values()].filter(
+      (alarm) => (reopenTime(this.#o, board.overlay, alarm) ?? Infinity) <= now,
+    )
+    await Promise.all(due.slice(0, reopenLimits.perRun).map((alarm) => this.#reopen(alarm, sender)))
+  }
+
+  *#candidates(now: number): Generator<Alarm> {
+    const { directory, roster } = this.#o
+    for (const { id, no, kind } of directory.channels.values()) {
+      if (kind === 'direct') continue
+      const { clearing } = directory.settings.get(`alarms.policy.${id}`)
+      if (clearing) {
+        const latest = now - clearing.withinMs
+        yield* this.#rows.takenBetween(no, Math.max(clearing.since, latest - reopenLimits.overdueMs), latest)
+      }
+      const ended = roster.silences(id).filter(({ until }) => until <= now && until > now - endedSilenceMs)
+      if (ended.length === 0) continue
+      const from = Math.min(...ended.map(({ at }) => at)) - lifecycleLimits.takenOccurrenceMs
+      yield* this.#rows.takenBetween(no, from, Math.max(...ended.map(({ until }) => until)))
+    }
+  }
+
+  #reopen(alarm: Alarm, sender: PersonRecord): Promise<void> {
+    const { channel, ...queued } = alarmRefOf(this.#o.directory, alarm)
+    const { seq } = alarm
+    const by = { personNo: sender.no, personId: sender.id, sessionId: deviceSession, edge: undefined }
+    return new Promise((resolve, reject) =>
+      this.#o.conversations.perform(
+        { ...by, ownRead: new Map(), closed: false },
+        { t: 'reopenAlarm', channel, id: reopenId(alarm), seq, ...(seq === 0 && { queued }) },
+        (error) => (error === null ? resolve() : reject(error)),
+      ),
+    )
+  }
+}

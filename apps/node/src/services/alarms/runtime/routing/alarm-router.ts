@@ -1,0 +1,122 @@
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { Home } from '../../../../data/standing.ts'
+import type { Clock } from '../../../../platform/clock.ts'
+import { senderIdOf } from '../../../../state/alarms/alarm.ts'
+import type { Directory } from '../../../../state/directory.ts'
+import type { DutyRole } from '../../../../state/duty/roles.ts'
+import { matches } from '../../../../state/duty/silences.ts'
+import type { Roster } from '../../duty/roster.ts'
+import { AlarmReach, type AlarmReachOptions, type Ringing } from '../alarm-reach.ts'
+
+/** A holder whose Wi-Fi drops for a moment must not wake the whole channel. */
+const reconnectMs = 30_000
+
+/** The recipients whom an open alarm rings now. */
+export interface Routing {
+  /** Null: all of them. */
+  readonly onDuty: readonly number[] | null
+  /** Until then, none. */
+  readonly silencedUntil: number | null
+  /** Monotonic time since which nobody on duty can be rung. */
+  readonly unreachableSince?: number
+}
+
+export const everyone: Routing = { onDuty: null, silencedUntil: null }
+
+export const rings = ({ onDuty, silencedUntil }: Routing, personNo: number): boolean =>
+  silencedUntil === null && (onDuty?.includes(personNo) ?? true)
+
+export function routingFields(
+  directory: Directory,
+  routing: Routing,
+  personNo: number,
+): Pick<AlarmView, 'onDuty' | 'silencedUntil' | 'standby'> {
+  const { onDuty, silencedUntil } = routing
+  return {
+    ...(onDuty && { onDuty: onDuty.map((no) => directory.peopleByNo.get(no)?.displayName ?? '') }),
+    ...(silencedUntil !== null && { silencedUntil }),
+    ...(!rings(routing, personNo) && { standby: true }),
+  }
+}
+
+export interface AlarmRouterOptions extends AlarmReachOptions {
+  clock: Clock
+  roster: Roster
+  home: Pick<Home, 'state'> | null
+}
+
+interface Circumstances {
+  /** The routing so far, within the same deadline. */
+  previous: Routing | undefined
+  /** Of an escalation: the routing of its original. */
+  original: Routing | undefined
+  isOverdue: boolean
+}
+
+/** Applies silences and duty roles. In every doubt, an alarm rings everyone. It caches holders, so call `reset` before each pass. */
+export class AlarmRouter {
+  readonly #o: AlarmRouterOptions
+  readonly #reach: AlarmReach
+  readonly #holders = new Map<DutyRole, number[]>()
+
+  constructor(options: AlarmRouterOptions) {
+    this.#o = options
+    this.#reach = new AlarmReach(options)
+  }
+
+  reset(): void {
+    if (this.#holders.size > 0) this.#holders.clear()
+  }
+
+  /** @returns `previous` itself if nothing has changed */
+  route(
+    current: Ringing & { recipients: ReadonlySet<number> },
+    { previous, original, isOverdue }: Circumstances,
+  ): Routing {
+    const { directory, clock, home } = this.#o
+    const { alarm, recipients } = current
+    if (alarm.closed !== null || alarm.help.length > 0) return everyone
+    const channelId = directory.channelsByNo.get(alarm.channelNo)?.id ?? ''
+    const silencedUntil = original?.silencedUntil ?? this.#silencedUntil(current, channelId)
+    if (silencedUntil !== null)
+      return previous?.silencedUntil === silencedUntil ? previous : { onDuty: null, silencedUntil }
+    // An alarm never leaves people whom it has rung because nobody on duty answered.
+    if (previous === everyone || isOverdue || alarm.ack.from === 'all') return everyone
+    const onDuty = [
+      ...new Set(this.#rolesOf(current, channelId).flatMap((role) => this.#holdersOf(role))),
+    ].filter((no) => recipients.has(no))
+    if (onDuty.length === 0) return everyone
+    const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
+    if (onDuty.some((no) => this.#reach.of(current, no).reachable !== null))
+      return same !== undefined && same.unreachableSince === undefined ? same : { onDuty, silencedUntil }
+    // The holder may be on the other side of the outage.
+    if (alarm.seq === 0 && home?.state.isLive === false) return everyone
+    if (same?.unreachableSince === undefined)
+      return { onDuty, silencedUntil, unreachableSince: clock.monotonic() }
+    return clock.monotonic() - same.unreachableSince < reconnectMs ? same : everyone
+  }
+
+  #silencedUntil({ alarm }: Ringing, channelId: string): number | null {
+    const { roster, clock } = this.#o
+    const ends = roster
+      .silences(channelId)
+      .flatMap((each) => (matches(each, senderIdOf(alarm), alarm.alarmKey) ? each.until : []))
+    return ends.length > 0 && Math.max(...ends) > clock.now() ? Math.max(...ends) : null
+  }
+
+  #rolesOf({ alarm, data }: Ringing, channelId: string): DutyRole[] {
+    const { roster } = this.#o
+    if (data?.escalates?.roles) return roster.roles(data.escalates.roles)
+    const first = roster.ringFirst(channelId)
+    // An edge node receives an escalation before the message that names its roles.
+    if (alarm.escalates !== null && data === undefined)
+      return [...first, ...roster.roles().filter(({ channel }) => channel === channelId)]
+    return first
+  }
+
+  #holdersOf(role: DutyRole): number[] {
+    const holders = this.#holders.get(role) ?? this.#o.roster.holders([role])
+    this.#holders.set(role, holders)
+    return holders
+  }
+}

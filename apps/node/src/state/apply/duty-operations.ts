@@ -1,0 +1,87 @@
+/** Takes and releases duty roles, and starts and ends silences. Each change appends a notice, whose client ID also detects a retry. */
+import { hash } from 'node:crypto'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { operations } from '@holdfast/api/contract/operations'
+import { newAlarmSender } from '../alarm-policy.ts'
+import type { Applying } from '../applying.ts'
+import type { Participant } from '../conversation.ts'
+import { admitDutyOperation, admitSilenceOperation } from '../duty/admit.ts'
+import { afterRelease, afterTake } from '../duty/roles.ts'
+import { afterSilenceOperation, type Silence } from '../duty/silences.ts'
+import type { Operation } from '../operations/codec.ts'
+import { storeSetting } from '../store-setting.ts'
+import { ensureSender } from './alarm-policy.ts'
+import { actorOf, timeOf } from './alarms.ts'
+import { append, type Stored, storedBefore } from './entries.ts'
+
+/** @returns the text of the notice; null: nothing has changed */
+type Change = (applying: Applying, operation: Operation, by: Participant) => string | null
+
+const withNotice =
+  (change: Change) =>
+  (applying: Applying, operation: Operation, by: Participant): Stored => {
+    const { name, channelNo, personNo, writtenAt, edge } = operation
+    const clientId = `${operations[name].kind}-${hash('sha256', operation.clientId, 'base64url')}`
+    const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'notice' })
+    if (earlier) return earlier
+    const body = change(applying, operation, by)
+    if (body === null) return { seq: 0, duplicate: true }
+    const notice = { kind: 'notice', priority: 0, target: null, stored: body, body, files: null } as const
+    return append(applying, { ...by, ...notice, clientId, writtenAt, edge })
+  }
+
+/** The proposer adds `until`, which depends on the plan's time zone. */
+export const applyTake = withNotice((applying, operation, by) => {
+  const role = admitDutyOperation(applying.directory, operation, by)
+  const until = (operation.data?.until ?? null) as number | null
+  const take = { id: operation.clientId, people: [by.person.id], at: timeOf(applying, operation), until }
+  const taken = afterTake(role, take, applying.at)
+  const detail = {
+    role: role.id,
+    name: role.name,
+    from: take.at,
+    until,
+    ...(taken === role && { superseded: true }),
+  }
+  applying.audit(actorOf(by.person), { action: 'duty.taken', target: role.channel, detail })
+  if (taken === role)
+    return `Took the duty role "${role.name}" during an outage, but someone else has taken it since.`
+  storeSetting(applying, `duty.role.${role.id}`, taken)
+  return `Took the duty role "${role.name}".`
+})
+
+export const applyRelease = withNotice((applying, operation, by) => {
+  const role = admitDutyOperation(applying.directory, operation, by)
+  const holder = String(operation.data?.holder ?? by.person.id)
+  const released = afterRelease(role, holder, timeOf(applying, operation))
+  if (released === role) return null
+  storeSetting(applying, `duty.role.${role.id}`, released)
+  const detail = { role: role.id, name: role.name, people: [holder] }
+  applying.audit(actorOf(by.person), { action: 'duty.released', target: role.channel, detail })
+  return `Released the duty role "${role.name}".`
+})
+
+export const applySilence = withNotice((applying, operation, by) => {
+  const { directory } = applying
+  const [actor, target, at] = [actorOf(by.person), by.channel.id, timeOf(applying, operation)]
+  admitSilenceOperation(directory, operation, by, applying.at)
+  const before = directory.settings.get(`alarms.silences.${target}`)
+  const after = afterSilenceOperation(before, operation, actor.id, at)
+  if (after === before) return null
+  // The alarm program reopens the faults that outlast the silence.
+  if (directory.settings.get('alarms.sender') === null) {
+    const id = `p_${hash('sha256', `${target} ${applying.at}`).slice(0, 20)}`
+    ensureSender(applying, newAlarmSender(directory, id), actor)
+  }
+  storeSetting(applying, `alarms.silences.${target}`, after)
+  const { source, key, until, reason: note } = after.find((each) => !before.includes(each)) as Silence
+  const subject = [directory.people.get(source ?? '')?.displayName, key?.replaceAll(/\s+/g, ' ')]
+    .filter(Boolean)
+    .join(', ')
+  if (operation.name === 'endSilence') {
+    applying.audit(actor, { action: 'alarm.silence-ended', target, detail: { source, key } })
+    return `Ended the maintenance silence of "${subject}".`
+  }
+  applying.audit(actor, { action: 'alarm.silenced', target, detail: { source, key, until, reason: note } })
+  return `Silenced "${subject}" for ${formatDeadline(until - at)} of maintenance: "${note}".`
+})
