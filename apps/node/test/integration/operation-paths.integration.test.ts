@@ -38,7 +38,7 @@ async function prepare(cases: OperationCase[]): Promise<Script> {
     core.api(by.token).messages.post.mutate({ channel, id: `${channel}.${id}`, text: 'target', ...fields })
   const first = await post(ann, 'file', { files: [file] })
   const { api } = core.owner
-  await api.channels.addMembers.mutate({ id: channel, members: [ann.id], role: 'manager' })
+  await api.channels.setMemberRole.mutate({ id: channel, person: ann.id, role: 'manager' })
   const role = await api.duty.create.mutate({ name: channel, channel, timeZone: 'UTC', ringFirst: false })
   const { program } = await api.tokens.create.mutate({
     name: `${channel}pump`,

@@ -1,6 +1,6 @@
 import { writtenDigest } from '@holdfast/api/client/signed'
 import { limits } from '@holdfast/api/contract/limits'
-import { operationNames, operationRules } from '@holdfast/api/contract/operations'
+import { operationNames, operationRules, operationSchemas } from '@holdfast/api/contract/operations'
 import { isChange } from '@holdfast/api/contract/protocol'
 import { commonEmoji, emojiOf } from '@holdfast/api/contract/reactions'
 import fc from 'fast-check'
@@ -40,6 +40,12 @@ test('every operation survives the log, the outbox and the link with its signatu
     acknowledge: fc.record({ seq }),
     remind: fc.record({ seq }),
     cancelAlarm: fc.record({ seq }),
+    clearAlarm: fc.record({ seq }),
+    reopenAlarm: fc.record({ seq }),
+    takeDuty: fc.constant({ role: idOf('dr', 1), forMs: 1000 }),
+    releaseDuty: fc.constant({ role: idOf('dr', 1), holder: idOf('p', 1) }),
+    silence: fc.record({ key: body, forMs: fc.constant(1000), reason: fc.constant(' Seal change ') }),
+    endSilence: fc.constant({ silence: 's' }),
     pin: fc.record({ seq, pinned: fc.boolean() }),
     prefer: fc.record(
       { seq, saved: fc.boolean(), unreadFrom: seq, notify: fc.constant('none') },
@@ -51,7 +57,7 @@ test('every operation survives the log, the outbox and the link with its signatu
   for (const t of operationNames)
     await fc.assert(
       fc.asyncProperty(fields[t], queued, async (own, target) => {
-        const frame = { t, channel, id: 'x', ...own, ...target }
+        const frame = { t, channel, id: 'x', ...own, ...('queued' in operationSchemas[t].shape && target) }
         const text = operationText(operationOf(frame, 1, 2))
         expect(asCommand(JSON.parse(text))).not.toBeNull()
         const forwarded = frameOf(parseOperation(text), channel)

@@ -29,8 +29,16 @@ test('reads and writes are typed by key', () => {
 
 test('edge nodes receive only these settings', () => {
   const keysOf = (scope: string) => declared.filter(([, { edges }]) => edges === scope).map(([key]) => key)
-  expect(keysOf('all')).toEqual(['facility', 'domain', 'policy', 'ca', 'alarms.sender'])
-  expect(keysOf('channel')).toEqual(['alarms.policy.'])
+  expect(keysOf('all')).toEqual([
+    'facility',
+    'domain',
+    'policy',
+    'ca',
+    'alarms.sender',
+    'duty.roles',
+    'duty.role.',
+  ])
+  expect(keysOf('channel')).toEqual(['alarms.policy.', 'alarms.silences.'])
   expect(keysOf('program')).toEqual(['alarms.rule.', 'program.channels.', 'snmp.user.'])
   expect([scopeOf('snmp.user.p_1', 'program'), scopeOf('snmp.user.p_1', 'channel')]).toEqual(['p_1', null])
   expect(declarationOf('constructor')).toBeUndefined()
