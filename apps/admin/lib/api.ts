@@ -16,7 +16,7 @@ import { reportSessionEnd } from './session-end.ts'
 
 const endpoint = '/trpc'
 /** Where a facility that admits only approved devices demands a proof of this browser's key. */
-const provenPrefixes = ['messages', 'files', 'alarms'].map((area) => `${endpoint}/${area}.`)
+const provenPrefixes = ['messages', 'files', 'alarms', 'silences'].map((area) => `${endpoint}/${area}.`)
 
 /** A query is tried again this often when the node does not answer; a refusal is never tried again. */
 const queryRetries = 2

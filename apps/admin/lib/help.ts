@@ -49,6 +49,8 @@ export const securityHelp: Readonly<Record<SecurityFinding['check'], string>> = 
 
 /** The table of all alerts, with the cause and remedy of each. */
 export const alertTable = 'reference/alerts'
+export const dutyHelp = 'using/duty'
+export const maintenanceHelp = 'using/maintenance'
 export const pagerHelp = 'using/phone'
 export const siteCertificateHelp = 'operating/site-certificate'
 export const jobTable = 'reference/jobs'
@@ -83,6 +85,8 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'card-replaced': 'operating/node-network',
   'disk-key-used': 'operating/encryption',
   'disk-unlock': 'operating/encryption',
+  'duty-gap': dutyHelp,
+  'duty-unreachable': dutyHelp,
   'entries-left-out': 'operating/disaster-recovery#undelivered-messages',
   'foreign-names': 'operating/names#what-the-ca-may-sign',
   'former-keys': 'operating/cluster#remove-a-node',

@@ -33,6 +33,7 @@ export const paths = {
   /** One message in its channel. */
   message: (channel: string, seq: number) => `${withId('/messages', channel)}&seq=${seq}`,
   alarms: () => '/messages?view=alarms',
+  duty: (role?: string) => `/messages?view=duty${role ? `&role=${encodeURIComponent(role)}` : ''}`,
   account: () => '/account',
   presence: () => '/presence',
   people: (person?: string) => withId('/people', person),

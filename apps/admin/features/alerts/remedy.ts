@@ -51,6 +51,9 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'disk-key-unsaved':
     case 'disk-unlock':
       return { label: t`Open security`, path: paths.security() }
+    case 'duty-gap':
+    case 'duty-unreachable':
+      return { label: t`Open duty role`, path: paths.duty(code.split(':')[1]) }
     case 'input-delayed':
     case 'input-dropped':
     case 'input-port':

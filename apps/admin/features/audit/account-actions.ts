@@ -275,7 +275,10 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Alarm changed`,
     meaning: t`A new message or an edit asked the recipients to acknowledge again.`,
   },
-  'alarm.cleared': { title: t`All-clear recorded`, meaning: t`The details show its sequence number.` },
+  'alarm.cleared': {
+    title: t`All-clear recorded`,
+    meaning: t`The source sent an all-clear, or a member marked the alarm as cleared.`,
+  },
   'alarm.help-requested': {
     title: t`Help requested in an alarm`,
     meaning: t`The details show its sequence number.`,

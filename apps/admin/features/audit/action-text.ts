@@ -1,6 +1,7 @@
 /** The audit log's actions in words, and what each means for the reader of the log. */
 import { t } from '@lingui/core/macro'
 import { accountActions } from './account-actions.ts'
+import { dutyActions } from './duty-actions.ts'
 import { identityActions } from './identity-actions.ts'
 import { importActions } from './import-actions.ts'
 import { ldapActions } from './ldap-actions.ts'
@@ -20,6 +21,8 @@ export const actionAreas: { prefix: string; title: string }[] = [
   { prefix: 'group.', title: t`Groups` },
   { prefix: 'channel.', title: t`Channels` },
   { prefix: 'message.', title: t`Message changes` },
+  { prefix: 'alarm.', title: t`Alarms` },
+  { prefix: 'duty.', title: t`Duty roles` },
   { prefix: 'file.', title: t`Files` },
   { prefix: 'device.', title: t`Devices` },
   { prefix: 'settings.', title: t`Settings` },
@@ -42,6 +45,7 @@ export const actionAreas: { prefix: string; title: string }[] = [
 const known = {
   ...accountActions,
   ...systemActions,
+  ...dutyActions,
   ...importActions,
   ...oidcActions,
   ...ldapSyncActions,

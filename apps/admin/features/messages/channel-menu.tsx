@@ -5,6 +5,7 @@ import { t } from '@lingui/core/macro'
 import { InfoCircleIcon } from '@patternfly/react-icons/dist/esm/icons/info-circle-icon'
 import { AlarmSettingsItem } from './alarm-policy/entry-points.tsx'
 import { LeaveItem } from './leave-item.tsx'
+import { ChannelMaintenanceItem } from './maintenance/entry-points.tsx'
 import { ChannelPreferenceItems } from './preferences/menu-items.tsx'
 import { MenuItem } from './ui/menu.tsx'
 import { openPanel } from './ui/panel-address.ts'
@@ -25,6 +26,7 @@ export function ChannelMenuItems(props: ChannelMenuProps) {
       </MenuItem>
       <ChannelPreferenceItems channel={props.channel} />
       {props.detail && <AlarmSettingsItem detail={props.detail} />}
+      {props.detail && <ChannelMaintenanceItem detail={props.detail} />}
       {props.detail && <LeaveItem detail={props.detail} onLeft={props.onLeft} />}
     </>
   )

@@ -10,6 +10,7 @@ import { useLabelRefresh } from '../people/use-directory.ts'
 import { BackButton } from './back-button.tsx'
 import { ChannelMark, channelTitle, kindTexts, stateWords } from './channel-looks.tsx'
 import { hasRow } from './conversation.ts'
+import { ChannelStatus } from './duty/entry-points.tsx'
 import { Loading } from './frame/nothing-open.tsx'
 import { lastRead, noneWaiting, presenceOf } from './live-state.ts'
 import css from './messages.module.css'
@@ -66,7 +67,8 @@ export function ConversationView(props: ConversationViewProps) {
   const hasUrgent =
     useUrgentCount((other) => other === id) > 0 ||
     conversation?.entries.some(
-      ({ seq, priority, from }) => priority === 'urgent' && seq > channel.read && from !== me,
+      ({ seq, priority, from, data }) =>
+        priority === 'urgent' && !data?.silenced && seq > channel.read && from !== me,
     )
   const requestedSeq = useUrgent(({ requested }) => (requested?.channel === id ? requested.seq : null))
   const isLoaded = conversation !== undefined
@@ -230,6 +232,7 @@ export function ConversationView(props: ConversationViewProps) {
         <ChannelTools channel={channel} detail={detail} onJump={jump} onLeft={onBack} />
       </header>
       {failure !== null && <FailureAlert error={failure} onRetry={() => void load()} />}
+      {channel.kind !== 'direct' && <ChannelStatus channel={id} />}
       <UnreadThreadsBar channel={id} />
       {conversation === undefined || isGoingBack || isAwaited ? (
         <div className={css.area}>{failure === null && <Loading label={t`Loading the messages`} />}</div>

@@ -16,6 +16,9 @@ const essentials = [
   () => import('./alarms/alarms-page.tsx'),
   () => import('./alarms/board/recipients-panel.tsx'),
   () => import('./alarm-policy/raise-dialog.tsx'),
+  () => import('./duty/duty-page.tsx'),
+  () => import('./duty/channel-bar.tsx'),
+  () => import('./maintenance/start-dialog.tsx'),
 ]
 
 /** @returns the function that ends this */

@@ -3,6 +3,7 @@ import { t } from '@lingui/core/macro'
 import { PencilAltIcon } from '@patternfly/react-icons/dist/esm/icons/pencil-alt-icon'
 import { TrashIcon } from '@patternfly/react-icons/dist/esm/icons/trash-icon'
 import { ShareItems } from './forward/share-items.tsx'
+import { MessageMaintenanceItem } from './maintenance/entry-points.tsx'
 import type { MessageMenuProps } from './message-actions.ts'
 import { PinItem } from './pins.tsx'
 import { MessagePreferenceItems } from './preferences/menu-items.tsx'
@@ -15,6 +16,7 @@ export function MessageMenuItems({ entry, mayChange, actions }: MessageMenuProps
       <ShareItems entry={entry} />
       <MessagePreferenceItems entry={entry} />
       <PinItem entry={entry} />
+      <MessageMaintenanceItem entry={entry} />
       {mayChange && (
         <>
           <MenuItem icon={<PencilAltIcon />} onSelect={() => actions.edit(entry)}>

@@ -28,6 +28,7 @@ import { showMessage } from './ui/panel-address.ts'
 import { MessagingContext, useLive } from './use-messaging.tsx'
 
 const AlarmsPage = lazy(async () => ({ default: (await import('./alarms/alarms-page.tsx')).AlarmsPage }))
+const DutyPage = lazy(async () => ({ default: (await import('./duty/duty-page.tsx')).DutyPage }))
 
 /** The sidebar, the open conversation and a side panel. */
 export function MessagesPage() {
@@ -61,6 +62,7 @@ function useAddress() {
     screen: screenOf(query.toString()),
     id: query.get('id'),
     isAlarms: query.get('view') === 'alarms',
+    isDuty: query.get('view') === 'duty',
     panel: query.get('panel'),
     person: query.get('person'),
     seq: Number.isSafeInteger(seq) && seq > 0 ? seq : null,
@@ -86,7 +88,7 @@ const open = (channel: string) => changeQuery(paths.messages(channel))
 const showList = () => changeQuery(paths.messages())
 
 function Chat() {
-  const { id, isAlarms, panel, person, screen, seq } = useAddress()
+  const { id, isAlarms, isDuty, panel, person, screen, seq } = useAddress()
   const channel = useLive((state) => (id === null ? undefined : state.channels.get(id)))
   /** Opened by the keyboard, which then writes there. */
   const [entered, setEntered] = useState<string | null>(null)
@@ -112,7 +114,7 @@ function Chat() {
       <div
         className={css.layout}
         data-screen={screen}
-        data-open={id !== null || isAlarms}
+        data-open={id !== null || isAlarms || isDuty}
         data-panel={isPanel(panel)}
       >
         <h1 className="pf-v6-screen-reader">
@@ -122,7 +124,9 @@ function Chat() {
         <section
           ref={conversation}
           className={css.conversation}
-          aria-label={channel ? channelTitle(channel) : isAlarms ? t`Alarms` : t`Conversation`}
+          aria-label={
+            channel ? channelTitle(channel) : isAlarms ? t`Alarms` : isDuty ? t`On duty` : t`Conversation`
+          }
         >
           {channel !== undefined ? (
             <ConversationView
@@ -136,6 +140,10 @@ function Chat() {
           ) : isAlarms ? (
             <OnDemand onFailure={showList}>
               <AlarmsPage onBack={showList} />
+            </OnDemand>
+          ) : isDuty ? (
+            <OnDemand key="duty" onFailure={showList}>
+              <DutyPage onBack={showList} />
             </OnDemand>
           ) : (
             <NothingOpen isMissing={id !== null} onOpen={open} onBack={showList} />

@@ -16,6 +16,7 @@ import { AlarmStore } from './alarms/store/alarm-store.ts'
 import { storeAnswers, storeOpenAlarms } from './alarms/store/stored-alarms.ts'
 import { unstoredSources } from './alarms/store/unstored-sources.ts'
 import { AlarmsContext } from './alarms/use-alarms.ts'
+import { followChanges } from './duty/refresh.ts'
 import type { LiveState } from './live-state.ts'
 import { Messaging } from './messaging.ts'
 import { afterSessionCheck } from './offline/offline-session.ts'
@@ -132,6 +133,11 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       storeAnswers({ person: personId, alarms }),
       storeOpenAlarms({ person: personId, client, alarms }),
       followProfiles(client),
+      followChanges(
+        client,
+        (topic) =>
+          void queryClient.invalidateQueries((topic === 'duty' ? trpc.duty : trpc.silences).pathFilter()),
+      ),
       connectStore({ person: personId, client, messaging: made, ...stored }),
       // A lost connection means a cut line or an ended session; asking who is signed in tells which.
       client.on('state', ({ state, error }) => {

@@ -2,6 +2,7 @@
 import type { ComponentType } from 'react'
 import { RaiseAlarmButton } from './alarm-policy/entry-points.tsx'
 import { AlarmsLink } from './alarms/alarms-link.tsx'
+import { DutyLink } from './duty/entry-points.tsx'
 import { SavedLink } from './preferences/saved-link.tsx'
 import { MentionsLink } from './writing/mention-counts.tsx'
 
@@ -10,6 +11,7 @@ const links: Record<string, ComponentType> = {
   // name: Component,
   raiseAlarm: RaiseAlarmButton,
   alarms: AlarmsLink,
+  duty: DutyLink,
   mentions: MentionsLink,
   saved: SavedLink,
 }

@@ -19,6 +19,7 @@ import { EntryText } from '../../lib/use-server-text.ts'
 import { useAlarms } from './alarms/use-alarms.ts'
 import type { Author } from './author.tsx'
 import { type Conversation, hasOlder } from './conversation.ts'
+import { topicOf } from './duty/refresh.ts'
 import { unreadText, type WaitingMessage as Waiting } from './live-state.ts'
 import { Message } from './message.tsx'
 import type { MessageActions } from './message-actions.ts'
@@ -32,7 +33,7 @@ import { useUrgent } from './urgent/use-urgent.ts'
 import { useUrgentOpening } from './urgent/use-urgent-opening.ts'
 import { useAnchoredScroll } from './use-anchored-scroll.ts'
 import { useRenderedRows } from './use-rendered-rows.ts'
-import { dayTitle } from './when.ts'
+import { clockTime, dayTitle } from './when.ts'
 
 export interface TimelineHandlers {
   onOlder: () => void
@@ -236,6 +237,11 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
           if (item.kind === 'notice')
             return (
               <p key={item.key} className={css.notice} data-seq={item.entry.seq} dir="auto">
+                {topicOf(item.entry) && (
+                  <>
+                    <bdi>{authorOf(item.entry.from).displayName}</bdi>, {clockTime(item.entry.at)}:{' '}
+                  </>
+                )}
                 <EntryText text={item.entry.body} of={item.entry} />
               </p>
             )

@@ -18,6 +18,7 @@ import { paths } from '../../lib/paths.ts'
 import { useDirectory } from '../people/use-directory.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { PresenceDevices } from './presence-devices.tsx'
+import { PresenceDuty } from './presence-duty.tsx'
 import { countPresence, type PresenceFilter, type PresentPerson, selectPresence, sitesOf } from './summary.ts'
 import { useLivePresence } from './use-live-presence.ts'
 
@@ -142,6 +143,7 @@ export function PresencePage() {
         status={<LiveMark status={live.status} isLoaded={live.people !== null} />}
       />
       <PageSection hasBodyWrapper={false}>
+        {may('duty.list') && <PresenceDuty />}
         <DataTable
           label={t`Presence`}
           columns={columnsFor(may('channels.direct'), may('people.get'), showsPrograms)}

@@ -13,12 +13,16 @@ import { useTemplates } from './use-templates.ts'
 const SettingsDialog = lazy(async () => ({ default: (await import('./settings-dialog.tsx')).SettingsDialog }))
 const RaiseDialog = lazy(async () => ({ default: (await import('./raise-dialog.tsx')).RaiseDialog }))
 
-export function AlarmSettingsItem({ detail }: { detail: ChannelDetail }) {
+export function useManagesAlarms(detail: ChannelDetail | undefined): boolean {
   const { personId } = useSession()
   const may = useAllowed()
-  const self = detail.members.find(({ id }) => id === personId)
-  if (detail.kind === 'direct' || detail.archived || self === undefined) return null
-  if (self.role !== 'manager' && !may('channels.listAll')) return null
+  const self = detail?.members.find(({ id }) => id === personId)
+  if (!detail || detail.kind === 'direct' || detail.archived || self === undefined) return false
+  return self.role === 'manager' || may('channels.listAll')
+}
+
+export function AlarmSettingsItem({ detail }: { detail: ChannelDetail }) {
+  if (!useManagesAlarms(detail)) return null
   return (
     <MenuItem
       icon={<BullhornIcon />}

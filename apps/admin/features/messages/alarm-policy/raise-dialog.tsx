@@ -7,6 +7,7 @@ import { ConfirmDialog } from '../../../components/confirm-dialog.tsx'
 import { formatNumber } from '../../../lib/format.ts'
 import { changeQuery } from '../../../lib/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
+import { RingsFirst } from '../duty/entry-points.tsx'
 import { useLive, useMessaging } from '../use-messaging.tsx'
 import { ackText } from './ack-text.ts'
 import css from './alarm-policy.module.css'
@@ -77,6 +78,7 @@ function Confirmation({ template, onClose }: { template: AlarmTemplateView; onCl
         <dt>{t`Deadline`}</dt>
         <dd>{ackText(ack)}</dd>
       </dl>
+      {ack.from === 'any' && <RingsFirst channel={channel} />}
       {!isConnected && (
         <Alert isInline variant="warning" title={t`You are offline. The alarm is sent when you reconnect.`} />
       )}

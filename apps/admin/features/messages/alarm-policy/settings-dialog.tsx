@@ -1,14 +1,16 @@
 'use client'
 import { type AlarmPolicyView, alarmPolicyLimits } from '@holdfast/api/contract/alarm-policy'
-import { t } from '@lingui/core/macro'
+import { plural, t } from '@lingui/core/macro'
 import { Alert, Button, Spinner } from '@patternfly/react-core'
 import { type ReactNode, useState } from 'react'
 import { ConfirmDialog } from '../../../components/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
-import { formatDuration } from '../../../lib/format.ts'
+import { formatDuration, formatList } from '../../../lib/format.ts'
 import { ackText } from './ack-text.ts'
 import css from './alarm-policy.module.css'
+import { FollowThroughDialog } from './follow-through-dialog.tsx'
 import { ListDialog } from './list-dialog.tsx'
+import { RingFirstDialog } from './ring-first-dialog.tsx'
 import { StepDialog } from './step-dialog.tsx'
 import { problemTexts, targetTitle } from './target-text.ts'
 import { TemplateDialog } from './template-dialog.tsx'
@@ -33,9 +35,55 @@ export function SettingsDialog(props: { channel: { id: string; title: string }; 
     >
       <FailureAlert error={error} onRetry={() => void refetch()} />
       {policy === undefined && error === null && <Spinner size="lg" aria-label={t`Loading`} />}
+      {policy && <RingFirst policy={policy} open={open} />}
       {policy && <Steps policy={policy} open={open} />}
+      {policy && <FollowThrough policy={policy} open={open} />}
       {policy && <Templates policy={policy} open={open} />}
     </ListDialog>
+  )
+}
+
+function RingFirst({ policy, open }: SectionProps) {
+  const roles = formatList(policy.ringFirst.map(({ name }) => name))
+  return (
+    <section className={css.section}>
+      <h2>{t`Ring first`}</h2>
+      <p className={css.help}>
+        {roles === ''
+          ? t`Alarms ring the whole channel.`
+          : t`Alarms for Anyone first ring the holders of ${roles}.`}
+      </p>
+      <Button
+        variant="secondary"
+        onClick={() => open((back) => <RingFirstDialog policy={policy} onClose={back} />)}
+      >{t`Choose duty roles`}</Button>
+    </section>
+  )
+}
+
+function FollowThrough({ policy, open }: SectionProps) {
+  const { repeat, clearWithinMs } = policy
+  const delay = formatDuration(repeat?.afterMs ?? 0)
+  const times = repeat?.times ?? 0
+  return (
+    <section className={css.section}>
+      <h2>{t`Follow-through`}</h2>
+      <p className={css.help}>
+        {repeat === null
+          ? t`Escalation does not repeat.`
+          : plural(times, {
+              one: `Escalation repeats # time, ${delay} after the last step.`,
+              other: `Escalation repeats # times, ${delay} after the last step.`,
+            })}{' '}
+        {clearWithinMs === null
+          ? t`A taken alarm does not ring again.`
+          : t`A taken alarm rings again unless it is cleared within ${{ duration: formatDuration(clearWithinMs) }}.`}
+      </p>
+      <Button
+        variant="secondary"
+        onClick={() => open((back) => <FollowThroughDialog policy={policy} onClose={back} />)}
+      >{t`Edit follow-through`}</Button>
+    </section>
   )
 }
 
@@ -79,7 +127,7 @@ function Steps({ policy, open }: SectionProps) {
             >
               {targets.map((target) => (
                 <div key={target.id}>
-                  <bdi>{targetTitle(target)}</bdi>{' '}
+                  <bdi>{targetTitle(target)}</bdi> {target.kind === 'role' && <small>{t`Duty role`} </small>}
                   {target.problem && <span className={css.problem}>{problemTexts[target.problem]}</span>}
                   {target.unreachableFrom && (
                     <span className={css.problem}>

@@ -3,6 +3,7 @@ import { t } from '@lingui/core/macro'
 
 export function targetTitle({ kind, name, displayName }: EscalationTarget): string {
   if (kind === 'person') return displayName ?? t`Erased person`
+  if (kind === 'role') return displayName ?? t`Removed duty role`
   return name === null ? t`A channel that you are not in` : `#${name}`
 }
 

@@ -9,23 +9,36 @@ import { CustomField } from '../../../components/forms/custom-field.tsx'
 import type { FormField } from '../../../components/forms/use-schema-form.ts'
 import { formatList } from '../../../lib/format.ts'
 import { useDirectory } from '../../people/use-directory.ts'
+import { useDutyRoles } from '../duty/use-duty-roles.ts'
 import { useLive } from '../use-messaging.tsx'
 import css from './alarm-policy.module.css'
 import { targetTitle } from './target-text.ts'
 
 const shownTargets = 50
 
-/** The saved targets, the channels in which the user may post, and the people who can read messages. */
+/** The saved targets, the channels in which the user may post with their duty roles, and the people who can read messages. */
 function useCandidates(saved: EscalationTarget[]): EscalationTarget[] {
   const channels = [...useLive((state) => state.channels).values()]
     .filter(({ kind, mayPost, archived }) => kind !== 'direct' && mayPost && !archived)
     .map(({ id, name }) => ({ kind: 'channel' as const, id, name, displayName: name, problem: null }))
+  const roles = useDutyRoles()
+    .roles.filter((role) => channels.some(({ id }) => id === role.channel?.id))
+    .map(({ id, handle, name }) => ({
+      kind: 'role' as const,
+      id,
+      name: handle,
+      displayName: name,
+      problem: null,
+    }))
   const people = useDirectory()
     .people.filter(
       ({ kind, status, role }) => kind === 'person' && status === 'active' && allowed('frame.sync', role),
     )
     .map(({ id, name, displayName }) => ({ kind: 'person' as const, id, name, displayName, problem: null }))
-  return [...saved, ...[...channels, ...people].filter(({ id }) => !saved.some((each) => each.id === id))]
+  return [
+    ...saved,
+    ...[...roles, ...channels, ...people].filter(({ id }) => !saved.some((each) => each.id === id)),
+  ]
 }
 
 export function TargetsField(props: { field: FormField<EscalationTarget[]>; saved: EscalationTarget[] }) {
@@ -37,7 +50,7 @@ export function TargetsField(props: { field: FormField<EscalationTarget[]>; save
   return (
     <CustomField
       field={props.field}
-      label={t`People and channels`}
+      label={t`Duty roles, channels and people`}
       help={t`They receive the text of the alarm, even if they are not in this channel.`}
     >
       {({ control, value, onChange }) => (
@@ -61,7 +74,7 @@ export function TargetsField(props: { field: FormField<EscalationTarget[]>; save
                     checked={isChosen}
                     onChange={() => onChange(isChosen ? others : [...others, target])}
                   />
-                  <bdi>{targetTitle(target)}</bdi>{' '}
+                  <bdi>{targetTitle(target)}</bdi> {target.kind === 'role' && <small>{t`Duty role`}</small>}
                   {target.kind === 'person' && target.name !== null && (
                     <small dir="auto">@{target.name}</small>
                   )}

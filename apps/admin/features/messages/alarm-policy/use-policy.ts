@@ -10,18 +10,20 @@ export const usePolicy = (channel: string) =>
 
 function stepInput({ afterMs, targets }: Step): EscalationStep {
   const ids = (kind: string) => targets.filter((target) => target.kind === kind).map(({ id }) => id)
-  return { afterMs, people: ids('person'), channels: ids('channel') }
+  const roles = ids('role')
+  return { afterMs, people: ids('person'), channels: ids('channel'), ...(roles.length > 0 && { roles }) }
 }
 
 /** Fails with `conflict` if the policy has changed since it was loaded. */
 export async function savePolicy(
   { channel, version }: AlarmPolicyView,
-  change: { steps: Step[] } | Pick<AlarmPolicySet, 'templates'>,
+  change: { steps: Step[] } | Pick<AlarmPolicySet, 'templates' | 'ringFirst' | 'repeat' | 'clearWithinMs'>,
 ): Promise<void> {
   const lists = 'steps' in change ? { steps: change.steps.map(stepInput) } : change
   try {
     await api.alarmPolicy.set.mutate({ channel, version, ...lists })
   } finally {
+    if ('ringFirst' in change) void queryClient.invalidateQueries(trpc.duty.pathFilter())
     await queryClient.invalidateQueries(trpc.alarmPolicy.pathFilter())
   }
 }

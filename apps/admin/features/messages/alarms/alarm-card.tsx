@@ -6,6 +6,7 @@ import { AlarmState } from './alarm-state.tsx'
 import css from './alarms.module.css'
 import { AnswerButtons } from './answer-buttons.tsx'
 import { Attachments } from './attachments.tsx'
+import { ClearButton } from './clear-button.tsx'
 import type { Alarm } from './store/alarm.ts'
 
 /** The whole text, and its files. Each line has its own direction. */
@@ -33,7 +34,12 @@ interface AlarmCardProps extends ComponentProps<typeof AnswerButtons> {
 
 export function AlarmCard({ text, origin, children, ...props }: AlarmCardProps) {
   const { alarm } = props
-  const tone = alarm.closed !== null ? 'closed' : alarm.priority === 'urgent' ? 'urgent' : 'open'
+  const tone =
+    alarm.closed !== null
+      ? 'closed'
+      : alarm.priority === 'urgent' && alarm.silencedUntil === undefined
+        ? 'urgent'
+        : 'open'
   return (
     <div tabIndex={-1} className={css.card} data-tone={tone} data-listed={origin !== undefined}>
       <div className={css.state}>
@@ -42,6 +48,7 @@ export function AlarmCard({ text, origin, children, ...props }: AlarmCardProps) 
       </div>
       <div className={css.buttons}>
         <AnswerButtons {...props} />
+        {alarm.canClear && alarm.closed !== null && <ClearButton {...props} />}
         {children}
       </div>
     </div>

@@ -3,8 +3,9 @@ import { plural, t } from '@lingui/core/macro'
 import type { ReactNode } from 'react'
 import { useNow } from '../../../components/use-now.ts'
 import { nodeNow } from '../../../lib/clock.ts'
-import { formatDateTime, formatDuration, formatNumber, formatTime } from '../../../lib/format.ts'
+import { formatDateTime, formatDuration, formatList, formatNumber, formatTime } from '../../../lib/format.ts'
 import { dayKey } from '../timeline.ts'
+import { Tag } from '../ui/tag.tsx'
 import css from './alarms.module.css'
 import { answerLabel } from './answer-buttons.tsx'
 import { type Alarm, isRevised, isRollCall } from './store/alarm.ts'
@@ -21,6 +22,9 @@ export const groupedText = (count: number): string =>
 
 export const helpText = (count: number): string =>
   plural(count, { one: '# person needs help', other: '# people need help' })
+
+/** The reason why a revised alarm asks again. */
+export const revisionText = ({ reopened }: Alarm): string => (reopened ? t`Not cleared` : t`Alarm updated`)
 
 /** The role `timer` keeps screen readers from announcing every tick. */
 export function Countdown({ alarm }: { alarm: Alarm }) {
@@ -73,13 +77,23 @@ function OwnAnswer({ alarm }: { alarm: Alarm }) {
 /** Only the sender and managers receive live counts, so only they see them. */
 export function AlarmState({ alarm, origin }: { alarm: Alarm; origin: ReactNode }) {
   const { closed, ack, step, grouped, takenBy, clearedAt, canManage, helpRequests = 0 } = alarm
+  const { onDuty, silencedUntil, reopensAt } = alarm
   const [count, total] = [formatNumber(alarm.acknowledged), formatNumber(alarm.recipients)]
   const isClosedByAllClear = closed?.reason === 'all-clear'
   return (
     <div className={css.facts}>
       <strong>{headline(alarm)}</strong>
-      {closed === null && isRevised(alarm) && <b>{t`Alarm updated`}</b>}
-      {closed === null && <Countdown alarm={alarm} />}
+      {closed === null && isRevised(alarm) && <b>{revisionText(alarm)}</b>}
+      {closed === null && silencedUntil === undefined && <Countdown alarm={alarm} />}
+      {closed === null && silencedUntil === undefined && onDuty && (
+        <span>{t`Rings first: ${{ names: formatList(onDuty.map(isolated)) }}`}</span>
+      )}
+      {closed === null && silencedUntil !== undefined && (
+        <Tag>{t`Maintenance until ${{ time: shortTime(silencedUntil) }}`}</Tag>
+      )}
+      {reopensAt !== undefined && (
+        <span>{t`Rings again at ${{ time: shortTime(reopensAt) }} unless cleared`}</span>
+      )}
       {isClosedByAllClear && ack.from === 'any' && (
         <span>{takenBy ? takenText(takenBy) : t`Not acknowledged`}</span>
       )}

@@ -8,6 +8,8 @@ import { formatNumber } from '../../../lib/format.ts'
 import { BackButton } from '../back-button.tsx'
 import frame from '../frame/frame.module.css'
 import { Loading } from '../frame/nothing-open.tsx'
+import { SilenceList } from '../maintenance/silence-list.tsx'
+import { useSilences } from '../maintenance/use-silences.ts'
 import layout from '../messages.module.css'
 import { useLive } from '../use-messaging.tsx'
 import { showRecipients } from './addresses.ts'
@@ -17,6 +19,7 @@ import css from './lists.module.css'
 import { type Alarm, contentKey, isRollCall, isWaiting, strictestFirst } from './store/alarm.ts'
 import { AlarmsContext, useAlarms } from './use-alarms.ts'
 import { type OnScreenListener, useOnScreen } from './use-on-screen.ts'
+import { useTakenAlarms } from './use-taken-alarms.ts'
 
 const pageAlarms = 50
 
@@ -36,7 +39,11 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
     )
     return [...new Set([...pinned.filter(isWaiting), ...pinned, ...waiting, ...sorted])]
   }, [all, waiting])
-  const closed = all.filter((alarm) => alarm.closed !== null).slice(0, pageAlarms)
+  const uncleared = useTakenAlarms().alarms.filter(({ reopensAt }) => reopensAt !== undefined)
+  const silences = useSilences()
+  const closed = all
+    .filter((alarm) => alarm.closed !== null && !uncleared.includes(alarm))
+    .slice(0, pageAlarms)
   const recent = useQuery({
     queryKey: ['recent alarms', connects],
     queryFn: async () => (await store?.load({ state: 'all' }))?.alarms.length ?? 0,
@@ -61,10 +68,19 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
       {recent.isError && (isConnected || all.length === 0) && (
         <FailureAlert error={recent.error} onRetry={() => void recent.refetch()} />
       )}
-      {all.length > 0 ? (
+      {all.length + silences.length > 0 ? (
         <div className={css.page}>
           <Section title={t`Open (${{ count: formatNumber(open.length) }})`} alarms={open} report={report} />
           {open.length === 0 && <p className={css.hint}>{t`No open alarms`}</p>}
+          {uncleared.length > 0 && (
+            <Section title={t`Taken, not cleared`} alarms={uncleared} report={report} />
+          )}
+          {silences.length > 0 && (
+            <section aria-label={t`Maintenance`}>
+              <h3>{t`Maintenance`}</h3>
+              <SilenceList silences={silences} showsChannel />
+            </section>
+          )}
           {closed.length > 0 && <Section title={t`Recently closed`} alarms={closed} report={report} />}
         </div>
       ) : recent.isPending ? (

@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import type { ReactNode } from 'react'
 import { changeQuery } from '../../../lib/page-query.ts'
+import { AlarmMaintenanceButton } from '../maintenance/entry-points.tsx'
 import { messageUrl } from './addresses.ts'
 import { AlarmCard, AlarmText } from './alarm-card.tsx'
 import { shortTime } from './alarm-state.tsx'
@@ -34,6 +35,7 @@ export function ListedAlarm({
     <AlarmCard alarm={alarm} position={position} text={<AlarmText alarm={alarm} />} origin={origin}>
       {children}
       <ManageButtons alarm={alarm} />
+      <AlarmMaintenanceButton alarm={alarm} />
     </AlarmCard>
   )
 }

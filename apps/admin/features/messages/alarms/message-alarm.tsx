@@ -16,11 +16,15 @@ interface MessageAlarmProps {
   tabIndex: number
 }
 
-/** Below a stored or queued message: the alarm that it opened or joined, or its all-clear label. */
+/** Below a stored or queued message: the alarm that it opened or joined, and its all-clear and maintenance labels. */
 export function MessageAlarm(props: MessageAlarmProps) {
   const { data } = props.entry
-  if (data?.allClear) return <Note>{t`All-clear`}</Note>
-  return data?.ack ? <LiveAlarm {...props} /> : null
+  return (
+    <>
+      {data?.silenced && <Note>{t`Sent during maintenance`}</Note>}
+      {data?.allClear ? <Note>{t`All-clear`}</Note> : data?.ack && <LiveAlarm {...props} />}
+    </>
+  )
 }
 
 export const AckRequested = () => <Note>{t`Acknowledgement requested`}</Note>

@@ -8,6 +8,7 @@ import { useQuery } from '@tanstack/react-query'
 import { trpc } from '../../../lib/api.ts'
 import { formatDuration, formatList, formatNumber } from '../../../lib/format.ts'
 import type { Urgency } from '../draft.ts'
+import { RingsFirst } from '../duty/entry-points.tsx'
 import { IconButton } from '../ui/icon-button.tsx'
 import { Tag } from '../ui/tag.tsx'
 import css from '../writing/alarm-control.module.css'
@@ -66,6 +67,7 @@ export function SendOptions({ channel, urgency, onChange, onClear }: SendOptions
           </label>
         </>
       )}
+      {ack?.from === 'any' && <RingsFirst channel={channel} />}
       {isTimeCritical(urgency) && (
         <p role="status">
           <Unreachable channel={channel} priority={priority} />

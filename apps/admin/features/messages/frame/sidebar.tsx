@@ -9,6 +9,7 @@ import { useFacilityName } from '../../session/use-facility-name.ts'
 import { useAllowed } from '../../session/use-session.ts'
 import { RaiseAlarmButton } from '../alarm-policy/entry-points.tsx'
 import { ChannelList } from '../channel-list.tsx'
+import { DutyLink } from '../duty/entry-points.tsx'
 import { SwitcherButton } from '../find/switcher-button.tsx'
 import { BlockedHint } from '../notifications/blocked-hint.tsx'
 import { SidebarLinks } from '../sidebar-links.tsx'
@@ -47,6 +48,7 @@ export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps
       </div>
       <nav className={css.list} aria-label={t`Channels`}>
         {isPhone ? <RaiseAlarmButton /> : <SidebarLinks />}
+        {isPhone && <DutyLink />}
         {!isPhone && may('presence.list') && (
           <SidebarLink icon={<UserCheckIcon />} onClick={() => router.push(paths.presence())}>
             {t`Presence`}

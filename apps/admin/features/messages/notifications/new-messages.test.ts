@@ -19,7 +19,11 @@ function watching(preferences = {}) {
     return () => {}
   }
   const announced: NewMessage[] = []
-  watchNewMessages({ state, onIncoming } as never, (message) => announced.push(message))
+  watchNewMessages(
+    { state, onIncoming } as never,
+    (message) => announced.push(message),
+    ({ id }) => id === 'standby',
+  )
   const receive = (...entries: object[]) => {
     for (const entry of entries) handler({ channel: 'ops', from: 'ben', id: 'm', kind: 'text', ...entry })
   }
@@ -85,5 +89,12 @@ test('regression: a reply in a closed thread is announced although the channel i
   expect(settled()).toEqual([2])
   receive({ seq: 4, data })
   preferences.unreadThreads = []
+  expect(settled()).toEqual([])
+})
+
+test('alarms on standby, silenced messages and queued duty operations are not announced', () => {
+  const { receive, settled } = watching()
+  receive({ seq: 1, id: 'standby' }, { seq: 2, data: { silenced: true } })
+  receive(...['duty', 'silence', 'clearance', 'reopening'].map((kind) => ({ kind })))
   expect(settled()).toEqual([])
 })

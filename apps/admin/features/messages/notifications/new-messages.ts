@@ -27,8 +27,15 @@ export interface MessageSource {
   onIncoming(handler: (entry: Entry | WaitingMessage) => void): () => void
 }
 
-/** Announces a burst in one channel once. Returns the function that stops watching. */
-export function watchNewMessages(source: MessageSource, announce: (message: NewMessage) => void): () => void {
+/**
+ * Announces a burst in one channel once. Returns the function that stops watching.
+ * @param isOnStandby is called after `settleMs`, because an alarm's state arrives after its message
+ */
+export function watchNewMessages(
+  source: MessageSource,
+  announce: (message: NewMessage) => void,
+  isOnStandby: (entry: Entry | WaitingMessage) => boolean,
+): () => void {
   const due = new Map<string, { entry: Entry | WaitingMessage; message: Omit<NewMessage, 'channel'> }[]>()
   const queued = new Set<string>()
   const settle = (id: string) => {
@@ -37,9 +44,11 @@ export function watchNewMessages(source: MessageSource, announce: (message: NewM
     const channel = source.state.channels.get(id)
     if (channel === undefined) return
     const preferences = preferencesOf(source.state, id)
-    const unread = burst.filter(
-      ({ entry }) => !('seq' in entry) || entry.seq > channel.read || isUnreadReply(entry, preferences),
-    )
+    const unread = burst
+      .filter(({ entry }) => !isOnStandby(entry))
+      .filter(
+        ({ entry }) => !('seq' in entry) || entry.seq > channel.read || isUnreadReply(entry, preferences),
+      )
     const chosen = unread.findLast(({ message }) => message.isMention) ?? unread.at(-1)
     if (chosen) announce({ ...chosen.message, channel })
   }

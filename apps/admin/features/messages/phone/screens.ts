@@ -5,8 +5,10 @@ export type Screen = 'list' | 'tab' | 'conversation' | 'panel'
 export function screenOf(search: string): Screen {
   const query = new URLSearchParams(search)
   const panel = query.get('panel')
-  const base = query.has('id') || query.has('person') ? 'conversation' : query.has('view') ? 'tab' : 'list'
-  if (panel === null) return base
+  // The On duty page has no tab, so it opens like a conversation.
+  const isOpened = query.has('id') || query.has('person') || query.get('view') === 'duty'
+  const base = isOpened ? 'conversation' : query.has('view') ? 'tab' : 'list'
+  if (panel === null) return query.has('role') ? 'panel' : base
   return base === 'list' && (panel === 'mentions' || panel === 'saved') ? 'tab' : 'panel'
 }
 

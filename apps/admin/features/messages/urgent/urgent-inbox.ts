@@ -152,7 +152,7 @@ export class UrgentInbox {
   #add(entry: Entry | WaitingMessage, seq: number | null): boolean {
     const { channel, from, at, body, data } = entry
     if (entry.kind !== 'text' || entry.priority !== 'urgent' || from === this.#o.personId) return false
-    if (data?.ack || data?.repeats) return false
+    if (data?.ack || data?.repeats || data?.silenced) return false
     const key = messageKey(entry)
     const known = this.#known.get(channel) ?? new Map<string, UrgentMessage>()
     this.#known.set(channel, known)

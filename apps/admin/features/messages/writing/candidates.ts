@@ -1,5 +1,6 @@
 /** Whom a mention can name: suggestions for the composer, and the names in a draft that the message will not reach. */
 
+import type { DutyRoleView } from '@holdfast/api/contract/duty'
 import { channelAliases, channelMention, findMentions } from '@holdfast/api/contract/mentions'
 import { foldText } from '@holdfast/api/contract/name-match'
 
@@ -9,23 +10,33 @@ interface Person {
   displayName: string
 }
 
+export interface MentionedRole extends Pick<DutyRoleView, 'name' | 'handle' | 'holders'> {
+  /** Without a holder, the mention means `@channel` here. */
+  fallsBack: boolean
+}
+
 export interface Audience {
   me: string | undefined
   members: readonly Person[]
   /** Everybody who can be mentioned, whether a member or not. */
   people: readonly Person[]
   groups: readonly { name: string; members: readonly { id: string }[] }[]
+  roles?: readonly MentionedRole[]
 }
 
 export type Candidate =
   | { kind: 'member' | 'outsider'; name: string; person: Person }
   | { kind: 'group'; name: string; size: number }
+  | { kind: 'role'; name: string; role: MentionedRole }
   | { kind: 'channel'; name: string }
 
 const shownCandidates = 8
 
-/** Members first, then `@channel` and groups, then other people. An exact name comes before all, so that Enter keeps it. */
-export function candidatesFor(query: string, { me, members, people, groups }: Audience): Candidate[] {
+/** Members first, then duty roles, `@channel` and groups, then other people. An exact name comes before all, so that Enter keeps it. */
+export function candidatesFor(
+  query: string,
+  { me, members, people, groups, roles = [] }: Audience,
+): Candidate[] {
   const typed = foldText(query)
   const matches = (...texts: string[]) =>
     texts
@@ -44,6 +55,9 @@ export function candidatesFor(query: string, { me, members, people, groups }: Au
   const aliases = typed.length < 2 ? [] : channelAliases.filter((alias) => matches(alias) && isFree(alias))
   const all: Candidate[] = [
     ...found(members, 'member'),
+    ...roles
+      .filter(({ handle, name }) => !taken.has(handle) && matches(handle, name))
+      .map((role) => ({ kind: 'role' as const, name: role.handle, role })),
     ...(matches(channelMention) ? [{ kind: 'channel' as const, name: channelMention }] : []),
     ...aliases.map((name) => ({ kind: 'channel' as const, name })),
     ...groups
@@ -55,10 +69,13 @@ export function candidatesFor(query: string, { me, members, people, groups }: Au
   return all.sort((a, b) => isExact(b) - isExact(a)).slice(0, shownCandidates)
 }
 
-export type Unreached = { kind: 'person'; name: string } | { kind: 'group'; name: string; outsiders: number }
+export type Unreached =
+  | { kind: 'role'; name: string; cause: 'fallback' | 'vacant' | 'outside' }
+  | { kind: 'person'; name: string }
+  | { kind: 'group'; name: string; outsiders: number }
 
-/** The mentioned people who are not in the channel, and the groups that have such people. */
-export function unreachedBy(text: string, { members, people, groups }: Audience): Unreached[] {
+/** The mentioned people who are not in the channel, the groups that have such people, and the duty roles without a holder in it. */
+export function unreachedBy(text: string, { members, people, groups, roles = [] }: Audience): Unreached[] {
   const memberIds = new Set(members.map(({ id }) => id))
   const reached = new Set([channelMention, ...members.map(({ name }) => name)])
   const peopleByName = new Map(people.map((person) => [person.name, person]))
@@ -68,6 +85,12 @@ export function unreachedBy(text: string, { members, people, groups }: Audience)
       .find((group) => group.name === name)
       ?.members.filter(({ id }) => !memberIds.has(id))
     if (outsiders) return outsiders.length === 0 ? null : { kind: 'group', name, outsiders: outsiders.length }
+    const role = roles.find(({ handle }) => handle === name)
+    if (role?.holders.some(({ id }) => memberIds.has(id))) return null
+    if (role) {
+      const cause = role.holders.length > 0 ? 'outside' : role.fallsBack ? 'fallback' : 'vacant'
+      return { kind: 'role', name: role.name, cause }
+    }
     const person = peopleByName.get(name)
     return person && { kind: 'person', name: person.displayName }
   })

@@ -3,6 +3,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-icon'
+import { UserClockIcon } from '@patternfly/react-icons/dist/esm/icons/user-clock-icon'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { useQuery } from '@tanstack/react-query'
 import { type RefObject, useEffect, useId, useLayoutEffect, useMemo, useState } from 'react'
@@ -10,6 +11,9 @@ import { trpc } from '../../../lib/api.ts'
 import { isPaged } from '../../channels/member-pages.ts'
 import { useDirectory } from '../../people/use-directory.ts'
 import { AuthorDisc } from '../author.tsx'
+import { holderNames } from '../duty/duty-text.ts'
+import { servesChannel } from '../duty/roles.ts'
+import { useDutyRoles } from '../duty/use-duty-roles.ts'
 import { isInputMethodKey } from '../input-method.ts'
 import { useMembers } from '../use-members.ts'
 import { useLive } from '../use-messaging.tsx'
@@ -37,9 +41,14 @@ function useAudience(channel: string, hasMention: boolean): Audience | null {
   const members = isLarge ? (whole.data?.members ?? people) : detail?.members
   const query = trpc.groups.list.queryOptions({ limit: limits.listRows }, { staleTime: freshMs })
   const groups = useQuery(query).data?.rows
+  const duty = useDutyRoles({ isLive: hasMention }).roles
+  const roles = useMemo(
+    () => duty.map((role) => ({ ...role, fallsBack: servesChannel(role, channel) })),
+    [duty, channel],
+  )
   return useMemo(
-    () => (members === undefined ? null : { me, members, people, groups: groups ?? [] }),
-    [me, members, people, groups],
+    () => (members === undefined ? null : { me, members, people, groups: groups ?? [], roles }),
+    [me, members, people, groups, roles],
   )
 }
 
@@ -196,6 +205,16 @@ export function Completion({
 
 function Option({ candidate }: { candidate: Candidate }) {
   const name = <bdi dir="ltr">@{candidate.name}</bdi>
+  if (candidate.kind === 'role')
+    return (
+      <>
+        <span className={css.icon}>
+          <UserClockIcon />
+        </span>
+        <strong>{name}</strong> <span>{holderNames(candidate.role.holders)}</span>{' '}
+        <small>{t`Duty role`}</small>
+      </>
+    )
   if ('person' in candidate)
     return (
       <>
@@ -219,6 +238,14 @@ function Option({ candidate }: { candidate: Candidate }) {
 
 function Warning({ unreached }: { unreached: Unreached }) {
   const { name } = unreached
+  if (unreached.kind === 'role') {
+    const texts = {
+      fallback: t`Nobody is on duty as ${name}, so the mention notifies the whole channel.`,
+      vacant: t`Nobody is on duty as ${name}, so the mention reaches nobody.`,
+      outside: t`No holder of ${name} is in this channel, so the mention reaches nobody.`,
+    }
+    return <p>{texts[unreached.cause]}</p>
+  }
   return (
     <p>
       {unreached.kind === 'person' ? (

@@ -30,13 +30,13 @@ interface Context {
 
 function renderedText(text: string, { mentions, isLabel }: Context): ReactNode {
   if (isLabel) return text
-  return joined(textParts(text, mentions).map(renderedPart))
+  return joined(textParts(text, mentions).map((part) => renderedPart(part, mentions)))
 }
 
 const renderedReference = (text: string, index: number) => (index % 2 ? <ChannelLink text={text} /> : text)
 
-function renderedPart(part: ReturnType<typeof textParts>[number]): ReactNode {
-  if (part.kind === 'mention') return <Mention text={part.text} target={part.target} />
+function renderedPart(part: ReturnType<typeof textParts>[number], mentions: Mentions | undefined): ReactNode {
+  if (part.kind === 'mention') return <Mention text={part.text} target={part.target} mentions={mentions} />
   if (part.kind === 'text') return joined(part.text.split(channelReference).map(renderedReference))
   return (
     <a href={part.text} dir="ltr" {...external}>
@@ -89,9 +89,25 @@ function rendered(node: TextNode, context: Context): ReactNode {
   }
 }
 
-function Mention({ text, target }: { text: string; target: string }) {
+/** A message stores a duty role's holders among its mentioned people. */
+const reachedByRole = (target: string, person: string, { people, channel }: Mentions = {}): boolean =>
+  target.startsWith('dr_') && (channel === true || people?.includes(person) === true)
+
+function Mention({
+  text,
+  target,
+  mentions,
+}: {
+  text: string
+  target: string
+  mentions: Mentions | undefined
+}) {
   const isMine = useLive(
-    ({ me }) => target === channelMention || target === me?.id || (me?.groups?.includes(target) ?? false),
+    ({ me }) =>
+      target === channelMention ||
+      target === me?.id ||
+      (me?.groups?.includes(target) ?? false) ||
+      reachedByRole(target, me?.id ?? '', mentions),
   )
   const title = useDirectory({ forLabels: true }).byId.get(target)?.displayName
   return createElement(isMine ? 'mark' : 'span', { className: css.mention, dir: 'auto', title }, text)

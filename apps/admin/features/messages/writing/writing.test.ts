@@ -60,3 +60,26 @@ test('@all and @here are suggested for the channel, unless the name is taken', (
   const groups = [{ name: 'all', members: [carl] }]
   expect(candidatesFor('all', { ...audience, groups })).toEqual([{ kind: 'group', name: 'all', size: 1 }])
 })
+
+test('duty roles are suggested, with a warning if no holder is in the channel', () => {
+  const person = (id: string) => ({ id, name: id, displayName: id })
+  const role = (handle: string, holders: string[], fallsBack = false) => ({
+    handle,
+    name: `Duty ${handle}`,
+    holders: holders.map(person),
+    fallsBack,
+  })
+  const roles = [
+    role('medic', ['ana', 'bo']),
+    role('pilot', ['bo'], true),
+    role('cook', []),
+    role('guard', [], true),
+  ]
+  const audience = { me: 'ana', members: [person('ana')], people: [], groups: [], roles }
+  expect(candidatesFor('med', audience)).toMatchObject([{ kind: 'role', name: 'medic' }])
+  expect(unreachedBy('@medic @pilot @cook @guard', audience)).toMatchObject([
+    { cause: 'outside' },
+    { cause: 'vacant' },
+    { cause: 'fallback' },
+  ])
+})

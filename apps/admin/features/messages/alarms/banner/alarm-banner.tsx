@@ -11,7 +11,7 @@ import css from '../../urgent/urgent.module.css'
 import { useOpen } from '../../urgent/use-open.ts'
 import { useLiveOr } from '../../use-messaging.tsx'
 import { messageUrl } from '../addresses.ts'
-import { Countdown, groupedText, shortTime } from '../alarm-state.tsx'
+import { Countdown, groupedText, revisionText, shortTime } from '../alarm-state.tsx'
 import { AnswerButtons } from '../answer-buttons.tsx'
 import { Attachments } from '../attachments.tsx'
 import { GuardedButton } from '../guarded-button.tsx'
@@ -97,7 +97,7 @@ export function AlarmBanner({ layout, isSoundBlocked }: { layout: BannerSize; is
           <strong>{countText(count)}</strong> · <Origin alarm={alarm} />
         </p>
         <p className={css.detail}>
-          {isRevised(alarm) && <span className={css.badge}>{t`Alarm updated`}</span>}
+          {isRevised(alarm) && <span className={css.badge}>{revisionText(alarm)}</span>}
           <Countdown alarm={alarm} />
           {alarm.grouped > 0 && <span aria-live="off"> · {groupedText(alarm.grouped)}</span>}
         </p>

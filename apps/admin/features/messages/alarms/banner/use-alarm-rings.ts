@@ -10,6 +10,7 @@ import { onSoundEnabled, playAlarm } from '../../urgent/alarm-sound.ts'
 import { useOpen } from '../../urgent/use-open.ts'
 import { useLiveOr } from '../../use-messaging.tsx'
 import { messageUrl } from '../addresses.ts'
+import { revisionText } from '../alarm-state.tsx'
 import { type Alarm, isRevised } from '../store/alarm.ts'
 import { AlarmsContext, useAlarms } from '../use-alarms.ts'
 
@@ -32,7 +33,7 @@ export function useAlarmRings(): boolean {
   const [isBlocked, setIsBlocked] = useState(false)
   const ring = useEffectEvent((alarm: Alarm) => {
     const url = messageUrl(alarm)
-    const title = isRevised(alarm) ? t`Alarm updated` : t`Acknowledgement requested`
+    const title = isRevised(alarm) ? revisionText(alarm) : t`Acknowledgement requested`
     const notification = { title, text: originText(alarm), url, onOpen: () => open(url) }
     if (alarm.priority !== 'urgent') return void announceMessage({ ...notification, tag: alarm.channel })
     void playAlarm(tag, claimMs).then((hasPlayed) => setIsBlocked(!hasPlayed))

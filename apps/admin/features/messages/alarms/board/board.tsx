@@ -134,9 +134,10 @@ function Group({ status, title, people }: { status: Status; title: string; peopl
   )
 }
 
-function reachText({ silenced, reachable }: AlarmRecipient): string {
+function reachText({ silenced, standby, reachable }: AlarmRecipient): string {
   if (silenced) return t`Muted or quiet hours`
   if (reachable === null) return t`Cannot be rung`
+  if (standby) return t`On standby`
   return reachable === 'pager' ? t`Phone connected` : t`Chat open`
 }
 

@@ -284,3 +284,19 @@ test('an older answer from a store that opens late does not withdraw a request f
   await vi.advanceTimersByTimeAsync(0)
   expect(sent.map(({ operation }) => operation)).toMatchObject([{ answer: 'help' }])
 })
+
+test.each(['frame', 'reconnect'])(
+  'an alarm on standby can be answered, and rings when a %s ends the standby',
+  async (cause) => {
+    const { emit, respond, connect, waiting, rings, first } = tab()
+    emit('alarm', { alarm: view(1, { standby: true, silencedUntil: 9, remainingMs: 0 }), ring: true })
+    expect([waiting(), rings, possibleAnswers(first())]).toEqual([[], [], ['acknowledge']])
+    if (cause === 'frame') emit('alarm', { alarm: view(1) })
+    else connect()
+    await respond([view(1)])
+    expect([waiting(), rings]).toEqual([['m1'], ['m1']])
+    expect(first().dueAt).toBeGreaterThan(performance.now())
+    emit('alarm', { alarm: view(1, { standby: true }) })
+    expect(waiting()).toEqual([])
+  },
+)

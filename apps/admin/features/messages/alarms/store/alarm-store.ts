@@ -9,7 +9,7 @@ import type { Client } from '@holdfast/api/client'
 import { type AlarmFrame, type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { AlarmsApi, AlarmsQuery } from '@holdfast/api/contract/alarms'
 import { limits } from '@holdfast/api/contract/limits'
-import { type Alarm, type AlarmMessage, type Answer, contentKey, isWaiting, strictestFirst } from './alarm.ts'
+import { type Alarm, type AlarmMessage, type Answer, contentKey, isRinging, strictestFirst } from './alarm.ts'
 import { type AnswerClient, AnswerOutbox, type UnsentAnswer } from './answer-outbox.ts'
 import { Ringer } from './ringer.ts'
 import { noUnstored, type Unstored, UnstoredLists, type UnstoredSources } from './unstored-alarms.ts'
@@ -37,7 +37,7 @@ export interface Refusal {
 export interface AlarmsState {
   /** Newest first. */
   all: readonly Alarm[]
-  /** The open alarms that the user has not answered, strictest first. */
+  /** The open alarms that the user has not answered, except those on standby; strictest first. */
   waiting: readonly Alarm[]
   /** The newest alarm with new requests for help. */
   helpNotice: Alarm | undefined
@@ -267,9 +267,12 @@ export class AlarmStore {
     const alarm: Alarm = {
       ...view,
       key,
-      // A delayed frame must not postpone the deadline of the same revision.
+      // A delayed frame must not postpone the deadline of the same revision. The end of maintenance sets a new one.
       dueAt:
-        known?.closed === null && known.revision === view.revision && dueAt > known.dueAt - jitterMs
+        known?.closed === null &&
+        known.revision === view.revision &&
+        known.silencedUntil === undefined &&
+        dueAt > known.dueAt - jitterMs
           ? known.dueAt
           : dueAt,
       askedAt: known?.askedAt ?? now,
@@ -277,8 +280,8 @@ export class AlarmStore {
       newHelpRequests: Math.min(help, (known?.newHelpRequests ?? 0) + moreHelp),
     }
     this.#alarms.set(key, alarm)
-    if (!isWaiting(alarm) || this.#o.client.channels.get(alarm.channel)?.archived) return
-    if (known === undefined || !isWaiting(known) || contentKey(known) !== contentKey(alarm)) {
+    if (!isRinging(alarm) || this.#o.client.channels.get(alarm.channel)?.archived) return
+    if (known === undefined || !isRinging(known) || contentKey(known) !== contentKey(alarm)) {
       alarm.askedAt = now
       // Below urgent, the user's notification rules apply, so the sound is left to the message or the node's ring.
       this.#ringer.asked(alarm, ring || alarm.priority === 'urgent')
@@ -373,7 +376,7 @@ export class AlarmStore {
   #waiting(): Alarm[] {
     const { channels } = this.#o.client
     return strictestFirst(
-      this.#visible().filter((alarm) => isWaiting(alarm) && !channels.get(alarm.channel)?.archived),
+      this.#visible().filter((alarm) => isRinging(alarm) && !channels.get(alarm.channel)?.archived),
     )
   }
 

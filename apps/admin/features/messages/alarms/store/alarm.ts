@@ -25,6 +25,9 @@ export type AlarmMessage = Pick<Entry, 'channel' | 'from' | 'id'> & { seq?: numb
 export const isWaiting = ({ mine, closed, unsent }: Alarm): boolean =>
   mine === 'waiting' && closed === null && unsent === null
 
+/** An alarm on standby can be acknowledged, but has no banner, sound or notification. */
+export const isRinging = (alarm: Alarm): boolean => isWaiting(alarm) && !alarm.standby
+
 /** A core without revisions accepts only plain acknowledgements. */
 export const acceptsHelp = ({ ack, revision }: AlarmView): boolean =>
   ack.from === 'all' && revision !== undefined

@@ -1,0 +1,54 @@
+'use client'
+/** The controls that start maintenance, for a channel's managers. */
+import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { t } from '@lingui/core/macro'
+import { WrenchIcon } from '@patternfly/react-icons/dist/esm/icons/wrench-icon'
+import { lazy } from 'react'
+import { usePerson } from '../../people/use-directory.ts'
+import { useManagesAlarms } from '../alarm-policy/entry-points.tsx'
+import type { Alarm } from '../alarms/store/alarm.ts'
+import type { AnyMessage } from '../queued.tsx'
+import { showDialog } from '../ui/dialogs.tsx'
+import { MenuItem } from '../ui/menu.tsx'
+import { useMembers } from '../use-members.ts'
+import type { MaintenanceTarget } from './start-dialog.tsx'
+
+const StartDialog = lazy(async () => ({ default: (await import('./start-dialog.tsx')).StartDialog }))
+
+const start = (target: MaintenanceTarget) =>
+  showDialog((close) => <StartDialog {...target} onClose={close} />)
+
+const Item = (target: MaintenanceTarget) => (
+  <MenuItem icon={<WrenchIcon />} onSelect={() => start(target)}>{t`Start maintenance`}</MenuItem>
+)
+
+function useProgram(id: string | undefined) {
+  const sender = usePerson(id)
+  return sender?.kind === 'person' ? undefined : sender
+}
+
+export const ChannelMaintenanceItem = ({ detail }: { detail: ChannelDetail }) =>
+  useManagesAlarms(detail) && <Item channel={detail.id} />
+
+export function MessageMaintenanceItem({ entry: { channel, from, data } }: { entry: AnyMessage }) {
+  const source = useProgram(from)
+  const isManager = useManagesAlarms(useMembers(channel).detail)
+  if (!isManager || data?.escalates || !(source || data?.alarmKey)) return null
+  return <Item channel={channel} source={source} alarmKey={data?.alarmKey} />
+}
+
+export function AlarmMaintenanceButton({ alarm }: { alarm: Alarm }) {
+  const { channel, alarmKey } = alarm
+  const isActive = (alarm.closed === null || alarm.canClear) && alarm.silencedUntil === undefined
+  const source = useProgram(
+    isActive && alarm.canManage && alarm.channelName !== null ? alarm.from : undefined,
+  )
+  return (
+    source && (
+      <button
+        type="button"
+        onClick={() => start({ channel, source, alarmKey })}
+      >{t`Start maintenance`}</button>
+    )
+  )
+}

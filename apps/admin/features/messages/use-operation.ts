@@ -1,0 +1,41 @@
+'use client'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { t } from '@lingui/core/macro'
+import { useMutation } from '@tanstack/react-query'
+import { TRPCClientError } from '@trpc/client'
+import { useToasts } from '../../components/toasts.tsx'
+import { failureOf } from '../../lib/errors.ts'
+import type { Messaging } from './messaging.ts'
+import { useMessaging } from './use-messaging.tsx'
+
+type Operation = Parameters<Messaging['perform']>[0]
+
+/** Resolves when the node has stored or queued the operation. Fails without a connection, so that it cannot apply hours later. */
+export function usePerform(): (operation: Operation) => Promise<void> {
+  const messaging = useMessaging()
+  const toasts = useToasts()
+  return async (operation) => {
+    const { state } = messaging.state.link
+    if (state === 'read-only') throw new HoldfastError('read-only', t`Wait a moment and try again.`)
+    // Shown like any request without a response.
+    if (state !== 'live' && state !== 'syncing') throw new TRPCClientError(state)
+    await messaging.perform(operation, {
+      onWait: () =>
+        toasts.info(t`Applied at this site`, t`Other sites follow when the link to the core is restored.`),
+      onRefused: (error) => toasts.failure(failureOf(error)),
+    })
+  }
+}
+
+/** `usePerform` for a button: a failure becomes a toast. */
+export function useOperation(onSuccess: () => unknown = () => {}) {
+  const toasts = useToasts()
+  const { mutate, isPending } = useMutation({
+    mutationFn: usePerform(),
+    onSuccess,
+    onError: (error) => toasts.failure(failureOf(error)),
+  })
+  return (operation: Operation): void => {
+    if (!isPending) mutate(operation)
+  }
+}
