@@ -239,7 +239,8 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
               <p key={item.key} className={css.notice} data-seq={item.entry.seq} dir="auto">
                 {topicOf(item.entry) && (
                   <>
-                    <bdi>{authorOf(item.entry.from).displayName}</bdi>, {clockTime(item.entry.at)}:{' '}
+                    <bdi>{authorOf(item.entry.from).displayName}</bdi>,{' '}
+                    {clockTime(item.entry.writtenAt ?? item.entry.at)}:{' '}
                   </>
                 )}
                 <EntryText text={item.entry.body} of={item.entry} />

@@ -1,5 +1,4 @@
 'use client'
-import { HoldfastError } from '@holdfast/api/contract/errors'
 import { t } from '@lingui/core/macro'
 import { useMutation } from '@tanstack/react-query'
 import { TRPCClientError } from '@trpc/client'
@@ -15,10 +14,8 @@ export function usePerform(): (operation: Operation) => Promise<void> {
   const messaging = useMessaging()
   const toasts = useToasts()
   return async (operation) => {
-    const { state } = messaging.state.link
-    if (state === 'read-only') throw new HoldfastError('read-only', t`Wait a moment and try again.`)
     // Shown like any request without a response.
-    if (state !== 'live' && state !== 'syncing') throw new TRPCClientError(state)
+    if (messaging.state.link.state !== 'live') throw new TRPCClientError('Not connected')
     await messaging.perform(operation, {
       onWait: () =>
         toasts.info(t`Applied at this site`, t`Other sites follow when the link to the core is restored.`),

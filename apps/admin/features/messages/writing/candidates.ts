@@ -11,7 +11,7 @@ interface Person {
 }
 
 export interface MentionedRole extends Pick<DutyRoleView, 'name' | 'handle' | 'holders'> {
-  /** Without a holder, the mention means `@channel` here. */
+  /** Without a holder in this channel, the mention means `@channel`. */
   fallsBack: boolean
 }
 
@@ -88,7 +88,7 @@ export function unreachedBy(text: string, { members, people, groups, roles = [] 
     const role = roles.find(({ handle }) => handle === name)
     if (role?.holders.some(({ id }) => memberIds.has(id))) return null
     if (role) {
-      const cause = role.holders.length > 0 ? 'outside' : role.fallsBack ? 'fallback' : 'vacant'
+      const cause = role.fallsBack ? 'fallback' : role.holders.length > 0 ? 'outside' : 'vacant'
       return { kind: 'role', name: role.name, cause }
     }
     const person = peopleByName.get(name)

@@ -240,7 +240,7 @@ function Warning({ unreached }: { unreached: Unreached }) {
   const { name } = unreached
   if (unreached.kind === 'role') {
     const texts = {
-      fallback: t`Nobody is on duty as ${name}, so the mention notifies the whole channel.`,
+      fallback: t`Nobody here is on duty as ${name}, so the mention notifies the whole channel.`,
       vacant: t`Nobody is on duty as ${name}, so the mention reaches nobody.`,
       outside: t`No holder of ${name} is in this channel, so the mention reaches nobody.`,
     }

@@ -71,7 +71,7 @@ test('duty roles are suggested, with a warning if no holder is in the channel', 
   })
   const roles = [
     role('medic', ['ana', 'bo']),
-    role('pilot', ['bo'], true),
+    role('pilot', ['bo']),
     role('cook', []),
     role('guard', [], true),
   ]

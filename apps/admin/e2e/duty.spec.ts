@@ -1,0 +1,115 @@
+import { type Locator, type Page, request } from '@playwright/test'
+import { addPerson, asOwner, mutate, signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { runHoldfast, startNode } from './node.ts'
+import { addChannel, chooseAction, chooseAlarm, message, openChannel } from './talk.ts'
+import { countTones, playedTones } from './tones.ts'
+
+const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /to acknowledge/ })
+const press = (scope: Page | Locator, name: string) =>
+  scope.getByRole('button', { name, exact: true }).click()
+
+test('a site plans a duty role, then hands over, silences and clears an alarm during an outage', async ({
+  page: ana,
+  context,
+  browser,
+}) => {
+  await using core = await startNode()
+  const manager = await addPerson(core, { displayName: 'Ana Keller' })
+  const member = await addPerson(core, { displayName: 'Ben Dahl' })
+  const channel = await addChannel(core, { members: [manager.id, member.id] })
+  const [{ token }, { code }] = await asOwner(core, (call) =>
+    Promise.all([
+      call<{ token: string }>('tokens.create', { name: 'plc', channels: [channel.id], can: ['post'] }),
+      call<{ code: string }>('edges.invite', { name: 'pier' }),
+      call('channels.setMemberRole', { id: channel.id, person: manager.id, role: 'manager' }),
+    ]),
+  )
+  const dataDir = test.info().outputPath('pier')
+  await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
+  await using pier = await startNode({ dataDir, isSetUp: false })
+  await using plc = await request.newContext({
+    ignoreHTTPSErrors: true,
+    extraHTTPHeaders: { authorization: `Bearer ${token}` },
+  })
+  const post = (text: string, more = {}) =>
+    mutate(plc, pier, 'messages.post', { channel: channel.id, text, priority: 'urgent', ...more })
+  const ben = await (await browser.newContext({ ignoreHTTPSErrors: true })).newPage()
+  await ben.addInitScript(countTones)
+  await signIn(context, pier, manager)
+  await signIn(ben.context(), pier, member)
+  const dialog = ana.getByRole('dialog')
+
+  await test.step('plan and alarm settings', async () => {
+    await ana.goto(`${pier.url}/messages?view=duty`)
+    await press(ana, 'Create role')
+    await dialog.getByLabel('Name').fill('Electrician')
+    await dialog.getByRole('combobox', { name: 'Channel' }).selectOption(channel.id)
+    await press(dialog, 'Create')
+    await press(ana, 'Add shift')
+    await press(dialog, 'Add Ana Keller')
+    await press(dialog, 'Save')
+    await expect(ana.getByText('You are on duty')).toBeVisible()
+    await ana.getByRole('region', { name: 'Calendar' }).getByRole('listitem').last().click()
+    await press(dialog, 'Add Ben Dahl')
+    await press(dialog, 'Save')
+    await expect(ana.getByRole('button', { name: /Ben Dahl.*Override/ })).toBeVisible()
+    await expectAccessible(ana)
+    await openChannel(ana, pier, channel)
+    await press(ana, 'Channel menu')
+    await ana.getByRole('menuitem', { name: 'Alarm settings' }).click()
+    await press(dialog, 'Edit follow-through')
+    await dialog.getByLabel('Ring again if not cleared').check()
+    await press(dialog, 'Save')
+    await expect(dialog).toContainText(/holders of Electrician.*cleared within 30.min/)
+    await ana.keyboard.press('Escape')
+  })
+
+  await test.step('only the holder is rung', async () => {
+    await openChannel(ben, pier, channel)
+    await chooseAlarm(ben, 'Anyone')
+    await expect(ben.getByText(/Rings .Ana Keller. first/)).toBeVisible()
+    await post('Pump 3 is hot', { alarmKey: 'pump-3', ack: { withinMs: 600_000, from: 'any' } })
+    await expect(banner(ana)).toBeVisible()
+    await expect(message(ben, 'Pump 3')).toContainText(/Rings first: .Ana Keller.*Acknowledge/)
+    await expect(banner(ben)).toHaveCount(0)
+    expect(await playedTones(ben)).toBe(0)
+  })
+
+  await core.stop()
+  await expect(ben.getByText('Link to the core is down').first()).toBeVisible()
+  const status = ana.getByRole('region', { name: 'Duty roles and maintenance' })
+  const handover = ben.getByRole('region', { name: 'Your alarms' })
+
+  await test.step('handover', async () => {
+    await press(ben, 'On duty')
+    await press(ben, 'Take duty')
+    await expect(banner(ben)).toBeVisible()
+    await expect(banner(ana)).toHaveCount(0)
+    await expect(status).toContainText(/Electrician: .Ben Dahl/)
+  })
+
+  await test.step('maintenance', async () => {
+    await chooseAction(message(ana, 'Pump 3'), 'Start maintenance')
+    await dialog.getByLabel('Alarm key').clear()
+    await dialog.getByLabel('Reason').fill('New bearing')
+    await press(dialog, 'Start maintenance')
+    await expect(handover).toContainText('Maintenance until')
+    await post('Cover is open')
+    await expect(ana.getByText('Sent during maintenance')).toBeVisible()
+    await expect(ben.getByRole('alert').filter({ hasText: /Pump 3|Cover/ })).toHaveCount(0)
+    await status.getByRole('button', { name: /^Maintenance/ }).click()
+    await status.getByRole('button', { name: 'End maintenance' }).press('Enter')
+    await press(banner(ben), 'Acknowledge')
+  })
+
+  await test.step('clear and release', async () => {
+    await expect(handover).toContainText(/Taken, not cleared.*Rings again at/)
+    await press(handover, 'Mark as cleared')
+    await expect(handover).toContainText('No alarm is open')
+    await press(ben, 'Release duty')
+    await expect(status).toContainText(/Electrician: .Ana Keller/)
+    await core.start()
+    await expect(ana.getByText(/Ben Dahl, .*Took the duty role/)).toBeVisible()
+  })
+})
