@@ -14,7 +14,7 @@ import { SilenceList, silenceTitle } from '../maintenance/silence-list.tsx'
 import { Tag } from '../ui/tag.tsx'
 import { useMembers } from '../use-members.ts'
 import css from './channel-bar.module.css'
-import { holderNames, nextText } from './duty-text.ts'
+import { holderNames, nextText, untilText } from './duty-text.ts'
 import { firstRung } from './roles.ts'
 
 const shownRoles = 2
@@ -35,7 +35,7 @@ export function ChannelBar({ roles, silences, isOutdated }: ChannelBarProps) {
           <span>
             <bdi>{role.name}</bdi>:{' '}
             <b data-warning={role.holders.length === 0}>{holderNames(role.holders)}</b>{' '}
-            {role.next && <small>{nextText(role)}</small>}
+            {role.until !== role.next?.from && untilText(role)} {role.next && <small>{nextText(role)}</small>}
           </span>
           {role.warnings.some((each) => each.kind === 'unreachable' && each.from === null) && (
             <Tag tone="warning">{t`Cannot be rung`}</Tag>

@@ -45,6 +45,7 @@ export function RoleCard({ role, isDetail = false }: { role: DutyRoleView; isDet
                 · <bdi>#{channel.name}</bdi>
               </>
             )}
+            {isDetail && ` · ${role.timeZone}`}
           </span>
         </div>
         <div className={css.holder} aria-live="polite">

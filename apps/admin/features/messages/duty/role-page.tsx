@@ -38,11 +38,7 @@ export function RolePage({ role, isOutage }: RoleProps) {
     <>
       <RoleCard role={role} isDetail />
       {role.channel === null ? (
-        <p className={css.subtle}>
-          {t`Time zone: ${{ zone: role.timeZone }}`}
-          <br />
-          {t`Only the members of the role’s channel see its calendar.`}
-        </p>
+        <p className={css.subtle}>{t`Only the members of the role’s channel see its calendar.`}</p>
       ) : (
         <Calendar role={role} isOutage={isOutage} />
       )}

@@ -40,9 +40,8 @@ export function MessageMaintenanceItem({ entry: { channel, from, data } }: { ent
 export function AlarmMaintenanceButton({ alarm }: { alarm: Alarm }) {
   const { channel, alarmKey } = alarm
   const isActive = (alarm.closed === null || alarm.canClear) && alarm.silencedUntil === undefined
-  const source = useProgram(
-    isActive && alarm.canManage && alarm.channelName !== null ? alarm.from : undefined,
-  )
+  const canSilence = alarm.canManage && alarm.channelName !== null && !alarm.id.startsWith('escalation-')
+  const source = useProgram(isActive && canSilence ? alarm.from : undefined)
   return (
     source && (
       <button

@@ -32,7 +32,7 @@ export type Candidate =
 
 const shownCandidates = 8
 
-/** Members first, then duty roles, `@channel` and groups, then other people. An exact name comes before all, so that Enter keeps it. */
+/** Members first, then `@channel`, duty roles and groups, then other people. An exact name comes before all, so that Enter keeps it. */
 export function candidatesFor(
   query: string,
   { me, members, people, groups, roles = [] }: Audience,
@@ -55,11 +55,11 @@ export function candidatesFor(
   const aliases = typed.length < 2 ? [] : channelAliases.filter((alias) => matches(alias) && isFree(alias))
   const all: Candidate[] = [
     ...found(members, 'member'),
+    ...(matches(channelMention) ? [{ kind: 'channel' as const, name: channelMention }] : []),
+    ...aliases.map((name) => ({ kind: 'channel' as const, name })),
     ...roles
       .filter(({ handle, name }) => !taken.has(handle) && matches(handle, name))
       .map((role) => ({ kind: 'role' as const, name: role.handle, role })),
-    ...(matches(channelMention) ? [{ kind: 'channel' as const, name: channelMention }] : []),
-    ...aliases.map((name) => ({ kind: 'channel' as const, name })),
     ...groups
       .filter(({ name }) => !taken.has(name) && matches(name))
       .map(({ name, members }) => ({ kind: 'group' as const, name, size: members.length })),
