@@ -8,15 +8,17 @@ const unitMs = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000 } as const
  * @returns ms
  * @throws HoldfastError `bad-request`
  */
-export function parseDeadline(text: string): number {
+export function parseDuration(text: string, maxMs: number, noun = 'duration'): number {
   const [, count, unit] = /^(\d{1,6}) ?([smhd])$/.exec(text.trim()) ?? []
   const ms = Number(count) * unitMs[unit as keyof typeof unitMs]
-  if (ms > 0 && ms <= limits.ackDeadlineMs) return ms
+  if (ms > 0 && ms <= maxMs) return ms
   throw new HoldfastError(
     'bad-request',
-    `"${text.slice(0, 40)}" is not a valid deadline. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to ${formatDeadline(limits.ackDeadlineMs)}.`,
+    `"${text.slice(0, 40)}" is not a valid ${noun}. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to ${formatDeadline(maxMs)}.`,
   )
 }
+
+export const parseDeadline = (text: string): number => parseDuration(text, limits.ackDeadlineMs, 'deadline')
 
 const unitNames = { d: 'day', h: 'hour', m: 'minute', s: 'second' } as const
 

@@ -1,6 +1,9 @@
 /** All that a program sees of the SDK. Of the contract only its errors are here: other types of it need its validator. */
+import type { Applied, Duty, Escalation, Silences } from './duty-api.ts'
+
 export { ConnectionStoppedError, UnreachableError } from '../client/errors.ts'
 export { type ErrorCode, HoldfastError } from '../contract/errors.ts'
+export type * from './duty-api.ts'
 
 export type Priority = 'normal' | 'high' | 'urgent'
 
@@ -89,6 +92,18 @@ export interface Alarm {
   revision?: string
   /** Number of recipients who need help, if any. */
   helpRequests?: number
+  /** The sender's name for the condition. */
+  alarmKey?: string
+  /** Display names of the people on duty, while the alarm rings only them. */
+  onDuty?: string[]
+  /** The end of the maintenance silence during which it neither rings nor escalates. */
+  silencedUntil?: Date
+  /** It must not ring this user, who can still acknowledge it. */
+  standby?: true
+  /** It was taken but not cleared, and asks for acknowledgement again. */
+  reopened?: true
+  /** The time at which this taken alarm rings again, unless it is cleared. */
+  reopensAt?: Date
   at: Date
   /** Time until the deadline; 0: overdue. */
   remainingMs: number
@@ -107,6 +122,8 @@ export interface AlarmsOptions extends CancelOptions {
   channel?: string
   /** Includes closed alarms. */
   all?: boolean
+  /** Lists only the alarms that were taken but not cleared. */
+  taken?: boolean
 }
 
 /** A recipient of an alarm. */
@@ -124,6 +141,8 @@ export interface Recipient {
   reachable: 'pager' | 'chat' | null
   /** The person has answered "I need help". */
   needsHelp?: true
+  /** The alarm does not ring the person now, because others are on duty or because of maintenance. */
+  standby?: true
 }
 
 /** The subscription to enter in the ntfy app. */
@@ -196,6 +215,8 @@ export interface Message {
   ack: { withinMs: number; from: 'any' | 'all' } | null
   alarmKey: string | null
   isAllClear: boolean
+  /** It was sent during a maintenance silence, and should notify nobody. */
+  isSilenced: boolean
   /** It was imported from another chat server. `onMessage` ignores such messages. */
   isImported: boolean
   /** Those that can be downloaded. */
@@ -283,6 +304,9 @@ export interface Holdfast {
   /** The channels that the program is in. */
   readonly channels: Channel[]
   readonly status: ConnectionStatus
+  readonly duty: Duty
+  /** Maintenance silences. */
+  readonly silences: Silences
   /**
    * Sends a text; resolves when the node has stored it for good. Until then it is repeated, at whichever node can take it.
    * @param channel name or id; `@name` is the direct channel with a person
@@ -310,6 +334,10 @@ export interface Holdfast {
   /** Rings the recipients who have not acknowledged. */
   remind(channel: string, seq: number, options?: CancelOptions): Promise<void>
   cancelAlarm(channel: string, seq: number, options?: CancelOptions): Promise<void>
+  /** Reports the fault of a taken alarm as fixed, so that it does not ring again. */
+  clearAlarm(channel: string, seq: number, options?: CancelOptions): Promise<Applied>
+  /** Reads a channel's escalation, after replacing the fields in `changes`. It needs a `user` who manages the channel. */
+  escalation(channel: string, changes?: Partial<Escalation>, options?: CancelOptions): Promise<Escalation>
   /** Open alarms, newest first; at most 500. */
   alarms(options?: AlarmsOptions): Promise<Alarm[]>
   /** Registers a phone with the ntfy app as a pager of the signed-in `user`. */

@@ -23,6 +23,7 @@ PART_BYTES = 4 * 1024 * 1024  # of a file in one request
 SMALLEST_PART_BYTES = 32 * 1024  # after a proxy has rejected larger ones
 SILENCE_SECONDS = 5  # until a node is asked whether it is there
 DEADLINE_UNITS = {"s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}  # ms
+DEADLINE_DAYS, SILENCE_DAYS, TAKE_DAYS = 7, 7, 366  # the longest deadline, maintenance silence and take of a duty role
 PAUSES = [0.25, 0.5, 1, 2]  # between rounds in which no node could help; each varies by 50 %
 
 
@@ -45,7 +46,7 @@ class Message:
 
     `ack` is {"withinMs": …, "from": …} if it asks for acknowledgement. `alarm_key` and `is_all_clear` are as in `Client.send`.
 
-    `is_imported`: it was imported from another chat server.
+    `is_imported`: it was imported from another chat server. `is_silenced`: it was sent during a maintenance silence.
 
     With a `lost_node` it is not certain who wrote it: it came through that edge node after somebody else may have had it.
     """
@@ -59,6 +60,7 @@ class Message:
         self.format, self.mentions_me = data.get("format", "plain"), mentions_me
         self.ack, self.alarm_key, self.is_all_clear = data.get("ack"), data.get("alarmKey"), data.get("allClear", False)
         self.is_imported = data.get("imported", False)
+        self.is_silenced = data.get("silenced", False)
         self._replies = 0
 
     def reply(self, text, **options):
@@ -112,7 +114,7 @@ class Client:
         value |= {"threadOnly": True} if thread_only else {}
         value |= {"files": list(files)} if files else {}
         value |= {"format": format} if format else {}
-        value |= {"ack": {"withinMs": _deadline_ms(ack), "from": ack_from}} if ack is not None else {}
+        value |= {"ack": {"withinMs": _duration_ms(ack, DEADLINE_DAYS, "deadline"), "from": ack_from}} if ack is not None else {}
         if roll_call:
             if ack is None or ack_from != "all":
                 raise Refused("A roll call needs a deadline in ack, and waits for everyone.", "bad-request")
@@ -133,18 +135,38 @@ class Client:
         """Closes an alarm: it stops ringing and does not escalate."""
         self._on_alarm("cancelAlarm", channel, seq, timeout)
 
+    def clear_alarm(self, channel, seq, timeout=None):
+        """Reports the fault of a taken alarm as fixed, so that it does not ring again."""
+        self._on_alarm("clearAlarm", channel, seq, timeout)
+
     def _on_alarm(self, operation, channel, seq, timeout):
-        frame = {"t": operation, "id": secrets.token_hex(16), "seq": seq}
+        self._submit(operation, channel, timeout, seq=seq)
+
+    def _submit(self, operation, channel, timeout, **fields):
+        """Returns the operation's ID when a node has stored or queued it."""
+        frame = _given(t=operation, id=secrets.token_hex(16), **fields)
         self._insist(lambda node: self._perform(node, channel.lstrip("#"), frame), timeout)
+        return frame["id"]
+
+    def _query(self, procedure, timeout, **fields):
+        return self._insist(lambda node: self._call(node, procedure, _given(**fields), "GET"), timeout)
+
+    def _change(self, procedure, value):
+        """Sends it once, to the first node that answers, because a retry could apply it twice."""
+        node = self._insist(lambda node: self._call(node, "auth.me", {}, "GET") and node, ANSWER_SECONDS)
+        return self._call(node, procedure, value)
 
     def acks(self, channel, seq, timeout=None):
         """The recipients of an alarm: [{"person": …, "acknowledged": True or False, …}]."""
         value = {"channel": channel.lstrip("#"), "seq": seq}
         return self._insist(lambda node: self._call(node, "alarms.recipients", value, "GET"), timeout)["recipients"]
 
-    def alarms(self, channel=None, all=False, timeout=None):
-        """Open alarms, or with `all` also closed ones, newest first: [{"channel": …, "seq": …, "acknowledged": 1, …}]."""
-        value = {"state": "all" if all else "open"} | ({"channel": channel.lstrip("#")} if channel else {})
+    def alarms(self, channel=None, all=False, timeout=None, taken=False):
+        """Open alarms, or with `all` also closed ones, newest first: [{"channel": …, "seq": …, "acknowledged": 1, …}].
+
+        With `taken`, only those that were taken but not cleared.
+        """
+        value = {"state": "taken" if taken else "all" if all else "open"} | ({"channel": channel.lstrip("#")} if channel else {})
         return self._insist(lambda node: self._call(node, "alarms.list", value, "GET"), timeout)["alarms"]
 
     def members(self, channel, offset=0, limit=50, timeout=None):
@@ -163,6 +185,80 @@ class Client:
         It asks the first node once, because a retry could register a second pager.
         """
         return self._call(self.nodes[0], "pagers.add", {"name": name})
+
+    def duty_roles(self, timeout=None):
+        """All duty roles: [{"name": …, "people": [login names of the holders], "until": …, "next": …, …}]."""
+        return self._query("duty.list", timeout)["roles"]
+
+    def duty_calendar(self, role, start=None, days=7, timeout=None):
+        """A role's "shifts", "overrides" and "days", from today or from a date such as "2027-03-01"."""
+        return self._query("duty.calendar", timeout, role=role, days=days, **{"from": start})
+
+    def take_duty(self, role, duration=None, timeout=None):
+        """Takes a role for a duration such as "8h", or until the next planned handover. Changes of roles need a person's session token."""
+        ms = None if duration is None else _duration_ms(duration, TAKE_DAYS)
+        found = self.duty_calendar(role, days=1, timeout=timeout)["role"]
+        self._submit("takeDuty", found["channel"]["id"], timeout, role=found["id"], forMs=ms)
+
+    def release_duty(self, role, timeout=None):
+        """Ends the user's take; a manager's call ends that of any holder."""
+        found = self.duty_calendar(role, days=1, timeout=timeout)["role"]
+        holder = found["holders"][0]["id"] if found["source"] == "taken" else None
+        self._submit("releaseDuty", found["channel"]["id"], timeout, role=found["id"], holder=holder)
+
+    def create_duty(self, name, channel, time_zone, ring_first=True):
+        """Creates a role that is planned in a time zone such as "Europe/Berlin", and returns it."""
+        return self._change("duty.create", {"name": name, "channel": channel.lstrip("#"), "timeZone": time_zone, "ringFirst": ring_first})
+
+    def update_duty(self, role, name=None, time_zone=None, shifts=None):
+        """`shifts` replaces the plan: [{"days": ["mon"], "from": "06:00", "to": "14:00", "people": ["anna"]}]."""
+        return self._change("duty.update", _given(role=role, name=name, timeZone=time_zone, shifts=shifts))
+
+    def remove_duty(self, role):
+        """Removes a role with its plan and overrides."""
+        self._change("duty.remove", {"role": role})
+
+    def add_override(self, role, people, until, start=None):
+        """Replaces the planned holders, and returns the override's ID. A time such as "2027-03-01 08:00" is in the role's time zone."""
+        return self._change("duty.addOverride", _given(role=role, people=people, until=until, **{"from": start}))["id"]
+
+    def remove_override(self, role, id):
+        """Removes an override, so that the plan applies again."""
+        self._change("duty.removeOverride", {"role": role, "id": id})
+
+    def silences(self, channel=None, timeout=None):
+        """The active maintenance silences: [{"id": …, "source": …, "alarmKey": …, "reason": …, "until": …, …}]."""
+        return self._query("silences.list", timeout, channel=channel and channel.lstrip("#"))["silences"]
+
+    def add_silence(self, channel, duration, reason, source=None, alarm_key=None, timeout=None):
+        """Silences a program or device, an alarm key, or both, for a duration such as "2h". Returns the silence's ID.
+
+        It is for the channel's managers. `source` is a name or ID; a program cannot look up names other than its own.
+        """
+        ms = _duration_ms(duration, SILENCE_DAYS)
+        source = source and self._source_id(source, timeout)
+        return self._submit("silence", channel, timeout, source=source, key=alarm_key, forMs=ms, reason=reason)
+
+    def end_silence(self, channel, id, timeout=None):
+        """Ends a silence early. Its open alarms ring."""
+        self._submit("endSilence", channel, timeout, silence=id)
+
+    def _source_id(self, source, timeout):
+        if re.fullmatch(r"p_[0-9a-z]{20}", source):
+            return source
+        if (own := self._query("auth.me", timeout))["name"] == source:
+            return own["personId"]
+        for row in self._query("people.list", timeout, text=source, limit=500)["rows"]:
+            if row["name"] == source:
+                return row["id"]
+        raise Refused(f'There is no program or device called "{source}".', "not-found")
+
+    def escalation(self, channel, changes=None, timeout=None):
+        """A channel's "steps", "ringFirst", "repeat" and "clearWithinMs", after replacing those in `changes`. Needs a manager's session token."""
+        policy = self._query("alarmPolicy.get", timeout, channel=channel.lstrip("#"))
+        if "ringFirst" not in policy:  # an older node would store a change without its roles and rules
+            raise Refused("This node has no escalation rules. Update it.", "not-found")
+        return self._change("alarmPolicy.set", {**changes, "channel": policy["channel"]}) if changes else policy
 
     def mentions(self, limit=50, timeout=None):
         """The messages that mention this program, newest first; at most 500."""
@@ -431,11 +527,15 @@ class Client:
         os.replace(beside, self._state)
 
 
-def _deadline_ms(text):
+def _given(**fields):
+    return {key: value for key, value in fields.items() if value is not None}
+
+
+def _duration_ms(text, max_days, noun="duration"):
     match = re.fullmatch(r"(\d{1,6}) ?([smhd])", str(text).strip())
     ms = int(match[1]) * DEADLINE_UNITS[match[2]] if match else 0
-    if not 0 < ms <= 7 * DEADLINE_UNITS["d"]:
-        raise Refused(f'"{text}" is not a valid deadline. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to 7d.', "bad-request")
+    if not 0 < ms <= max_days * DEADLINE_UNITS["d"]:
+        raise Refused(f'"{text}" is not a valid {noun}. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to {max_days}d.', "bad-request")
     return ms
 
 

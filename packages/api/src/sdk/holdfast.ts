@@ -20,12 +20,14 @@ import type {
   AcknowledgeOptions,
   Alarm,
   AlarmsOptions,
+  Applied,
   CancelOptions,
   Channel,
   ConnectionStatus,
   ConnectOptions,
   DownloadOptions,
   EditOptions,
+  Escalation,
   HistoryOptions,
   Holdfast,
   MemberPage,
@@ -42,8 +44,12 @@ import type {
   UploadOptions,
 } from './api.ts'
 import { callNode, credentialsOf, type Fetch } from './credentials.ts'
+import { createDuty } from './duty.ts'
+import { escalation } from './escalation.ts'
 import { downloadFile, type FileAccess, uploadFile } from './files.ts'
+import type { NodeCalls } from './node-calls.ts'
 import { loadProgress, type Progress, ProgressWriter } from './progress.ts'
+import { createSilences } from './silences.ts'
 import { unlessAborted } from './unless-aborted.ts'
 import { channelOf, contentOf, nameOf } from './views.ts'
 
@@ -100,6 +106,25 @@ class ProgramClient implements Holdfast {
   /** Ends the taking of entries: without a handler they wait. */
   #unlisten: (() => void) | null = null
   #error: Error | undefined
+  readonly #calls: NodeCalls = {
+    query: (procedure, input, options) => this.#query(procedure, input, options?.signal),
+    mutate: (procedure, input, options) => this.#query(procedure, input, options?.signal, 'POST'),
+    perform: async (operation, options) => {
+      const id = this.#nextId()
+      const done = handOver(
+        this.#client,
+        id,
+        () => this.#client.perform(operation, { ...options, id }),
+        this.#fail,
+      )
+      this.#save()
+      return { id, pending: 'pending' in (await done) }
+    },
+    channelId: (reference) => this.#find(reference).id,
+    account: () => this.#client.person,
+  }
+  readonly duty = createDuty(this.#calls)
+  readonly silences = createSilences(this.#calls)
 
   constructor(
     options: ConnectOptions & Required<Pick<ConnectOptions, 'onError'>>,
@@ -222,13 +247,24 @@ class ProgramClient implements Holdfast {
     )
   }
 
+  async clearAlarm(channel: string, seq: number, options?: CancelOptions): Promise<Applied> {
+    return this.#calls.perform({ t: 'clearAlarm', channel: this.#find(channel).id, seq }, options)
+  }
+
+  escalation(channel: string, changes?: Partial<Escalation>, options?: CancelOptions): Promise<Escalation> {
+    return escalation(this.#calls, channel, changes, options)
+  }
+
   async acks(channel: string, seq: number, { signal }: CancelOptions = {}): Promise<Recipient[]> {
     const answer = await this.#query('alarms.recipients', { channel: this.#find(channel).id, seq }, signal)
     return (answer as { recipients: AlarmRecipient[] }).recipients.map(recipientOf)
   }
 
-  async alarms({ channel, all, signal }: AlarmsOptions = {}): Promise<Alarm[]> {
-    const input = { channel: channel && this.#find(channel).id, state: all ? 'all' : 'open' }
+  async alarms({ channel, all, taken, signal }: AlarmsOptions = {}): Promise<Alarm[]> {
+    const input = {
+      channel: channel && this.#find(channel).id,
+      state: taken ? 'taken' : all ? 'all' : 'open',
+    }
     return ((await this.#query('alarms.list', input, signal)) as { alarms: AlarmView[] }).alarms.map(alarmOf)
   }
 
@@ -389,12 +425,12 @@ class ProgramClient implements Holdfast {
     }
   }
 
-  #query(
+  #query<Result>(
     procedure: string,
     input: object,
     signal: AbortSignal | undefined,
     method: 'GET' | 'POST' = 'GET',
-  ): Promise<unknown> {
+  ): Promise<Result> {
     const token = this.#token()
     const url = `${this.#client.node.url}/trpc/${procedure}`
     const call = callNode(this.#fetch, url, { input, method, ...(token !== undefined && { token }) }).catch(
@@ -403,7 +439,7 @@ class ProgramClient implements Holdfast {
         throw error instanceof ConnectionStoppedError ? new HoldfastError(error.code, error.message) : error
       },
     )
-    return unlessAborted(call, signal)
+    return unlessAborted(call as Promise<Result>, signal)
   }
 
   async #handle(entry: Entry): Promise<void> {

@@ -49,6 +49,7 @@ export function contentOf(
     ack: data?.ack ?? null,
     alarmKey: data?.alarmKey ?? null,
     isImported: data?.imported === true,
+    isSilenced: data?.silenced === true,
     isAllClear: data?.allClear === true,
   }
 }
