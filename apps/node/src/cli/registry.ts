@@ -59,12 +59,20 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/alarms.ts')).ackCommand(),
   },
   acks: {
-    summary: 'show who has acknowledged an alarm, remind the others, or cancel it',
+    summary: 'show who has acknowledged an alarm, remind the others, or cancel or clear it',
     load: async () => (await import('./messages/alarms.ts')).acksCommand(),
   },
   alarms: {
     summary: 'list open alarms: messages that ask for acknowledgement',
     load: async () => (await import('./messages/alarms.ts')).alarmsCommand(),
+  },
+  duty: {
+    summary: 'list, take and plan duty roles, whose holders an alarm rings first',
+    load: async () => (await import('./duty/duty.ts')).dutyCommand(),
+  },
+  silence: {
+    summary: 'silence a source or alarm key during maintenance',
+    load: async () => (await import('./duty/silence.ts')).silenceCommand(),
   },
   files: {
     summary: 'list, download and delete the files of a channel',

@@ -34,11 +34,11 @@ export const idsIn = async (
 ): Promise<string[] | null> =>
   names === undefined ? null : (await Promise.all(names.map(find))).map(({ id }) => id)
 
-export async function findPerson(api: Api, reference: string): Promise<PersonView> {
+export async function findPerson(api: Api, reference: string, noun = 'person'): Promise<PersonView> {
   if (isId(reference)) return api.people.get.query({ id: reference })
   const name = reference.replace(/^@/, '')
   const rows = await allRows((page) => api.people.list.query({ text: plainName(name), ...page }))
-  return found(findByName(rows, name), `There is no person called ${name}.`)
+  return found(findByName(rows, name), `There is no ${noun} called ${name}.`)
 }
 
 export async function findGroup(api: Api, reference: string): Promise<GroupView> {

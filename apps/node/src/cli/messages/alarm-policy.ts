@@ -17,8 +17,16 @@ import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { ackOf, rollCallHelp } from './ack-flags.ts'
-
-const defaultDelayMs = 5 * 60_000
+import {
+  changesRules,
+  defaultDelayMs,
+  hasRules,
+  type RuleFlags,
+  ruleChanges,
+  ruleLines,
+  rulesOf,
+  withRuleFlags,
+} from './alarm-rules.ts'
 
 function delay(text: string): number {
   try {
@@ -32,6 +40,7 @@ interface TypedStep {
   afterMs: number | null
   people: string[]
   channels: string[]
+  roles?: string[]
 }
 
 interface TemplateFlags extends RemoteFlags {
@@ -45,14 +54,17 @@ const channelCommand = (name: string, summary: string): Command =>
   remoteCommand(name).description(summary).argument('<channel>', 'channel name or id')
 
 export function escalationCommand(): Command {
-  return channelCommand('escalation', "Show or set a channel's escalation steps for unacknowledged alarms.")
+  const command = channelCommand(
+    'escalation',
+    "Show or set a channel's escalation steps, ring-first roles and follow-through.",
+  )
     .option(
       '--step <[delay:]targets>',
-      `@people and channels, separated by commas; repeat for up to ${alarmPolicyLimits.steps} steps, which replace all existing ones. Step 1 is due at the deadline, each later step after its delay (default 5m): --step @anna,@bo --step 10m:supervisors`,
+      `@people, %duty-roles and channels, separated by commas; repeat for up to ${alarmPolicyLimits.steps} steps, which replace all existing ones. Step 1 is due at the deadline, each later step after its delay (default 5m): --step @anna,%duty-manager --step 10m:supervisors`,
       parseStep,
     )
     .addOption(new Option('--clear', 'remove all steps').conflicts('step'))
-    .action(escalation)
+  return withRuleFlags(command).action(escalation)
 }
 
 export function templateCommand(): Command {
@@ -87,11 +99,14 @@ function parseStep(text: string, before: readonly TypedStep[] = []): TypedStep[]
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '')
-  if (targets.length === 0) throw new InvalidArgumentError('Enter @people and channels, separated by commas.')
+  if (targets.length === 0)
+    throw new InvalidArgumentError('Enter @people, %duty-roles and channels, separated by commas.')
+  const roles = targets.filter((name) => name.startsWith('%')).map((name) => name.slice(1))
   const step = {
     afterMs: colon < 0 ? null : delay(text.slice(0, colon)),
     people: targets.filter((name) => name.startsWith('@')).map((name) => name.slice(1)),
-    channels: targets.filter((name) => !name.startsWith('@')).map(channelName),
+    channels: targets.filter((name) => !/^[@%]/.test(name)).map(channelName),
+    ...(roles.length > 0 && { roles }),
   }
   return [...before, step]
 }
@@ -110,15 +125,17 @@ const problemTexts: Record<TargetProblem, string> = {
   'sender-removed': 'Holdfast alarms may not post there; set the steps again',
 }
 
+const targetPrefixes: Record<EscalationTarget['kind'], string> = { person: '@', role: '%', channel: '' }
+
 function targetText({ kind, id, name, problem }: EscalationTarget): string {
-  const title = name === null ? id : kind === 'person' ? `@${name}` : name
+  const title = name === null ? id : targetPrefixes[kind] + name
   if (problem !== null) return `${title} (unreachable: ${problemTexts[problem]})`
   return name === null ? `${title} (a channel that you are not in)` : title
 }
 
 async function escalation(
   reference: string,
-  flags: RemoteFlags & { step?: TypedStep[]; clear?: true },
+  flags: RemoteFlags & RuleFlags & { step?: TypedStep[]; clear?: true },
 ): Promise<void> {
   if (flags.step?.[0]?.afterMs != null)
     throw new UsageError("Step 1 is due at the alarm's deadline and takes no delay.")
@@ -126,9 +143,19 @@ async function escalation(
     ? []
     : flags.step?.map((step) => ({ ...step, afterMs: step.afterMs ?? defaultDelayMs }))
   await using remote = await openRemote(flags)
-  const policy = await (steps === undefined
+  const needsRules = changesRules(flags) || flags.rules || steps?.some(({ roles }) => roles)
+  const rules = needsRules ? ruleChanges(flags, rulesOf(await policyOf(remote.api, reference))) : {}
+  const policy = await (steps === undefined && !changesRules(flags)
     ? policyOf(remote.api, reference)
-    : remote.api.alarmPolicy.set.mutate({ channel: channelName(reference), steps }))
+    : remote.api.alarmPolicy.set.mutate({ channel: channelName(reference), steps, ...rules }))
+  const shownRules = needsRules || hasRules(policy) ? rulesOf(policy) : null
+  if (!flags.rules) printSteps(policy, reference, flags)
+  if (flags.json && flags.rules) printJson(shownRules)
+  if (!flags.json && shownRules) print((flags.rules ? '' : '\n') + ruleLines(shownRules).join('\n'))
+  if (policy.repeat && policy.steps.length === 0) note('The repeat has no effect until you add a --step.')
+}
+
+function printSteps(policy: AlarmPolicyView, reference: string, flags: RemoteFlags): void {
   printRows(
     policy.steps.map((step, index) => ({ step: index + 1, ...step })),
     {

@@ -10,8 +10,9 @@ import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { clientIdSchema } from '@holdfast/api/contract/names'
 import { type Command, Option } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
+import { demandCurrentNode } from '../duty/common.ts'
 import { CommandError } from '../errors.ts'
-import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
+import { type Column, count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { ask } from '../secrets.ts'
 import { changeTimeoutMs, channelId, demandStore, queuedText } from './conversation.ts'
@@ -31,6 +32,7 @@ interface AcksFlags extends RemoteFlags {
   csv?: true
   remind?: true
   cancel?: true
+  clear?: true
 }
 
 const onAlarm = (name: string): Command =>
@@ -59,10 +61,23 @@ export const acksCommand = (): Command =>
     .addOption(new Option('--csv', 'print the recipients as CSV').conflicts(['json', 'remind', 'cancel']))
     .addOption(new Option('--remind', 'ring the recipients who have not acknowledged').conflicts('cancel'))
     .option('--cancel', 'cancel the alarm: it stops ringing and does not escalate')
-    .addHelpText('after', "\nOnly the sender and the channel's managers can use this command.")
+    .addOption(
+      new Option(
+        '--clear',
+        'report the fault of a taken alarm as fixed, so that it does not ring again',
+      ).conflicts(['csv', 'remind', 'cancel']),
+    )
+    .addHelpText(
+      'after',
+      "\nExcept for --clear, only the sender and the channel's managers can use this command.",
+    )
     .action((reference: string, typed: TypedMessage, flags: AcksFlags) =>
-      flags.remind || flags.cancel
-        ? perform(flags.remind ? 'remind' : 'cancelAlarm', { reference, typed }, flags)
+      flags.remind || flags.cancel || flags.clear
+        ? perform(
+            flags.remind ? 'remind' : flags.clear ? 'clearAlarm' : 'cancelAlarm',
+            { reference, typed },
+            flags,
+          )
         : listRecipients({ reference, typed }, flags),
     )
 
@@ -70,6 +85,7 @@ export const alarmsCommand = (): Command =>
   remoteCommand('alarms')
     .argument('[channel]', `${channelText}; default: all your channels`)
     .option('--all', 'include closed alarms')
+    .addOption(new Option('--taken', 'list the alarms that were taken but not cleared').conflicts('all'))
     .action(listAlarms)
 
 interface TypedAlarm {
@@ -89,12 +105,14 @@ const doneTexts = {
   acknowledge: 'Acknowledged.',
   remind: 'Reminded the recipients who have not acknowledged.',
   cancelAlarm: 'Cancelled the alarm.',
+  clearAlarm: 'Cleared the alarm.',
 } as const
 
 async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: AnswerFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const { client, channel, message } = await locate(remote, alarm)
   demandStore(client)
+  if (t === 'clearAlarm') await demandCurrentNode(remote.api)
   const target = { channel, ...targetFields(message) }
   const view = t === 'acknowledge' && !flags.json ? await findAlarm(remote.api, channel, message) : undefined
   const shown = view ? await revisionToAcknowledge(view, flags) : flags.revision
@@ -126,7 +144,8 @@ async function findAlarm(api: Api, channel: string, message: MessageRef): Promis
  */
 async function revisionToAcknowledge(view: AlarmView, flags: AnswerFlags): Promise<string | undefined> {
   const isUpdated = view.revision !== undefined && view.revision !== view.id
-  if (isUpdated) note(`The alarm was updated. Its current text:\n${view.text}`)
+  if (isUpdated)
+    note(`The alarm was ${view.reopened ? 'reopened' : 'updated'}. Its current text:\n${view.text}`)
   const isInteractive = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
   // A request for help must not wait for a prompt.
   if (!isInteractive || flags.revision || flags.answer === 'help') return flags.revision
@@ -143,6 +162,7 @@ async function listRecipients(typed: TypedAlarm, flags: AcksFlags): Promise<void
   if (flags.csv) return printExact(recipientsCsv(recipients))
   if (!flags.json)
     print(`Alarm ${stateText(alarm)}; ${alarm.acknowledged} of ${alarm.recipients} acknowledged.`)
+  if (!flags.json && alarm.onDuty) print(`On duty: ${onDutyText(alarm)}.`)
   printRows<AlarmRecipient>(flags.json ? recipients : recipients.toSorted((a, b) => rank(a) - rank(b)), {
     json: flags.json,
     empty: 'This alarm has no recipients.',
@@ -163,10 +183,10 @@ async function listRecipients(typed: TypedAlarm, flags: AcksFlags): Promise<void
 
 const rank = ({ needsHelp, acknowledged }: AlarmRecipient): number => (needsHelp ? 0 : acknowledged ? 2 : 1)
 
-function remark({ needsHelp, viaEscalation, hasLeft, silenced }: AlarmRecipient): string | null {
+function remark({ needsHelp, viaEscalation, hasLeft, silenced, standby }: AlarmRecipient): string | null {
   if (needsHelp) return 'NEEDS HELP'
   if (viaEscalation) return 'took an escalation'
-  return hasLeft ? 'left or suspended' : silenced ? 'muted or quiet hours' : null
+  return hasLeft ? 'left or suspended' : silenced ? 'muted or quiet hours' : standby ? 'standby' : null
 }
 
 function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
@@ -192,33 +212,52 @@ function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
   return csvLines([[...columns], ...rows.map((row) => columns.map((column) => row[column]))])
 }
 
-async function listAlarms(reference: string | undefined, flags: RemoteFlags & { all?: true }): Promise<void> {
+const emptyTexts = {
+  all: 'There are no alarms.',
+  open: 'There are no open alarms.',
+  taken: 'No taken alarm waits to be cleared.',
+} as const
+
+async function listAlarms(
+  reference: string | undefined,
+  flags: RemoteFlags & { all?: true; taken?: true },
+): Promise<void> {
   await using remote = await openRemote(flags)
+  if (flags.taken) await demandCurrentNode(remote.api)
+  const state = flags.all ? 'all' : flags.taken ? 'taken' : 'open'
   const channel =
     reference && (await channelId(await remote.connect({ follow: () => false }), remote.api, reference))
   const { alarms, total = 0 } = await remote.api.alarms.list.query({
-    state: flags.all ? 'all' : 'open',
+    state,
     ...(channel && { channel }),
   })
   printRows<AlarmView>(alarms, {
     json: flags.json,
-    empty: flags.all ? 'There are no alarms.' : 'There are no open alarms.',
-    columns: [
-      { title: 'channel', value: (row) => row.channelName ?? row.channel },
-      { title: 'seq', value: (row) => row.seq || row.id, right: true },
-      { title: 'sent', value: (row) => dateTime(row.at) },
-      { title: 'sender', value: (row) => row.senderName },
-      { title: 'state', value: stateText },
-      { title: 'acknowledged', value: (row) => `${row.acknowledged} of ${row.recipients}`, right: true },
-      { title: 'you', value: (row) => row.mine },
-      { title: 'text', value: preview },
-    ],
+    empty: emptyTexts[state],
+    columns: alarmColumns(alarms),
   })
-  if (total > alarms.length) note(`holdfast: These are the newest ${alarms.length} of ${total} open alarms.`)
+  if (total > alarms.length)
+    note(
+      `holdfast: These are the newest ${alarms.length} of ${total} ${flags.taken ? 'taken' : 'open'} alarms.`,
+    )
   for (const { channelName, channel, seq, id, text, closed } of flags.json ? [] : alarms)
     if (closed === null && [...text].length > previewLength)
       print(`\n${channelName ?? channel} ${seq || id}:\n${text.replaceAll(/^/gm, '  ')}`)
 }
+
+export const alarmColumns = (alarms: readonly AlarmView[]): Column<AlarmView>[] => [
+  { title: 'channel', value: (row) => row.channelName ?? row.channel },
+  { title: 'seq', value: (row) => row.seq || row.id, right: true },
+  { title: 'sent', value: (row) => dateTime(row.at) },
+  { title: 'sender', value: (row) => row.senderName },
+  { title: 'state', value: stateText },
+  { title: 'acknowledged', value: (row) => `${row.acknowledged} of ${row.recipients}`, right: true },
+  { title: 'you', value: (row) => (row.standby && row.mine === 'waiting' ? 'standby' : row.mine) },
+  ...(alarms.some(({ onDuty }) => onDuty) ? [{ title: 'on duty', value: onDutyText }] : []),
+  { title: 'text', value: preview },
+]
+
+const onDutyText = ({ onDuty }: AlarmView): string | null => onDuty?.join(', ') ?? null
 
 function preview({ text, grouped }: AlarmView): string {
   const characters = [...text.replaceAll(/\s+/g, ' ')]
@@ -226,7 +265,22 @@ function preview({ text, grouped }: AlarmView): string {
   return grouped > 0 ? `${shown} (+${grouped})` : shown
 }
 
-function stateText({ closed, remainingMs, step, ack, takenBy, clearedAt, helpRequests }: AlarmView): string {
+function stateText(alarm: AlarmView): string {
+  const { closed, silencedUntil, reopened, reopensAt } = alarm
+  if (closed === null && silencedUntil) return `silenced until ${dateTime(silencedUntil)}`
+  if (closed === null && reopened) return `reopened, ${progressText(alarm)}`
+  return progressText(alarm) + (reopensAt ? `, reopens ${dateTime(reopensAt)}` : '')
+}
+
+function progressText({
+  closed,
+  remainingMs,
+  step,
+  ack,
+  takenBy,
+  clearedAt,
+  helpRequests,
+}: AlarmView): string {
   if (closed?.reason === 'all-clear') return 'cleared'
   if (closed?.reason === 'acknowledged' && ack.from === 'any' && takenBy)
     return `taken by ${takenBy.displayName}${clearedAt === undefined ? '' : ', cleared'}`
@@ -236,6 +290,17 @@ function stateText({ closed, remainingMs, step, ack, takenBy, clearedAt, helpReq
   if (remainingMs === 0) return 'overdue'
   const unitMs = remainingMs > 7_200_000 ? 3_600_000 : remainingMs > 120_000 ? 60_000 : 1000
   return `due in ${formatDeadline(Math.round(remainingMs / unitMs) * unitMs)}`
+}
+
+/** For an alarm that waits for everyone by default. It is already sent, so a failed query only omits the hint. */
+export async function hintAtRingFirst(api: Api, channel: string): Promise<void> {
+  const signal = AbortSignal.timeout(changeTimeoutMs)
+  const found = await api.duty.list.query(undefined, { signal }).catch(() => null)
+  const names = found?.roles
+    .filter(({ ringsFirstIn }) => ringsFirstIn.includes(channel))
+    .map(({ name }) => name)
+  if (names?.length)
+    note(`holdfast: This alarm rings everyone. To ring ${names.join(', ')} first, use --ack-from any.`)
 }
 
 /** The alarm is already sent, so a failure of this query is no failure of the command. */

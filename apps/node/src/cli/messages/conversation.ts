@@ -270,7 +270,8 @@ function lineOf(entry: ShownEntry, name: string): string {
   const reply = target === undefined ? '' : `${dim(`(reply to ${target})`)} `
   const written = entry.writtenAt === undefined ? '' : ` ${dim(`(written ${dateTime(entry.writtenAt)})`)}`
   const imported = entry.data?.imported ? ` ${dim('(imported)')}` : ''
-  return `${head}  ${urgent}${alarmMark(entry)}${reply}${body}${imported}${written}`
+  const silenced = entry.data?.silenced ? `${dim('[silenced: maintenance]')} ` : ''
+  return `${head}  ${silenced}${urgent}${alarmMark(entry)}${reply}${body}${imported}${written}`
 }
 
 function alarmMark({ data }: ShownEntry): string {

@@ -19,7 +19,7 @@ import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { directNames, findPerson } from '../resolve.ts'
 import { readStdin } from '../secrets.ts'
 import { type AckFlags, ackOf, withAckFlags } from './ack-flags.ts'
-import { tellOfUnreachable } from './alarms.ts'
+import { hintAtRingFirst, tellOfUnreachable } from './alarms.ts'
 import { channelId, demandStore, printSent } from './conversation.ts'
 import { uploadFile } from './files.ts'
 import { readableFile, uploadName } from './local-file.ts'
@@ -194,6 +194,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     if (error instanceof HoldfastError && isRefusal) await withdraw()
     throw error
   }
+  if (ack && !ack.rollCall && flags.ackFrom === undefined) await hintAtRingFirst(remote.api, to)
   if (ack) await tellOfUnreachable(remote.api, { channel: to, priority: options.priority })
 }
 

@@ -1,0 +1,57 @@
+/** Shared by the commands for duty roles and maintenance silences. */
+import type { Client } from '@holdfast/api/client'
+import type { Api } from '@holdfast/api/client/api'
+import { findDutyRole } from '@holdfast/api/client/find-duty-role'
+import { handOver } from '@holdfast/api/client/hand-over'
+import { createMessageIds } from '@holdfast/api/client/message-id'
+import type { NewOperation } from '@holdfast/api/client/outbox'
+import { parseDuration } from '@holdfast/api/contract/deadline'
+import { features } from '@holdfast/api/contract/features'
+import { type Command, InvalidArgumentError } from 'commander'
+import { CommandError } from '../errors.ts'
+import { changeTimeoutMs, demandStore } from '../messages/conversation.ts'
+import { isMissingProcedure } from '../node-admin/missing-procedure.ts'
+import { remoteCommand } from '../remote.ts'
+
+export const roleCommand = (name: string, description: string): Command =>
+  remoteCommand(name).description(description).argument('<role>', 'name, handle or id of the duty role')
+
+export const durationUpTo =
+  (maxMs: number) =>
+  (text: string): number => {
+    try {
+      return parseDuration(text, maxMs)
+    } catch (error) {
+      throw new InvalidArgumentError((error as Error).message)
+    }
+  }
+
+export const olderNodeError = (): CommandError =>
+  new CommandError(
+    `Duty roles, maintenance silences and follow-through need version ${features.dutyRoles}. Update the node.`,
+  )
+
+export function explainOlderNode(error: Error): never {
+  throw isMissingProcedure(error, /\b(duty\.(list|create)|silences\.list)\b/) ? olderNodeError() : error
+}
+
+export const listRoles = async (api: Api) => (await api.duty.list.query().catch(explainOlderNode)).roles
+
+/** An older node rejects the new operations and inputs without naming the required version. @throws CommandError */
+export async function demandCurrentNode(api: Api): Promise<void> {
+  await api.silences.list.query({}).catch(explainOlderNode)
+}
+
+export const findRole = async (api: Api, reference: string) => findDutyRole(await listRoles(api), reference)
+
+export const siteOnlyText = 'This applies at this site now, and elsewhere as soon as the link allows.'
+
+/** Resolves when the operation is stored, or queued at this site. */
+export async function submit(
+  client: Client,
+  operation: NewOperation,
+): Promise<{ id: string; at: number; pending?: true }> {
+  demandStore(client)
+  const signal = AbortSignal.timeout(changeTimeoutMs)
+  return handOver(client, createMessageIds()(), (id) => client.perform(operation, { id, signal }))
+}

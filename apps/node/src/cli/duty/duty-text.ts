@@ -1,0 +1,91 @@
+/** Duty roles as text. Times are in the role's time zone, like those that its commands accept. */
+import type { DutyCalendar, DutyPerson, DutyRoleView, DutyWarning } from '@holdfast/api/contract/duty'
+import { facts, note, table } from '../output.ts'
+import { formatShift } from './shift-text.ts'
+
+type Zoned = Pick<DutyRoleView, 'timeZone'>
+
+/** `2027-03-01 08:00`, which is the Swedish format. */
+export const wallTime = (at: number, { timeZone }: Zoned): string =>
+  new Date(at).toLocaleString('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'short' })
+
+export const zonedTime = (at: number, role: Zoned): string => `${wallTime(at, role)} (${role.timeZone})`
+
+export const peopleText = (people: readonly DutyPerson[]): string =>
+  people.map(({ name }) => name).join(', ') || 'nobody'
+
+export const holdersText = ({ holders, source }: Pick<DutyRoleView, 'holders' | 'source'>): string =>
+  peopleText(holders) + (source === 'plan' ? '' : ` (${source})`)
+
+export function nextText(role: DutyRoleView): string | null {
+  if (role.next === null) return null
+  const { from, people } = role.next
+  return peopleText(people) + (from === role.until ? '' : ` from ${wallTime(from, role)}`)
+}
+
+function warningText(warning: DutyWarning, role: Zoned): string {
+  switch (warning.kind) {
+    case 'gap': {
+      const until = warning.until === null ? '' : ` until ${wallTime(warning.until, role)}`
+      return `nobody is on duty from ${wallTime(warning.from, role)}${until}, so alarms ring the whole channel`
+    }
+    case 'unreachable': {
+      const from = warning.from === null ? '' : ` from ${wallTime(warning.from, role)}`
+      return `${warning.person.name} is on duty${from}, but has no connected pager or chat`
+    }
+    case 'clock':
+      return 'the node\'s clock may be wrong, so alarms ignore the plan; check it with "holdfast time"'
+  }
+}
+
+export function noteWarnings(role: DutyRoleView): void {
+  for (const warning of role.warnings) note(`holdfast: ${role.name}: ${warningText(warning, role)}.`)
+}
+
+export const planLines = ({ shifts }: DutyCalendar): string[] =>
+  shifts.map((shift) => formatShift({ ...shift, people: shift.people.map(({ name }) => name) }))
+
+const section = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)]
+
+export function calendarLines(calendar: DutyCalendar): string[] {
+  const { role, shifts, overrides, days } = calendar
+  const named = [...shifts, ...overrides].flatMap(({ people }) => people)
+  const skipped = new Set(named.filter((person) => person.isUnavailable).map(({ name }) => name))
+  const overrideLines = table(overrides, [
+    { title: 'id', value: ({ id }) => id },
+    { title: 'from', value: ({ from }) => wallTime(from, role) },
+    { title: 'until', value: ({ until }) => wallTime(until, role) },
+    { title: 'people', value: ({ people }) => peopleText(people) },
+  ])
+  return [
+    ...facts([
+      ['Role', `${role.name} (@${role.handle})`],
+      ['Channel', role.channel?.name ?? null],
+      ['Rings first', role.ringsFirstIn.includes(role.channel?.id ?? '') ? 'yes' : 'no'],
+      ['Time zone', role.timeZone],
+      ['On duty', holdersText(role) + (role.until === null ? '' : ` until ${wallTime(role.until, role)}`)],
+      ['Next', nextText(role)],
+    ]),
+    ...section(
+      'Calendar',
+      days.flatMap((day) => dayLines(day, role)),
+    ),
+    ...section('Plan', shifts.length > 0 ? planLines(calendar) : ['no shifts']),
+    ...section('Overrides', overrides.length > 0 ? overrideLines : []),
+    ...section('Warnings', [
+      ...role.warnings.map((warning) => warningText(warning, role)),
+      ...[...skipped].map((name) => `${name} is suspended or has left the channel, and is skipped`),
+    ]),
+  ]
+}
+
+function dayLines({ date, until: midnight, periods }: DutyCalendar['days'][number], role: Zoned): string[] {
+  const title = `${new Date(date).toLocaleDateString('en-GB', { weekday: 'short', timeZone: 'UTC' })} ${date}`
+  const time = (at: number): string => (at === midnight ? '24:00' : wallTime(at, role).slice(-5))
+  if (periods.length === 0) return [`${title}  in the past`]
+  return periods.map(
+    ({ from, until, people, source }, index) =>
+      `${index === 0 ? title : ' '.repeat(title.length)}  ${time(from)}-${time(until)}  ${holdersText({ holders: people, source })}`,
+  )
+}

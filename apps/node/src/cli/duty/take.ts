@@ -1,0 +1,72 @@
+/** `holdfast duty take` and `release`. They use only calls that an edge node answers during an outage. */
+import type { Api } from '@holdfast/api/client/api'
+import { releaseOperation } from '@holdfast/api/client/find-duty-role'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import type { Command } from 'commander'
+import { alarmColumns } from '../messages/alarms.ts'
+import { print, printJson, table } from '../output.ts'
+import { openRemote, type RemoteFlags } from '../remote.ts'
+import { durationUpTo, findRole, roleCommand, siteOnlyText, submit } from './common.ts'
+import { holdersText, zonedTime } from './duty-text.ts'
+
+export const takeCommand = (): Command =>
+  roleCommand('take', 'Take a duty role from its current holder, and list the alarms that you take over.')
+    .option(
+      '--for <duration>',
+      'such as 30m, 8h or 7d; default: until the next planned handover, or without one until released',
+      durationUpTo(dutyLimits.overrideMs),
+    )
+    .action(take)
+
+export const releaseCommand = (): Command =>
+  roleCommand(
+    'release',
+    "Release a duty role that you took, so that its plan applies again. The channel's managers can release it for anyone.",
+  ).action(release)
+
+async function take(reference: string, flags: RemoteFlags & { for?: number }): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { id, channel, ringsFirstIn } = await findRole(remote.api, reference)
+  const client = await remote.connect({ follow: () => false })
+  const { pending } = await submit(client, { t: 'takeDuty', channel: channel.id, role: id, forMs: flags.for })
+  const channels = [...new Set([channel.id, ...ringsFirstIn])]
+  const [role, openAlarms, takenAlarms] = await Promise.all([
+    findRole(remote.api, id),
+    alarmsForAnyone(remote.api, channels, 'open'),
+    alarmsForAnyone(remote.api, channels, 'taken'),
+  ])
+  if (flags.json) return printJson({ ...role, openAlarms, takenAlarms, pending })
+  const openEnd = flags.for === undefined ? 'until further notice' : `for ${formatDeadline(flags.for)}`
+  print(`You hold ${role.name} ${role.until === null ? openEnd : `until ${zonedTime(role.until, role)}`}.`)
+  if (pending) print(siteOnlyText)
+  if (openAlarms.length + takenAlarms.length === 0) print('There are no alarms to take over.')
+  printAlarms('Open alarms', openAlarms)
+  printAlarms('Taken but not cleared', takenAlarms)
+}
+
+async function alarmsForAnyone(
+  api: Api,
+  channels: readonly string[],
+  state: 'open' | 'taken',
+): Promise<AlarmView[]> {
+  const found: AlarmView[] = []
+  for (const channel of channels) found.push(...(await api.alarms.list.query({ channel, state })).alarms)
+  return found.filter(({ ack }) => ack.from === 'any')
+}
+
+function printAlarms(title: string, alarms: readonly AlarmView[]): void {
+  if (alarms.length > 0) print(['', `${title}:`, ...table(alarms, alarmColumns(alarms))].join('\n'))
+}
+
+async function release(reference: string, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const before = await findRole(remote.api, reference)
+  const client = await remote.connect({ follow: () => false })
+  const { pending } = await submit(client, releaseOperation(before))
+  const role = await findRole(remote.api, before.id)
+  if (flags.json) return printJson({ ...role, pending })
+  print(`Released ${role.name}. On duty now: ${holdersText(role)}.`)
+  if (pending) print(siteOnlyText)
+}
