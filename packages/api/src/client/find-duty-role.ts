@@ -21,12 +21,12 @@ export function findDutyRole(roles: readonly DutyRoleView[], reference: string):
   return { ...role, channel: role.channel }
 }
 
-/** Names the holder, so that a manager's release cannot end a later take by someone else. */
-export function releaseOperation({ id, channel, source, holders }: JoinedRole): NewOperation {
+/** Ends the user's own take, or with `force` that of the current holder. */
+export function releaseOperation({ id, channel, source, holders }: JoinedRole, force = false): NewOperation {
   return {
     t: 'releaseDuty',
     channel: channel.id,
     role: id,
-    holder: source === 'taken' ? holders[0]?.id : undefined,
+    holder: force && source === 'taken' ? holders[0]?.id : undefined,
   }
 }

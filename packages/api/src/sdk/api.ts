@@ -1,8 +1,10 @@
 /** All that a program sees of the SDK. Of the contract only its errors are here: other types of it need its validator. */
+import type { CancelOptions } from './cancel-options.ts'
 import type { Applied, Duty, Escalation, Silences } from './duty-api.ts'
 
 export { ConnectionStoppedError, UnreachableError } from '../client/errors.ts'
 export { type ErrorCode, HoldfastError } from '../contract/errors.ts'
+export type { CancelOptions } from './cancel-options.ts'
 export type * from './duty-api.ts'
 
 export type Priority = 'normal' | 'high' | 'urgent'
@@ -34,11 +36,6 @@ export interface Channel {
   topic: string
   /** Whether this program may send here. */
   mayPost: boolean
-}
-
-export interface CancelOptions {
-  /** Gives up waiting. A message that was on its way may still be stored. */
-  signal?: AbortSignal
 }
 
 export interface EditOptions extends CancelOptions {

@@ -1,5 +1,5 @@
 /** The SDK's public types for duty roles, maintenance silences and escalation. Like api.ts, they do not refer to the contract. */
-import type { CancelOptions } from './api.ts'
+import type { CancelOptions } from './cancel-options.ts'
 
 /** A change that an edge node can apply during an outage. */
 export interface Applied {
@@ -60,8 +60,8 @@ export interface Duty {
   calendar(role: string, options?: CancelOptions & { from?: string; days?: number }): Promise<DutyCalendar>
   /** Without a `duration`, such as `8h`, it lasts until the next planned handover, or without one until released. */
   take(role: string, options?: CancelOptions & { duration?: string }): Promise<Applied>
-  /** Ends the user's take; a manager's call ends that of any holder. */
-  release(role: string, options?: CancelOptions): Promise<Applied>
+  /** Ends the user's take, if there is one. With `force`, a manager ends that of any holder. */
+  release(role: string, options?: CancelOptions & { force?: boolean }): Promise<Applied>
   /** By default, the role has this computer's time zone, and the channel's alarms ring its holder first. */
   create(
     name: string,

@@ -46,7 +46,7 @@ export function createDuty({ query, mutate, perform, channelId }: NodeCalls): Du
       return perform({ t: 'takeDuty', channel: channel.id, role: id, forMs }, options)
     },
     release: async (role, options) =>
-      perform(releaseOperation(findDutyRole(await views(options), role)), options),
+      perform(releaseOperation(findDutyRole(await views(options), role), options?.force), options),
     async create(name, channel, options = {}) {
       const { ringFirst, timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone } = options
       return roleOf(

@@ -200,10 +200,10 @@ class Client:
         found = self.duty_calendar(role, days=1, timeout=timeout)["role"]
         self._submit("takeDuty", found["channel"]["id"], timeout, role=found["id"], forMs=ms)
 
-    def release_duty(self, role, timeout=None):
-        """Ends the user's take; a manager's call ends that of any holder."""
+    def release_duty(self, role, force=False, timeout=None):
+        """Ends the user's take, if there is one. With `force`, a manager ends that of any holder."""
         found = self.duty_calendar(role, days=1, timeout=timeout)["role"]
-        holder = found["holders"][0]["id"] if found["source"] == "taken" else None
+        holder = found["holders"][0]["id"] if force and found["source"] == "taken" else None
         self._submit("releaseDuty", found["channel"]["id"], timeout, role=found["id"], holder=holder)
 
     def create_duty(self, name, channel, time_zone, ring_first=True):

@@ -2,14 +2,14 @@
 import type { Api } from '@holdfast/api/client/api'
 import { releaseOperation } from '@holdfast/api/client/find-duty-role'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import type { Command } from 'commander'
+import { CommandError } from '../errors.ts'
 import { alarmColumns } from '../messages/alarms.ts'
 import { print, printJson, table } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { durationUpTo, findRole, roleCommand, siteOnlyText, submit } from './common.ts'
-import { holdersText, zonedTime } from './duty-text.ts'
+import { holdersText, peopleText, zonedTime } from './duty-text.ts'
 
 export const takeCommand = (): Command =>
   roleCommand('take', 'Take a duty role from its current holder, and list the alarms that you take over.')
@@ -21,10 +21,9 @@ export const takeCommand = (): Command =>
     .action(take)
 
 export const releaseCommand = (): Command =>
-  roleCommand(
-    'release',
-    "Release a duty role that you took, so that its plan applies again. The channel's managers can release it for anyone.",
-  ).action(release)
+  roleCommand('release', 'Release a duty role that you took, so that its plan applies again.')
+    .option('--force', "for the channel's managers: release a role that someone else took")
+    .action(release)
 
 async function take(reference: string, flags: RemoteFlags & { for?: number }): Promise<void> {
   await using remote = await openRemote(flags)
@@ -38,8 +37,9 @@ async function take(reference: string, flags: RemoteFlags & { for?: number }): P
     alarmsForAnyone(remote.api, channels, 'taken'),
   ])
   if (flags.json) return printJson({ ...role, openAlarms, takenAlarms, pending })
-  const openEnd = flags.for === undefined ? 'until further notice' : `for ${formatDeadline(flags.for)}`
-  print(`You hold ${role.name} ${role.until === null ? openEnd : `until ${zonedTime(role.until, role)}`}.`)
+  print(
+    `You hold ${role.name} until ${role.until === null ? 'further notice' : zonedTime(role.until, role)}.`,
+  )
   if (pending) print(siteOnlyText)
   if (openAlarms.length + takenAlarms.length === 0) print('There are no alarms to take over.')
   printAlarms('Open alarms', openAlarms)
@@ -60,11 +60,19 @@ function printAlarms(title: string, alarms: readonly AlarmView[]): void {
   if (alarms.length > 0) print(['', `${title}:`, ...table(alarms, alarmColumns(alarms))].join('\n'))
 }
 
-async function release(reference: string, flags: RemoteFlags): Promise<void> {
+async function release(reference: string, flags: RemoteFlags & { force?: true }): Promise<void> {
   await using remote = await openRemote(flags)
   const before = await findRole(remote.api, reference)
   const client = await remote.connect({ follow: () => false })
-  const { pending } = await submit(client, releaseOperation(before))
+  if (before.source !== 'taken')
+    throw new CommandError(
+      `Nobody has taken ${before.name}. On duty now: ${holdersText(before)}. To replace a planned holder: holdfast duty override`,
+    )
+  if (!flags.force && !before.holders.some(({ id }) => id === client.person?.id))
+    throw new CommandError(
+      `${before.name} was taken by ${peopleText(before.holders)}. A manager of the channel can release it with --force.`,
+    )
+  const { pending } = await submit(client, releaseOperation(before, flags.force))
   const role = await findRole(remote.api, before.id)
   if (flags.json) return printJson({ ...role, pending })
   print(`Released ${role.name}. On duty now: ${holdersText(role)}.`)
