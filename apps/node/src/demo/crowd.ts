@@ -7,6 +7,7 @@ import { createApi, type Fetch } from '@holdfast/api/client/api'
 import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { enrol, login } from '@holdfast/api/client/login'
 import { talk } from './conversations.ts'
+import { dutyHolders } from './duty-history.ts'
 import { channels, demoPassword } from './facility.ts'
 import type { SimulatedPerson } from './simulated-person.ts'
 import { between, pick, type Random, spoken, weatherReport } from './wording.ts'
@@ -118,7 +119,8 @@ export class Crowd {
     const here = this.o.people.filter((person) => person.present && person.name !== 'weather-mast')
     if (here.length === 0 || this.missing.size >= maxMissing) return
     const person = pick(this.o.random, here)
-    const leaves = this.o.random() < 0.5
+    // A disconnected holder would raise an alert.
+    const leaves = this.o.random() < 0.5 && !dutyHolders.has(person.name)
     this.missing.add(person)
     if (leaves) person.leave()
     else person.setAway(true)

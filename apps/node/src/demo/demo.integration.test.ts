@@ -72,6 +72,9 @@ it('fills a facility with a past that is whole, and people go on talking in it; 
 
     const said = await demo.firstText()
     expect(said.from).not.toBe((await api.auth.me.query()).personId)
+    const { roles } = await api.duty.list.query()
+    expect(roles).toMatchObject(Array(3).fill({ people: [expect.any(String)], warnings: [] }))
+    expect((await api.silences.list.query()).silences).toHaveLength(1)
     const events = await api.audit.search.query({ limit: 500 })
     expect(events.rows.filter((event) => !Number.isSafeInteger(event.at))).toEqual([])
     const oldest = await api.audit.search.query({ limit: 500, offset: events.total - 500 })

@@ -12,6 +12,7 @@ import { SetupService } from '../services/identity/auth/setup.ts'
 import { NodeSettingsFile } from '../services/operations/settings/node-settings.ts'
 import type { PublicJwk } from '../trust/dpop.ts'
 import type { DemoKeys } from './demo-keys.ts'
+import { dutySteps } from './duty-history.ts'
 import { demoPassword, facilityName, nodeName, otherDevices, ownerName, people } from './facility.ts'
 import { History, HistoryClock } from './history.ts'
 import { deviceSteps, directName, foundingSteps, loginSteps, placeIn, staffSteps } from './people-history.ts'
@@ -79,6 +80,7 @@ async function writeHistory(
       placeOf: (name) => placeIn(places, name),
       directPlaceOf: (a, b) => placeIn(places, directName(a, b)),
     }),
+    ...dutySteps(now),
   ])
   clock.at = now - minuteMs / 2
   await markWhatWasRead(history, random)
