@@ -1,7 +1,6 @@
 /** The connection of a program to its facility: channels by name, one message at a time. */
 
 import { type Client, type ClientOptions, connect as connectClient } from '../client/client.ts'
-import { deferred } from '../client/deferred.ts'
 import { ConnectionStoppedError, UnreachableError } from '../client/errors.ts'
 import { handOver } from '../client/hand-over.ts'
 import { createMessageIds } from '../client/message-id.ts'
@@ -47,8 +46,10 @@ import { callNode, credentialsOf, type Fetch } from './credentials.ts'
 import { createDuty } from './duty.ts'
 import { escalation } from './escalation.ts'
 import { downloadFile, type FileAccess, uploadFile } from './files.ts'
+import { iterateMessages } from './message-iterator.ts'
 import type { NodeCalls } from './node-calls.ts'
 import { loadProgress, type Progress, ProgressWriter } from './progress.ts'
+import { SenderNames } from './sender-names.ts'
 import { createSilences } from './silences.ts'
 import { unlessAborted } from './unless-aborted.ts'
 import { channelOf, contentOf, nameOf } from './views.ts'
@@ -99,8 +100,6 @@ class ProgramClient implements Holdfast {
   readonly #fail: (error: unknown) => void
   readonly #handlers = new Set<(message: Message) => unknown>()
   readonly #watchers = new Set<(status: ConnectionStatus) => unknown>()
-  /** Names of people by id. */
-  readonly #names = new Map<string, string>()
   /** The newest message whose handlers are done; the client hears of it a moment later. */
   #handled: Pick<Entry, 'channel' | 'seq'> | null = null
   /** Ends the taking of entries: without a handler they wait. */
@@ -123,6 +122,7 @@ class ProgramClient implements Holdfast {
     channelId: (reference) => this.#find(reference).id,
     account: () => this.#client.person,
   }
+  readonly #names = new SenderNames(this.#calls)
   readonly duty = createDuty(this.#calls)
   readonly silences = createSilences(this.#calls)
 
@@ -379,32 +379,8 @@ class ProgramClient implements Holdfast {
     }
   }
 
-  async *messages({ signal }: CancelOptions = {}): AsyncGenerator<Message, void, void> {
-    let offer = deferred<Message | null>()
-    let taken = deferred<void>()
-    const end = () => offer.resolve(null)
-    const ends = [
-      this.onMessage((message) => {
-        taken = deferred()
-        offer.resolve(message)
-        return taken.promise
-      }),
-      this.onStatus(({ state }) => state === 'closed' && end()),
-      () => signal?.removeEventListener('abort', end),
-    ]
-    signal?.addEventListener('abort', end)
-    if (signal?.aborted || this.status.state === 'closed') end()
-    try {
-      for (let message = await offer.promise; message !== null; message = await offer.promise) {
-        offer = deferred()
-        if (signal?.aborted || this.status.state === 'closed') end()
-        yield message
-        taken.resolve()
-      }
-    } finally {
-      for (const off of ends) off()
-      taken.resolve()
-    }
+  messages(options?: CancelOptions): AsyncGenerator<Message, void, void> {
+    return iterateMessages(this, options)
   }
 
   onStatus(handler: (status: ConnectionStatus) => unknown): () => void {
@@ -500,27 +476,9 @@ class ProgramClient implements Holdfast {
       channel: channel ? channelOf(channel) : { id, name: id, topic: '', mayPost: false },
       ...contentOf(entry),
       mentionsMe: mentionsUser(entry, this.#client.person),
-      from: { id: from, name: await this.#nameOf(from, id) },
+      from: { id: from, name: await this.#names.of(from, id) },
       isOwn: from === this.#client.person?.id,
       reply: (text, options) => this.send(id, text, { ...options, ...(seq > 0 && { reply: seq }) }),
     }
-  }
-
-  /** Entries have the ids of people; the channel's members have their names. */
-  async #nameOf(person: string, channel: string): Promise<string> {
-    if (!this.#names.has(person)) {
-      const token = this.#token()
-      const url = `${this.#client.node.url}/trpc/messages.marks`
-      const members = await callNode(this.#fetch, url, {
-        input: { channel },
-        ...(token !== undefined && { token }),
-      }).catch(() => null)
-      // The next message asks again.
-      if (members === null) return person
-      this.#names.set(person, person)
-      for (const { person: id, name } of members as { person: string; name: string }[])
-        this.#names.set(id, name)
-    }
-    return this.#names.get(person) ?? person
   }
 }
