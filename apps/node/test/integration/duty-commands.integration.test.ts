@@ -5,9 +5,10 @@ import { promisify } from 'node:util'
 import { connect } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
 import { startEdge } from '../edge-harness.ts'
-import { sharedNode, testPassword } from '../harness.ts'
+import { eventually, sharedNode, testPassword } from '../harness.ts'
 import { repoRoot } from '../source-files.ts'
 import { caFile, terminal } from '../terminal.ts'
+import { receiveWebhook } from '../webhook-receiver.ts'
 
 const shared = sharedNode()
 const fault = { ack: '1h', ackFrom: 'any', alarmKey: 'pump-3' } as const
@@ -113,9 +114,11 @@ test('the SDKs for TypeScript and Python', async () => {
 
   const maintenance = { source: 'cranes-plc', duration: '2h', reason: 'New rope' }
   await expect(silences.add('cranes', { ...maintenance, reason: '' })).rejects.toThrow('reason')
+  const requests = await receiveWebhook(node, ['cranes'])
   const silence = await silences.add('cranes', maintenance)
   const { seq } = await program.send('cranes', 'Slack rope', fault)
   expect((await person.history('cranes')).at(-1)).toMatchObject({ seq, isSilenced: true })
+  await eventually('the webhook has the mark', () => requests.some(({ entry }) => entry.data?.silenced))
   expect(await person.alarms()).toMatchObject([{ standby: true, silencedUntil: expect.any(Date) }])
   expect(await program.silences.list()).toMatchObject([{ id: silence.id, openAlarms: 1 }])
   await silences.end('cranes', silence.id)

@@ -150,7 +150,7 @@ async function escalation(
     : remote.api.alarmPolicy.set.mutate({ channel: channelName(reference), steps, ...rules }))
   const shownRules = needsRules || hasRules(policy) ? rulesOf(policy) : null
   if (!flags.rules) printSteps(policy, reference, flags)
-  if (flags.json && flags.rules) printJson(shownRules)
+  if (flags.json && flags.rules) printJson(rulesOf(policy))
   if (!flags.json && shownRules) print((flags.rules ? '' : '\n') + ruleLines(shownRules).join('\n'))
   if (policy.repeat && policy.steps.length === 0) note('The repeat has no effect until you add a --step.')
 }
