@@ -1,12 +1,12 @@
 import { type ErrorCode, HoldfastError, isTransient } from '../contract/errors.ts'
 import type { ServerFrame } from '../contract/frames.ts'
 import { limits } from '../contract/limits.ts'
-import type { OperationFrame } from '../contract/operations.ts'
+import type { OperationFrame, QueuedTarget } from '../contract/operations.ts'
 import { clientBounds } from './bounds.ts'
 import { deferred } from './deferred.ts'
 
 /** The frames that the node answers with an `ack`. */
-export type Submission = OperationFrame
+export type Submission = OperationFrame & { queued?: QueuedTarget | undefined }
 /** An operation whose ID the client chooses. */
 export type NewOperation<Frame = Submission> = Frame extends unknown ? Omit<Frame, 'id'> : never
 export type AckFrame = Extract<ServerFrame, { t: 'ack' }>

@@ -58,6 +58,7 @@ export const applyRelease = withNotice((applying, operation, by) => {
   storeSetting(applying, `duty.role.${role.id}`, released)
   const detail = { role: role.id, name: role.name, people: [holder] }
   applying.audit(actorOf(by.person), { action: 'duty.released', target: role.channel, detail })
+  if (holder !== by.person.id) return `Released the holder of the duty role "${role.name}".`
   return `Released the duty role "${role.name}".`
 })
 
@@ -77,7 +78,7 @@ export const applySilence = withNotice((applying, operation, by) => {
   const { source, key, until, reason: note } = after.find((each) => !before.includes(each)) as Silence
   const subject = [directory.people.get(source ?? '')?.displayName, key?.replaceAll(/\s+/g, ' ')]
     .filter(Boolean)
-    .join(', ')
+    .join(' / ')
   if (operation.name === 'endSilence') {
     applying.audit(actor, { action: 'alarm.silence-ended', target, detail: { source, key } })
     return `Ended the maintenance silence of "${subject}".`

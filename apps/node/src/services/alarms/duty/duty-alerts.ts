@@ -55,8 +55,8 @@ function* findings(
     const start = `${zonedTime(gap.from, timeZone).toString().slice(0, 16).replace('T', ' ')} (${timeZone})`
     const message =
       gap.from <= now
-        ? `Nobody holds the duty role "${name}". Add a shift or an override, or its alarms ring the whole channel.`
-        : `Nobody is planned for the duty role "${name}" from ${start}. Add a shift or an override, or its alarms ring the whole channel.`
+        ? `Nobody holds the duty role "${name}". Add a shift or an override.`
+        : `Nobody is planned for the duty role "${name}" from ${start}. Add a shift or an override.`
     yield { level: 'warning', code: `duty-gap:${handle}`, message }
   }
   const names = warnings

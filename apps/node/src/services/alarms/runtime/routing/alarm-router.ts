@@ -13,7 +13,7 @@ const reconnectMs = 30_000
 
 /** The recipients whom an open alarm rings now. */
 export interface Routing {
-  /** Null: all of them. */
+  /** The holders, and the people whom the alarm mentions; null: all recipients. */
   readonly onDuty: readonly number[] | null
   /** Until then, none. */
   readonly silencedUntil: number | null
@@ -82,12 +82,17 @@ export class AlarmRouter {
       return previous?.silencedUntil === silencedUntil ? previous : { onDuty: null, silencedUntil }
     // An alarm never leaves people whom it has rung because nobody on duty answered.
     if (previous === everyone || isOverdue || alarm.ack.from === 'all') return everyone
-    const onDuty = [
+    const holders = [
       ...new Set(this.#rolesOf(current, channelId).flatMap((role) => this.#holdersOf(role))),
     ].filter((no) => recipients.has(no))
-    if (onDuty.length === 0) return everyone
+    const { people = [], groups, channel } = current.data?.mentions ?? {}
+    if (holders.length === 0 || groups || channel) return everyone
+    const mentioned = people
+      .flatMap((id) => directory.people.get(id)?.no ?? [])
+      .filter((no) => recipients.has(no))
+    const onDuty = [...new Set([...holders, ...mentioned])]
     const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
-    if (onDuty.some((no) => this.#reach.of(current, no).reachable !== null))
+    if (holders.some((no) => this.#reach.of(current, no).reachable !== null))
       return same !== undefined && same.unreachableSince === undefined ? same : { onDuty, silencedUntil }
     // The holder may be on the other side of the outage.
     if (alarm.seq === 0 && home?.state.isLive === false) return everyone

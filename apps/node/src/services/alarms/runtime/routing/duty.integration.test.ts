@@ -39,6 +39,8 @@ test('an alarm follows the holder, rings everyone at its deadline, and escalates
 
   await send(atBen, { t: 'takeDuty', role })
   expect(await nextRing(atBen)).not.toHaveProperty('standby')
+  await nextAlarm(atAnna, ({ onDuty, standby }) => onDuty.length === 2 && !standby)
+  await api.messages.post.mutate({ channel, text: 'no mention', ack, alarmKey: 'pump' })
   await nextAlarm(atAnna, ({ standby }) => standby)
   await send(atAnna, { t: 'takeDuty', role, id: 'first' })
   expect((await chiefs.ben.api.duty.list.query()).roles.find(({ id }) => id === role)).toMatchObject({
