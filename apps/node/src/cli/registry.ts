@@ -63,7 +63,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/alarms.ts')).acksCommand(),
   },
   alarms: {
-    summary: 'list open alarms: messages that ask for acknowledgement',
+    summary: 'list open alarms, or print the alarm report',
     load: async () => (await import('./messages/alarms.ts')).alarmsCommand(),
   },
   files: {

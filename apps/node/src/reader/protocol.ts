@@ -1,5 +1,6 @@
 /** Questions that the reader thread answers: reads of messages, which may take longer than a point read. */
 import type { ThreadSummary } from '@holdfast/api/contract/frames'
+import type { AlarmStatistics, AlarmStatisticsQuestion } from './alarm-statistics.ts'
 
 export interface PageQuestion {
   channelNo: number
@@ -88,6 +89,10 @@ export type ReaderCalls = {
   search: { question: SearchQuestion; answer: SearchAnswer & { ms: number } }
   mentions: { question: MentionsQuestion; answer: MentionsAnswer }
   pagerMessages: { question: PagerMessagesQuestion; answer: string[] }
+  alarmStatistics: {
+    question: AlarmStatisticsQuestion
+    answer: { statistics: AlarmStatistics | null; ms: number }
+  }
   stats: { question: null; answer: StatsAnswer }
   maintainIndex: { question: null; answer: null }
   pauseIndex: { question: boolean; answer: null }

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs'
 import { workerData } from 'node:worker_threads'
 import { openDatabase } from '@holdfast/db'
 import { answerCalls } from '../platform/thread-calls.ts'
+import { alarmStatistics } from './alarm-statistics.ts'
 import { isDamage, isFull } from './index-faults.ts'
 import { indexPauseMs } from './index-pace.ts'
 import { MentionReader } from './mentions.ts'
@@ -114,6 +115,10 @@ answerCalls<ReaderCalls>({
     },
     mentions: (question) => mentions.newest(question),
     pagerMessages: (question) => pagerMessages.read(question),
+    alarmStatistics: (question) => {
+      const startedAt = performance.now()
+      return { statistics: alarmStatistics(cluster, question), ms: performance.now() - startedAt }
+    },
     stats: () => ({
       messages: entryCount.get() as number,
       files: fileSums.get() as StatsAnswer['files'],

@@ -36,7 +36,7 @@ export class Reader extends ThreadCalls<ReaderCalls> {
    * Asks for a person. They take turns, so that nobody who asks without end holds up others.
    * @throws HoldfastError as `ask`
    */
-  async askFor<N extends 'page' | 'thread' | 'search' | 'mentions' | 'pagerMessages'>(
+  async askFor<N extends 'page' | 'thread' | 'search' | 'mentions' | 'pagerMessages' | 'alarmStatistics'>(
     who: string,
     name: N,
     question: ReaderCalls[N]['question'],

@@ -12,6 +12,7 @@ import { BesideLog } from '../log/beside/beside-log.ts'
 import { requestSocket } from '../log/beside/protocol.ts'
 import { DutyService } from '../services/alarms/duty/duty-service.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
+import { AlarmReportService } from '../services/alarms/report/alarm-report.ts'
 import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
@@ -65,6 +66,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('identity') && peoplePart(shared),
     has('identity') && new TokensService(shared),
     has('messaging') && messagesPart(shared, new LostEntries(core)),
+    has('messaging') && new AlarmReportService(shared),
     has('messaging') && new AlarmQueries(shared),
     has('messaging') && new DutyService(shared),
     has('messaging') && new SilenceList(shared),

@@ -8,6 +8,7 @@ import { DutyService } from '../services/alarms/duty/duty-service.ts'
 import { Intake } from '../services/alarms/intake/intake.ts'
 import type { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
+import { AlarmReportService } from '../services/alarms/report/alarm-report.ts'
 import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
@@ -113,6 +114,7 @@ export function coreParts(
     new ChannelsService(shared),
     new AlarmPolicyService(shared),
     messagesPart(shared, lost),
+    new AlarmReportService(shared),
     new AlarmQueries(shared),
     new DutyService(shared),
     new DutyAlerts(shared),

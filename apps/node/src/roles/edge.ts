@@ -18,6 +18,7 @@ import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
 import { siteIntake } from '../services/alarms/intake/site-intake.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
+import { AlarmReportService } from '../services/alarms/report/alarm-report.ts'
 import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
@@ -159,6 +160,7 @@ export async function edge(
     new ChannelsService(shared),
     new AlarmPolicyService(shared),
     messagesPart(shared, null),
+    new AlarmReportService(shared),
     new AlarmQueries(shared),
     new DutyService(shared),
     new SilenceList(shared),

@@ -1,6 +1,7 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
 
 import type { AlarmPolicyApi } from './alarm-policy.ts'
+import type { AlarmReportApi } from './alarm-report.ts'
 import type { AlarmsApi } from './alarms.ts'
 import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
@@ -97,6 +98,7 @@ export interface Services {
   groups: GroupsApi
   channels: ChannelsApi
   alarms: AlarmsApi
+  alarmReport: AlarmReportApi
   alarmPolicy: AlarmPolicyApi
   duty: DutyApi
   silences: SilencesApi

@@ -1,4 +1,5 @@
 import { deliveryQuery } from '../contract/alarm-health.ts'
+import { alarmReportQuery } from '../contract/alarm-report.ts'
 import { alarmsQuery, alarmTarget, unreachableQuery } from '../contract/alarms.ts'
 import { procedure, router } from './trpc.ts'
 
@@ -6,6 +7,9 @@ export const alarms = router({
   list: procedure.input(alarmsQuery).query(({ ctx, input }) => ctx.services.alarms.list(input, ctx.caller)),
   unstored: procedure.query(({ ctx }) => ctx.services.alarms.unstored(ctx.caller)),
   health: procedure.query(({ ctx }) => ctx.services.alarms.health(ctx.caller)),
+  report: procedure
+    .input(alarmReportQuery)
+    .query(({ ctx, input }) => ctx.services.alarmReport.get(input, ctx.caller)),
   delivery: procedure
     .input(deliveryQuery)
     .query(({ ctx, input }) => ctx.services.alarms.delivery(input, ctx.caller)),

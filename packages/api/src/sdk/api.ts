@@ -1,5 +1,13 @@
-/** All that a program sees of the SDK. Of the contract only its errors are here: other types of it need its validator. */
+/** All that a program sees of the SDK. Of the contract only files without schemas are here: the others need its validator. */
+import type { AlarmReport } from '../contract/alarm-report-view.ts'
+
 export { ConnectionStoppedError, UnreachableError } from '../client/errors.ts'
+export type {
+  AlarmDay,
+  AlarmFigures,
+  AlarmReport,
+  AlarmSourceFigures,
+} from '../contract/alarm-report-view.ts'
 export { type ErrorCode, HoldfastError } from '../contract/errors.ts'
 
 export type Priority = 'normal' | 'high' | 'urgent'
@@ -107,6 +115,19 @@ export interface AlarmsOptions extends CancelOptions {
   channel?: string
   /** Includes closed alarms. */
   all?: boolean
+}
+
+export interface AlarmReportOptions extends CancelOptions {
+  /** Default: all channels of the account. */
+  channel?: string
+  /** The first day, as YYYY-MM-DD. */
+  from?: string
+  /** The last day. Default: today. */
+  to?: string
+  /** Length of the period, instead of `from`. 30 by default, at most 366. */
+  days?: number
+  /** Such as `Europe/Berlin`. Default: UTC. */
+  timeZone?: string
 }
 
 /** A recipient of an alarm. */
@@ -310,6 +331,8 @@ export interface Holdfast {
   /** Rings the recipients who have not acknowledged. */
   remind(channel: string, seq: number, options?: CancelOptions): Promise<void>
   cancelAlarm(channel: string, seq: number, options?: CancelOptions): Promise<void>
+  /** Statistics of the alarms that the account may read. */
+  alarmReport(options?: AlarmReportOptions): Promise<AlarmReport>
   /** Open alarms, newest first; at most 500. */
   alarms(options?: AlarmsOptions): Promise<Alarm[]>
   /** Registers a phone with the ntfy app as a pager of the signed-in `user`. */

@@ -137,6 +137,12 @@ class Client:
         frame = {"t": operation, "id": secrets.token_hex(16), "seq": seq}
         self._insist(lambda node: self._perform(node, channel.lstrip("#"), frame), timeout)
 
+    def alarm_report(self, channel=None, days=None, from_=None, to=None, time_zone=None, timeout=None):
+        """Alarm statistics: {"total": …, "days": […], "sources": […]}. Dates are "YYYY-MM-DD"; the default is 30 days in UTC."""
+        given = {"channel": channel and channel.lstrip("#"), "days": days, "from": from_, "to": to, "timeZone": time_zone}
+        value = {key: each for key, each in given.items() if each is not None}
+        return self._insist(lambda node: self._call(node, "alarms.report", value, "GET"), timeout)
+
     def acks(self, channel, seq, timeout=None):
         """The recipients of an alarm: [{"person": …, "acknowledged": True or False, …}]."""
         value = {"channel": channel.lstrip("#"), "seq": seq}

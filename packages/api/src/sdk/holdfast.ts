@@ -8,6 +8,7 @@ import { createMessageIds } from '../client/message-id.ts'
 import type { Acknowledgement, OnDelayed, Submission } from '../client/outbox.ts'
 import { setPreferences } from '../client/preferences.ts'
 import { wholeThread } from '../client/threads.ts'
+import type { AlarmReport } from '../contract/alarm-report-view.ts'
 import type { AlarmRecipient, AlarmView } from '../contract/alarm-state.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
@@ -19,6 +20,7 @@ import { alarmOf, clientSendOptions, recipientOf } from './alarms.ts'
 import type {
   AcknowledgeOptions,
   Alarm,
+  AlarmReportOptions,
   AlarmsOptions,
   CancelOptions,
   Channel,
@@ -220,6 +222,11 @@ class ProgramClient implements Holdfast {
     await this.#stored(
       this.#client.perform({ t: 'cancelAlarm', channel: this.#find(channel).id, seq }, options),
     )
+  }
+
+  async alarmReport({ channel, signal, ...period }: AlarmReportOptions = {}): Promise<AlarmReport> {
+    const input = { ...period, channel: channel && this.#find(channel).id }
+    return (await this.#query('alarms.report', input, signal)) as AlarmReport
   }
 
   async acks(channel: string, seq: number, { signal }: CancelOptions = {}): Promise<Recipient[]> {

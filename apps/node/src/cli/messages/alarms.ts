@@ -14,6 +14,7 @@ import { CommandError } from '../errors.ts'
 import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { ask } from '../secrets.ts'
+import { withReport } from './alarm-report.ts'
 import { changeTimeoutMs, channelId, demandStore, queuedText } from './conversation.ts'
 import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
 import { WaitingEntries } from './waiting-entries.ts'
@@ -66,11 +67,12 @@ export const acksCommand = (): Command =>
         : listRecipients({ reference, typed }, flags),
     )
 
-export const alarmsCommand = (): Command =>
+export const alarmsCommand = (): Command => withReport(listCommand(), listAlarms)
+
+const listCommand = (): Command =>
   remoteCommand('alarms')
     .argument('[channel]', `${channelText}; default: all your channels`)
     .option('--all', 'include closed alarms')
-    .action(listAlarms)
 
 interface TypedAlarm {
   reference: string

@@ -46,8 +46,7 @@ export function isChannel(channel: ChannelState, reference: string): boolean {
  * when there is none yet.
  */
 export async function channelId(client: Client, api: Api, reference: string): Promise<string> {
-  const known =
-    client.channels.get(reference) ?? findNamed(client.channels.values(), reference.replace(/^#/, ''), nameOf)
+  const known = knownChannel(client, reference)
   if (reference.startsWith('@')) {
     const person = reference.slice(1)
     // With the link up, the call creates a provisional channel at the core.
@@ -61,6 +60,10 @@ export async function channelId(client: Client, api: Api, reference: string): Pr
     `You are not a member of a channel called ${reference}${atSite}. List your channels with "holdfast channels". To join an open channel: holdfast channel join ${reference}`,
   )
 }
+
+/** One of the user's channels, by ID or name. */
+export const knownChannel = (client: Client, reference: string): ChannelState | undefined =>
+  client.channels.get(reference) ?? findNamed(client.channels.values(), reference.replace(/^#/, ''), nameOf)
 
 /** Somebody without a direct channel yet may have exactly the typed name, which only normalises to that of the peer. */
 async function isPeer(api: Api, { peer }: ChannelState, typed: string): Promise<boolean> {

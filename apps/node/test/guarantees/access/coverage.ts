@@ -26,6 +26,7 @@ export const actions: Coverage = {
     'messages.mentions': 'mentions',
     'messages.export': 'export',
     'alarms.list': 'alarms',
+    'alarms.report': 'alarmReport',
     'alarms.recipients': 'alarmRecipients',
     'files.list': 'fileList',
     'files.download': 'download',

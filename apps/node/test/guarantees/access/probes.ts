@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Phone } from '../../pager-client.ts'
 import { nextId, type RawClient } from '../../raw-client.ts'
+import { readAlarmReport } from './alarm-report-probe.ts'
 import { searchWord } from './message-operations.ts'
 import { get, inHistory, isRecipient, type Message, managesTokens, ringsPager } from './model.ts'
 import { currentMarker, type Reader } from './reader.ts'
@@ -184,6 +185,11 @@ export const probes = {
           (each) => isRecipient(r.model, r.credential.id, each) && (!r.isIsolated || isStoredAt(r, each)),
         ),
       ),
+  },
+  alarmReport: {
+    uses: 'token',
+    read: (r) => readAlarmReport(r, call),
+    expects: (r) => texts(history(r).filter(({ alarm }) => alarm)),
   },
   alarmRecipients: {
     uses: 'token',

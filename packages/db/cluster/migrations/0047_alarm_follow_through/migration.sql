@@ -3,3 +3,6 @@ ALTER TABLE "alarm" ADD COLUMN "firstTakenAt" BIGINT;
 
 -- CreateIndex
 CREATE INDEX "alarm_channelNo_clearedAt_closedAt_idx" ON "alarm"("channelNo", "clearedAt", "closedAt");
+
+-- CreateIndex
+CREATE INDEX "alarm_channelNo_at_idx" ON "alarm"("channelNo", "at");

@@ -1,0 +1,104 @@
+/** Counts alarms by day and by sender, for services/alarms/report. */
+import { type AlarmFigures, alarmReportLimits } from '@holdfast/api/contract/alarm-report-view'
+import type Database from 'better-sqlite3'
+import type { Alarm } from '../state/alarms/alarm.ts'
+import { AlarmTally } from './alarm-tally.ts'
+
+export interface AlarmStatisticsQuestion {
+  /** The first readable sequence, by channel number. */
+  firstSeqs: ReadonlyMap<number, number>
+  /** The start of each day, followed by the end of the last one. Milliseconds since 1970. */
+  boundaries: readonly number[]
+  /** The alarms that an edge node's queue has opened or changed, in any channel. They replace the stored rows. */
+  queued: readonly Alarm[]
+  maxAlarms: number
+}
+
+export interface AlarmStatistics {
+  total: AlarmFigures
+  days: AlarmFigures[]
+  sources: (AlarmFigures & { senderNo: number })[]
+}
+
+type Counted = [at: number, senderNo: number, repeats: number, takenAt: number | null, escalated: number]
+
+/**
+ * `step` is reset when an alarm asks again, and copies can be missing because of their channel's retention or replication.
+ * Either one therefore counts as an escalation.
+ */
+const storedSql = `
+  SELECT a.at, a.senderNo, a.grouped, coalesce(a.firstTakenAt, a.takenAt),
+         a.step > 0 OR EXISTS (SELECT 1 FROM alarm WHERE escalates = a.id)
+           OR a.id IN (SELECT value FROM json_each(@escalated))
+    FROM json_each(@firstSeqs) c CROSS JOIN alarm a INDEXED BY alarm_channelNo_at_idx
+   WHERE a.channelNo = CAST(c.key AS INTEGER) AND a.at >= @start AND a.at < @end
+     AND a.seq >= c.value AND a.escalates IS NULL AND a.id NOT IN (SELECT value FROM json_each(@replaced))`
+
+/** @returns null if the period has more than `maxAlarms` alarms */
+export function alarmStatistics(
+  db: Database.Database,
+  question: AlarmStatisticsQuestion,
+): AlarmStatistics | null {
+  const { boundaries, maxAlarms } = question
+  const total = new AlarmTally()
+  const days = boundaries.slice(1).map(() => new AlarmTally())
+  const sources = new Map<number, AlarmTally>()
+  for (const [at, senderNo, repeats, takenAt, escalated] of readableAlarms(db, question)) {
+    if (total.alarms === maxAlarms) return null
+    if (!sources.has(senderNo)) sources.set(senderNo, new AlarmTally())
+    for (const tally of [total, days[dayIndex(boundaries, at)], sources.get(senderNo)])
+      tally?.add(repeats, takenAt === null ? null : takenAt - at, escalated === 1)
+  }
+  return {
+    total: total.figures(),
+    days: days.map((day) => day.figures()),
+    sources: [...sources]
+      .sort(([aNo, a], [bNo, b]) => b.alarms - a.alarms || b.repeats - a.repeats || aNo - bNo)
+      .slice(0, alarmReportLimits.sources)
+      .map(([senderNo, tally]) => ({ senderNo, ...tally.figures() })),
+  }
+}
+
+function* readableAlarms(
+  db: Database.Database,
+  { firstSeqs, boundaries, queued }: AlarmStatisticsQuestion,
+): Generator<Counted> {
+  const [start = 0, end = 0] = [boundaries[0], boundaries.at(-1)]
+  const escalated = new Set(queued.flatMap(({ escalates }) => escalates ?? []))
+  yield* db
+    .prepare<object, Counted>(storedSql)
+    .raw()
+    .iterate({
+      start,
+      end,
+      firstSeqs: JSON.stringify(Object.fromEntries(firstSeqs)),
+      escalated: JSON.stringify([...escalated]),
+      replaced: JSON.stringify(queued.map(({ id }) => id)),
+    })
+  const storedCopy = db.prepare('SELECT 1 FROM alarm WHERE escalates = ?')
+  for (const alarm of queued) {
+    const { id, seq, at } = alarm
+    const firstSeq = firstSeqs.get(alarm.channelNo)
+    const isReadable = firstSeq !== undefined && (seq === 0 || seq >= firstSeq)
+    if (!isReadable || alarm.escalates !== null || at < start || at >= end) continue
+    const isEscalated = alarm.step > 0 || escalated.has(id) || storedCopy.get(id) !== undefined
+    yield [
+      at,
+      alarm.senderNo,
+      alarm.grouped,
+      alarm.firstTakenAt ?? alarm.taken?.at ?? null,
+      Number(isEscalated),
+    ]
+  }
+}
+
+/** A binary search, because days differ in length. */
+function dayIndex(boundaries: readonly number[], at: number): number {
+  let [low, high] = [0, boundaries.length - 1]
+  while (high - low > 1) {
+    const middle = (low + high) >> 1
+    if (boundaries[middle]! <= at) low = middle
+    else high = middle
+  }
+  return low
+}

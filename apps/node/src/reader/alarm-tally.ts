@@ -1,0 +1,37 @@
+import type { AlarmFigures } from '@holdfast/api/contract/alarm-report-view'
+
+/** Accumulates the figures of a set of alarms. */
+export class AlarmTally {
+  alarms = 0
+  repeats = 0
+  #escalated = 0
+  readonly #ackTimesMs: number[] = []
+
+  add(repeats: number, ackMs: number | null, isEscalated: boolean): void {
+    this.alarms += 1
+    this.repeats += repeats
+    if (isEscalated) this.#escalated += 1
+    // The alarm and its acknowledgement may have the times of different clocks.
+    if (ackMs !== null) this.#ackTimesMs.push(Math.max(0, ackMs))
+  }
+
+  figures(): AlarmFigures {
+    const sorted = new Float64Array(this.#ackTimesMs).sort()
+    return {
+      alarms: this.alarms,
+      repeats: this.repeats,
+      acknowledged: sorted.length,
+      escalated: this.#escalated,
+      escalatedShare: this.alarms === 0 ? null : this.#escalated / this.alarms,
+      ackMedianMs: quantile(sorted, 0.5),
+      ackP90Ms: quantile(sorted, 0.9),
+    }
+  }
+}
+
+/** Interpolates linearly between the closest ranks, as spreadsheets do. */
+function quantile(sorted: Float64Array, fraction: number): number | null {
+  const rank = (sorted.length - 1) * fraction
+  const [lower, upper] = [sorted[Math.floor(rank)], sorted[Math.ceil(rank)]]
+  return lower === undefined || upper === undefined ? null : Math.round(lower + (upper - lower) * (rank % 1))
+}

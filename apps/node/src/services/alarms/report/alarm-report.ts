@@ -1,0 +1,96 @@
+import type { AlarmReportApi, AlarmReportQuery } from '@holdfast/api/contract/alarm-report'
+import { type AlarmReport, alarmReportLimits } from '@holdfast/api/contract/alarm-report-view'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Part } from '../../../data/part.ts'
+import type { Standing } from '../../../data/standing.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import type { AlarmStatistics } from '../../../reader/alarm-statistics.ts'
+import type { Reader } from '../../../reader/reader.ts'
+import { admitReader, firstReadable, mayRead } from '../../../state/conversation.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { demandDevice } from '../../identity/auth/device-policy.ts'
+import type { Budgets } from '../../messaging/budgets/budgets.ts'
+import type { AlarmBoard } from '../runtime/alarm-board.ts'
+
+interface AlarmReportOptions {
+  directory: Directory
+  clock: Pick<Clock, 'now'>
+  standing: Pick<Standing, 'home'>
+  reader: Pick<Reader, 'askFor'>
+  budgets: Pick<Budgets, 'demand' | 'hold' | 'spend'>
+  liveAlarms: Pick<AlarmBoard, 'overlay' | 'update'>
+}
+
+/** Answers `alarms.report` from this node's replica. See DESIGN.md. */
+export class AlarmReportService implements Part, AlarmReportApi {
+  readonly name = 'alarm-report'
+  readonly service = 'messaging'
+  readonly api = { alarmReport: this }
+  readonly #o: AlarmReportOptions
+
+  constructor(options: AlarmReportOptions) {
+    this.#o = options
+  }
+
+  async get(query: AlarmReportQuery, caller: Caller): Promise<AlarmReport> {
+    const { directory, clock, standing, budgets } = this.#o
+    demandDevice(directory, caller)
+    budgets.demand('searching', caller.personId, 0)
+    // The time zone library is loaded on first use.
+    const { periodOf } = await import('./period.ts')
+    const startedAt = performance.now()
+    const { from, to, dates, boundaries } = periodOf(query, clock.now())
+    budgets.spend('searching', caller.personId, performance.now() - startedAt)
+    const firstSeqs = this.#firstSeqs(query, caller)
+    const { total, days, sources } = await this.#count(firstSeqs, boundaries, caller)
+    const current = this.#firstSeqs(query, caller)
+    if ([...firstSeqs].some(([no, seq]) => (current.get(no) ?? Infinity) > seq))
+      throw new HoldfastError('busy', 'The history that you may read has just changed. Try again.')
+    return {
+      from,
+      to,
+      timeZone: query.timeZone,
+      partial: standing.home !== null,
+      total,
+      days: days.map((figures, index) => ({ date: dates[index]!, ...figures })),
+      sources: sources.map(({ senderNo, ...figures }) => {
+        const { id = '', name = '', displayName = '' } = directory.peopleByNo.get(senderNo) ?? {}
+        return { id, name, displayName, ...figures }
+      }),
+    }
+  }
+
+  /** The first sequence that the caller may read, by channel number. */
+  #firstSeqs({ channel }: AlarmReportQuery, { personId }: Caller): Map<number, number> {
+    const { directory } = this.#o
+    const person = directory.people.get(personId)
+    const personNo = person?.no ?? 0
+    const channels =
+      channel === undefined
+        ? [...directory.channelsOf(personNo)].filter((each) => mayRead(each, personNo))
+        : [admitReader(directory.findChannel(channel), person)]
+    return new Map(channels.map((each) => [each.no, firstReadable(each, personNo)]))
+  }
+
+  async #count(
+    firstSeqs: Map<number, number>,
+    boundaries: number[],
+    { personId }: Caller,
+  ): Promise<AlarmStatistics> {
+    const { reader, budgets, liveAlarms } = this.#o
+    using slot = new DisposableStack()
+    slot.defer(budgets.hold('searches', personId))
+    liveAlarms.update()
+    const queued = [...liveAlarms.overlay.alarms.values()]
+    const maxAlarms = alarmReportLimits.alarms
+    const question = { firstSeqs, boundaries, queued, maxAlarms }
+    const { statistics, ms } = await reader.askFor(personId, 'alarmStatistics', question)
+    budgets.spend('searching', personId, ms)
+    if (statistics !== null) return statistics
+    throw new HoldfastError(
+      'bad-request',
+      `This period has more than ${maxAlarms} alarms. Choose a shorter period or 1 channel.`,
+    )
+  }
+}

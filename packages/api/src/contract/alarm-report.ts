@@ -1,0 +1,35 @@
+/** The alarm report's input and service. */
+import * as z from 'zod'
+import { type AlarmReport, alarmReportLimits } from './alarm-report-view.ts'
+import { type Caller, reference } from './calls.ts'
+import { limits } from './limits.ts'
+import { isTimeZone } from './notifications.ts'
+
+export const reportDate = z.iso
+  .date({ error: 'Use a date such as 2027-03-01.', abort: true })
+  .refine((date) => date >= '1970' && date < '3000', 'Use a year from 1970 to 2999.')
+
+export const reportTimeZone = z
+  .string()
+  .max(limits.nameLength)
+  .refine(isTimeZone, 'Use a time zone such as Europe/Berlin.')
+
+export const alarmReportQuery = z
+  .object({
+    /** Default: all of the caller's conversations. */
+    channel: reference.optional(),
+    /** The first day. Default: the period has `days` days. */
+    from: reportDate.optional(),
+    /** The last day. Default: today. */
+    to: reportDate.optional(),
+    /** Length of the period, instead of `from`. Default: 30. */
+    days: z.int().min(1).max(alarmReportLimits.days).optional(),
+    timeZone: reportTimeZone.default('UTC'),
+  })
+  .prefault({})
+export type AlarmReportQuery = z.infer<typeof alarmReportQuery>
+
+export interface AlarmReportApi {
+  /** Statistics of the alarms in the history that the caller may read. */
+  get(query: AlarmReportQuery, caller: Caller): Promise<AlarmReport>
+}
