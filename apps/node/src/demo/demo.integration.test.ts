@@ -53,13 +53,18 @@ it('fills a facility with a past that is whole, and people go on talking in it; 
     await using demo = await visit(dataDir)
     const { api } = demo
     const status = await api.overview.status.query()
-    // One of the demo's accounts is a service account.
-    expect(status).toMatchObject({ facility: facilityName, people: people.length - 1 })
+    expect(status).toMatchObject({
+      facility: facilityName,
+      people: people.filter(({ kind }) => kind === 'person').length,
+    })
     expect(status.messages).toBeGreaterThan(1500)
     expect(status.devices).toMatchObject({ approved: 20, pending: 3, offlineWatched: 0 })
     expect((await api.devices.list.query({ status: 'revoked' })).total).toBe(3)
     expect((await api.groups.list.query({})).total).toBe(groups.length)
     expect((await api.channels.listAll.query({})).total).toBe(channels.length)
+    const { total } = await api.alarms.report.query()
+    expect(total.acknowledged).toBeGreaterThan(80)
+    expect(total.escalated).toBeGreaterThan(3)
     expect(await api.settings.node.query()).toMatchObject({ discovery: { enabled: false } })
 
     const traffic = (await api.channels.list.query({ text: 'traffic' })).rows[0]

@@ -1,6 +1,7 @@
 /** The invented facility of the demo: a harbour with an international crew. Nothing here exists. */
 import type { ChannelKind } from '@holdfast/api/contract/names'
 import type { Role } from '@holdfast/api/contract/policy'
+import { equipment, equipmentChannel } from './equipment.ts'
 
 export const facilityName = 'Port of Kaldvik'
 export const nodeName = 'kaldvik-1'
@@ -131,6 +132,17 @@ export const people: readonly DemoPerson[] = [
     live: device !== undefined,
     device: device === undefined ? null : parseDevice(device),
   })),
+  ...equipment.map(
+    ({ name, displayName }): DemoPerson => ({
+      name,
+      displayName,
+      role: 'member',
+      kind: 'service',
+      groups: [],
+      live: false,
+      device: null,
+    }),
+  ),
   {
     name: 'weather-mast',
     displayName: 'Weather mast, north mole',
@@ -284,6 +296,15 @@ export const channels: readonly DemoChannel[] = [
     members: ['ivan', 'joseph'],
     by: 'ingrid',
     weight: 8,
+  },
+  {
+    name: equipmentChannel,
+    kind: 'group',
+    topic: 'Faults of reefers, cranes, gates and pumps',
+    groups: ['technical'],
+    members: equipment.map(({ name }) => name),
+    by: 'ingrid',
+    weight: 0,
   },
   {
     name: 'weather-and-tide',

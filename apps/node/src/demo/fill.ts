@@ -11,6 +11,7 @@ import { workOffline } from '../roles/offline.ts'
 import { SetupService } from '../services/identity/auth/setup.ts'
 import { NodeSettingsFile } from '../services/operations/settings/node-settings.ts'
 import type { PublicJwk } from '../trust/dpop.ts'
+import { alarmHistorySteps } from './alarm-history.ts'
 import type { DemoKeys } from './demo-keys.ts'
 import { demoPassword, facilityName, nodeName, otherDevices, ownerName, people } from './facility.ts'
 import { History, HistoryClock } from './history.ts'
@@ -72,6 +73,7 @@ async function writeHistory(
     ...foundingSteps({ startAt, passwordHash, places }),
     ...deviceSteps({ startAt, now, random, identityOf }),
     ...staffSteps({ startAt, places, passwordHash }),
+    ...alarmHistorySteps(now),
     ...loginSteps({ now, random }),
     ...talkSteps({
       now,
