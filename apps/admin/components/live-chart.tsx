@@ -1,6 +1,7 @@
 'use client'
 
 import 'uplot/dist/uPlot.min.css'
+import './live-chart.css'
 import { t } from '@lingui/core/macro'
 import { useEffect, useRef, useState } from 'react'
 import uPlot from 'uplot'
@@ -14,6 +15,8 @@ interface ChartSeries {
   /** One value per moment; null where nothing was measured. */
   values: (number | null)[]
   isFilled?: boolean
+  /** Of a daily chart: the value for the whole period. */
+  overall?: number | null
 }
 
 export interface LiveChartProps {
@@ -27,6 +30,8 @@ export interface LiveChartProps {
   heightPx?: number
   /** Distances that lines of the axis may have, for units that do not count in tens. */
   steps?: number[]
+  /** Draws bars, and `times` are local midnights. A second series is drawn inside the bars of the first. */
+  isDaily?: boolean
 }
 
 /** A canvas cannot use the variables of palette.css. Each shade has a contrast of 3:1 on the page (WCAG 1.4.11). */
@@ -36,10 +41,31 @@ const palette = {
 }
 const ink = { light: { text: '#566463', grid: '#dde2df' }, dark: { text: '#a3b1af', grid: '#323d3e' } }
 const fillAlpha = '22'
+const barAlpha = '44'
 const axisFont = '11px sans-serif'
 /** Width of the longest time label, which is centred on its moment: half of it stands beside the plot at its end. */
 const timeLabelPx = 80
 const daySeconds = 86_400
+const dayTickSteps = [1, 2, 3, 7, 15, 30, 60, 90, 180].map((days) => days * daySeconds)
+const maxBarPx = 48
+
+/** The inner bar is narrower, so that colour is not the only difference. */
+function barStyle(color: string, isInner: boolean): uPlot.Series {
+  const scale = isInner ? 0.5 : 1
+  const paths = uPlot.paths.bars?.({ size: [0.8 * scale, maxBarPx * scale] })
+  return {
+    ...(paths && { paths }),
+    width: 1,
+    fill: isInner ? color : `${color}${barAlpha}`,
+    points: { show: false },
+  }
+}
+
+/** Leaves room for the first and the last bar. */
+const dayRange = ({ data: [seconds] }: uPlot): uPlot.Range.MinMax => [
+  (seconds[0] ?? 0) - daySeconds / 2,
+  (seconds[seconds.length - 1] ?? 0) + daySeconds / 2,
+]
 
 function timeLabel(second: number, tickSeconds: number): string {
   if (tickSeconds >= daySeconds) return formatDate(second * 1000)
@@ -53,9 +79,9 @@ function isolatedPoints(plot: uPlot, seriesIndex: number): number[] {
   return [...values.keys()].filter((index) => has(index) && !has(index - 1) && !has(index + 1))
 }
 
-/** A line chart on a canvas, described in words for screen readers. The caption shows the newest values, or those under the pointer. */
+/** A line or bar chart on a canvas, described in words for screen readers. The caption shows the newest or overall values, or those under the pointer. */
 export function LiveChart(props: LiveChartProps) {
-  const { title, times, series, format, atLeast, heightPx = 150, steps } = props
+  const { title, times, series, format, atLeast, heightPx = 150, steps, isDaily = false } = props
   const holder = useRef<HTMLDivElement>(null)
   const chart = useRef<uPlot | null>(null)
   const [pointed, setPointed] = useState<number | null>(null)
@@ -81,13 +107,17 @@ export function LiveChart(props: LiveChartProps) {
         legend: { show: false },
         cursor: { y: false, drag: { x: false, y: false }, points: { size: 6 } },
         hooks: { setCursor: [({ cursor }) => setPointed(cursor.idx ?? null)] },
-        scales: { y: { range: (_plot, _min, max) => [0, Math.max(atLeast, (max ?? 0) * 1.15)] } },
+        scales: {
+          x: isDaily ? { range: dayRange } : {},
+          y: { range: (_plot, _min, max) => [0, Math.max(atLeast, (max ?? 0) * 1.15)] },
+        },
         axes: [
           {
             ...axis,
             grid: { show: false },
             size: 26,
             space: timeLabelPx,
+            ...(isDaily && { incrs: dayTickSteps }),
             values: (_plot, seconds, _axis, _space, tickSeconds) =>
               seconds.map((second) => timeLabel(second, tickSeconds)),
           },
@@ -102,13 +132,14 @@ export function LiveChart(props: LiveChartProps) {
         ],
         series: [
           {},
-          ...looks.current.series.map((each) => ({
+          ...looks.current.series.map((each, index) => ({
             label: each.label,
             stroke: palette[scheme][each.color],
             width: 1.75,
             spanGaps: false,
             points: { show: false, filter: isolatedPoints, size: 4, fill: palette[scheme][each.color] },
             ...(each.isFilled ? { fill: `${palette[scheme][each.color]}${fillAlpha}` } : {}),
+            ...(isDaily && barStyle(palette[scheme][each.color], index > 0)),
           })),
         ],
       },
@@ -123,7 +154,7 @@ export function LiveChart(props: LiveChartProps) {
       plot.destroy()
       chart.current = null
     }
-  }, [scheme, shape, heightPx, atLeast])
+  }, [scheme, shape, heightPx, atLeast, isDaily])
 
   useEffect(() => {
     chart.current?.setData(data)
@@ -132,6 +163,7 @@ export function LiveChart(props: LiveChartProps) {
   const words = series.map((each) => {
     const last = each.values.findLast((value) => value !== null)
     const { label } = each
+    if (typeof each.overall === 'number') return `${label}: ${format(each.overall)}`
     return last === undefined || last === null
       ? t`${label}: no data yet`
       : t`${label}: now ${{ value: format(last) }}`
@@ -139,9 +171,11 @@ export function LiveChart(props: LiveChartProps) {
   return (
     <figure className="hf-chart">
       <figcaption className="hf-chart-caption">
-        <span className="hf-chart-title">{pointedAt === undefined ? title : formatDateTime(pointedAt)}</span>
+        <span className="hf-chart-title">
+          {pointedAt === undefined ? title : (isDaily ? formatDate : formatDateTime)(pointedAt)}
+        </span>
         {series.map((each) => {
-          const last = each.values.at(pointed ?? -1)
+          const last = isDaily && pointed === null ? each.overall : each.values.at(pointed ?? -1)
           return (
             <span key={each.label} className="hf-chart-key">
               <svg width="12" height="4" aria-hidden="true">

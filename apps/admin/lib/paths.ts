@@ -34,6 +34,7 @@ export const paths = {
   message: (channel: string, seq: number) => `${withId('/messages', channel)}&seq=${seq}`,
   alarms: () => '/messages?view=alarms',
   duty: (role?: string) => `/messages?view=duty${role ? `&role=${encodeURIComponent(role)}` : ''}`,
+  alarmReport: () => '/messages?view=alarms&report=1',
   account: () => '/account',
   presence: () => '/presence',
   people: (person?: string) => withId('/people', person),

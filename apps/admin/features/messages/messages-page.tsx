@@ -27,6 +27,9 @@ import { DialogHost } from './ui/dialogs.tsx'
 import { showMessage } from './ui/panel-address.ts'
 import { MessagingContext, useLive } from './use-messaging.tsx'
 
+const ReportPage = lazy(async () => ({
+  default: (await import('./alarm-report/report-page.tsx')).ReportPage,
+}))
 const AlarmsPage = lazy(async () => ({ default: (await import('./alarms/alarms-page.tsx')).AlarmsPage }))
 const DutyPage = lazy(async () => ({ default: (await import('./duty/duty-page.tsx')).DutyPage }))
 
@@ -90,6 +93,7 @@ const showList = () => changeQuery(paths.messages())
 function Chat() {
   const { id, isAlarms, isDuty, panel, person, screen, seq } = useAddress()
   const channel = useLive((state) => (id === null ? undefined : state.channels.get(id)))
+  const isReport = usePageQuery().has('report')
   /** Opened by the keyboard, which then writes there. */
   const [entered, setEntered] = useState<string | null>(null)
   const conversation = useRef<HTMLElement>(null)
@@ -139,7 +143,7 @@ function Chat() {
             />
           ) : isAlarms ? (
             <OnDemand onFailure={showList}>
-              <AlarmsPage onBack={showList} />
+              {isReport ? <ReportPage /> : <AlarmsPage onBack={showList} />}
             </OnDemand>
           ) : isDuty ? (
             <OnDemand key="duty" onFailure={showList}>

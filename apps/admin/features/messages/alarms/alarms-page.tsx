@@ -5,6 +5,7 @@ import { useQuery } from '@tanstack/react-query'
 import { memo, useCallback, useContext, useMemo, useRef, useState } from 'react'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { formatNumber } from '../../../lib/format.ts'
+import { ReportLink } from '../alarm-report/report-link.tsx'
 import { BackButton } from '../back-button.tsx'
 import frame from '../frame/frame.module.css'
 import { Loading } from '../frame/nothing-open.tsx'
@@ -64,6 +65,7 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
         <div className={layout.topText}>
           <h2>{t`Alarms`}</h2>
         </div>
+        <ReportLink />
       </header>
       {recent.isError && (isConnected || all.length === 0) && (
         <FailureAlert error={recent.error} onRetry={() => void recent.refetch()} />

@@ -4,6 +4,7 @@ export type Screen = 'list' | 'tab' | 'conversation' | 'panel'
 
 export function screenOf(search: string): Screen {
   const query = new URLSearchParams(search)
+  if (query.has('report') && !query.has('panel')) return 'conversation'
   const panel = query.get('panel')
   // The On duty page has no tab, so it opens like a conversation.
   const isOpened = query.has('id') || query.has('person') || query.get('view') === 'duty'
@@ -17,10 +18,11 @@ export function ancestorsOf(search: string): string[] {
   const screen = screenOf(search)
   if (screen === 'list') return []
   const base = withoutPanel(search).toString()
-  return screen === 'panel' && base !== '' ? ['', `?${base}`] : ['']
+  const below = new URLSearchParams(search).has('report') ? ['', '?view=alarms'] : ['']
+  return screen === 'panel' && base !== '' ? [...below, `?${base}`] : below
 }
 
 export const withoutPanel = (search: string) =>
   new URLSearchParams(
-    [...new URLSearchParams(search)].filter(([name]) => ['id', 'seq', 'view'].includes(name)),
+    [...new URLSearchParams(search)].filter(([name]) => ['id', 'seq', 'view', 'report'].includes(name)),
   )

@@ -1,4 +1,4 @@
-/** The side panel is part of the address: `?panel=NAME`, and any parameters other than `id`, `seq` and `view` are the panel's. */
+/** The side panel is part of the address: `?panel=NAME`, and any parameters other than `id`, `seq`, `view` and `report` are the panel's. */
 import { changeQuery } from '../../../lib/page-query.ts'
 import { withoutPanel } from '../phone/screens.ts'
 
@@ -25,6 +25,7 @@ export const closePanel = (): void => go(withoutPanel(location.search))
 export function showMessage(channel: string, seq: number | null): void {
   const query = matchMedia(coversQuery).matches ? withoutPanel(location.search) : current()
   query.delete('view')
+  query.delete('report')
   query.set('id', channel)
   if (seq === null) query.delete('seq')
   else query.set('seq', String(seq))

@@ -33,7 +33,11 @@ export function useBannerSize(): BannerSize {
   const query = usePageQuery()
   // The Alarms page shows the same texts, and must stay usable during a storm.
   const isListed =
-    query.get('view') === 'alarms' && !query.has('panel') && waiting.length > 1 && !waiting.some(isRollCall)
+    query.get('view') === 'alarms' &&
+    !query.has('panel') &&
+    !query.has('report') &&
+    waiting.length > 1 &&
+    !waiting.some(isRollCall)
   const prefersBar = waiting.length > 0 && (isListed || (isPhone && isMinimized))
   const [isExpanded, setExpanded] = useState(false)
   if (isExpanded && !prefersBar) setExpanded(false)
