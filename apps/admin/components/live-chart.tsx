@@ -55,7 +55,7 @@ function barStyle(color: string, isInner: boolean): uPlot.Series {
   const paths = uPlot.paths.bars?.({ size: [0.8 * scale, maxBarPx * scale] })
   return {
     ...(paths && { paths }),
-    width: 1,
+    width: isInner ? 0 : 1,
     fill: isInner ? color : `${color}${barAlpha}`,
     points: { show: false },
   }
