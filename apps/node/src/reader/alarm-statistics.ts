@@ -25,14 +25,18 @@ type Counted = [at: number, senderNo: number, repeats: number, takenAt: number |
 /**
  * `step` is reset when an alarm asks again, and copies can be missing because of their channel's retention or replication.
  * Either one therefore counts as an escalation.
+ *
+ * `rowid IN` visits the rows in storage order. A join would read each page of the table once per channel.
  */
 const storedSql = `
   SELECT a.at, a.senderNo, a.grouped, coalesce(a.firstTakenAt, a.takenAt),
          a.step > 0 OR EXISTS (SELECT 1 FROM alarm WHERE escalates = a.id)
            OR a.id IN (SELECT value FROM json_each(@escalated))
-    FROM json_each(@firstSeqs) c CROSS JOIN alarm a INDEXED BY alarm_channelNo_at_idx
-   WHERE a.channelNo = CAST(c.key AS INTEGER) AND a.at >= @start AND a.at < @end
-     AND a.seq >= c.value AND a.escalates IS NULL AND a.id NOT IN (SELECT value FROM json_each(@replaced))`
+    FROM alarm a NOT INDEXED
+   WHERE a.rowid IN (
+           SELECT i.rowid FROM json_each(@firstSeqs) c CROSS JOIN alarm i INDEXED BY alarm_channelNo_at_seq_idx
+            WHERE i.channelNo = CAST(c.key AS INTEGER) AND i.at >= @start AND i.at < @end AND i.seq >= c.value)
+     AND a.escalates IS NULL AND a.id NOT IN (SELECT value FROM json_each(@replaced))`
 
 /** @returns null if the period has more than `maxAlarms` alarms */
 export function alarmStatistics(

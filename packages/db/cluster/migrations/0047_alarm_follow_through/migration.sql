@@ -5,4 +5,4 @@ ALTER TABLE "alarm" ADD COLUMN "firstTakenAt" BIGINT;
 CREATE INDEX "alarm_channelNo_clearedAt_closedAt_idx" ON "alarm"("channelNo", "clearedAt", "closedAt");
 
 -- CreateIndex
-CREATE INDEX "alarm_channelNo_at_idx" ON "alarm"("channelNo", "at");
+CREATE INDEX "alarm_channelNo_at_seq_idx" ON "alarm"("channelNo", "at", "seq");
