@@ -8,8 +8,9 @@ import {
   type AlarmSourceFigures,
   alarmReportLimits,
 } from '@holdfast/api/contract/alarm-report-view'
-import { type Command, Option } from 'commander'
-import { integer, matching } from '../arguments.ts'
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import type { ZodType } from 'zod'
+import { integer } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
 import { type Column, facts, note, print, printExact, printJson, table } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
@@ -27,16 +28,25 @@ interface ReportFlags extends RemoteFlags {
 const keyword = 'report'
 const commonOptions = ['profile', 'json']
 
+/** For a schema whose messages are whole sentences. */
+const validated =
+  (schema: ZodType<string>) =>
+  (text: string): string => {
+    const [issue] = schema.safeParse(text).error?.issues ?? []
+    if (issue !== undefined) throw new InvalidArgumentError(issue.message)
+    return text
+  }
+
 const reportOptions = (): Option[] => [
   new Option('--report', 'print the alarm report, like "holdfast alarms report"'),
   new Option('--channel <channel>', 'report: only this channel'),
   new Option('--days <count>', `report: number of days; default: ${alarmReportLimits.defaultDays}`)
     .argParser(integer(1, alarmReportLimits.days))
     .conflicts('from'),
-  new Option('--from <date>', 'report: first day, such as 2027-03-01').argParser(matching(reportDate)),
-  new Option('--to <date>', 'report: last day; default: today').argParser(matching(reportDate)),
+  new Option('--from <date>', 'report: first day, such as 2027-03-01').argParser(validated(reportDate)),
+  new Option('--to <date>', 'report: last day; default: today').argParser(validated(reportDate)),
   new Option('--time-zone <zone>', "report: time zone of the days; default: this computer's").argParser(
-    matching(reportTimeZone),
+    validated(reportTimeZone),
   ),
   new Option('--csv', 'report: print CSV').conflicts('json'),
 ]
