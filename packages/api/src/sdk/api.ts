@@ -1,8 +1,16 @@
-/** All that a program sees of the SDK. Of the contract only its errors are here: other types of it need its validator. */
+/** All that a program sees of the SDK. Of the contract only files without schemas are here: the others need its validator. */
+
+import type { AlarmReport } from '../contract/alarm-report-view.ts'
 import type { CancelOptions } from './cancel-options.ts'
 import type { Applied, Duty, Escalation, Silences } from './duty-api.ts'
 
 export { ConnectionStoppedError, UnreachableError } from '../client/errors.ts'
+export type {
+  AlarmDay,
+  AlarmFigures,
+  AlarmReport,
+  AlarmSourceFigures,
+} from '../contract/alarm-report-view.ts'
 export { type ErrorCode, HoldfastError } from '../contract/errors.ts'
 export type { CancelOptions } from './cancel-options.ts'
 export type * from './duty-api.ts'
@@ -121,6 +129,19 @@ export interface AlarmsOptions extends CancelOptions {
   all?: boolean
   /** Lists only the alarms that were taken but not cleared. */
   taken?: boolean
+}
+
+export interface AlarmReportOptions extends CancelOptions {
+  /** Default: all channels of the account. */
+  channel?: string
+  /** The first day, as YYYY-MM-DD. */
+  from?: string
+  /** The last day. Default: today. */
+  to?: string
+  /** Length of the period, instead of `from`. 30 by default, at most 366. */
+  days?: number
+  /** Such as `Europe/Berlin`. Default: UTC. */
+  timeZone?: string
 }
 
 /** A recipient of an alarm. */
@@ -335,6 +356,8 @@ export interface Holdfast {
   clearAlarm(channel: string, seq: number, options?: CancelOptions): Promise<Applied>
   /** Reads a channel's escalation, after replacing the fields in `changes`. It needs a `user` who manages the channel. */
   escalation(channel: string, changes?: Partial<Escalation>, options?: CancelOptions): Promise<Escalation>
+  /** Statistics of the alarms that the account may read. */
+  alarmReport(options?: AlarmReportOptions): Promise<AlarmReport>
   /** Open alarms, newest first; at most 500. */
   alarms(options?: AlarmsOptions): Promise<Alarm[]>
   /** Registers a phone with the ntfy app as a pager of the signed-in `user`. */

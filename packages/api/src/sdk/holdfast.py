@@ -156,6 +156,12 @@ class Client:
         node = self._insist(lambda node: self._call(node, "auth.me", {}, "GET") and node, ANSWER_SECONDS)
         return self._call(node, procedure, value)
 
+    def alarm_report(self, channel=None, days=None, from_=None, to=None, time_zone=None, timeout=None):
+        """Alarm statistics: {"total": …, "days": […], "sources": […]}. Dates are "YYYY-MM-DD"; the default is 30 days in UTC."""
+        given = {"channel": channel and channel.lstrip("#"), "days": days, "from": from_, "to": to, "timeZone": time_zone}
+        value = {key: each for key, each in given.items() if each is not None}
+        return self._insist(lambda node: self._call(node, "alarms.report", value, "GET"), timeout)
+
     def acks(self, channel, seq, timeout=None):
         """The recipients of an alarm: [{"person": …, "acknowledged": True or False, …}]."""
         value = {"channel": channel.lstrip("#"), "seq": seq}

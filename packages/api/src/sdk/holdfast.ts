@@ -7,6 +7,7 @@ import { createMessageIds } from '../client/message-id.ts'
 import type { Acknowledgement, OnDelayed, Submission } from '../client/outbox.ts'
 import { setPreferences } from '../client/preferences.ts'
 import { wholeThread } from '../client/threads.ts'
+import type { AlarmReport } from '../contract/alarm-report-view.ts'
 import type { AlarmRecipient, AlarmView } from '../contract/alarm-state.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
@@ -18,6 +19,7 @@ import { alarmOf, clientSendOptions, recipientOf } from './alarms.ts'
 import type {
   AcknowledgeOptions,
   Alarm,
+  AlarmReportOptions,
   AlarmsOptions,
   Applied,
   CancelOptions,
@@ -253,6 +255,11 @@ class ProgramClient implements Holdfast {
 
   escalation(channel: string, changes?: Partial<Escalation>, options?: CancelOptions): Promise<Escalation> {
     return escalation(this.#calls, channel, changes, options)
+  }
+
+  async alarmReport({ channel, signal, ...period }: AlarmReportOptions = {}): Promise<AlarmReport> {
+    const input = { ...period, channel: channel && this.#find(channel).id }
+    return (await this.#query('alarms.report', input, signal)) as AlarmReport
   }
 
   async acks(channel: string, seq: number, { signal }: CancelOptions = {}): Promise<Recipient[]> {
