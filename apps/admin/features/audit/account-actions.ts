@@ -39,6 +39,14 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Alarm rule removed`,
     meaning: t`The device’s alarms are posted as ordinary messages.`,
   },
+  'token.heartbeat-set': {
+    title: t`Heartbeat set`,
+    meaning: t`The program raises an alarm if it sends nothing for its interval.`,
+  },
+  'token.heartbeat-removed': {
+    title: t`Heartbeat removed`,
+    meaning: t`The program’s silence no longer raises an alarm.`,
+  },
   'token.networks-set': {
     title: t`Allowed addresses changed`,
     meaning: t`The nodes accept the equipment’s alarms from these addresses.`,

@@ -16,6 +16,7 @@ import { formatExactDuration } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { AlarmRuleDialog } from '../tokens/alarm-rule-dialog.tsx'
+import { HeartbeatDialog, HeartbeatStatus } from '../tokens/heartbeat.tsx'
 import { OutgoingDialog } from '../tokens/outgoing-dialog.tsx'
 import { PreviousTokens } from '../tokens/previous-tokens.tsx'
 import { PushCaDialog } from '../tokens/push-ca-dialog.tsx'
@@ -27,6 +28,8 @@ import { purposeOf } from '../tokens/token-form.ts'
 import { hasEditableAddresses } from './addresses.ts'
 import { AddressesDialog } from './addresses-dialog.tsx'
 import { ConnectFlow } from './connect/connect-flow.tsx'
+
+const heartbeatRefreshMs = 5000
 
 const columns: Column<ProgramView>[] = [
   {
@@ -74,6 +77,11 @@ const columns: Column<ProgramView>[] = [
       networks.length === 0 ? t`any` : <span className="hf-code">{networks.join(', ')}</span>,
   },
   {
+    key: 'heartbeat',
+    title: t`Heartbeat`,
+    cell: ({ heartbeat }) => (heartbeat ? <HeartbeatStatus heartbeat={heartbeat} /> : '–'),
+  },
+  {
     key: 'used',
     title: t`Last used`,
     cell: ({ tokens, isBuiltIn }) =>
@@ -115,7 +123,11 @@ function End({ program: { status, tokens, isBuiltIn } }: { program: ProgramView 
 
 export function ProgramList() {
   const may = useAllowed()
-  const programs = useQuery(trpc.tokens.list.queryOptions())
+  const programs = useQuery({
+    ...trpc.tokens.list.queryOptions(),
+    refetchInterval: ({ state }) =>
+      state.data?.some(({ heartbeat }) => heartbeat) ? heartbeatRefreshMs : false,
+  })
   const [isAdding, setIsAdding] = useState(false)
   const [isAddingWebhook, setIsAddingWebhook] = useState(false)
   const [trusting, setTrusting] = useState<ProgramView | null>(null)
@@ -123,6 +135,7 @@ export function ProgramList() {
   const [revoking, setRevoking] = useState<ProgramView | null>(null)
   const [snmpDevice, setSnmpDevice] = useState<ProgramView | null>(null)
   const [ruledDevice, setRuledDevice] = useState<ProgramView | null>(null)
+  const [monitoring, setMonitoring] = useState<ProgramView | null>(null)
   const [testing, setTesting] = useState<ProgramView | null>(null)
   const [addressing, setAddressing] = useState<ProgramView | null>(null)
   const actionsOf = (program: ProgramView) => [
@@ -140,6 +153,9 @@ export function ProgramList() {
       : []),
     ...(may('tokens.setAlarmRule') && program.can.includes('device')
       ? [{ title: t`Alarm rule…`, onClick: () => setRuledDevice(program) }]
+      : []),
+    ...(may('tokens.setHeartbeat') && !program.isBuiltIn && program.can.some((each) => each !== 'read')
+      ? [{ title: t`Heartbeat…`, onClick: () => setMonitoring(program) }]
       : []),
     ...(may('tokens.setSnmpUser') && program.can.includes('device')
       ? [{ title: t`SNMPv3 user…`, onClick: () => setSnmpDevice(program) }]
@@ -194,6 +210,7 @@ export function ProgramList() {
       {rotating !== null && <RotateDialog program={rotating} onClose={() => setRotating(null)} />}
       {snmpDevice !== null && <SnmpUserDialog program={snmpDevice} onClose={() => setSnmpDevice(null)} />}
       {ruledDevice !== null && <AlarmRuleDialog program={ruledDevice} onClose={() => setRuledDevice(null)} />}
+      {monitoring !== null && <HeartbeatDialog program={monitoring} onClose={() => setMonitoring(null)} />}
       {revoking !== null && (
         <ConfirmDialog
           isDanger

@@ -1,5 +1,6 @@
 'use client'
 
+import { heartbeatUrl } from '@holdfast/api/contract/heartbeats'
 import { hookAddress, type NewToken } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -9,6 +10,7 @@ import { CopyableText } from '../../components/copyable-text.tsx'
 import { SecretDialog } from '../../components/secret-dialog.tsx'
 import { trpc } from '../../lib/api.ts'
 import { InputSummary } from '../nodes/inputs/input-summary.tsx'
+import { HeartbeatCommand } from './heartbeat.tsx'
 import { PreviousTokens } from './previous-tokens.tsx'
 
 interface NewTokenDialogProps {
@@ -55,6 +57,11 @@ export function NewTokenDialog({ made: { token, program }, onClose }: NewTokenDi
       ))}
       {channels.length > 0 && (
         <StackItem>{t`To ring until someone acknowledges, add a deadline to the URL, such as ?ack=5m.`}</StackItem>
+      )}
+      {program.heartbeat && (
+        <StackItem>
+          <HeartbeatCommand url={heartbeatUrl(origin.origin, token)} isSiteName={node?.isSiteName} />
+        </StackItem>
       )}
     </SecretDialog>
   )

@@ -11,6 +11,7 @@ import { api } from '../../lib/api.ts'
 import { InputSummary } from '../nodes/inputs/input-summary.tsx'
 import { AlarmRuleFields } from './alarm-rule-dialog.tsx'
 import { ChannelsField } from './channels-field.tsx'
+import { HeartbeatField } from './heartbeat.tsx'
 import { NewTokenDialog } from './new-token.tsx'
 import { refreshTokens } from './refresh.ts'
 import { lives, noToken, purposes, tokenForm } from './token-form.ts'
@@ -80,6 +81,7 @@ export function TokenDialog({ onClose }: { onClose: () => void }) {
           hasDeadline={form.watch('deadline') !== ''}
         />
       )}
+      {form.watch('purpose') !== 'read' && <HeartbeatField field={form.field('interval')} />}
       <SelectField field={form.field('days')} label={t`Token lifetime`} options={lives} />
     </FormDialog>
   )

@@ -1,8 +1,10 @@
+import { parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
 import { type Ability, abilities } from '@holdfast/api/contract/policy'
 import { type TokenCreate, tokenCreate } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { ruleFields, ruleOf, ruleValues } from './alarm-rule-form.ts'
+import { intervalField } from './heartbeat-form.ts'
 
 const dayMs = 86_400_000
 
@@ -42,6 +44,7 @@ const fields = z.object({
   channels: channels.element.array().min(1, t`Choose at least 1 channel.`),
   networks: z.string(),
   days: z.number(),
+  interval: z.string(),
   ...ruleFields.shape,
 })
 export type TokenForm = z.input<typeof fields>
@@ -53,6 +56,7 @@ export const noToken: TokenForm = {
   channels: [],
   networks: '',
   days: 0,
+  interval: '',
   ...ruleValues(null),
 }
 
@@ -63,6 +67,9 @@ export const tokenForm = fields.transform((form, context): TokenCreate => {
     context.addIssue({ code: 'custom', path: ['networks'], message: from.error.issues[0]?.message ?? '' })
   if (!shown.success)
     context.addIssue({ code: 'custom', path: ['displayName'], message: shown.error.issues[0]?.message ?? '' })
+  const interval = intervalField.safeParse(form.purpose === 'read' ? '' : form.interval)
+  if (!interval.success)
+    context.addIssue({ code: 'custom', path: ['interval'], message: interval.error.issues[0]?.message ?? '' })
   const alarmRule = form.purpose === 'post device' ? ruleOf(form, context) : null
   return {
     ...(alarmRule && { alarmRule }),
@@ -71,6 +78,7 @@ export const tokenForm = fields.transform((form, context): TokenCreate => {
     channels: form.channels,
     can: form.purpose.split(' ') as Ability[],
     networks: from.data ?? [],
+    expectEveryMs: parseHeartbeatInterval(interval.data ?? '') ?? undefined,
     lifeMs: lifeMsOf(form.days),
   }
 })

@@ -13,6 +13,7 @@ export const memberSources = [
   'state/apply/duty-operations',
   `${contract}/policy#roleTitles`,
   'services/alarms/runtime/escalation-text',
+  'services/alarms/heartbeats/heartbeat-text',
   // Banners
   'log/etcd/why-read-only',
   'data/standing',

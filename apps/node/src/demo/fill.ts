@@ -13,6 +13,7 @@ import { NodeSettingsFile } from '../services/operations/settings/node-settings.
 import type { PublicJwk } from '../trust/dpop.ts'
 import type { DemoKeys } from './demo-keys.ts'
 import { demoPassword, facilityName, nodeName, otherDevices, ownerName, people } from './facility.ts'
+import { heartbeatStep } from './heartbeat.ts'
 import { History, HistoryClock } from './history.ts'
 import { deviceSteps, directName, foundingSteps, loginSteps, placeIn, staffSteps } from './people-history.ts'
 import { dayMs, historyDays, type Place, talkSteps } from './talk-history.ts'
@@ -72,6 +73,7 @@ async function writeHistory(
     ...foundingSteps({ startAt, passwordHash, places }),
     ...deviceSteps({ startAt, now, random, identityOf }),
     ...staffSteps({ startAt, places, passwordHash }),
+    heartbeatStep(now - minuteMs),
     ...loginSteps({ now, random }),
     ...talkSteps({
       now,

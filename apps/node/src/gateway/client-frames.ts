@@ -1,6 +1,8 @@
 import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { type ClientFrame, type ClientFrameType, clientFrames } from '@holdfast/api/contract/frames'
+import { operations } from '@holdfast/api/contract/operations'
+import type { Heartbeats } from '../services/alarms/heartbeats/heartbeats.ts'
 import type { SecurityEvents } from '../services/audit/security-events.ts'
 import type { Directory } from '../state/directory.ts'
 import type { Connection } from './connection.ts'
@@ -11,6 +13,7 @@ export interface ClientFramesOptions {
   frames: Frames
   directory: Directory
   security: SecurityEvents
+  heartbeats: Pick<Heartbeats, 'heard'>
 }
 
 /** Built once, because a new string would be hashed again for every frame. */
@@ -47,6 +50,8 @@ export class ClientFrames {
 
   private authorize(connection: Connection, frame: ClientFrame): void {
     const person = connection.personNo === 0 ? null : this.o.directory.peopleByNo.get(connection.personNo)
+    // The SDK sends the other frames by itself, even if the program hangs.
+    if (person?.can && frame.t in operations) this.o.heartbeats.heard(person.id)
     const action = actions[frame.t]
     // A connection is opened only by people whose password is their own; see SessionGuard.authenticateSocket.
     const refusal =

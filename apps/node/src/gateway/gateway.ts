@@ -18,6 +18,7 @@ import type { Logger } from '../platform/logger.ts'
 import type { Metrics } from '../platform/metrics.ts'
 import { randomToken } from '../platform/random.ts'
 import type { TimeSlices } from '../platform/time-slices.ts'
+import type { Heartbeats } from '../services/alarms/heartbeats/heartbeats.ts'
 import type { SecurityEvents } from '../services/audit/security-events.ts'
 import type { Presence } from '../services/devices/presence/presence.ts'
 import { everyone, revalidationListeners } from '../services/identity/auth/revalidation.ts'
@@ -46,6 +47,7 @@ export interface GatewayOptions {
   sessions: SessionGuard
   presence: Presence
   channelViews: ChannelViews
+  heartbeats: Pick<Heartbeats, 'heard'>
   metrics: Metrics
   clock: Clock
   logger: Logger

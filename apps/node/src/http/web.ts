@@ -12,6 +12,7 @@ import type { Log } from '../log/log.ts'
 import type { DiskGuard } from '../platform/disk-guard.ts'
 import type { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
+import type { Heartbeats } from '../services/alarms/heartbeats/heartbeats.ts'
 import type { Processes } from '../services/cluster/processes/processes.ts'
 import type { Presence } from '../services/devices/presence/presence.ts'
 import { everyone, type IsAffected, revalidationListeners } from '../services/identity/auth/revalidation.ts'
@@ -46,6 +47,7 @@ export interface WebOptions {
   setup: SetupService
   siteCertificate: Pick<ServedCertificate, 'current' | 'challenges'>
   presence: Presence
+  heartbeats: Pick<Heartbeats, 'heard'>
   overview: Overview
   nodeJobs: NodeJobs
   budgets: Budgets
@@ -184,6 +186,7 @@ export class Web implements Part {
         const why = closed()
         if (why !== null) throw keptOut(why)
         presence.seen(caller.personId, caller.deviceId)
+        this.#o.heartbeats.heard(caller.personId, caller.remote)
         return caller
       },
       lapseOf: (caller) => sessions.judge(caller)?.error ?? null,

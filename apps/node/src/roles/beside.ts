@@ -44,7 +44,12 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
   })
   log.tellAlerts(alerts)
   const core = makeAuthority(host, log)
-  const shared = sharedServices(core, { config, standing: besideStanding(log), httpsPort: () => web.port })
+  const shared = sharedServices(core, {
+    config,
+    standing: besideStanding(log),
+    isWorker: true,
+    httpsPort: () => web.port,
+  })
   const { parts, gateway } = shared
   const files = has('files') && new Files(shared)
   const socketPath = requestSocket(folder.path, config.services)
@@ -75,6 +80,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('audit') && new AuditLog(shared),
     has('devices') && devicesPart(shared),
     pagersPart(shared),
+    shared.heartbeats,
     shared.siteCertificate,
     web,
     gateway,

@@ -118,6 +118,7 @@ export function coreParts(
     new DutyAlerts(shared),
     new SilenceList(shared),
     alarmRuntimePart(shared),
+    shared.heartbeats,
     shared.unstored,
     pagerFeed,
     lost,

@@ -109,7 +109,7 @@ export async function edge(
   const standing = isGateway
     ? gatewayStanding(log, clock, () => coreNodes.readOnlyReason(log.state.url))
     : edgeStanding(log)
-  const shared = sharedServices(core, { config, flags, standing, httpsPort: () => web.port })
+  const shared = sharedServices(core, { config, flags, standing, edgeId, httpsPort: () => web.port })
   const { parts, gateway } = shared
   const quota: LinkQuota = new LinkQuota({
     budgets: shared.budgets,
@@ -163,6 +163,7 @@ export async function edge(
     new DutyService(shared),
     new SilenceList(shared),
     alarmRuntimePart(shared),
+    shared.heartbeats,
     shared.unstored,
     pagerFeed,
     ...(alarms?.parts ?? []),

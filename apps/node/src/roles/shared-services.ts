@@ -15,6 +15,7 @@ import { JobRunner } from '../platform/jobs/job-runner.ts'
 import { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
 import { Roster } from '../services/alarms/duty/roster.ts'
+import { Heartbeats } from '../services/alarms/heartbeats/heartbeats.ts'
 import { PagerRegistry } from '../services/alarms/pagers/pager-registry.ts'
 import { AlarmAges } from '../services/alarms/runtime/alarm-ages.ts'
 import { AlarmBoard } from '../services/alarms/runtime/alarm-board.ts'
@@ -44,6 +45,9 @@ interface SharedOptions {
   config: Config
   flags?: ConfigInput | undefined
   standing: Standing
+  /** Only on an edge node. */
+  edgeId?: string
+  isWorker?: true
   /** Of the part `web`, which is made later. */
   httpsPort: () => number
   /** In a cluster: resolves when enough nodes have these files. */
@@ -56,7 +60,16 @@ interface SharedOptions {
  */
 export function sharedServices(
   core: Authority,
-  { config, flags = {}, standing, httpsPort, isAlive, spread = async () => {} }: SharedOptions,
+  {
+    config,
+    flags = {},
+    standing,
+    httpsPort,
+    isAlive,
+    edgeId,
+    isWorker,
+    spread = async () => {},
+  }: SharedOptions,
 ) {
   const { folder, log, directory, clock, machineClock, logger, metrics, disk } = core
   const { home, leads, peers } = standing
@@ -89,6 +102,14 @@ export function sharedServices(
   const trial = new Trial()
   /** The one check of whether clients may come in; every way in asks it. */
   const closed = () => standing.unfit() ?? trial.closed
+  const heartbeats: Heartbeats = new Heartbeats({
+    ...core,
+    standing,
+    closed,
+    conversations: messaging.conversations,
+    edgeId: edgeId ?? null,
+    isWorker: isWorker ?? false,
+  })
   const gateway = gatewayPart({
     folder,
     directory,
@@ -101,6 +122,7 @@ export function sharedServices(
     closed,
     sessions: signIn.sessions,
     security: signIn.security,
+    heartbeats,
     channelViews: messaging.views,
     presence,
     budgets,
@@ -137,6 +159,7 @@ export function sharedServices(
     trial,
     closed,
     gateway,
+    heartbeats,
     alarmAges,
     liveAlarms,
     roster,

@@ -86,6 +86,8 @@ export const features = {
   dutyRoles: '0.4.0',
   /** An edge node announces changes of its alerts. An older core closes the link at that frame. */
   edgeAlertReports: '0.4.0',
+  /** A silent program raises an alarm. An older core closes an edge node's link at a report of beats. */
+  heartbeats: '0.4.0',
   /** A repeated import updates the text of stored messages. */
   importEdits: '0.4.0',
   /** The allowed addresses of equipment can be changed. */

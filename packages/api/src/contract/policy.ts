@@ -122,6 +122,7 @@ export const policy = {
   'tokens.rotate': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.setPushCa': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.setAlarmRule': { who: ['owner', 'security'], result: 'runs' },
+  'tokens.setHeartbeat': { who: ['owner', 'security'], result: 'runs' },
   'tokens.setNetworks': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.setSnmpUser': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.revoke': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },

@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { AckRequest } from './alarm-state.ts'
 import { type Caller, reference } from './calls.ts'
+import { type HeartbeatView, heartbeatIntervalMs } from './heartbeats.ts'
 import { limits } from './limits.ts'
 import { displayNameSchema, idSchema, nameSchema, type Priority, prioritySchema } from './names.ts'
 import { networkSchema } from './networks.ts'
@@ -38,6 +39,8 @@ export interface DeviceRule {
 
 export const deviceRule = z.object({ ack: ackRequestSchema, minPriority: prioritySchema.default('normal') })
 
+const expectEveryMs = z.int().min(heartbeatIntervalMs.min).max(heartbeatIntervalMs.max)
+
 export const tokenCreate = z.object({
   /** Login name of the new program; nobody has had it before. */
   name: nameSchema,
@@ -57,6 +60,8 @@ export const tokenCreate = z.object({
   pushCa: pushCaSchema.optional(),
   /** Only for a device. */
   alarmRule: deviceRule.optional(),
+  /** The heartbeat interval; only for a program that posts. */
+  expectEveryMs: expectEveryMs.optional(),
 })
 export type TokenCreate = z.output<typeof tokenCreate>
 
@@ -98,6 +103,13 @@ export const tokenSetAlarmRule = z.object({
 })
 export type TokenSetAlarmRule = z.output<typeof tokenSetAlarmRule>
 
+export const tokenSetHeartbeat = z.object({
+  program: reference,
+  /** Replaces and restarts the interval; null removes it. */
+  expectEveryMs: expectEveryMs.nullable(),
+})
+export type TokenSetHeartbeat = z.output<typeof tokenSetHeartbeat>
+
 export const tokenSetNetworks = z.object({
   /** A device that cannot read messages. */
   program: reference,
@@ -137,6 +149,8 @@ export interface ProgramView {
   snmpUser: SnmpUserView | null
   /** Null: its alarms are ordinary messages. */
   alarmRule: DeviceRule | null
+  /** Absent: its silence raises no alarm. */
+  heartbeat?: HeartbeatView
   /** Newest first. The newest stays listed after its expiry, until it is rotated or revoked. */
   tokens: TokenView[]
 }
@@ -159,6 +173,7 @@ export interface TokensApi {
   setPushCa(value: TokenSetPushCa, caller: Caller): Promise<ProgramView>
   revoke(value: TokenRevoke, caller: Caller): Promise<ProgramView>
   setAlarmRule(value: TokenSetAlarmRule, caller: Caller): Promise<ProgramView>
+  setHeartbeat(value: TokenSetHeartbeat, caller: Caller): Promise<ProgramView>
   setNetworks(value: TokenSetNetworks, caller: Caller): Promise<ProgramView>
   setSnmpUser(value: TokenSetSnmpUser, caller: Caller): Promise<ProgramView>
 }

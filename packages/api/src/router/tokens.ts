@@ -3,6 +3,7 @@ import {
   tokenRevoke,
   tokenRotate,
   tokenSetAlarmRule,
+  tokenSetHeartbeat,
   tokenSetNetworks,
   tokenSetPushCa,
   tokenSetSnmpUser,
@@ -26,6 +27,9 @@ export const tokens = router({
   setAlarmRule: procedure
     .input(tokenSetAlarmRule)
     .mutation(({ ctx, input }) => ctx.services.tokens.setAlarmRule(input, ctx.caller)),
+  setHeartbeat: procedure
+    .input(tokenSetHeartbeat)
+    .mutation(({ ctx, input }) => ctx.services.tokens.setHeartbeat(input, ctx.caller)),
   setNetworks: procedure
     .input(tokenSetNetworks)
     .mutation(({ ctx, input }) => ctx.services.tokens.setNetworks(input, ctx.caller)),

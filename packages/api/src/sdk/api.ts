@@ -288,6 +288,8 @@ export interface Holdfast {
    * @param channel name or id; `@name` is the direct channel with a person
    */
   send(channel: string, text: string, options?: SendOptions): Promise<Stored>
+  /** Records a heartbeat without posting. It waits for a connection. An idle connection alone is no beat. */
+  beat(options?: CancelOptions): Promise<void>
   /** Replaces the text of a message that this program wrote. */
   edit(channel: string, seq: number, text: string, options?: EditOptions): Promise<Stored>
   /** Deletes a message that this program wrote: its text goes, its place stays. */

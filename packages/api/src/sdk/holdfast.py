@@ -223,6 +223,10 @@ class Client:
                 raise Refused(answer["message"], answer["code"])
             return found[0]
 
+    def beat(self, timeout=None):
+        """Records a heartbeat without posting."""
+        self._insist(lambda node: self._call(node, "auth.me", {}, "GET"), timeout)
+
     def upload(self, path, timeout=None):
         """Uploads a file and returns its id, for `files` of `send`. What breaks off goes on where it was."""
         places = {}

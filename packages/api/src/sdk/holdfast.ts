@@ -257,6 +257,12 @@ class ProgramClient implements Holdfast {
     return level
   }
 
+  async beat(options: CancelOptions = {}): Promise<void> {
+    await this.live(options)
+    // Every authenticated request is a beat, and a site answers this one during an outage.
+    await this.#query('auth.me', {}, options.signal)
+  }
+
   upload(content: Blob | Uint8Array, options: UploadOptions): Promise<string> {
     return uploadFile(this.#access, new Blob([content as BlobPart]), options)
   }

@@ -1,4 +1,5 @@
 import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { heartbeatUrl, parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
 import type { InputKey, InputsView } from '@holdfast/api/contract/node-config'
 import { hookAddress, type ProgramView } from '@holdfast/api/contract/tokens'
 import { api } from '../../../lib/api.ts'
@@ -14,6 +15,8 @@ export interface Created {
   rings: boolean
   /** Of a webhook. It contains the token, which is shown only once. */
   url: string | null
+  /** Of a webhook with a heartbeat. */
+  beatUrl: string | null
   /** The URL has a name of a site certificate. */
   isSiteName: boolean
 }
@@ -62,6 +65,7 @@ export async function createEquipment({ protocol, site }: Route, details: Detail
     displayName: title,
     channels: [channel],
     can: ['post'],
+    expectEveryMs: parseHeartbeatInterval(details.interval) ?? undefined,
     ...(target === null && {
       can: ['post', 'device'],
       networks: splitAddresses(details.address),
@@ -74,6 +78,7 @@ export async function createEquipment({ protocol, site }: Route, details: Detail
     program,
     rings,
     url: target && hookAddress(target.origin, channel, token) + query,
+    beatUrl: target && program.heartbeat ? heartbeatUrl(target.origin, token) : null,
     isSiteName: target?.isSiteName ?? false,
   }
 }

@@ -4,6 +4,7 @@ import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { isPort } from '../../nodes/inputs/input-text.ts'
+import { intervalField } from '../../tokens/heartbeat-form.ts'
 import { addressError } from '../addresses.ts'
 import type { Protocol } from './route.ts'
 
@@ -28,6 +29,7 @@ const fields = z.object({
   channelName: z.string(),
   rings: z.enum(['yes', 'no']),
   withinMs: z.number(),
+  interval: intervalField,
   /** Empty: the suggested port. */
   port: z.string().trim(),
 })

@@ -14,6 +14,7 @@ import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatDuration } from '../../../lib/format.ts'
 import { useAllowed } from '../../session/use-session.ts'
+import { HeartbeatField } from '../../tokens/heartbeat.tsx'
 import { useInputs } from '../use-inputs.ts'
 import css from './connect.module.css'
 import { type Created, closedInputs, createEquipment, turnOn } from './create-equipment.ts'
@@ -64,7 +65,16 @@ export function DetailsStep({ route, address, onCreated, onBack, onClose }: Deta
   }
   const form = useSchemaForm<Details, Details>({
     schema: detailsSchema(protocol, programs.data ?? []),
-    values: { title: '', address, channel: '', channelName: '', rings: 'yes', withinMs: 300_000, port },
+    values: {
+      title: '',
+      address,
+      channel: '',
+      channelName: '',
+      rings: 'yes',
+      withinMs: 300_000,
+      interval: '',
+      port,
+    },
     refusals: { 'name-taken': 'title' },
     send: async (details) => {
       if (key && closed.length > 0) {
@@ -134,16 +144,17 @@ export function DetailsStep({ route, address, onCreated, onBack, onClose }: Deta
           />
         )}
       </div>
-      {closed.length > 0 && (
-        <div className={css.columns}>
+      <div className={css.columns}>
+        <HeartbeatField field={form.field('interval')} />
+        {closed.length > 0 && (
           <TextField
             field={form.field('port')}
             label={t`Port`}
             help={t`Connecting opens this port on ${{ nodes: closed.map(({ node }) => node).join(', ') }}.`}
             isDigits
           />
-        </div>
-      )}
+        )}
+      </div>
     </FormDialog>
   )
 }

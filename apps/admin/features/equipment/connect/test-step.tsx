@@ -11,6 +11,7 @@ import { Dialog, OnceDialog } from '../../../components/dialog.tsx'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { paths } from '../../../lib/paths.ts'
+import { HeartbeatCommand } from '../../tokens/heartbeat.tsx'
 import { refreshTokens } from '../../tokens/refresh.ts'
 import { useInputs } from '../use-inputs.ts'
 import { type Arrival, arrivalOf, reachOf } from './arrival.ts'
@@ -95,6 +96,7 @@ export function TestStep({ route: { protocol, site }, program, created, onClose 
           <section className={css.stack}>
             <h3>{t`Enter in the equipment`}</h3>
             {created?.url && <WebhookSettings url={created.url} isSiteName={created.isSiteName} />}
+            {created?.beatUrl && <HeartbeatCommand url={created.beatUrl} isSiteName={created.isSiteName} />}
             {protocol !== 'webhook' && (
               <InputSettings input={protocol} site={site} inputs={inputs} program={program} />
             )}

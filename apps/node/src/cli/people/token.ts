@@ -7,6 +7,13 @@ import { duration, matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { alarmRuleCommand, type RuleFlags, ruleOf, ruleText, withRuleFlags } from './token-alarm-rule.ts'
+import {
+  expectEveryOption,
+  type HeartbeatFlags,
+  heartbeatCommand,
+  heartbeatOutput,
+  heartbeatText,
+} from './token-heartbeat.ts'
 import { snmpUserCommand } from './token-snmp-user.ts'
 
 /** What says where and for how long a new token is good. */
@@ -27,6 +34,7 @@ export function tokenCommand(): Command {
           abilityList,
         )
         .option('--display-name <name>', 'display name')
+        .addOption(expectEveryOption())
         .addHelpText('after', '\nThe token is shown only once. It gives access to these channels only.')
         .action(create),
     )
@@ -51,6 +59,7 @@ export function tokenCommand(): Command {
     )
     .addCommand(snmpUserCommand())
     .addCommand(alarmRuleCommand())
+    .addCommand(heartbeatCommand())
 }
 
 const withLife = (command: Command): Command =>
@@ -84,7 +93,9 @@ function abilityList(text: string): Ability[] {
 
 async function create(
   name: string,
-  flags: TokenFlags & RuleFlags & { channels: string[]; can: Ability[]; displayName?: string },
+  flags: TokenFlags &
+    RuleFlags &
+    HeartbeatFlags & { channels: string[]; can: Ability[]; displayName?: string },
 ): Promise<void> {
   const alarmRule = ruleOf(flags)
   await using remote = await openRemote(flags)
@@ -95,10 +106,12 @@ async function create(
     can,
     channels,
     ...madeFor(flags),
+    expectEveryMs: flags.expectEvery,
     ...(alarmRule && { alarmRule }),
     ...(displayName !== undefined && { displayName }),
   })
-  show(made, flags)
+  const { fields, notes } = await heartbeatOutput(remote, made, flags)
+  show({ ...made, ...fields }, flags, notes)
 }
 
 async function rotate(
@@ -109,16 +122,15 @@ async function rotate(
   const lifeMs = flags.expires ?? null
   const made = await remote.api.tokens.rotate.mutate({ program: name, lifeMs, overlapMs: flags.overlap })
   const previous = previousTokens(made.program)
-  show(
-    made,
-    flags,
+  const overlap =
     previous.length === 0
       ? ['No previous token is valid any more.']
       : previous.map(
           ({ id, until }) =>
             `The previous token stays valid until ${until}. To end it now: holdfast token revoke ${made.program.name} --token ${id}`,
-        ),
-  )
+        )
+  const { fields, notes } = await heartbeatOutput(remote, made)
+  show({ ...made, ...fields }, flags, [...overlap, ...notes])
 }
 
 const previousTokens = ({ tokens }: ProgramView) =>
@@ -127,7 +139,11 @@ const previousTokens = ({ tokens }: ProgramView) =>
     .filter(({ expiresAt }) => expiresAt === null || expiresAt > Date.now())
     .map(({ id, expiresAt }) => ({ id, until: expiresAt === null ? 'revoked' : dateTime(expiresAt) }))
 
-function show(made: NewToken, { json }: RemoteFlags, notes: readonly string[] = []): void {
+function show(
+  made: NewToken & { heartbeatUrl?: string },
+  { json }: RemoteFlags,
+  notes: readonly string[] = [],
+): void {
   if (json) {
     printJson(made)
     return
@@ -177,6 +193,8 @@ async function list(flags: RemoteFlags): Promise<void> {
       },
       { title: 'SNMPv3 user', value: (row) => row.snmpUser?.name ?? null },
       { title: 'alarm rule', value: (row) => (row.alarmRule ? ruleText(row.alarmRule) : null) },
+      { title: 'heartbeat', value: (row) => (row.heartbeat ? heartbeatText(row.heartbeat) : null) },
+      { title: 'last beat', value: (row) => (row.heartbeat ? age(row.heartbeat.lastBeatAt) : null) },
     ],
   })
 }

@@ -9,6 +9,7 @@ import { readShortBytes } from '../files.ts'
 import { print, printJson, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { madeFor, makingToken, type TokenFlags } from './token.ts'
+import { expectEveryOption, type HeartbeatFlags, heartbeatOutput } from './token-heartbeat.ts'
 
 export function webhookCommand(): Command {
   return new Command('webhook')
@@ -38,6 +39,7 @@ export function webhookCommand(): Command {
           "login name of the webhook's program; default: derived from the channel name",
         )
         .option('--display-name <name>', 'display name')
+        .addOption(expectEveryOption())
         .addHelpText(
           'after',
           '\nAnyone who has the URL can post. Use holdfast token to list, rotate or revoke it.',
@@ -56,7 +58,7 @@ export function webhookCommand(): Command {
 
 async function create(
   reference: string,
-  flags: TokenFlags & { name?: string; displayName?: string },
+  flags: TokenFlags & HeartbeatFlags & { name?: string; displayName?: string },
 ): Promise<void> {
   await using remote = await openRemote(flags)
   const channel = reference.replace(/^#/, '')
@@ -66,6 +68,7 @@ async function create(
     name,
     channels: [channel],
     can: ['post'],
+    expectEveryMs: flags.expectEvery,
     ...madeFor(flags),
     ...(displayName !== undefined && { displayName }),
   })
@@ -76,7 +79,8 @@ async function create(
     hookAddress(node, id, token),
   )
   const [url = ''] = urls
-  if (flags.json) return printJson({ url, urls, program })
+  const { fields, notes } = await heartbeatOutput(remote, { token, program }, flags)
+  if (flags.json) return printJson({ url, urls, program, ...fields })
   printSecret(url, {
     before: `Requests to this URL are posted to ${channel} as ${program.name}:`,
     after: [
@@ -84,6 +88,7 @@ async function create(
       isSiteName
         ? 'The sender must trust your organization’s CA.'
         : 'The CA certificate is at /ca.pem on each node.',
+      ...notes,
     ],
   })
 }

@@ -9,6 +9,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { Job } from '../../platform/jobs/job.ts'
 import { apiPrefix, handleApi } from '../api/api.ts'
+import { handleHeartbeat, isHeartbeatPath } from '../api/heartbeat.ts'
 import { HookRefusals } from '../api/hook-refusals.ts'
 import { HookRetries } from '../api/hook-retries.ts'
 import { handleHook, hooksPrefix } from '../api/hooks.ts'
@@ -316,6 +317,8 @@ export class HttpServer implements AsyncDisposable {
     if (!isCall(request, path)) this.#admission.takeOpen(request, response)
     const isCors = isApi || (isFailoverPath(path) && isMemberPage(this.#dependencies, request))
     if (isCors && answerPage(this.#dependencies, request, response)) return
+    if (isHeartbeatPath(path))
+      return handleHeartbeat(this.#dependencies, this.#admission, { request, response, path })
     const { home, others } = this.#dependencies
     const found = onwardOf(this.#dependencies, path)
     const [refusal, onward] = found instanceof HoldfastError ? [found, null] : [null, found]
@@ -394,6 +397,7 @@ const isFailoverPath = (path: string): boolean =>
 /** Whether it is a call, whose session says whose budget it uses. Every other request uses that of its address. */
 function isCall({ method }: IncomingMessage, path: string): boolean {
   if (path.startsWith(trpcPrefix)) return method === 'GET' || method === 'POST'
+  if (isHeartbeatPath(path)) return ['GET', 'HEAD', 'POST'].includes(method ?? '')
   return method === 'POST' && (path.startsWith(hooksPrefix) || path.startsWith(apiPrefix))
 }
 

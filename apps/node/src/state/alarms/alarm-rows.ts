@@ -3,6 +3,7 @@
 import type { AckRequest, AlarmRef, CloseReason } from '@holdfast/api/contract/alarm-state'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { FileView } from '@holdfast/api/contract/files'
+import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Row } from '@holdfast/db'
@@ -108,7 +109,8 @@ export class AlarmRows implements AlarmSource {
   /** Sequences of a sender's newest message, and of its newest one that asks for acknowledgement; 0: none after `afterSeq`. */
   newestSeqs({ channelNo, senderNo }: Origin, afterSeq: number): { messageSeq: number; alarmSeq: number } {
     const sql = `SELECT max(key) AS message, max(key) FILTER (WHERE data ->> 'ack' IS NOT NULL) AS alarm
-      FROM message WHERE key > ? AND key < ? AND +sender = ? AND kind = 0`
+      FROM message WHERE key > ? AND key < ? AND +sender = ? AND kind = 0
+      AND data ->> 'alarmKey' IS NOT '${heartbeatAlarmKey}'`
     const range = [messageKey(channelNo, afterSeq), messageKey(channelNo + 1, 0)]
     const [row] = this.#rows.all<{ message: number | null; alarm: number | null }>(sql, ...range, senderNo)
     return { messageSeq: seqOf(row?.message ?? 0), alarmSeq: seqOf(row?.alarm ?? 0) }

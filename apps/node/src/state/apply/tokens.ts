@@ -6,6 +6,7 @@ import { type Ability, maySpeakForServices } from '@holdfast/api/contract/policy
 import { redactUrl } from '@holdfast/api/contract/redact-url'
 import { type DeviceRule, maxTokens } from '@holdfast/api/contract/tokens'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import { isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
@@ -223,6 +224,36 @@ const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: D
   setAlarmRule(applying, { program: p.id, alarmRule: p.alarmRule }, actor)
 }
 
+function demandPoster({ name, can }: Pick<PersonRecord, 'name' | 'can'>): void {
+  if (!can?.includes('post') && !can?.includes('device'))
+    refuse('conflict', `${name} cannot have a heartbeat: its alarm needs the permission post or device.`)
+}
+
+const setHeartbeat: Handler<{ program: string; expectEveryMs: number | null }> = (applying, p, actor) => {
+  demandSpeaker(applying, actor)
+  const { id, name, can } = programOf(applying, p.program)
+  demandPoster({ name, can })
+  if (isBuiltIn(applying.directory, id))
+    refuse('conflict', `${name} is built in, so it cannot have a heartbeat.`)
+  const { expectEveryMs: everyMs } = p
+  storeSetting(applying, `heartbeat.${id}`, everyMs === null ? null : { everyMs, setAt: applying.at })
+  applying.audit(actor, {
+    action: everyMs === null ? 'token.heartbeat-removed' : 'token.heartbeat-set',
+    target: id,
+    detail: { name, ...(everyMs !== null && { expectEveryMs: everyMs }) },
+  })
+}
+
+/** A command of its own, because version 0.3 would apply `token.create` and ignore the interval. */
+const createWithHeartbeat: Handler<
+  Parameters<typeof create>[1] & { expectEveryMs: number; alarmRule?: DeviceRule | undefined }
+> = (applying, { alarmRule, expectEveryMs, ...p }, actor) => {
+  demandPoster(p)
+  if (alarmRule) createWithAlarmRule(applying, { ...p, alarmRule }, actor)
+  else create(applying, p, actor)
+  setHeartbeat(applying, { program: p.id, expectEveryMs }, actor)
+}
+
 /** Programs that read are excluded, because an older edge node keeps connections from a removed address open. */
 const setNetworks: Handler<{ program: string; networks: string[] }> = (applying, p, actor) => {
   demandSpeaker(applying, actor)
@@ -250,5 +281,7 @@ export const tokenHandlers = {
   'token.setSnmpUser': { apply: setSnmpUser, by: 'person', feature: 'alarms' },
   'token.createWithAlarmRule': { apply: createWithAlarmRule, by: 'person', feature: 'alarms' },
   'token.setAlarmRule': { apply: setAlarmRule, by: 'person', feature: 'alarms' },
+  'token.createWithHeartbeat': { apply: createWithHeartbeat, by: 'person', feature: 'heartbeats' },
+  'token.setHeartbeat': { apply: setHeartbeat, by: 'person', feature: 'heartbeats' },
   'token.setNetworks': { apply: setNetworks, by: 'person', feature: 'equipmentAddresses' },
 } satisfies Handlers

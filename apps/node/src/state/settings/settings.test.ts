@@ -31,7 +31,7 @@ test('edge nodes receive only these settings', () => {
   const keysOf = (scope: string) => declared.filter(([, { edges }]) => edges === scope).map(([key]) => key)
   expect(keysOf('all')).toEqual(['facility', 'domain', 'policy', 'ca', 'alarms.sender'])
   expect(keysOf('channel')).toEqual(['alarms.policy.'])
-  expect(keysOf('program')).toEqual(['alarms.rule.', 'program.channels.', 'snmp.user.'])
+  expect(keysOf('program')).toEqual(['alarms.rule.', 'heartbeat.', 'program.channels.', 'snmp.user.'])
   expect([scopeOf('snmp.user.p_1', 'program'), scopeOf('snmp.user.p_1', 'channel')]).toEqual(['p_1', null])
   expect(declarationOf('constructor')).toBeUndefined()
 })

@@ -216,6 +216,8 @@ export const settingsByPrefix = {
   'duty.role.': optional(dutyRoleSchema, 'all'),
   /** By program. A removed rule is stored as null, so that edge nodes learn of it. */
   'alarms.rule.': optional(deviceRule, 'program'),
+  /** By program. A removed heartbeat is stored as null, so that its alarm is still cleared. */
+  'heartbeat.': optional(z.object({ everyMs: z.number(), setAt: time }), 'program'),
   /** By device or outgoing webhook: its assigned channels. */
   'program.channels.': optional(ids, 'program'),
   /** By program. The core stores the user with its passwords in `sealed`; edge nodes receive only derived keys. */

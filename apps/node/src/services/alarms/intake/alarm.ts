@@ -41,6 +41,8 @@ export interface Alarm {
   files?: readonly Attachment[]
   /** The device waits for a confirmation, so a full spool refuses the alarm instead of dropping an older one. */
   awaitsConfirmation?: boolean
+  /** An MQTT last will. It reports the device's absence, so it is no beat. */
+  isWill?: true
 }
 
 export interface Sender {

@@ -99,6 +99,7 @@ export class TestFacility {
     const alerts = new Alerts(clock)
     const path = join(this.folder, String(no))
     const intake = new Intake({
+      heartbeats: { heard: () => {} },
       ...{
         alerts,
         isEdge,

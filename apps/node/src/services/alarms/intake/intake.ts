@@ -22,6 +22,7 @@ import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
 import type { FileUploads } from '../../files/upload/file-uploads.ts'
 import type { SessionUse } from '../../identity/auth/session-use.ts'
 import type { Budgets } from '../../messaging/budgets/budgets.ts'
+import type { Heartbeats } from '../heartbeats/heartbeats.ts'
 import { Activity } from './activity.ts'
 import { keyOf, type ProtocolName, receive } from './alarm.ts'
 import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
@@ -62,6 +63,7 @@ export interface IntakeOptions
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
   /** Told that a program's token is in use. */
   use: Pick<SessionUse, 'used'>
+  heartbeats: Pick<Heartbeats, 'heard'>
   snmpUsers: { of(programId: string): SnmpCredentials | null }
   clock: Pick<Clock, 'monotonic' | 'now'>
   logger: Logger
@@ -175,16 +177,20 @@ export class Intake implements Part {
     this.#drops.announce(protocol)
     const senderAt = (address: string) => ({ address: plain(address), protocol })
     const drop: ProtocolIntake['drop'] = (address, reason, detail) =>
-      this.#drops.add({ ...senderAt(address), programId: this.#entryAt(address)?.program.id }, reason, detail)
-    const identify = (address: string) => {
-      const entry = this.#entryAt(address)
+      this.#drops.add(
+        { ...senderAt(address), programId: this.#heardFrom(address)?.program.id },
+        reason,
+        detail,
+      )
+    const identify = (address: string, isWill = false) => {
+      const entry = isWill ? this.#entryAt(address) : this.#heardFrom(address)
       if (entry?.program.status === 'active') return entry
       if (entry === undefined) this.#drops.add(senderAt(address), 'unknown-sender', '')
       else drop(address, 'not-stored', 'The program is suspended.')
       return undefined
     }
     const take: ProtocolIntake['take'] = async (alarm, address) => {
-      const entry = identify(address)
+      const entry = identify(address, alarm.isWill)
       if (entry === undefined) return false
       const { program, token } = entry
       if (token && this.#hasToken(entry)) this.#o.use.used(token)
@@ -219,6 +225,13 @@ export class Intake implements Part {
         'The UDP receive buffer overflowed. Use TCP, or raise net.core.rmem_max.',
         lost,
       )
+  }
+
+  /** Any input is a beat, even if it is not posted. Without a valid token, the device's alarms would not arrive either. */
+  #heardFrom(address: string): DeviceProgram | undefined {
+    const entry = this.#entryAt(address)
+    if (entry && this.#hasToken(entry)) this.#o.heartbeats.heard(entry.program.id)
+    return entry
   }
 
   /** If several programs have the address, one that can post takes precedence. */

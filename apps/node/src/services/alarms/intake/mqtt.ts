@@ -135,7 +135,7 @@ class Session {
     this.#sessions.set(key, this)
     this.#socket.on('close', () => {
       if (this.#sessions.get(key) === this) this.#sessions.delete(key)
-      if (this.#will !== null) void this.#intake.take(this.#will, this.#address)
+      if (this.#will !== null) void this.#intake.take({ ...this.#will, isWill: true }, this.#address)
     })
     this.#send({
       cmd: 'connack',

@@ -7,6 +7,8 @@ import type { Log, Settle } from '../../../log/log.ts'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import type { Heartbeats } from '../../alarms/heartbeats/heartbeats.ts'
+import { heartbeatsKind } from '../../alarms/heartbeats/watch-exchange.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { presenceKind, presenceMessageSchema, typingKind } from '../../devices/presence/presence-peers.ts'
 import type { TypingPeers } from '../../network/edges/link/typing-peers.ts'
@@ -25,6 +27,7 @@ export interface ProcessLinkOptions {
   alerts: Alerts
   typing: TypingPeers
   loads: Loads
+  heartbeats: Pick<Heartbeats, 'exchange' | 'interrupted'>
   nodeJobs: Pick<NodeJobs, 'workers'>
   /** Somebody there may be a copy of this node. */
   onCopy: (address: string, port: number) => void
@@ -69,6 +72,8 @@ export class ProcessLink {
       typing.heard(this.#name, typingKind, message.payload)
     else if (message.t === 'tell' && message.kind === loadKind)
       this.#o.loads.heard(this.#name, message.payload)
+    else if (message.t === 'tell' && message.kind === heartbeatsKind)
+      this.#o.heartbeats.exchange.fromWorker(message.payload)
     else if (message.t === 'tell' && message.kind === jobsKind)
       this.#o.nodeJobs.workers.set(this.#name, jobStatusSchema.array().parse(message.payload))
     else if (message.t === 'tell') {
@@ -87,6 +92,7 @@ export class ProcessLink {
   }
 
   closed(): void {
+    if (this.services.includes('messaging')) this.#o.heartbeats.interrupted()
     this.#o.presence.unfollow(this.#name)
     this.#o.typing.edges.delete(this.#name)
     this.#o.nodeJobs.workers.delete(this.#name)

@@ -32,7 +32,7 @@ const backWithinMs: Record<number, number> = {
 export interface ProcessesOptions
   extends Pick<
     ProcessLinkOptions,
-    'log' | 'clock' | 'presence' | 'typing' | 'alerts' | 'onCopy' | 'loads' | 'nodeJobs'
+    'log' | 'clock' | 'presence' | 'typing' | 'alerts' | 'onCopy' | 'loads' | 'nodeJobs' | 'heartbeats'
   > {
   dataDir: string
   /** Services that this process leaves to others. */

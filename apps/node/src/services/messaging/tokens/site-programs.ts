@@ -41,7 +41,7 @@ export class SitePrograms {
     const tokens = [...added].flatMap((id) => directory.sessionsOf(id))
     const withUser = [...added].filter((id) => snmpUserOf(directory, id) !== null)
     const settings = [...added]
-      .flatMap((id) => [`alarms.rule.${id}`, `program.channels.${id}`] as const)
+      .flatMap((id) => [`alarms.rule.${id}`, `heartbeat.${id}`, `program.channels.${id}`] as const)
       .filter((key) => directory.settings.has(key))
     return [
       ...settings.map((id) => ({ kind: 'setting' as const, id })),
@@ -58,7 +58,7 @@ export class SitePrograms {
     return [['session', columnsOf('session').map((name) => row[name])]]
   }
 
-  /** A device's alarm rule, its assigned channels or the keys of its SNMPv3 user; null: this is another setting. */
+  /** A program's alarm rule, heartbeat, assigned channels or SNMPv3 keys; null: this is another setting. */
   setting(key: string): WireRecord[] | null {
     const { directory, snmpUsers } = this.#o
     const program = scopeOf(key, 'program')

@@ -8,6 +8,7 @@ import type {
   TokenRevoke,
   TokenRotate,
   TokenSetAlarmRule,
+  TokenSetHeartbeat,
   TokenSetNetworks,
   TokenSetPushCa,
   TokenSetSnmpUser,
@@ -24,6 +25,7 @@ import { endless } from '../../../state/session-life.ts'
 import { snmpUserOf } from '../../../state/snmp-user.ts'
 import { lookAlikesIn, refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { newProgramToken } from '../../../trust/tokens.ts'
+import type { Heartbeats } from '../../alarms/heartbeats/heartbeats.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import { parsePushCa } from './push-ca.ts'
 import type { SnmpUsers } from './snmp-users.ts'
@@ -37,17 +39,20 @@ export class TokensService implements Part, TokensApi {
   readonly #proposer: Proposer
   readonly #views: ChannelViews
   readonly #snmpUsers: SnmpUsers
+  readonly #heartbeats: Pick<Heartbeats, 'view'>
 
   constructor(options: {
     directory: Directory
     proposer: Proposer
     views: ChannelViews
     snmpUsers: SnmpUsers
+    heartbeats: Pick<Heartbeats, 'view'>
   }) {
     this.#directory = options.directory
     this.#proposer = options.proposer
     this.#views = options.views
     this.#snmpUsers = options.snmpUsers
+    this.#heartbeats = options.heartbeats
   }
 
   list(): ProgramView[] {
@@ -58,7 +63,7 @@ export class TokensService implements Part, TokensApi {
   }
 
   async create(value: TokenCreate, caller: Caller): Promise<NewToken> {
-    const { name, displayName = name, can, networks, lifeMs, pushTo, alarmRule } = value
+    const { name, displayName = name, can, networks, lifeMs, pushTo, alarmRule, expectEveryMs } = value
     if (pushTo !== undefined && can.join() !== 'read')
       throw new HoldfastError(
         'bad-request',
@@ -85,7 +90,14 @@ export class TokensService implements Part, TokensApi {
       token: { id: newId('t'), hash, lifeMs },
     }
     const actor = callerActor(caller)
-    if (alarmRule) await this.#proposer.propose('token.createWithAlarmRule', actor, { ...program, alarmRule })
+    if (expectEveryMs !== undefined)
+      await this.#proposer.propose('token.createWithHeartbeat', actor, {
+        ...program,
+        alarmRule,
+        expectEveryMs,
+      })
+    else if (alarmRule)
+      await this.#proposer.propose('token.createWithAlarmRule', actor, { ...program, alarmRule })
     else if (pushTo === undefined || pushCa === null)
       await this.#proposer.propose('token.create', actor, program)
     else await this.#proposer.propose('token.createWithPushCa', actor, { ...program, pushTo, pushCa })
@@ -119,6 +131,12 @@ export class TokensService implements Part, TokensApi {
   async setAlarmRule({ program, alarmRule }: TokenSetAlarmRule, caller: Caller): Promise<ProgramView> {
     const { id } = this.#program(program)
     await this.#proposer.propose('token.setAlarmRule', callerActor(caller), { program: id, alarmRule })
+    return this.#program(id)
+  }
+
+  async setHeartbeat({ program, expectEveryMs }: TokenSetHeartbeat, caller: Caller): Promise<ProgramView> {
+    const { id } = this.#program(program)
+    await this.#proposer.propose('token.setHeartbeat', callerActor(caller), { program: id, expectEveryMs })
     return this.#program(id)
   }
 
@@ -171,6 +189,7 @@ export class TokensService implements Part, TokensApi {
         expiresAt: expiresAt === endless ? null : expiresAt,
         usedAt: usedAt || null,
       }))
+    const heartbeat = this.#heartbeats.view(id)
     const snmpUser = snmpUserOf(this.#directory, id)?.view ?? null
     return {
       id,
@@ -186,6 +205,7 @@ export class TokensService implements Part, TokensApi {
       waiting,
       snmpUser,
       alarmRule: this.#directory.settings.get(`alarms.rule.${id}`),
+      ...(heartbeat && { heartbeat }),
       tokens,
     }
   }

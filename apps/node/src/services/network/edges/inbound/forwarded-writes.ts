@@ -1,6 +1,7 @@
 import { writtenDigest } from '@holdfast/api/client/signed'
 import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import { operations } from '@holdfast/api/contract/operations'
 import { type SessionProof, unknownWriter, type Writer } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
@@ -295,6 +296,10 @@ export class ForwardedWrites {
       this.#speakerOf(person.id)
       return false
     }
+    if (isValid && isHeartbeatAlarm(operation, person, directory)) {
+      this.#speakerOf(person.id)
+      return false
+    }
     // The site has let them in by the password that it knew.
     if (proof !== null && (writer === null || writer.changedAt === person.updatedAt))
       for (const signed of signedForms(operation, writer)) {
@@ -454,6 +459,18 @@ const isEscalation = ({ name, data }: Operation): boolean =>
 
 const isAlarm = ({ name }: Operation, { can }: PersonRecord): boolean =>
   name === 'send' && (can?.includes('device') ?? false)
+
+/** A site posts it while the program is silent, so there is no token to present. */
+const isHeartbeatAlarm = (
+  { name, data }: Operation,
+  { id, status }: PersonRecord,
+  directory: Directory,
+): boolean =>
+  name === 'send' &&
+  data?.alarmKey === heartbeatAlarmKey &&
+  status === 'active' &&
+  directory.settings.get(`heartbeat.${id}`) !== null &&
+  directory.sessionsOf(id).length > 0
 
 /** The ids of the author and the peer, if the edge node opened the channel during an outage. */
 const provisionalPair = (channelNo: number, writer: Writer | null): [string, string] | null =>

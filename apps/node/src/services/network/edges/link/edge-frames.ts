@@ -3,6 +3,7 @@ import { edgeCertify } from '@holdfast/api/contract/edges'
 import * as z from 'zod'
 import type { EdgeFrame } from '../../../../edge/link/protocol.ts'
 import { parseJson } from '../../../../platform/parse-json.ts'
+import { heartbeatsKind } from '../../../alarms/heartbeats/watch-exchange.ts'
 import { callKind } from '../../../cluster/nodes/call-protocol.ts'
 import { presenceKind, typingKind } from '../../../devices/presence/presence-peers.ts'
 import { alertsChangedKind } from '../../../operations/alerts/edge-alerts.ts'
@@ -49,7 +50,15 @@ export const spoken = z.discriminatedUnion('t', [
   z.object({ t: z.literal('ask'), n: z.int().min(0) }),
   z.object({
     t: z.literal('tell'),
-    kind: z.enum([presenceKind, typingKind, topologyKind, loadKind, callKind, alertsChangedKind]),
+    kind: z.enum([
+      presenceKind,
+      typingKind,
+      topologyKind,
+      loadKind,
+      callKind,
+      alertsChangedKind,
+      heartbeatsKind,
+    ]),
     payload: z.unknown(),
   }),
   edgeCertify.extend({ t: z.literal('certify'), n: z.int().min(0) }),

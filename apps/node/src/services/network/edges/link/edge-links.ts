@@ -18,6 +18,8 @@ import type { EdgeRecord } from '../../../../state/directory.ts'
 import { isServedAt } from '../../../../state/edge-scope.ts'
 import { supports } from '../../../../state/feature-gates.ts'
 import type { DpopVerifier } from '../../../../trust/dpop.ts'
+import type { Heartbeats } from '../../../alarms/heartbeats/heartbeats.ts'
+import { heartbeatsKind } from '../../../alarms/heartbeats/watch-exchange.ts'
 import { type UnstoredAlarms, unstoredKind } from '../../../alarms/runtime/unstored-alarms.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
@@ -68,6 +70,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   unstored: Pick<UnstoredAlarms, 'follow' | 'unfollow'>
   loads: Loads
   edgeCalls: EdgeCalls
+  heartbeats: Pick<Heartbeats, 'exchange' | 'interrupted'>
   edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
   alerts: Alerts
@@ -268,6 +271,8 @@ export class EdgeLinks implements Part {
       this.#links.delete(edge.id)
       presence.unfollow(edge.id)
       typing.edges.delete(edge.id)
+      this.#o.heartbeats.exchange.unfollow(edge.id)
+      if (edge.isGateway) this.#o.heartbeats.interrupted()
       this.#o.unstored.unfollow(edge.id)
       topology.unfollow(edge.id)
       if (directory.edges.has(edge.id)) void met(false)
@@ -276,6 +281,7 @@ export class EdgeLinks implements Part {
     line.begin(place)
     this.#o.edgeCalls.attach(edge.id, { version, line, socket })
     presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))
+    this.#o.heartbeats.exchange.follow(edge.id, (payload) => line.tell(heartbeatsKind, payload))
     typing.edges.set(edge.id, (kind, payload) => {
       const channel = directory.channels.get(typingSchema.safeParse(payload).data?.channel ?? '')
       if (channel !== undefined && line.follower.has(channel.no)) line.tell(kind, payload)

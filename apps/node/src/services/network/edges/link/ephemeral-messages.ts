@@ -1,5 +1,7 @@
 import type { TellFrame } from '../../../../edge/link/protocol.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
+import type { Heartbeats } from '../../../alarms/heartbeats/heartbeats.ts'
+import { heartbeatsKind } from '../../../alarms/heartbeats/watch-exchange.ts'
 import { callKind } from '../../../cluster/nodes/call-protocol.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
@@ -16,19 +18,21 @@ interface Hearers {
   typing: TypingPeers
   topology: Pick<Topology, 'heard'>
   loads: Loads
+  heartbeats: Pick<Heartbeats, 'exchange'>
   edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
   edgeCalls: Pick<EdgeCalls, 'heard'>
 }
 
 /** An edge node tells how it reaches the nodes at home; who is there and who types, of people who have signed in there; a gateway its load. */
 export function told(
-  { presence, typing, topology, loads, edgeCalls, edgeAlerts }: Hearers,
+  { presence, typing, topology, loads, edgeCalls, edgeAlerts, heartbeats }: Hearers,
   { edge, follower }: { edge: EdgeRecord; follower: Replicator },
   { kind, payload }: Pick<TellFrame, 'kind' | 'payload'>,
 ): void {
   if (kind === topologyKind) topology.heard(edge.id, payload)
   else if (kind === callKind) edgeCalls.heard(edge.id, payload)
   else if (kind === alertsChangedKind) edgeAlerts.heard(edge.id)
+  else if (kind === heartbeatsKind) heartbeats.exchange.fromEdge(edge.id, payload, (id) => follower.knows(id))
   else if (kind === loadKind) {
     if (edge.isGateway) loads.heard(edge.id, payload)
   } else if (kind === typingKind) {

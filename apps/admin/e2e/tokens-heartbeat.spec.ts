@@ -1,0 +1,39 @@
+import { asOwner, signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+
+test('an owner sets and removes the heartbeat of a program', async ({ page, context, node }) => {
+  const { token } = await asOwner(node, async (call) => {
+    const { id } = await call<{ id: string }>('channels.create', { name: 'nightly-jobs', kind: 'group' })
+    return await call<{ token: string }>('tokens.create', {
+      name: 'nightly-export',
+      channels: [id],
+      can: ['post'],
+    })
+  })
+  await signIn(context, node)
+  await page.goto(`${node.url}/equipment`)
+  const row = page.getByRole('row', { name: /nightly-export/ })
+  const dialog = page.getByRole('dialog', { name: 'Heartbeat for nightly-export' })
+  const open = async () => {
+    await row.getByRole('button').click()
+    await page.getByRole('menuitem', { name: 'Heartbeat…' }).click()
+  }
+  const save = async (interval: string) => {
+    await dialog.getByLabel('Heartbeat interval').fill(interval)
+    await dialog.getByRole('button', { name: 'Save' }).click()
+  }
+  await open()
+  await save('5s')
+  await expect(dialog.getByText('Enter an interval from 10s to 35d')).toBeVisible()
+  await expectAccessible(page)
+  await save('25h')
+  await expect(row).toContainText('Waiting for a beat')
+  await page.evaluate((path) => fetch(path), `/api/v1/heartbeat/${token}`)
+  await page.reload()
+  await expect(row).toContainText('Healthy')
+
+  await open()
+  await expect(dialog.getByLabel('Heartbeat interval')).toHaveValue('25h')
+  await save('')
+  await expect(row).not.toContainText('Healthy')
+})
