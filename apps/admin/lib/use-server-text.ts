@@ -20,7 +20,7 @@ export function useServerText<Text extends string | null | undefined>(text: Text
   return useMemo(() => (text && translate?.(text)) || text, [text, translate])
 }
 
-/** For any message or alarm. Only notices, posted alerts and the notes of escalations change. */
+/** For any message or alarm. Only notices, posted alerts, heartbeat alarms and the notes of escalations change. */
 export function useEntryText(text: string, { id, kind, from }: TextOrigin = {}): string {
   const translate = useTranslator(mayBeServerWritten({ id, kind }))
   const sender = usePerson(translate ? from : undefined)

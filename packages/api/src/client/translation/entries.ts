@@ -19,17 +19,19 @@ interface ResolvedOrigin extends TextOrigin {
 
 const escalationId = /^escalation-[\w-]{43}$/
 const alertId = /^alert-([\da-f]{32}|m_\w+)$/
+const heartbeatId = /^holdfast-heartbeat-\d+-\d+(-clear)?$/
 const addedId = /^added(-\d+){2,}$/
 const addedText = /^(Joined by|By) the role .* reads from here on\.$/
 const maxLines = 200
 
 export const mayBeServerWritten = ({ id = '', kind }: TextOrigin): boolean =>
-  kind === 'notice' || alertId.test(id) || addedId.test(id) || escalationId.test(id)
+  kind === 'notice' || alertId.test(id) || addedId.test(id) || escalationId.test(id) || heartbeatId.test(id)
 
 function isServerWritten(text: string, { id = '', kind, sender }: ResolvedOrigin): boolean {
   if (kind === 'notice') return true
   // The node announces new members in the name of the user who added them.
   if (addedId.test(id)) return sender?.isProgram === false && addedText.test(text)
+  if (heartbeatId.test(id)) return sender?.isProgram === true
   return sender?.isBuiltIn === true && mayBeServerWritten({ id })
 }
 
