@@ -15,6 +15,7 @@ import { alarmHistorySteps } from './alarm-history.ts'
 import type { DemoKeys } from './demo-keys.ts'
 import { dutySteps } from './duty-history.ts'
 import { demoPassword, facilityName, nodeName, otherDevices, ownerName, people } from './facility.ts'
+import { heartbeatStep } from './heartbeat.ts'
 import { History, HistoryClock } from './history.ts'
 import { deviceSteps, directName, foundingSteps, loginSteps, placeIn, staffSteps } from './people-history.ts'
 import { dayMs, historyDays, type Place, talkSteps } from './talk-history.ts'
@@ -75,6 +76,7 @@ async function writeHistory(
     ...deviceSteps({ startAt, now, random, identityOf }),
     ...staffSteps({ startAt, places, passwordHash }),
     ...alarmHistorySteps(now),
+    heartbeatStep(now - minuteMs),
     ...loginSteps({ now, random }),
     ...talkSteps({
       now,

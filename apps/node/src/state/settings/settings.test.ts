@@ -39,7 +39,7 @@ test('edge nodes receive only these settings', () => {
     'duty.role.',
   ])
   expect(keysOf('channel')).toEqual(['alarms.policy.', 'alarms.silences.'])
-  expect(keysOf('program')).toEqual(['alarms.rule.', 'program.channels.', 'snmp.user.'])
+  expect(keysOf('program')).toEqual(['alarms.rule.', 'heartbeat.', 'program.channels.', 'snmp.user.'])
   expect([scopeOf('snmp.user.p_1', 'program'), scopeOf('snmp.user.p_1', 'channel')]).toEqual(['p_1', null])
   expect(declarationOf('constructor')).toBeUndefined()
 })
