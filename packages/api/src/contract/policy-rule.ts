@@ -46,3 +46,12 @@ export interface Rule {
 
 /** Everybody but auditor and installer, who do not take part in conversations. */
 export const talkers: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk', 'member']
+
+export const allButMembers: readonly Role[] = [
+  'owner',
+  'security',
+  'operator',
+  'installer',
+  'auditor',
+  'helpdesk',
+]

@@ -1,12 +1,13 @@
 /** The one table of who may do what, and what they have afterwards. Anything not in it is refused. */
 
+import { alarmAccess } from './alarm-access.ts'
 import { channelPolicy } from './channel-policy.ts'
 import { identityPolicy } from './identity-policy.ts'
 import { importPolicy } from './import-policy.ts'
 import { ldapPolicy } from './ldap-policy.ts'
 import { ldapSyncPolicy } from './ldap-sync-policy.ts'
 import { oidcPolicy } from './oidc-policy.ts'
-import { type Input, type Role, type Rule, roles, talkers } from './policy-rule.ts'
+import { allButMembers, type Input, type Role, type Rule, roles, talkers } from './policy-rule.ts'
 import { systemPolicy } from './system-policy.ts'
 import { updatePolicy } from './update-policy.ts'
 
@@ -23,7 +24,6 @@ export const roleTitles: Record<Role, string> = {
 }
 
 const staff: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk']
-const allButMembers: readonly Role[] = ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk']
 
 export const inputOf = (value: unknown): Input =>
   typeof value === 'object' && value !== null ? (value as Input) : {}
@@ -133,24 +133,7 @@ export const policy = {
   'groups.addMembers': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
   'groups.removeMembers': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
   ...channelPolicy,
-  'alarms.list': { who: talkers, result: 'talks' },
-  'alarms.report': { who: talkers, result: 'talks' },
-  'alarms.health': { who: allButMembers, result: 'shows' },
-  'alarms.delivery': { who: ['owner', 'security', 'operator'], result: 'shows' },
-  'alarms.recipients': { who: talkers, result: 'talks' },
-  'alarms.unstored': { who: talkers, result: 'talks' },
-  'alarms.unreachable': { who: talkers, result: 'talks' },
-  'alarmPolicy.get': { who: talkers, result: 'shows' },
-  'alarmPolicy.set': { who: talkers, result: 'runs' },
-  'alarmPolicy.templates': { who: talkers, result: 'talks' },
-  'duty.list': { who: talkers, result: 'talks' },
-  'duty.calendar': { who: talkers, result: 'talks' },
-  'duty.create': { who: talkers, result: 'runs' },
-  'duty.update': { who: talkers, result: 'runs' },
-  'duty.remove': { who: talkers, result: 'runs' },
-  'duty.addOverride': { who: talkers, result: 'runs' },
-  'duty.removeOverride': { who: talkers, result: 'runs' },
-  'silences.list': { who: talkers, result: 'talks' },
+  ...alarmAccess,
   'messages.page': { who: talkers, result: 'talks' },
   'messages.thread': { who: talkers, result: 'talks' },
   'messages.search': { who: talkers, result: 'talks' },
@@ -317,15 +300,6 @@ export const policy = {
   'frame.delete': { who: talkers, result: 'talks' },
   'frame.pin': { who: talkers, result: 'talks' },
   'frame.react': { who: talkers, result: 'talks' },
-  'frame.acknowledge': { who: talkers, result: 'talks' },
-  'frame.remind': { who: talkers, result: 'talks' },
-  'frame.cancelAlarm': { who: talkers, result: 'talks' },
-  'frame.clearAlarm': { who: talkers, result: 'talks' },
-  'frame.reopenAlarm': { who: talkers, result: 'talks' },
-  'frame.takeDuty': { who: talkers, result: 'talks' },
-  'frame.releaseDuty': { who: talkers, result: 'talks' },
-  'frame.silence': { who: talkers, result: 'talks' },
-  'frame.endSilence': { who: talkers, result: 'talks' },
   'frame.prefer': { who: talkers, result: 'own' },
   'frame.sign': { who: talkers, result: 'talks' },
   'frame.mark': { who: talkers, result: 'talks' },

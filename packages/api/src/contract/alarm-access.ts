@@ -1,0 +1,32 @@
+/** The policy table's rows for alarms, duty roles and silences. Channel roles restrict them further. */
+import { allButMembers, type Rule, talkers } from './policy-rule.ts'
+
+export const alarmAccess = {
+  'alarms.list': { who: talkers, result: 'talks' },
+  'alarms.report': { who: talkers, result: 'talks' },
+  'alarms.health': { who: allButMembers, result: 'shows' },
+  'alarms.delivery': { who: ['owner', 'security', 'operator'], result: 'shows' },
+  'alarms.recipients': { who: talkers, result: 'talks' },
+  'alarms.unstored': { who: talkers, result: 'talks' },
+  'alarms.unreachable': { who: talkers, result: 'talks' },
+  'alarmPolicy.get': { who: talkers, result: 'shows' },
+  'alarmPolicy.set': { who: talkers, result: 'runs' },
+  'alarmPolicy.templates': { who: talkers, result: 'talks' },
+  'duty.list': { who: talkers, result: 'talks' },
+  'duty.calendar': { who: talkers, result: 'talks' },
+  'duty.create': { who: talkers, result: 'runs' },
+  'duty.update': { who: talkers, result: 'runs' },
+  'duty.remove': { who: talkers, result: 'runs' },
+  'duty.addOverride': { who: talkers, result: 'runs' },
+  'duty.removeOverride': { who: talkers, result: 'runs' },
+  'silences.list': { who: talkers, result: 'talks' },
+  'frame.acknowledge': { who: talkers, result: 'talks' },
+  'frame.remind': { who: talkers, result: 'talks' },
+  'frame.cancelAlarm': { who: talkers, result: 'talks' },
+  'frame.clearAlarm': { who: talkers, result: 'talks' },
+  'frame.reopenAlarm': { who: talkers, result: 'talks' },
+  'frame.takeDuty': { who: talkers, result: 'talks' },
+  'frame.releaseDuty': { who: talkers, result: 'talks' },
+  'frame.silence': { who: talkers, result: 'talks' },
+  'frame.endSilence': { who: talkers, result: 'talks' },
+} as const satisfies Record<string, Rule>
