@@ -16,7 +16,7 @@ import { type Column, facts, note, print, printExact, printJson, table } from '.
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { channelId, knownChannel } from './conversation.ts'
 
-interface ReportFlags extends RemoteFlags {
+export interface ReportFlags extends RemoteFlags {
   channel?: string
   days?: number
   from?: string
@@ -26,7 +26,7 @@ interface ReportFlags extends RemoteFlags {
 }
 
 const keyword = 'report'
-const commonOptions = ['profile', 'json']
+const listOptions = ['all', 'taken']
 
 /** For a schema whose messages are whole sentences. */
 const validated =
@@ -55,30 +55,27 @@ const help = `
 "holdfast alarms report" shows alarms per day, time to acknowledge, escalations and the noisiest sources.
 If you are in a channel named "report", it lists that channel's alarms; use --report instead.`
 
-/** Adds the report to `holdfast alarms`, and calls `list` for all other input. */
-export function withReport<Flags extends RemoteFlags>(
-  command: Command,
-  list: (reference: string | undefined, flags: Flags) => Promise<void>,
-): Command {
-  const nameOf = (option: Option): string => option.attributeName()
-  const listOptions = command.options.map(nameOf).filter((name) => !commonOptions.includes(name))
-  const options = reportOptions()
-  for (const option of options) command.addOption(option.conflicts(listOptions))
-  return command
-    .addHelpText('after', help)
-    .action(async (reference: string | undefined, flags: Flags & ReportFlags) => {
-      if (options.some((option) => nameOf(option) in flags)) {
-        if (reference !== keyword && !('report' in flags))
-          throw new UsageError('This option applies only to "holdfast alarms report".')
-        const channel = reference === keyword ? undefined : reference
-        if (channel !== undefined && flags.channel !== undefined) throw new UsageError('Name only 1 channel.')
-        return showReport(channel ?? flags.channel, flags)
-      }
-      if (reference !== keyword || listOptions.some((name) => name in flags)) return list(reference, flags)
-      if (!(await hasReportChannel(flags))) return showReport(undefined, flags)
-      note('Listing the alarms of #report. For the alarm report, run: holdfast alarms --report')
-      return list(reference, flags)
-    })
+export function withReportOptions(command: Command): Command {
+  for (const option of reportOptions()) command.addOption(option.conflicts(listOptions))
+  return command.addHelpText('after', help)
+}
+
+/** @returns the report's channel; null: the input asks for the list of alarms */
+export async function reportRequest(
+  reference: string | undefined,
+  flags: ReportFlags,
+): Promise<{ channel?: string | undefined } | null> {
+  if (reportOptions().some((option) => option.attributeName() in flags)) {
+    if (reference !== keyword && !('report' in flags))
+      throw new UsageError('This option applies only to "holdfast alarms report".')
+    const channel = reference === keyword ? undefined : reference
+    if (channel !== undefined && flags.channel !== undefined) throw new UsageError('Name only 1 channel.')
+    return { channel: channel ?? flags.channel }
+  }
+  if (reference !== keyword || listOptions.some((name) => name in flags)) return null
+  if (!(await hasReportChannel(flags))) return {}
+  note('Listing the alarms of #report. For the alarm report, run: holdfast alarms --report')
+  return null
 }
 
 async function hasReportChannel(flags: RemoteFlags): Promise<boolean> {
@@ -86,7 +83,7 @@ async function hasReportChannel(flags: RemoteFlags): Promise<boolean> {
   return knownChannel(await remote.connect({ follow: () => false }), keyword) !== undefined
 }
 
-async function showReport(reference: string | undefined, flags: ReportFlags): Promise<void> {
+export async function showReport(reference: string | undefined, flags: ReportFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const channel =
     reference && (await channelId(await remote.connect({ follow: () => false }), remote.api, reference))

@@ -15,7 +15,7 @@ import { CommandError } from '../errors.ts'
 import { type Column, count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { ask } from '../secrets.ts'
-import { withReport } from './alarm-report.ts'
+import { type ReportFlags, reportRequest, showReport, withReportOptions } from './alarm-report.ts'
 import { changeTimeoutMs, channelId, demandStore, queuedText } from './conversation.ts'
 import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
 import { WaitingEntries } from './waiting-entries.ts'
@@ -82,7 +82,11 @@ export const acksCommand = (): Command =>
         : listRecipients({ reference, typed }, flags),
     )
 
-export const alarmsCommand = (): Command => withReport(listCommand(), listAlarms)
+export const alarmsCommand = (): Command =>
+  withReportOptions(listCommand()).action(async (reference: string | undefined, flags: ReportFlags) => {
+    const report = await reportRequest(reference, flags)
+    await (report === null ? listAlarms(reference, flags) : showReport(report.channel, flags))
+  })
 
 const listCommand = (): Command =>
   remoteCommand('alarms')
