@@ -21,7 +21,7 @@ export function reopenTime(
   source: AlarmSource,
   alarm: Alarm,
 ): number | undefined {
-  const { closed, alarmKey, reportedAt } = alarm
+  const { closed, alarmKey } = alarm
   const channel = directory.channelsByNo.get(alarm.channelNo)
   if (closed === null || channel?.archivedAt !== null) return undefined
   const { clearing } = directory.settings.get(`alarms.policy.${channel.id}`)
@@ -30,8 +30,7 @@ export function reopenTime(
     .filter((each) => each.until > closed.at && matches(each, senderIdOf(alarm), alarmKey))
   // Without a key, no all-clear can tell whether the fault is still active.
   const isUnderRepair =
-    alarmKey !== null &&
-    silences.some(({ at }) => Math.max(closed.at, reportedAt ?? 0) >= at - lifecycleLimits.takenMs)
+    alarmKey !== null && silences.some(({ at }) => closed.at >= at - lifecycleLimits.takenOccurrenceMs)
   const dueAt = isUnderRepair
     ? closed.at
     : clearing && closed.at >= clearing.since
