@@ -23,7 +23,7 @@ const create = async ({ owner }: TestNode, name: string, channels: string[], exp
 
 async function beat({ url, ca }: TestNode, token: string): Promise<number> {
   using fetch = createNodeFetch({ ca })
-  return (await fetch(heartbeatUrl(url, token))).status
+  return (await fetch(heartbeatUrl(url, token), { method: 'GET', headers: {} })).status
 }
 
 function keepBeating(node: TestNode, token: string): Disposable {
@@ -69,7 +69,8 @@ test('the command sets heartbeats, and every kind of sender beats', async () => 
   expect(await cli('token', 'list')).toContain('healthy, every 10m')
 
   const folder = tempFolder()
-  const { code } = await owner.api.edges.invite.mutate({ name: 'gateway', channels: null, isNumbered: true })
+  const input = { name: 'gateway', channels: null, isNumbered: true }
+  const { code } = await node.owner.api.grants.create.mutate({ call: { action: 'edges.invite', input } })
   writeFileSync(join(folder, 'code'), code, { mode: 0o600 })
   await using gateway = await startNode({
     setUp: false,
