@@ -70,6 +70,8 @@ test('the scope "chat" has the chat, sign-in, the account and their imports, but
 const literalText = new Set([
   'holdfast edge join --data DIR --node …',
   "curl… -d 'Pump 3 is hot' …",
+  'curl -fsS… …',
+  '--cacert ca.pem',
   'https://wall.kaldvik.internal',
   'https://pager.internal/alarms',
   'chat.example.org, 192.0.2.7',
