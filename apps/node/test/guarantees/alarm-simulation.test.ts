@@ -3,8 +3,11 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { cases } from '../effort.ts'
 import { check } from './checker.ts'
+import { nights } from './duty/plans.ts'
+import type { Ledger } from './ledger.ts'
+import { playDutyNight } from './model/duty-night.ts'
 import { playNightShift } from './model/night-shift.ts'
-import { formatTally } from './tally.ts'
+import { formatTally, type Tally } from './tally.ts'
 
 const firstSeed = Number(process.env.TEST_SEED ?? 1)
 const seeds = Array.from({ length: cases(5) }, (_, index) => firstSeed + index)
@@ -12,15 +15,32 @@ const seeds = Array.from({ length: cases(5) }, (_, index) => firstSeed + index)
 const timeout = 600_000
 const results = join(import.meta.dirname, '../../../../test-results')
 
-test.each(seeds)('the alarm guarantees hold in random history %i', { timeout }, async (seed) => {
-  const { tally, breaches, entries } = await playNightShift(seed, (ledger) => ({
-    ...check(ledger),
-    entries: ledger.entries,
-  }))
-  const file = join(results, `alarm-ledger-${seed}.jsonl`)
+function expectGuarantees(name: string, ledger: Ledger, errors: string[] = []): Tally {
+  const { tally, breaches } = check(ledger)
+  const file = join(results, `alarm-ledger-${name}.jsonl`)
   mkdirSync(results, { recursive: true })
-  writeFileSync(file, entries.map((each) => JSON.stringify(each)).join('\n'))
-  expect(breaches, `${formatTally(tally)}; ledger: ${file}`).toEqual([])
+  writeFileSync(file, ledger.entries.map((each) => JSON.stringify(each)).join('\n'))
+  expect([...breaches, ...errors], `${formatTally(tally)}; ledger: ${file}`).toEqual([])
   expect(tally.rung).toBeGreaterThan(0)
   expect(tally.refused).toBe(0)
+  return tally
+}
+
+test.each(seeds)('the alarm guarantees hold in random history %i', { timeout }, async (seed) => {
+  await playNightShift(seed, (ledger) => expectGuarantees(String(seed), ledger))
 })
+
+const dutyRuns = [
+  ['the start of daylight saving time', 'core', 'site'],
+  ['the end of daylight saving time', 'site', 'core'],
+  ['midnight', 'site', 'site'],
+] as const
+
+for (const [index, [night, holdersAt, sourceAt]] of dutyRuns.entries())
+  test(`alarms ring exactly the people on duty across ${night}`, { timeout }, async () => {
+    const variant = { holdersAt, sourceAt, hasAllScenarios: index < cases(dutyRuns.length) }
+    const { missed } = await playDutyNight(nights[night], variant, (ledger, errors) =>
+      expectGuarantees(`duty-${index + 1}`, ledger, errors),
+    )
+    expect(missed).toBe(0)
+  })

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { check, type Rule } from './checker.ts'
-import { type FinalState, Ledger, type Sent, type Shown } from './ledger.ts'
+import { type Audience, type FinalState, Ledger, type Sent, type Shown } from './ledger.ts'
 
 const leak = 'F1 Ammonia leak, go to assembly point 12'
 const fire = { id: 'm2', marker: 'F2', text: 'F2 Fire' }
@@ -72,6 +72,15 @@ class Shift {
     this.add('pause', { name: 'power loss', device: 'ada', lengthMs: seconds * 1000 }, 0.5)
     return this.disconnect()
   }
+  audience(at: number, people: string[], fields: Partial<Audience> = {}) {
+    this.add('audience', { marker: 'F1', text: leak, cause: 'plan', people, ...fields }, at)
+    return this
+  }
+  /** A pager whose rings only the audiences demand. */
+  pager(person: string) {
+    this.add('device', { person, device: person, isConnected: true }, -60)
+    return this
+  }
   reachable(at: number) {
     this.add('reachable', { person: 'ada' }, at)
     return this
@@ -83,6 +92,7 @@ class Shift {
 }
 const rung = (first?: Partial<Sent>) => new Shift(first).show(2)
 const both = (first?: Partial<Sent>) => rung(first).join(0, 'bo').show(2, { person: 'bo' })
+const onDuty = () => rung().pager('ada').pager('bo').audience(1, ['ada'])
 const counted = () => new Shift().show(2, { text: '5 new alarms' })
 
 const breaching: Record<Rule, Shift[]> = {
@@ -102,6 +112,17 @@ const breaching: Record<Rule, Shift[]> = {
   ],
   'wrong-taker': [both().press(5).press(25, 'd2').end('acknowledged', { takenBy: 'bo' })],
   'recipient-not-rung': [rung().join(100, 'bo'), new Shift().show(50)],
+  'audience-not-rung': [
+    onDuty().audience(100, ['bo']).show(140, { person: 'bo' }),
+    onDuty().audience(100, ['bo']).show(101, { person: 'bo', text: '1 new alarm' }),
+    onDuty().audience(10, []).audience(10, ['ada'], { afterMs: 60_000 }),
+  ],
+  'rung-on-standby': [
+    onDuty().show(2, { person: 'bo' }),
+    onDuty().audience(1, ['ada', 'bo'], { afterMs: 60_000 }).show(50, { person: 'bo' }),
+    onDuty().audience(100, ['bo']).show(101, { person: 'bo' }).show(130),
+    rung().audience(1, [], { isSilence: true }),
+  ],
   'button-refused': [rung().press(5, 'd1', 'refused')],
   'not-escalated': [
     rung().escalate(200),
@@ -146,6 +167,8 @@ test.each([
   ['a second first ring', rung().show(3), { doubled: 1 }],
   ['a reminder after the answer', rung().press(5).show(60, { kind: 'reminder' }), { doubled: 1 }],
   ['a ring at the end of a stated pause', new Shift().pause(90).show(115), { rung: 1 }],
+  ['a handover', onDuty().audience(100, ['bo']).show(101, { person: 'bo' }), { rung: 1 }],
+  ['a ring in place of a disconnected holder', onDuty().disconnect().show(31, { person: 'bo' }), { rung: 1 }],
   ['a reported outage', rung().outage(200).reachable(300), { rung: 1 }],
 ])('counts %s without a breach', (_, { ledger }, tally) => {
   expect(check(ledger)).toMatchObject({ breaches: [], tally })
@@ -168,7 +191,9 @@ test('a device that must fail over is excused for its pause, not until it reconn
 })
 
 test('the checker imports nothing from the product', () => {
-  const files = ['checker', 'history', 'ledger', 'periods', 'tally'].map((name) => `./${name}.ts`)
+  const files = ['audiences', 'checker', 'history', 'ledger', 'periods', 'tally'].map(
+    (name) => `./${name}.ts`,
+  )
   for (const file of files)
     for (const [, path] of readFileSync(new URL(file, import.meta.url), 'utf8').matchAll(/ from '(.+)'/g))
       expect(files).toContain(path)

@@ -1,4 +1,5 @@
 /** Checks a ledger against guarantees 1 to 6. It imports nothing from the product, so it cannot share a mistake with the rules. */
+import { checkAudiences } from './audiences.ts'
 import { contains, type Fault, History, rank, showsWhole } from './history.ts'
 import type { Entry, Ledger } from './ledger.ts'
 import { lastedAt, overlaps, type Period, subtract } from './periods.ts'
@@ -26,6 +27,8 @@ const guarantees = {
   'acknowledged-unseen': 3,
   'wrong-taker': 3,
   'recipient-not-rung': 4,
+  'audience-not-rung': 4,
+  'rung-on-standby': 4,
   'button-refused': 4,
   'not-escalated': 4,
   'help-ignored': 4,
@@ -64,6 +67,8 @@ export function check(
     for (const [rule, detail] of new Map(findings.reverse()))
       report(rule, fault.sent.id, `${fault.sent.marker}: ${detail}`)
   }
+  for (const { rule, marker, detail } of checkAudiences(history, { graceMs, skewMs }))
+    report(rule, marker, detail)
   for (const { name, alert, periods } of history.outages) {
     if (alert === undefined) continue
     const raised = history.alerts.filter(({ code }) => code.startsWith(alert)).flatMap((each) => each.periods)
@@ -194,6 +199,8 @@ function isEscalatedOrEmpty(fault: Fault, history: History, period: Period): boo
 
 function* deadline(fault: Fault, history: History, { graceMs }: CheckOptions): Findings {
   const { sent, displays } = fault
+  // Its audiences state the deadline, which maintenance postpones.
+  if (history.audiences.has(sent.marker)) return
   const escalates = history.targets.has(sent.channel)
   // A node counts the deadline from the alarm's arrival, and not during its own downtime.
   const outages = history.separated(sent.place, undefined)

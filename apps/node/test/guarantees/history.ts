@@ -41,6 +41,9 @@ export class History {
   readonly alerts
   readonly members
   readonly finals
+  /** By marker. */
+  readonly audiences: Map<string, Entry<'audience'>[]>
+  readonly wrongClock: Period[]
   readonly escalations: Entry<'escalated'>[]
   /** By channel; absent for a channel without escalation. */
   readonly targets: Map<string, readonly string[]>
@@ -76,6 +79,8 @@ export class History {
       (each) => [each.person, each.channel],
       (each) => each.isActive,
     )
+    this.audiences = Map.groupBy(ledger.all('audience'), ({ marker }) => marker)
+    this.wrongClock = periodsOf(ledger.all('clock'), ({ isWrong }) => isWrong)
     this.finals = Map.groupBy(ledger.all('final'), ({ message }) => message)
     this.escalations = [...ledger.all('escalated'), ...this.shown.filter(({ kind }) => kind === 'escalation')]
     this.targets = new Map(ledger.all('policy').map(({ channel, targets = [] }) => [channel, targets]))

@@ -54,6 +54,21 @@ export interface FinalState {
   place?: string | undefined
 }
 
+/** From this record until the text's next one, exactly these people are to be rung for the text. */
+export interface Audience extends Pick<Sent, 'marker' | 'text'> {
+  /** The place of the message, or of the action that changes its audience. */
+  place?: string | undefined
+  people: readonly string[]
+  /** For the report. */
+  cause: string
+  /** It applies after this delay, which an outage may extend. */
+  afterMs?: number
+  /** Maintenance, which holds even if a holder is unreachable. */
+  isSilence?: boolean
+  /** The text is no alarm, so a notification of any priority counts. */
+  isMention?: boolean
+}
+
 interface Observations {
   sent: Sent
   /** An all-clear that was not refused. */
@@ -85,6 +100,9 @@ interface Observations {
   /** A node reported the person as reachable. */
   reachable: { person: string }
   final: FinalState
+  audience: Audience
+  /** The clock of a node was set wrong, or corrected. */
+  clock: { isWrong: boolean }
 }
 
 export type Kind = keyof Observations

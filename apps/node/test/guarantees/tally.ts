@@ -13,7 +13,7 @@ export interface Tally {
   withdrawn: number
   /** All others, even if an alert reported them. */
   missed: number
-  /** It rang 1 device as a new alarm more often than it was sent, or rang a person `graceMs` after that person took it. */
+  /** It rang 1 device as a new alarm more often than it was sent or due again, or rang a person `graceMs` after that person took it. */
   doubled: number
   /** An escalation carried its whole text. */
   escalated: number
@@ -55,7 +55,10 @@ export function isDoubled(fault: Fault, history: History, graceMs: number): bool
     rings.filter(({ kind }) => kind === 'alarm'),
     ({ device }) => device,
   )
-  if ([...asNew.values()].some(({ length }) => length > 1 + fault.repeats.length)) return true
+  const audiences = history.audiences.get(fault.sent.marker) ?? []
+  const allowed = (person = '') =>
+    Math.max(1, audiences.filter(({ people }) => people.includes(person)).length) + fault.repeats.length
+  if ([...asNew.values()].some((own) => own.length > allowed(own[0]?.person))) return true
   return fault.presses.some(
     ({ told, at, display }) =>
       fault.sent.from === 'any' &&

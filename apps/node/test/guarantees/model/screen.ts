@@ -44,6 +44,10 @@ export class Screen implements Device {
 
   #show({ channel, from, id, seq, revision, ...alarm }: AlarmView, isReminder = false): Buttons | null {
     if (alarm.closed !== null || (alarm.mine !== 'waiting' && !alarm.needsHelp)) return null
+    if (alarm.standby) {
+      this.#revisions.delete(revision ?? id)
+      return null
+    }
     const isNew = !this.#revisions.has(revision ?? id)
     this.#revisions.add(revision ?? id)
     const { id: shown } = this.#ledger.record('shown', {

@@ -4,6 +4,7 @@
  */
 import { Socket } from 'node:net'
 import { setImmediate } from 'node:timers/promises'
+import { TLSSocket } from 'node:tls'
 import { DeflateRaw, InflateRaw } from 'node:zlib'
 import { vi } from 'vitest'
 import { LocalLog } from '../../../src/log/local-log.ts'
@@ -24,8 +25,11 @@ export class SimulatedTime implements Disposable {
   readonly #pending = new Set<{ owner: ThisParameterType<Method> }>()
   #quietTurns = 0
 
-  constructor() {
+  /** @param startAt the calendar time, in ms since 1970; by default the machine's */
+  constructor(startAt?: number) {
+    if (startAt !== undefined) this.#ignoreCertificateDates()
     vi.useFakeTimers({
+      now: startAt ?? Date.now(),
       toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date', 'performance'],
     })
     this.#restore.defer(() => void vi.useRealTimers())
@@ -63,8 +67,23 @@ export class SimulatedTime implements Disposable {
     vi.advanceTimersByTime(1)
   }
 
+  /** Sets the calendar time of all nodes. Timers and monotonic time are unaffected. */
+  setClock(at: number): void {
+    vi.setSystemTime(at)
+  }
+
   [Symbol.dispose](): void {
     this.#restore.dispose()
+  }
+
+  /** The nodes date their certificates by the test clock, but OpenSSL reads the machine's. */
+  #ignoreCertificateDates(): void {
+    this.#wrap(TLSSocket.prototype, '_finishInit', (call, args, socket) => {
+      const { _handle: handle } = socket as { _handle?: { verifyError(): { code: string } | null } }
+      if (handle && /^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/.test(handle.verifyError()?.code ?? ''))
+        handle.verifyError = () => null
+      return call(args)
+    })
   }
 
   async #idle(): Promise<void> {
