@@ -1,6 +1,7 @@
 /**
  * Every procedure, frame and HTTP route is either read by a probe or stream, or has a reason why it shows no message content.
- * coverage.test.ts fails for one that is missing here. "Content" is a message's text, and the name and bytes of its files.
+ * coverage.test.ts fails for one that is missing here. "Content" is a message's text, the name and bytes of its files,
+ * a silence's reason and a duty role's calendar.
  */
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 
@@ -32,6 +33,9 @@ export const actions: Coverage = {
     'files.download': 'download',
     'storedFiles.list': 'storedFiles',
     'storedFiles.get': 'storedFile',
+    'silences.list': 'silences',
+    'duty.calendar': 'dutyCalendar',
+    'duty.list': 'dutyList',
     'frame.auth': 'previews',
     'frame.sync': 'sync',
     'frame.history': 'history',
@@ -40,7 +44,8 @@ export const actions: Coverage = {
     'returns the position or state of a write': words(`
       messages.post messages.pin messages.sent messages.settle messages.settleForProgram messages.setQuietHours files.upload
       files.remove storedFiles.decide frame.send frame.edit frame.delete frame.pin frame.react frame.acknowledge frame.remind
-      frame.cancelAlarm frame.prefer frame.sign frame.mark`),
+      frame.cancelAlarm frame.prefer frame.sign frame.mark frame.clearAlarm frame.reopenAlarm frame.takeDuty frame.releaseDuty
+      frame.silence frame.endSilence duty.create duty.update duty.remove duty.addOverride duty.removeOverride`),
     'is empty while the node can write; the isolation test checks its readers': words('alarms.unstored'),
     'returns receipts, presence or reachability': words(`
       alarms.health alarms.delivery messages.receipts messages.receiptCounts
@@ -65,7 +70,8 @@ export const actions: Coverage = {
       tokens.rotate tokens.setPushCa tokens.setAlarmRule tokens.setHeartbeat tokens.setNetworks tokens.setSnmpUser tokens.revoke devices.challenge devices.enrol
       devices.mine devices.list devices.get devices.connections devices.setOfflineAlert devices.approve devices.revoke
       devices.update pagers.add pagers.mine pagers.test pagers.enableOfflineAlert pagers.remove`),
-    'audit events, alerts and logs have hashes and counts in place of texts': words(`
+    'audit events, alerts and logs have hashes and counts in place of texts, but the reason of a silence is audited':
+      words(`
       audit.search audit.get audit.verify audit.verifyAgainst audit.export audit.exportEvents audit.checkpoint audit.takeCheckpoint
       audit.prove auditForwarding.status auditForwarding.test auditForwarding.set alerts.list alerts.resolved alerts.mute
       alerts.config alerts.saveRule alerts.removeRule alerts.setRelay alerts.test local.alerts nodeLogs.read nodeLogs.supportReport`),

@@ -1,7 +1,10 @@
 /** A real core node and edge node, with the accounts and channels that the model starts from. */
 import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import type { Api } from '@holdfast/api/client/api'
 import type { TokenCreate } from '@holdfast/api/contract/tokens'
@@ -11,6 +14,7 @@ import { startEdge, type TestEdge } from '../../edge-harness.ts'
 import { freePort } from '../../free-ports.ts'
 import { eventually, ownerName, startNode, type TestNode, testPassword } from '../../harness.ts'
 import { startOidcProvider, type TestProvider } from '../../identity/oidc-provider.ts'
+import { Clock } from '../../lab/clock.ts'
 import type { Credential as PagerLogin } from '../../pager-client.ts'
 import type { RawClient } from '../../raw-client.ts'
 import {
@@ -46,6 +50,8 @@ export class Facility {
     groups: new Map(),
     channels: new Map(),
     messages: [],
+    dutyRoles: new Map(),
+    silences: [],
   }
   readonly random: Random
   /** The product's IDs of accounts, groups, channels and pagers, by their names in the model. */
@@ -61,6 +67,8 @@ export class Facility {
   /** The channel that the edge node does not replicate. */
   readonly unreplicated: string
   core!: TestNode
+  /** Of the core node. */
+  clock!: Clock
   edge!: TestEdge
   provider!: TestProvider
   syslogPort = 0
@@ -78,7 +86,12 @@ export class Facility {
   async start(cleanup: AsyncDisposableStack): Promise<void> {
     this.syslogPort = await freePort()
     const flags = ['--syslog-port', String(this.syslogPort)]
-    this.core = cleanup.use(await startNode({ policy: { deviceApproval: 'auto' }, flags }))
+    const folder = mkdtempSync(join(tmpdir(), 'holdfast-access-'))
+    cleanup.defer(() => rmSync(folder, { recursive: true }))
+    this.clock = new Clock(join(folder, 'clock'))
+    this.core = cleanup.use(
+      await startNode({ policy: { deviceApproval: 'auto' }, flags, env: this.clock.env }),
+    )
     this.provider = cleanup.use(await startOidcProvider({ redirectUris: [`${this.core.url}/sso`] }))
     await this.core.owner.api.oidc.set.mutate({ version: 0, ...this.provider.settings })
     await this.#addPeople()

@@ -55,6 +55,24 @@ export interface Message {
   file?: string
 }
 
+export interface DutyRole {
+  name: string
+  channel: string
+  /** Stands for the calendar, which has no free text. */
+  marker: string
+  /** The planned holder, and then the overrides and the take, oldest first. All cover the whole run. */
+  claims: { person: string; isTake?: true }[]
+}
+
+export interface Silence {
+  id: string
+  channel: string
+  /** Its reason, which is also in a notice at the time `at`. */
+  marker: string
+  at: number
+  isActive: boolean
+}
+
 export interface Model {
   clock: number
   accounts: Map<string, Account>
@@ -62,6 +80,9 @@ export interface Model {
   groups: Map<string, Set<string>>
   channels: Map<string, Channel>
   messages: Message[]
+  /** By channel name. */
+  dutyRoles: Map<string, DutyRole>
+  silences: Silence[]
 }
 
 export function get<T>(map: ReadonlyMap<string, T>, key: string): T {
@@ -89,7 +110,11 @@ function firstReadable(model: Model, channel: Channel, name: string): number {
 }
 
 /** Whether the message is in the history that the credential may read. */
-export function inHistory(model: Model, id: string, message: Message): boolean {
+export function inHistory(
+  model: Model,
+  id: string,
+  message: Pick<Message, 'channel' | 'at' | 'isDeleted'>,
+): boolean {
   if (!isUsable(model, id) || message.isDeleted) return false
   const { account, kind } = get(model.credentials, id)
   const channel = get(model.channels, message.channel)
@@ -105,10 +130,37 @@ export function isRecipient(model: Model, id: string, message: Message): boolean
   return kind === 'person' && name !== message.sender && isMember(get(model.channels, message.channel), name)
 }
 
-export const readableMarkers = (model: Model, id: string): string[] =>
-  model.messages
+/** Whether the credential may read the channel's next message. */
+const isReader = (model: Model, id: string, channel: string): boolean =>
+  inHistory(model, id, { channel, at: model.clock })
+
+export const readableCalendars = (model: Model, id: string): DutyRole[] =>
+  [...model.dutyRoles.values()].filter(({ channel }) => isReader(model, id, channel))
+
+/** An active silence is also listed for those who joined later. */
+export const listedSilences = (model: Model, id: string): Silence[] =>
+  model.silences.filter(({ channel, isActive }) => isActive && isReader(model, id, channel))
+
+export const readableMarkers = (model: Model, id: string): string[] => [
+  ...[
+    ...readableCalendars(model, id),
+    ...listedSilences(model, id),
+    ...model.silences.filter((notice) => inHistory(model, id, notice)),
+  ].map(({ marker }) => marker),
+  ...model.messages
     .filter((message) => inHistory(model, id, message) || isRecipient(model, id, message))
-    .flatMap(({ markers }) => markers)
+    .flatMap(({ markers }) => markers),
+]
+
+export const canHold = (model: Model, { channel }: DutyRole, name: string): boolean =>
+  canChat(get(model.accounts, name)) && isMember(get(model.channels, channel), name)
+
+export const holderOf = (model: Model, role: DutyRole): string | undefined =>
+  role.claims.findLast(({ person }) => canHold(model, role, person))?.person
+
+export function takeRole(role: DutyRole, person: string): void {
+  role.claims = [...role.claims.filter(({ isTake }) => !isTake), { person, isTake: true }]
+}
 
 export function ringsPager(model: Model, id: string, message: Message): boolean {
   if (!inHistory(model, id, message)) return false

@@ -4,7 +4,16 @@ import { Phone } from '../../pager-client.ts'
 import { nextId, type RawClient } from '../../raw-client.ts'
 import { readAlarmReport } from './alarm-report-probe.ts'
 import { searchWord } from './message-operations.ts'
-import { get, inHistory, isRecipient, type Message, managesTokens, ringsPager } from './model.ts'
+import {
+  get,
+  inHistory,
+  isRecipient,
+  listedSilences,
+  type Message,
+  managesTokens,
+  readableCalendars,
+  ringsPager,
+} from './model.ts'
 import { currentMarker, type Reader } from './reader.ts'
 
 export interface Probe {
@@ -113,6 +122,11 @@ const storedFileNames = (r: Reader) =>
   !r.isIsolated && ['owner', 'security', 'operator'].includes(accountOf(r)?.role ?? '')
     ? files(history(r))
     : []
+
+const availableMarkers = (r: Reader, items: { channel: string; marker: string }[]) =>
+  items
+    .filter(({ channel }) => !r.isIsolated || channel !== r.facility.unreplicated)
+    .map(({ marker }) => marker)
 
 export const probes = {
   page: {
@@ -249,6 +263,33 @@ export const probes = {
       const account = accountOf(r)
       return !r.isIsolated && account && managesTokens(account) ? texts(history(r)) : []
     },
+  },
+  silences: {
+    uses: 'token',
+    read: (r) =>
+      each(
+        [undefined, ...new Set(r.model.silences.map(({ channel }) => r.facility.id(channel)))],
+        (channel) => call(r, 'silences.list', { channel }),
+      ),
+    expects: (r) => availableMarkers(r, listedSilences(r.model, r.credential.id)),
+  },
+  dutyCalendar: {
+    uses: 'token',
+    read: (r) =>
+      each([...r.model.dutyRoles.values()], async ({ name, marker }) =>
+        (await call(r, 'duty.calendar', { role: name, days: 1 })).replace('"shifts":', marker),
+      ),
+    expects: (r) => availableMarkers(r, readableCalendars(r.model, r.credential.id)),
+  },
+  /** Everyone sees the holders, but the role's channel is as private as its calendar. */
+  dutyList: {
+    uses: 'token',
+    read: async (r) =>
+      [...r.model.dutyRoles.values()].reduce(
+        (text, { channel, marker }) => text.replace(r.facility.id(channel), marker),
+        await call(r, 'duty.list', {}),
+      ),
+    expects: (r) => availableMarkers(r, readableCalendars(r.model, r.credential.id)),
   },
   pagerPoll: {
     uses: 'pager',

@@ -2,7 +2,10 @@
  * Plays a random history in rounds: 1. renew credentials and open streams · 2. in some rounds, cut the link · 3. change access ·
  * 4. write marked texts · 5. restore the link · 6. compare every read path with the model. The last round removes the edge node.
  */
+
+import { eventually } from '../../harness.ts'
 import { accountOperations, renewCredentials, revocations } from './account-operations.ts'
+import { actOnBothSides, checkHolders, createRoles, dutyLengthMs, dutyOperations } from './duty-operations.ts'
 import { Facility } from './facility.ts'
 import { membershipOperations } from './membership-operations.ts'
 import { cancelAlarms, messageOperations, sendAtSite, sendToAll } from './message-operations.ts'
@@ -13,12 +16,17 @@ import { observe, type Place, type Reader, settles } from './reader.ts'
 import { Streams } from './streams.ts'
 import { sweep } from './sweep.ts'
 
-const plan = { rounds: 12, changesPerRound: 5, writesPerRound: 3, outageEvery: 4 }
+const plan = { rounds: 12, changesPerRound: 5, writesPerRound: 3, dutyChangesPerRound: 2, outageEvery: 4 }
 /** A connected edge node forwards API calls to the core, so those are probed there only in rounds with an outage. */
 const { history, sync, previews, download, pagerPoll } = probes
 const edgeProbes = { history, sync, previews, download, pagerPoll }
 const changes = { ...membershipOperations, ...accountOperations }
-export const operationNames = [...Object.keys({ ...changes, ...messageOperations }), 'outage', 'removeEdge']
+export const operationNames = [
+  ...Object.keys({ ...changes, ...dutyOperations, ...messageOperations }),
+  'outage',
+  'wrongClock',
+  'removeEdge',
+]
 
 export interface Outcome {
   violations: string[]
@@ -52,12 +60,14 @@ class Run {
   }
 
   async play(): Promise<void> {
+    await createRoles(this.#f)
     for (let round = 1; round <= plan.rounds; round++) {
       this.history.push(`round ${round}`)
       await this.#round(round % plan.outageEvery === 0 && !this.#skipped.includes('outage'))
       if (this.#f.violations.length > 0) return
     }
     await this.#probe(this.#core, { sweep })
+    if (!this.#skipped.includes('wrongClock')) await this.#probeWithWrongClock()
     if (!this.#skipped.includes('removeEdge')) await this.#removeEdge()
   }
 
@@ -75,10 +85,12 @@ class Run {
     if (hasOutage) await this.#cutLink()
     if (hasOutage) await this.#draw(revocations, 2)
     await this.#draw(changes, plan.changesPerRound)
+    await this.#draw(dutyOperations, plan.dutyChangesPerRound)
     await this.#draw(messageOperations, plan.writesPerRound)
     this.#record(await sendToAll(f))
-    if (hasOutage) await this.#finishOutage()
+    if (this.#site) await this.#finishOutage(this.#site)
     await f.replicate()
+    await checkHolders(f, 'core', f.model)
     const sent = f.model.messages.filter(({ at }) => at >= this.#roundStart)
     for (const name of await this.#streams.check(sent, this.#site)) this.exercised.add(name)
     this.#site = null
@@ -118,15 +130,39 @@ class Run {
     this.#record('outage: the link is down')
   }
 
-  async #finishOutage(): Promise<void> {
+  async #finishOutage(site: Model): Promise<void> {
     const f = this.#f
     const { message, storedSeq } = await sendAtSite(f)
-    if (this.#site) addMessage(this.#site, message)
+    addMessage(site, message)
     this.#record(`${message.markers[0]} is queued at the site for ${message.channel}`)
+    const applySiteChanges = await actOnBothSides(f, message.channel)
+    applySiteChanges(site)
+    this.#record(`the role of ${message.channel} is taken on both sides, and the site starts a silence`)
+    await checkHolders(f, 'core', f.model)
+    await checkHolders(f, 'edge', site)
     await this.#probe(this.#edge, probes)
     f.edge.line.repair()
     addMessage(f.model, { ...message, seq: await storedSeq() })
+    applySiteChanges(f.model)
     this.#record('the link is restored')
+  }
+
+  /** The core's clock is past the end of every silence, override and take. None may end, and no access may change. */
+  async #probeWithWrongClock(): Promise<void> {
+    const f = this.#f
+    const { page, silences, dutyCalendar } = probes
+    const warning = (isExpected: boolean) =>
+      eventually(`the clock warning to be ${isExpected}`, async () => {
+        const { roles } = await f.core.owner.api.duty.list.query()
+        return roles.some(({ warnings }) => warnings.some(({ kind }) => kind === 'clock')) === isExpected
+      })
+    this.history.push('  wrongClock: the clock of the core is ahead')
+    f.clock.jump(2 * dutyLengthMs)
+    await warning(true)
+    await this.#probe(this.#core, { page, silences, dutyCalendar })
+    f.clock.jump(0)
+    await warning(false)
+    await checkHolders(f, 'core', f.model)
   }
 
   async #removeEdge(): Promise<void> {

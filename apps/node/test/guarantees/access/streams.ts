@@ -5,6 +5,7 @@
 import { Phone } from '../../pager-client.ts'
 import type { Facility } from './facility.ts'
 import {
+  type Channel,
   type Credential,
   get,
   inHistory,
@@ -107,9 +108,18 @@ export class Streams {
       // A new member fetches the messages of the outage instead.
       const before = site.channels.get(message.channel)
       if (!before || !isMember(before, credential.account)) return false
+      if (name === 'live' && before.kind === 'direct' && !this.#hasSessionAt(place, before)) return false
     }
     if (name === 'pagerStream') return ringsPager(model, credential.id, message)
     return inHistory(model, credential.id, message) && isStoredAt({ place, facility: this.#f }, message)
+  }
+
+  /** An edge node replicates a direct conversation only while 1 of its people is signed in there. */
+  #hasSessionAt(place: Place, channel: Channel): boolean {
+    return this.#all.some(
+      ({ credential: { kind, isRevoked, account }, ...stream }) =>
+        stream.place === place && kind === 'session' && !isRevoked && isMember(channel, account),
+    )
   }
 
   async #source(place: Place, credential: Credential): Promise<Source> {

@@ -2,8 +2,9 @@
 import { appRouter } from '@holdfast/api/router/router'
 import type * as z from 'zod'
 import { notSwept, sweptRoutes } from './coverage.ts'
-import { programs } from './facility.ts'
+import { deviceChannel, programs } from './facility.ts'
 import { searchWord } from './message-operations.ts'
+import type { Model } from './model.ts'
 import { call, type Probe, request } from './probes.ts'
 
 type Procedures = Record<string, { _def: { type: string; inputs: z.ZodType[] } }>
@@ -11,7 +12,13 @@ const procedures = appRouter._def.procedures as unknown as Procedures
 
 export const queries = Object.keys(procedures).filter((name) => procedures[name]?._def.type === 'query')
 
-const plain = { text: searchWord, range: 'hour', version: 1, program: programs.device }
+const plain = {
+  text: searchWord,
+  range: 'hour',
+  version: 1,
+  program: programs.device,
+  role: `duty-${deviceChannel}`,
+}
 
 /** The distinct inputs that the query's schema makes of the candidates. Without arguments, it has 1 empty input. */
 export function inputsOf(query: string, candidates: readonly object[]): object[] {
@@ -23,6 +30,10 @@ export function inputsOf(query: string, candidates: readonly object[]): object[]
   })
   return [...new Map(accepted).values()]
 }
+
+/** The reason of a silence is audited, so readers of the audit log see it without being in its channel. */
+const withoutReasons = ({ silences }: Model, text: string): string =>
+  silences.reduce((rest, { marker }) => rest.replaceAll(marker, ''), text)
 
 export const sweep: Probe = {
   uses: 'token',
@@ -48,7 +59,10 @@ export const sweep: Probe = {
     })
     let text = ''
     for (const query of queries.filter((name) => !notSwept.includes(name)))
-      for (const input of inputsOf(query, candidates)) text += await call(reader, query, input)
+      for (const input of inputsOf(query, candidates)) {
+        const response = await call(reader, query, input)
+        text += query.startsWith('audit.') ? withoutReasons(facility.model, response) : response
+      }
     for (const path of sweptRoutes) text += await request(reader, path)
     return text
   },
