@@ -27,7 +27,7 @@ const programs = [
   {
     program: `${libraries}/faketime/libfaketime.so.1`,
     package: 'libfaketime',
-    runners: ['quick', 'integration', 'release'],
+    runners: ['quick', 'integration', 'drill', 'release'],
   },
   { program: 'named-checkzone', package: 'bind9-utils', runners: ['quick', 'unit'] },
   { program: 'dnsmasq', package: 'dnsmasq-base', runners: ['quick', 'unit', 'integration'] },

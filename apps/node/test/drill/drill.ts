@@ -5,6 +5,7 @@ import type { Browser } from '@playwright/test'
 import { check } from '../guarantees/checker.ts'
 import type { Tally } from '../guarantees/tally.ts'
 import type { FailoverEvent } from '../lab/failover-cluster.ts'
+import { prepareDuty } from './duty.ts'
 import { Failovers } from './failovers.ts'
 import { injectFaults } from './faults.ts'
 import { recordFinalStates, unansweredAlarms, watchAlerts } from './node-reports.ts'
@@ -55,13 +56,15 @@ export async function drill(
     const staff = new Staff(run, setup)
     await staff.start(browser, random.fork())
     await staff.expectConnected()
+    const duty = await prepareDuty(run, setup, staff, random.fork())
     watchAlerts(run, setup)
 
     run.announce(`sending ${count} alarms`)
-    const facility = { run, setup, senders, staff }
+    const facility = { run, setup, senders, staff, duty }
     const failovers = name === 'failover' ? new Failovers(facility, events) : undefined
     const durationMs = Math.max(count * msPerAlarm, failovers?.durationMs ?? 0)
     await Promise.all([
+      duty.play(),
       playScenarios(facility, random.fork(), { count, durationMs }),
       name === 'failover'
         ? failovers?.inject(random.fork())

@@ -84,6 +84,7 @@ export class Failovers {
     const { run, staff } = this.#facility
     const node = await this.#cluster.holder()
     await staff.screen.moveTo(node.url)
+    await this.#facility.duty.beforeNodeFailure()
     const lines = random.fork()
     const writing = run.task('syslog', () =>
       Promise.all([

@@ -1,6 +1,8 @@
 /** The faults. Those of the facility follow each other, and those of devices run beside them. */
+import { clockErrorMs } from '../guarantees/duty/holder-scenarios.ts'
 import type { Entry } from '../guarantees/ledger.ts'
 import type { TestNode } from '../harness.ts'
+import type { Duty } from './duty.ts'
 import type { Random } from './random.ts'
 import type { RunContext } from './run-context.ts'
 import type { Senders } from './senders.ts'
@@ -12,6 +14,7 @@ export interface Facility {
   setup: Setup
   senders: Senders[]
   staff: Staff
+  duty: Duty
 }
 
 /** Outside the lab, every endpoint is a single node. */
@@ -50,6 +53,7 @@ async function kill(facility: Facility, victim: Senders) {
 const killNode =
   (index: number): Fault =>
   async (facility, _, durationMs) => {
+    if (index === 0) await facility.duty.beforeNodeFailure()
     const restart = await kill(facility, facility.senders[index] as Senders)
     await facility.run.sleep(durationMs)
     await restart()
@@ -59,6 +63,7 @@ const killMember =
   (role: 'leader' | 'follower'): Fault =>
   async (facility, random, durationMs) => {
     const { run, setup, senders } = facility
+    if (role === 'leader') await facility.duty.beforeNodeFailure()
     const { members } = await run.retry(() => setup.endpoints[0].owner.api.cluster.status.query())
     const { name } = random.pick(members.filter(({ leader }) => leader === (role === 'leader')))
     const victim = senders.find(({ endpoint }) => endpoint.name === name) as Senders
@@ -97,6 +102,14 @@ const faults = {
     await untilLinked(facility)
     end()
   },
+  'role taken on both sides': (facility) =>
+    facility.duty.takenOnBothSides(async (isDown) => {
+      facility.setup.link?.[isDown ? 'cut' : 'repair']()
+      if (!isDown) await untilLinked(facility)
+      facility.run.ledger.record('outage', { name: 'link', place: site, alert: 'site-disconnected', isDown })
+    }),
+  'wrong clock': ({ duty, setup }) =>
+    duty.wrongClock((isWrong) => setup.clock?.jump(isWrong ? clockErrorMs : 0)),
   'shift change': ({ staff }) => staff.changeShift(),
   suspension: ({ staff }, random, durationMs) => staff.suspend(random.pick(staff.onDuty), durationMs),
   'pager outage': ({ staff }, random, durationMs) => random.pick(staff.pagers).goOffline(durationMs),
@@ -107,9 +120,9 @@ const faults = {
 type FaultName = keyof typeof faults
 
 const nodeFaults: Record<Exclude<SetupName, 'failover'>, FaultName[]> = {
-  single: ['node kill'],
+  single: ['node kill', 'wrong clock'],
   cluster: ['leader kill', 'follower kill', 'loss of quorum'],
-  edge: ['node kill', 'edge node kill', 'link outage'],
+  edge: ['node kill', 'edge node kill', 'link outage', 'role taken on both sides'],
 }
 
 /** Applies every fault of the set-up at least once, and continues until `durationMs` has passed. */

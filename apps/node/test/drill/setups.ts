@@ -1,10 +1,12 @@
 /** The nodes and channels of each set-up. */
+import { join } from 'node:path'
 import { startCluster, type TestNodes } from '../cluster-harness.ts'
 import type { CutLine } from '../cut-line.ts'
 import { startEdge } from '../edge-harness.ts'
 import { freePort, freePorts } from '../free-ports.ts'
 import { ownerName, type Person, startNode, type TestNode } from '../harness.ts'
 import type { HttpsCaller } from '../https-caller.ts'
+import { Clock } from '../lab/clock.ts'
 import { FailoverCluster, labSyslogPort } from '../lab/failover-cluster.ts'
 import type { RunContext } from './run-context.ts'
 
@@ -35,28 +37,45 @@ export interface Setup {
   /** The first is a core node. */
   endpoints: [Endpoint, ...Endpoint[]]
   channels: Record<ChannelName, string>
+  /** IDs of empty channels for the duty scenarios. */
+  spareChannels: string[]
+  /** Of the single node. */
+  clock?: Clock
   failover?: FailoverCluster
   cluster?: TestNodes
   link?: CutLine
 }
 
+const spareChannelCount = 14
 export const site = 'pier'
 const syslogEnv = (port: number | undefined) => ({ env: { HOLDFAST_SYSLOG_PORT: String(port) } })
 
-async function createChannels({ owner }: { owner: Person }): Promise<Setup['channels']> {
+async function createChannels({
+  owner,
+}: {
+  owner: Person
+}): Promise<Pick<Setup, 'channels' | 'spareChannels'>> {
+  const create = async (name: string) =>
+    (await owner.api.channels.create.mutate({ name, kind: 'group', members: [] })).id
   const channels = {} as Setup['channels']
-  for (const name of channelNames)
-    channels[name] = (await owner.api.channels.create.mutate({ name, kind: 'group', members: [] })).id
-  return channels
+  for (const name of channelNames) channels[name] = await create(name)
+  const spareChannels = []
+  for (let index = 1; index <= spareChannelCount; index++) spareChannels.push(await create(`duty-${index}`))
+  return { channels, spareChannels }
 }
 
-async function single({ cleanup }: RunContext): Promise<Setup> {
+async function core({ cleanup }: RunContext, env: Record<string, string> = {}): Promise<Setup> {
   const syslogPort = await freePort()
-  const node = cleanup.use(await startNode(syslogEnv(syslogPort)))
+  const node = cleanup.use(await startNode({ env: { ...syslogEnv(syslogPort).env, ...env } }))
   return {
     endpoints: [{ name: 'node1', node, place: undefined, syslogPort, owner: node.owner }],
-    channels: await createChannels(node),
+    ...(await createChannels(node)),
   }
+}
+
+async function single(run: RunContext): Promise<Setup> {
+  const clock = new Clock(join(run.folder, 'clock'))
+  return { ...(await core(run, clock.env)), clock }
 }
 
 async function cluster({ cleanup }: RunContext): Promise<Setup> {
@@ -74,19 +93,24 @@ async function cluster({ cleanup }: RunContext): Promise<Setup> {
       owner: { ...cluster.first.owner, api: cluster.api(node) },
     }),
   ) as Setup['endpoints']
-  return { endpoints, channels: await createChannels(cluster.first), cluster }
+  return { endpoints, ...(await createChannels(cluster.first)), cluster }
 }
 
 async function edge(run: RunContext): Promise<Setup> {
-  const { endpoints, channels } = await single(run)
+  const { endpoints, channels, spareChannels } = await core(run)
   const { field: _, ...replicated } = channels
   const syslogPort = await freePort()
-  const options = { name: site, channels: Object.values(replicated), ...syslogEnv(syslogPort) }
+  const options = {
+    name: site,
+    channels: [...Object.values(replicated), ...spareChannels],
+    ...syslogEnv(syslogPort),
+  }
   const { node, line } = run.cleanup.use(await startEdge(endpoints[0].node as TestNode, options))
   const owner = await run.retry(() => node.signIn(ownerName))
   return {
     endpoints: [...endpoints, { name: site, node, place: site, syslogPort, owner }],
     channels,
+    spareChannels,
     link: line,
   }
 }
@@ -97,7 +121,7 @@ async function failover({ cleanup }: RunContext): Promise<Setup> {
   const { server: node, owner } = cluster
   return {
     endpoints: [{ name: 'shared', node, place: undefined, syslogPort: labSyslogPort, owner }],
-    channels: await createChannels(cluster),
+    ...(await createChannels(cluster)),
     failover: cluster,
   }
 }

@@ -1,5 +1,6 @@
-/** The simulated people: 2 shifts of operators, supervisors, and 1 person at the screen. */
+/** The simulated people: 2 shifts of operators, supervisors, the crew of the duty scenarios, and 1 person at the screen. */
 import type { Browser } from '@playwright/test'
+import { crew } from '../guarantees/duty/stage.ts'
 import { testPassword } from '../harness.ts'
 import { Pager } from './pager.ts'
 import type { Random } from './random.ts'
@@ -17,9 +18,10 @@ export class Staff {
   screen!: Screen
   onDuty = ['day1', 'day2']
   #offDuty = ['night1', 'night2']
-  /** Everyone but the supervisors, who only receive escalations. */
+  /** The operators and the dispatcher. Supervisors only receive escalations. */
   readonly recipients = [...this.onDuty, ...this.#offDuty, dispatcher]
   readonly #ids = new Map<string, string>()
+  readonly #endpoints = new Map<string, Endpoint>()
   readonly #run: RunContext
   readonly #setup: Setup
 
@@ -36,7 +38,7 @@ export class Staff {
     const { endpoints, channels, failover } = this.#setup
     const common = { run: this.#run, script: this.script, browser, isAtSharedAddress: failover !== undefined }
     const supervisors = ['supervisor1', 'supervisor2']
-    for (const name of [...this.recipients, ...supervisors])
+    for (const name of [...this.recipients, ...supervisors, ...crew])
       this.#ids.set(
         name,
         (await this.#api.people.add.mutate({ name, role: 'member', password: testPassword })).id,
@@ -49,8 +51,9 @@ export class Staff {
       await this.#api.alarmPolicy.set.mutate({ channel, steps: [{ channels: [channels.supervisors] }] })
       this.#run.ledger.record('policy', { channel })
     }
-    for (const [index, person] of [...this.onDuty, ...this.#offDuty, ...supervisors].entries()) {
+    for (const [index, person] of [...this.onDuty, ...this.#offDuty, ...supervisors, ...crew].entries()) {
       const endpoint = endpoints[index % endpoints.length] as Endpoint
+      this.#endpoints.set(person, endpoint)
       const { api } = await this.#run.retry(() => endpoint.node.signIn(person))
       const credential = await api.pagers.add.mutate({ name: 'Phone' })
       await this.#run.retry(() => this.#api.devices.approve.mutate({ id: credential.id }))
@@ -61,6 +64,11 @@ export class Staff {
       { ...common, endpoint: endpoints.at(-1) as Endpoint, person: dispatcher },
       (await failover?.holder())?.url,
     )
+  }
+
+  /** The address that the person's pager uses. */
+  endpointOf(person: string): Endpoint {
+    return this.#endpoints.get(person) as Endpoint
   }
 
   /** The checker excuses a disconnected device, so the drill has to notice one that never returns. */
