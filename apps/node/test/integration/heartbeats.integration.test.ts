@@ -134,8 +134,7 @@ test.concurrent('during an outage, each side monitors only its own senders', asy
   await untilView(core, core.owner, 'pump', 'unknown')
   expect(await events(core, member, pier, 0)).toEqual([])
   // The restart discards the token that the program presented.
-  await edge.node.kill('SIGTERM')
-  await edge.node.start({ signInOwner: false })
+  await edge.node.restart()
   edge.line.repair()
   for (const channel of [pier, office])
     expect(await events(core, member, channel, 1)).toEqual(['missing pump'])

@@ -25,6 +25,8 @@ export interface MessageData {
   /** The message is an escalation step of this alarm. Only a node sets it. */
   escalates?: AlarmRef & {
     step: number
+    /** Of a repeat: the step whose copy it replaces. */
+    replaces?: number | undefined
     /** The revision whose text it copies; absent: the first. */
     revision?: string | undefined
     /** It escalates this request for help instead of the deadline. */

@@ -42,6 +42,7 @@ export function alarmMessageOf(
       step: escalates.step,
       revision,
       help: escalates.help,
+      replaces: escalates.replaces,
     },
   }
 }

@@ -157,6 +157,15 @@ class AlarmRules implements Rules {
     this.#store.create(alarm, this.#members(alarm))
     // A site forwards urgent messages first, so an escalation may precede its alarm.
     for (const escalation of escalates ? [alarm] : this.#store.escalationsOf(id)) this.#link(escalation)
+    // The repeats of 1 fault must not crowd other alarms off a pager.
+    for (const copy of escalates?.replaces ? this.#store.escalationsOf(escalates.id, 'open') : [])
+      if (
+        copy.step === escalates?.replaces &&
+        copy.channelNo === alarm.channelNo &&
+        copy.escalatedHelp === alarm.escalatedHelp &&
+        copy.copiedRevision === alarm.copiedRevision
+      )
+        this.close(copy.id, 'cancelled', at, null)
     return id
   }
 

@@ -82,7 +82,9 @@ export interface AlarmMessage extends Origin, Pick<Alarm, 'id' | 'seq' | 'priori
   occurrence?: string | undefined
   allClear?: true | undefined
   /** `id` is that of the original alarm. */
-  escalates?: { id: string; step: number; revision: string; help: string | undefined } | undefined
+  escalates?:
+    | { id: string; step: number; revision: string; help: string | undefined; replaces?: number | undefined }
+    | undefined
 }
 
 export interface AlarmEdit extends Pick<AlarmMessage, 'clientId' | 'position' | 'at'> {

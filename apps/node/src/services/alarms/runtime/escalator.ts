@@ -171,6 +171,7 @@ export class Escalator {
         step,
         ...(revision !== null && { revision }),
         ...(roles.length > 0 && { roles }),
+        ...(due.round > 0 && { replaces: step - policy.steps.length }),
         ...(help && { help: helpId(help) }),
       },
     }

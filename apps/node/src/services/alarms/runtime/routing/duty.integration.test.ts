@@ -63,6 +63,10 @@ test('an alarm follows the holder, rings everyone at its deadline, and escalates
   expect(await nextRing(atAnna)).toMatchObject({ text: 'worse', remainingMs: 0 })
   expect((await nextAlarm(atChief, ({ step }) => step === 2)).onDuty).toHaveLength(1)
   expect(await messageCounts(core, chiefs.ben, [chiefs.channel])).toEqual([2])
+  const [repeat, replaced] = (await chiefs.ben.api.alarms.list.query({ state: 'all' })).alarms
+  expect([repeat.closed, replaced.closed.reason]).toEqual([null, 'cancelled'])
+  perform(atChief, 'acknowledge', replaced)
+  await nextAlarm(atAnna, ({ takenBy }) => takenBy?.person === chiefs.anna.id)
 })
 
 test('a silence ends with a ring for the faults that are still active', async () => {
