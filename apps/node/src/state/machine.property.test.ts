@@ -51,15 +51,11 @@ test('the generators make each command succeed, and many be refused', () => {
   missing.delete('facility.create')
   const refused = new Set<string>()
   for (let seed = 1; missing.size > 0 && seed <= mostHistories; seed++) {
-    // What is missing is drawn more often, and so is what prepares for it: others of its noun.
-    const nouns = new Set([...missing.keys()].map(nounOf))
-    const related = [...commandKinds].filter(([kind]) => nouns.has(nounOf(kind)))
-    const drawn = fc.oneof(
-      sensibleCommand,
-      fc.oneof(...missing.values()),
-      fc.oneof(...related.map(([, each]) => each)),
-    )
-    const [batches = []] = fc.sample(history(drawn, 30), { numRuns: 1, seed })
+    // Each history favours 1 missing command, and the others of its noun, which prepare for it.
+    const [wanted, arbitrary] = [...missing][seed % missing.size]!
+    const related = [...commandKinds].filter(([kind]) => nounOf(kind) === nounOf(wanted))
+    const drawn = fc.oneof(sensibleCommand, arbitrary, fc.oneof(...related.map(([, each]) => each)))
+    const batches = fc.sample(history(drawn, 30), { numRuns: 8, seed }).flat()
     using machine = new TestMachine().setUp().populate()
     run(machine, batches, ({ outcomes }, i) => {
       for (const [at, outcome] of outcomes.entries()) {
