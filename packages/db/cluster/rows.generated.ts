@@ -409,6 +409,7 @@ export interface Tables {
     copiedRevision: string | null
     escalatedHelp: string | null
     firstTakenAt: number | null
+    wasSilenced: number | null
   }
   alarm_recipients: {
     id: string

@@ -20,7 +20,14 @@ export interface AlarmStatistics {
   sources: (AlarmFigures & { senderNo: number })[]
 }
 
-type Counted = [at: number, senderNo: number, repeats: number, takenAt: number | null, escalated: number]
+type Counted = [
+  at: number,
+  senderNo: number,
+  repeats: number,
+  takenAt: number | null,
+  escalated: number,
+  silenced: number | null,
+]
 
 /**
  * `step` is reset when an alarm asks again, and copies can be missing because of their channel's retention or replication.
@@ -31,7 +38,7 @@ type Counted = [at: number, senderNo: number, repeats: number, takenAt: number |
 const storedSql = `
   SELECT a.at, a.senderNo, a.grouped, coalesce(a.firstTakenAt, a.takenAt),
          a.step > 0 OR EXISTS (SELECT 1 FROM alarm WHERE escalates = a.id)
-           OR a.id IN (SELECT value FROM json_each(@escalated))
+           OR a.id IN (SELECT value FROM json_each(@escalated)), a.wasSilenced
     FROM alarm a NOT INDEXED
    WHERE a.rowid IN (
            SELECT i.rowid FROM json_each(@firstSeqs) c CROSS JOIN alarm i INDEXED BY alarm_channelNo_at_seq_idx
@@ -47,11 +54,11 @@ export function alarmStatistics(
   const total = new AlarmTally()
   const days = boundaries.slice(1).map(() => new AlarmTally())
   const sources = new Map<number, AlarmTally>()
-  for (const [at, senderNo, repeats, takenAt, escalated] of readableAlarms(db, question)) {
+  for (const [at, senderNo, repeats, takenAt, escalated, silenced] of readableAlarms(db, question)) {
     if (total.alarms === maxAlarms) return null
     if (!sources.has(senderNo)) sources.set(senderNo, new AlarmTally())
     for (const tally of [total, days[dayIndex(boundaries, at)], sources.get(senderNo)])
-      tally?.add(repeats, takenAt === null ? null : takenAt - at, escalated === 1)
+      tally?.add(repeats, takenAt === null ? null : takenAt - at, escalated === 1, silenced === 1)
   }
   return {
     total: total.figures(),
@@ -92,6 +99,7 @@ function* readableAlarms(
       alarm.grouped,
       alarm.firstTakenAt ?? alarm.taken?.at ?? null,
       Number(isEscalated),
+      Number(alarm.wasSilenced),
     ]
   }
 }

@@ -5,14 +5,16 @@ export class AlarmTally {
   alarms = 0
   repeats = 0
   #escalated = 0
+  #acknowledged = 0
   readonly #ackTimesMs: number[] = []
 
-  add(repeats: number, ackMs: number | null, isEscalated: boolean): void {
+  add(repeats: number, ackMs: number | null, isEscalated: boolean, wasSilenced = false): void {
     this.alarms += 1
     this.repeats += repeats
+    if (ackMs !== null) this.#acknowledged += 1
     if (isEscalated) this.#escalated += 1
     // The alarm and its acknowledgement may have the times of different clocks.
-    if (ackMs !== null) this.#ackTimesMs.push(Math.max(0, ackMs))
+    if (ackMs !== null && !wasSilenced) this.#ackTimesMs.push(Math.max(0, ackMs))
   }
 
   figures(): AlarmFigures {
@@ -20,7 +22,7 @@ export class AlarmTally {
     return {
       alarms: this.alarms,
       repeats: this.repeats,
-      acknowledged: sorted.length,
+      acknowledged: this.#acknowledged,
       escalated: this.#escalated,
       escalatedShare: this.alarms === 0 ? null : this.#escalated / this.alarms,
       ackMedianMs: quantile(sorted, 0.5),

@@ -204,6 +204,7 @@ const records = {
       ['copiedRevision', 'alarmLifecycle'],
       ['escalatedHelp', 'alarmLifecycle'],
       ['firstTakenAt', 'alarmLifecycle'],
+      ['wasSilenced', 'alarmLifecycle'],
     ],
   },
   acknowledgement: { since: 'alarms', scope: 'custom', columns: ['personNo', 'alarmId', 'at', 'site'] },

@@ -32,6 +32,7 @@ export function alarmMessageOf(
     id: alarmId({ from: sender.id, id: clientId }),
     senderNo: personNo,
     isFromPerson: sender.kind === 'person',
+    isSilenced: data.silenced === true,
     digest: createHash('sha256')
       .update(JSON.stringify([body, occurrence, files]))
       .digest('base64url')

@@ -54,6 +54,8 @@ export interface Alarm {
   readonly escalatedHelp: string | null
   /** Time of the first acknowledgement, if the alarm has asked again since. */
   readonly firstTakenAt: number | null
+  /** It opened during a maintenance silence, so its time to acknowledge means nothing. */
+  readonly wasSilenced: boolean
 }
 
 export interface HelpRequest {
@@ -77,6 +79,7 @@ export interface AlarmMessage extends Origin, Pick<Alarm, 'id' | 'seq' | 'priori
   position: number
   digest: string
   isFromPerson: boolean
+  isSilenced?: boolean
   ack?: AckRequest | undefined
   alarmKey?: string | undefined
   occurrence?: string | undefined
@@ -175,6 +178,7 @@ export function newAlarm(message: AlarmMessage, ack: AckRequest): Alarm {
     ...{ revision: null, revisionSeq: null, textSeq: null, digest: null, reportedAt: null, clearedAt: null },
     ...{ timer: null, help: [], isEscalationTaken: false, copiedRevision: null, escalatedHelp: null },
     firstTakenAt: null,
+    wasSilenced: message.isSilenced === true,
   }
 }
 

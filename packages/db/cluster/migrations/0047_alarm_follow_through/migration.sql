@@ -1,5 +1,6 @@
 -- AlterTable
 ALTER TABLE "alarm" ADD COLUMN "firstTakenAt" BIGINT;
+ALTER TABLE "alarm" ADD COLUMN "wasSilenced" BOOLEAN;
 
 -- CreateIndex
 CREATE INDEX "alarm_channelNo_clearedAt_closedAt_idx" ON "alarm"("channelNo", "clearedAt", "closedAt");
