@@ -144,6 +144,26 @@ test.concurrent('during an outage, each side monitors only its own senders', asy
   expect(JSON.stringify(await member.api.alarms.list.query({}))).not.toContain('Heartbeat')
 })
 
+test.concurrent('nobody can end the alarm of a dead sender, and removing its heartbeat is no all-clear', async () => {
+  await using node = await startNode()
+  const { api } = node.owner
+  const channel = await node.newChannel([])
+  const client = await node.connect(node.owner)
+  await create(node, 'pump', [channel])
+  const { alarm } = await client.next('alarm')
+  for (const t of ['cancelAlarm', 'clearAlarm']) {
+    client.send({ t, id: t, channel, seq: alarm.seq })
+    expect((await client.next('error', ({ id }) => id === t)).message).toContain('sends again')
+  }
+  await api.tokens.setHeartbeat.mutate({ program: alarm.from, expectEveryMs: null })
+  expect(
+    (await client.next('entry', ({ body }) => body.includes('no longer monitored'))).data,
+  ).toBeUndefined()
+  expect((await api.alarms.list.query({ state: 'all' })).alarms).toMatchObject([
+    { closed: { reason: 'cancelled' } },
+  ])
+})
+
 test.concurrent('after a failover, only the silent program alarms, once', async () => {
   await using cluster = await startCluster(3)
   const [leader, second, third] = cluster.nodes as [TestNode, TestNode, TestNode]

@@ -33,7 +33,12 @@ export async function handleHeartbeat(
         throw new HoldfastError('unauthenticated', 'Send the token at the end of the URL or in a header.')
       const credentials = { token, viaCookie: false, proof: null, method: 'POST', path: heartbeatPath }
       // Authentication records the beat, as for any request of a program.
-      const caller = await dependencies.authenticate(credentials, originOf(request))
+      const caller = await dependencies
+        .authenticate(credentials, originOf(request))
+        .catch((error: unknown) => {
+          if (!(error instanceof HoldfastError) || error.code !== 'session-ended') throw error
+          throw new HoldfastError(error.code, 'This token is unknown, expired or revoked.')
+        })
       if (caller.can === undefined)
         throw new HoldfastError('forbidden', 'Heartbeats require a program token.')
       return caller

@@ -1,5 +1,7 @@
 /** Who may act on an alarm. A node checks this before it proposes or queues, and the state machine again. */
+
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import { type OperationName, operations } from '@holdfast/api/contract/operations'
 import { allowed } from '@holdfast/api/contract/policy'
 import { admit, isManager, type Participant } from '../conversation.ts'
@@ -78,6 +80,10 @@ export const alarmChanged = (): HoldfastError =>
 export const canManageAlarm = (alarm: Pick<Alarm, 'senderNo'>, { channel, person }: Participant): boolean =>
   alarm.senderNo === person.no || (isManager(channel, person) && !readsNothing(person))
 
+/** The node knows whether this fault is active, and raises it only once. A person who ended it would hide a dead sender. */
+export const isHeartbeatAlarm = ({ settings }: Directory, alarm: Alarm): boolean =>
+  alarm.alarmKey === heartbeatAlarmKey && settings.get(`heartbeat.${senderIdOf(alarm)}`) !== null
+
 export const notAnAlarm = (seq: number): HoldfastError =>
   new HoldfastError(
     'not-found',
@@ -103,6 +109,11 @@ export function admitAlarmOperation(
     )
   }
   if (name === 'reopenAlarm') return
+  if (name !== 'remind' && isHeartbeatAlarm(by.directory, alarm) && alarm.senderNo !== by.person.no)
+    throw new HoldfastError(
+      'conflict',
+      'A heartbeat alarm ends when its source sends again. Acknowledge it, start maintenance, or remove the heartbeat.',
+    )
   if (name === 'clearAlarm') {
     if (alarm.ack.from === 'all' || alarm.escalates !== null)
       throw new HoldfastError(

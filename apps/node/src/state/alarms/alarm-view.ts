@@ -7,7 +7,7 @@ import { firstReadable, mayRead } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { type Alarm, isReopened, queuedPositions, revisionOf } from './alarm.ts'
-import { canAnswer, canManageAlarm } from './alarm-access.ts'
+import { canAnswer, canManageAlarm, isHeartbeatAlarm } from './alarm-access.ts'
 import { isClearable } from './alarm-lifecycle.ts'
 
 /** The fields of a view that are the same for every user. */
@@ -64,7 +64,9 @@ export function clearingFields(
 ): Pick<AlarmView, 'reopensAt' | 'canClear'> {
   const isUseful = reopensAt !== undefined || alarm.alarmKey !== null || isReopened(alarm)
   if (!isUseful || !isClearable(alarm) || !coreSupports(directory, 'dutyRoles')) return {}
-  const canClear = canAnswer(directory.peopleByNo.get(personNo)) || mayManage(directory, alarm, personNo)
+  const canClear =
+    !isHeartbeatAlarm(directory, alarm) &&
+    (canAnswer(directory.peopleByNo.get(personNo)) || mayManage(directory, alarm, personNo))
   return { ...(reopensAt !== undefined && { reopensAt }), ...(canClear && { canClear }) }
 }
 

@@ -1,4 +1,6 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
+import type { OperationFrame } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import type { Standing } from '../../../data/standing.ts'
 import type { Log } from '../../../log/log.ts'
@@ -21,7 +23,7 @@ export interface HeartbeatAlarmsOptions extends Pick<WatchTableOptions, 'directo
   db: Database.Database
   log: Pick<Log, 'readIndex'>
   standing: Pick<Standing, 'home'>
-  conversations: Pick<Conversations, 'send'>
+  conversations: Pick<Conversations, 'perform'>
 }
 
 type Post = Pick<OutgoingMessage, 'id' | 'body' | 'ack' | 'occurrence' | 'allClear'>
@@ -96,11 +98,9 @@ export class HeartbeatAlarms {
 
   #dueIn(channel: ChannelRecord, program: PersonRecord, watched: Watched | undefined): Post | null {
     const last = this.#lastAlarm(program, channel)
-    const allClear = (body: string): Post | null =>
-      last?.isCleared === false
-        ? { id: alarmIdOf(channel, last.version) + clearSuffix, body, allClear: true }
-        : null
-    if (watched === undefined) return allClear(unmonitoredText(program.displayName))
+    const ending = (fields: Pick<Post, 'body' | 'allClear'>): Post | null =>
+      last?.isCleared === false ? { id: alarmIdOf(channel, last.version) + clearSuffix, ...fields } : null
+    if (watched === undefined) return ending({ body: unmonitoredText(program.displayName) })
     const { watch, everyMs } = watched
     const storedVersion = last === null ? 0 : last.version + Number(last.isCleared)
     if (storedVersion > watch.version) {
@@ -109,7 +109,7 @@ export class HeartbeatAlarms {
       this.#exchange.report(watch)
     }
     if (last?.version === watch.version) return null
-    if (!isOverdue(watch, everyMs)) return allClear(restoredText(program.displayName))
+    if (!isOverdue(watch, everyMs)) return ending({ body: restoredText(program.displayName), allClear: true })
     const { directory } = this.#o
     const site = this.#table.siteOf(watched)
     if (site && isServedAt(directory, site, channel)) return null
@@ -136,14 +136,40 @@ export class HeartbeatAlarms {
   }
 
   async #send(program: PersonRecord, channel: ChannelRecord, post: Post): Promise<void> {
+    const isUnmonitored = post.ack === undefined && !post.allClear
+    if (isUnmonitored) await this.#withdraw(program, channel, post.id.slice(0, -clearSuffix.length))
+    await this.#perform(program, {
+      ...post,
+      t: 'send',
+      channel: channel.id,
+      ...(!isUnmonitored && { alarmKey: heartbeatAlarmKey }),
+    })
+    if (this.#o.standing.home !== null) this.#queued.set(`${program.no} ${channel.no}`, post.id)
+  }
+
+  /** Ends an open or taken alarm without an all-clear, which would announce that the sender is back. */
+  async #withdraw(program: PersonRecord, channel: ChannelRecord, id: string): Promise<void> {
+    try {
+      for (const t of ['cancelAlarm', 'clearAlarm'] as const)
+        await this.#perform(program, {
+          t,
+          channel: channel.id,
+          id: t,
+          seq: 0,
+          queued: { from: program.id, id },
+        })
+    } catch (error) {
+      // Its message may have been deleted.
+      if (!(error instanceof HoldfastError && ['conflict', 'not-found'].includes(error.code))) throw error
+    }
+  }
+
+  #perform(program: PersonRecord, frame: OperationFrame): Promise<void> {
     const by = { personNo: program.no, personId: program.id, sessionId: deviceSession, edge: undefined }
-    await new Promise<void>((resolve, reject) =>
-      this.#o.conversations.send(
-        { ...by, ownRead: new Map(), closed: false },
-        { ...post, channel: channel.id, alarmKey: heartbeatAlarmKey },
-        (error) => (error === null ? resolve() : reject(error)),
+    return new Promise((resolve, reject) =>
+      this.#o.conversations.perform({ ...by, ownRead: new Map(), closed: false }, frame, (error) =>
+        error === null ? resolve() : reject(error),
       ),
     )
-    if (this.#o.standing.home !== null) this.#queued.set(`${program.no} ${channel.no}`, post.id)
   }
 }

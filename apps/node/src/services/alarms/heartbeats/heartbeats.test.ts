@@ -37,14 +37,14 @@ async function singleNode() {
   }
   const state = { readOnly: null as string | null, saved: '[]', tokens: [{}], channels: [channel] }
   const posts: string[] = []
-  const send: Conversations['send'] = (_, { id, allClear }, settled) => {
+  const perform: Conversations['perform'] = (_, { t, id, ack, allClear }, settled) => {
     db.prepare('INSERT INTO message VALUES (1, ?)').run(id)
-    posts.push(allClear ? 'clear' : 'alarm')
+    posts.push(allClear ? 'clear' : ack ? 'alarm' : t)
     settled(null, { seq: posts.length }, 0)
   }
   const options = {
     ...{ clock, db, edgeId: null, isWorker: false, closed: () => null },
-    conversations: { send },
+    conversations: { perform },
     log: { readIndex: async () => {} },
     standing: { home: null, peers: null, leads: () => true, readOnly: () => state.readOnly },
     values: {
@@ -140,7 +140,7 @@ test('suspension and revocation pause monitoring, and a missing channel raises a
   expect(await node.postsWithin(10_000)).toEqual([])
   expect(await node.postsWithin(3000)).toEqual(['alarm'])
   node.state.tokens = []
-  expect(await node.postsWithin(60_000)).toEqual(['clear'])
+  expect(await node.postsWithin(60_000)).toEqual(['cancelAlarm', 'clearAlarm', 'send'])
   expect(node.view()?.state).toBe('paused')
   node.state.tokens = [{}]
   expect(await node.postsWithin(60_000)).toEqual(['alarm'])
