@@ -94,7 +94,7 @@ export function AlarmState({ alarm, origin }: { alarm: Alarm; origin: ReactNode 
       {reopensAt !== undefined && (
         <span>{t`Rings again at ${{ time: shortTime(reopensAt) }} unless cleared`}</span>
       )}
-      {isClosedByAllClear && ack.from === 'any' && (
+      {isClosedByAllClear && ack.from === 'any' && (takenBy || !alarm.reopened) && (
         <span>{takenBy ? takenText(takenBy) : t`Not acknowledged`}</span>
       )}
       {!isClosedByAllClear && clearedAt !== undefined && (

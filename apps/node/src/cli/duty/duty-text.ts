@@ -27,7 +27,7 @@ function warningText(warning: DutyWarning, role: Zoned): string {
   switch (warning.kind) {
     case 'gap': {
       const until = warning.until === null ? '' : ` until ${wallTime(warning.until, role)}`
-      return `nobody is on duty from ${wallTime(warning.from, role)}${until}, so alarms ring the whole channel`
+      return `nobody is on duty from ${wallTime(warning.from, role)}${until}`
     }
     case 'unreachable': {
       const from = warning.from === null ? '' : ` from ${wallTime(warning.from, role)}`

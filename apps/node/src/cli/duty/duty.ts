@@ -111,5 +111,5 @@ async function remove(reference: string, flags: RemoteFlags): Promise<void> {
   const { id, name } = await findRole(remote.api, reference)
   await remote.api.duty.remove.mutate({ role: id })
   if (flags.json) printJson({ id, name })
-  else print(`Removed the duty role ${name}.`)
+  else print(`Removed the duty role ${name}. Any escalation step that named it now reaches its channel.`)
 }

@@ -113,7 +113,11 @@ export class AlarmQueries implements Part, AlarmsApi {
     const answers = new Map(this.#source.acknowledgements(alarm.id).map((each) => [each.personNo, each]))
     const asked = this.#recipientsOf(alarm)
     const members = new Set(audienceOf(directory).members(channel.no))
-    const ringing = { alarm, data: this.#source.withContent(alarm).content?.data }
+    const ringing = {
+      alarm,
+      routing: this.#routingOf(alarm),
+      data: this.#source.withContent(alarm).content?.data,
+    }
     const takers = [
       alarm,
       ...this.#source.escalationsOf(alarm.id).filter((each) => isCurrentCopy(this.#source, each, alarm)),

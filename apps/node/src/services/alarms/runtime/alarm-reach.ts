@@ -22,6 +22,7 @@ export interface AlarmReachOptions {
 export interface Ringing {
   alarm: Alarm
   data: MessageData | undefined
+  routing?: { readonly holders?: readonly number[] }
 }
 
 interface AlarmDraft {
@@ -49,8 +50,9 @@ export class AlarmReach {
     return { reachable: presence.reachOf(directory.peopleByNo.get(personNo)?.id ?? '', channel) }
   }
 
-  /** Applies the user's notification rules. */
-  notifies({ alarm, data }: Ringing, personNo: number): boolean {
+  /** Applies the user's notification rules, except to a holder: the others stay silent, and their site may not know those rules. */
+  notifies({ alarm, data, routing }: Ringing, personNo: number): boolean {
+    if (routing?.holders?.includes(personNo)) return true
     const { channelNo, priority } = alarm
     return this.wouldNotify(
       { channelNo, from: senderIdOf(alarm), priority: priorities[priority], data },

@@ -34,6 +34,12 @@ export class AlarmRepeats implements BoardListener {
         ? [...recipients].filter((personNo) => !acknowledged.has(personNo) && rings(routing, personNo))
         : [],
     )
+    // A browser does not sound the message itself for a holder who has muted the channel.
+    if (routing.holders && previous?.alarm.revision !== alarm.revision)
+      ringer.remind(
+        alarm.id,
+        routing.holders.filter((personNo) => !reach.notifies({ alarm, data: current.data }, personNo)),
+      )
     // An edit, a reopening or a message without `ack`, does not ring by itself.
     const isSilent =
       alarm.revisionSeq !== alarm.textSeq || current.data?.ack === undefined || isReopened(alarm)

@@ -6,7 +6,7 @@ import type { Directory } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
 import { matches } from '../../../../state/duty/silences.ts'
 import type { Roster } from '../../duty/roster.ts'
-import { AlarmReach, type AlarmReachOptions, type Ringing } from '../alarm-reach.ts'
+import type { AlarmReachOptions, Ringing } from '../alarm-reach.ts'
 
 /** A holder whose Wi-Fi drops for a moment must not wake the whole channel. */
 const reconnectMs = 30_000
@@ -15,6 +15,7 @@ const reconnectMs = 30_000
 export interface Routing {
   /** The holders, and the people whom the alarm mentions; null: all recipients. */
   readonly onDuty: readonly number[] | null
+  readonly holders?: readonly number[]
   /** Until then, none. */
   readonly silencedUntil: number | null
   /** Monotonic time since which nobody on duty can be rung. */
@@ -39,7 +40,7 @@ export function routingFields(
   }
 }
 
-export interface AlarmRouterOptions extends AlarmReachOptions {
+export interface AlarmRouterOptions extends Pick<AlarmReachOptions, 'directory' | 'presence'> {
   clock: Clock
   roster: Roster
   home: Pick<Home, 'state'> | null
@@ -56,12 +57,10 @@ interface Circumstances {
 /** Applies silences and duty roles. In every doubt, an alarm rings everyone. It caches holders, so call `reset` before each pass. */
 export class AlarmRouter {
   readonly #o: AlarmRouterOptions
-  readonly #reach: AlarmReach
   readonly #holders = new Map<DutyRole, number[]>()
 
   constructor(options: AlarmRouterOptions) {
     this.#o = options
-    this.#reach = new AlarmReach(options)
   }
 
   reset(): void {
@@ -73,7 +72,7 @@ export class AlarmRouter {
     current: Ringing & { recipients: ReadonlySet<number> },
     { previous, original, isOverdue }: Circumstances,
   ): Routing {
-    const { directory, clock, home } = this.#o
+    const { directory, clock, home, presence } = this.#o
     const { alarm, recipients } = current
     if (alarm.closed !== null || alarm.help.length > 0) return everyone
     const channelId = directory.channelsByNo.get(alarm.channelNo)?.id ?? ''
@@ -91,13 +90,17 @@ export class AlarmRouter {
       .flatMap((id) => directory.people.get(id)?.no ?? [])
       .filter((no) => recipients.has(no))
     const onDuty = [...new Set([...holders, ...mentioned])]
-    const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
-    if (holders.some((no) => this.#reach.of(current, no).reachable !== null))
-      return same !== undefined && same.unreachableSince === undefined ? same : { onDuty, silencedUntil }
+    const same =
+      previous?.onDuty?.join() === onDuty.join() && previous.holders?.length === holders.length
+        ? previous
+        : undefined
+    const routing = { onDuty, holders, silencedUntil }
+    const served = directory.channels.get(channelId)
+    if (holders.some((no) => presence.reachOf(directory.peopleByNo.get(no)?.id ?? '', served) !== null))
+      return same !== undefined && same.unreachableSince === undefined ? same : routing
     // The holder may be on the other side of the outage.
-    if (alarm.seq === 0 && home?.state.isLive === false) return everyone
-    if (same?.unreachableSince === undefined)
-      return { onDuty, silencedUntil, unreachableSince: clock.monotonic() }
+    if (previous === undefined && alarm.seq === 0 && home?.state.isLive === false) return everyone
+    if (same?.unreachableSince === undefined) return { ...routing, unreachableSince: clock.monotonic() }
     return clock.monotonic() - same.unreachableSince < reconnectMs ? same : everyone
   }
 
@@ -111,6 +114,8 @@ export class AlarmRouter {
 
   #rolesOf({ alarm, data }: Ringing, channelId: string): DutyRole[] {
     const { roster } = this.#o
+    // The holder has already missed the copy that a repeat replaces.
+    if (data?.escalates?.replaces) return []
     if (data?.escalates?.roles) return roster.roles(data.escalates.roles)
     const first = roster.ringFirst(channelId)
     // An edge node receives an escalation before the message that names its roles.

@@ -61,12 +61,25 @@ test('an alarm follows the holder, rings everyone at its deadline, and escalates
     alarmKey: 'pump',
   })
   expect(await nextRing(atAnna)).toMatchObject({ text: 'worse', remainingMs: 0 })
-  expect((await nextAlarm(atChief, ({ step }) => step === 2)).onDuty).toHaveLength(1)
+  expect((await nextAlarm(atChief, ({ step }) => step === 1)).onDuty).toHaveLength(1)
+  expect((await nextAlarm(atChief, ({ step }) => step === 2)).onDuty).toBeUndefined()
   expect(await messageCounts(core, chiefs.ben, [chiefs.channel])).toEqual([2])
   const [repeat, replaced] = (await chiefs.ben.api.alarms.list.query({ state: 'all' })).alarms
   expect([repeat.closed, replaced.closed.reason]).toEqual([null, 'cancelled'])
   perform(atChief, 'acknowledge', replaced)
   await nextAlarm(atAnna, ({ takenBy }) => takenBy?.person === chiefs.anna.id)
+})
+
+test('a holder who has muted the channel is rung', async () => {
+  await using core = await startNode()
+  const { anna, channel, role, send } = await team(core)
+  const atAnna = await core.connect(anna)
+  await send(atAnna, { t: 'takeDuty', role })
+  await send(atAnna, { t: 'prefer', notify: 'none' })
+  const { seq } = await core.owner.api.messages.post.mutate({ channel, text: 'Pump', ack, priority: 'high' })
+  expect(await nextRing(atAnna)).toMatchObject({ seq })
+  const { recipients } = await core.owner.api.alarms.recipients.query({ channel, seq })
+  expect(recipients.find(({ personId }) => personId === anna.id).reachable).toBe('chat')
 })
 
 test('a silence ends with a ring for the faults that are still active', async () => {
@@ -101,6 +114,11 @@ test('a silence ends with a ring for the faults that are still active', async ()
   await send(atOwner, { t: 'endSilence', silence: 's' })
   await nextRing(atAnna)
   await expect.poll(waiting).toEqual(['earlier', 'taken', 'urgent'])
+  expect((await anna.api.alarms.report.query({})).total).toMatchObject({
+    alarms: 4,
+    acknowledged: 1,
+    ackMedianMs: null,
+  })
 })
 
 test('a site takes a role, silences a key and rings again during an outage, and the core agrees afterwards', async () => {
