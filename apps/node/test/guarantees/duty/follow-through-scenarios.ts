@@ -23,8 +23,10 @@ async function silence(scene: Scene, forMs: number): Promise<string> {
 export const followThroughScenarios = {
   async handover({ newScene, sleep }) {
     const scene = await newScene()
-    await scene.take('cem')
     return async () => {
+      await scene.listed([])
+      await scene.take('cem')
+      await scene.listed(['cem'])
       const alarm = await scene.alarm({ people: ['cem'], cause: 'taken role' })
       await scene.rung(alarm)
       await sleep(phaseMs / 2)

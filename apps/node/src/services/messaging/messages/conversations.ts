@@ -251,7 +251,12 @@ export class Conversations {
         `This feature needs version ${features[feature]} on every core node; update them first.`,
       )
     admitEscalation(directory, operation)
-    if (isDutyOperation(name)) admitDutyOperation(directory, operation, by)
+    // A connected node may not have a new role yet, so it leaves an unknown one to the state machine.
+    if (
+      isDutyOperation(name) &&
+      (isOffline || isDisconnected?.() || directory.settings.has(`duty.role.${operation.data?.role}`))
+    )
+      admitDutyOperation(directory, operation, by)
     if (isSilenceOperation(name)) admitSilenceOperation(directory, operation, by, this.options.clock.now())
     if (queued !== undefined) admitAuthor(operation, directory.people.get(queued.from)?.no ?? 0, by)
     if (queued !== undefined || target === null) return
