@@ -84,11 +84,14 @@ export function valueIn(reply: unknown, node: NodeRef): unknown {
 export const unreachable = ({ name }: NodeRef, reason: string) =>
   new HoldfastError('busy', `The node ${name} cannot be reached: ${reason}.`)
 
+const uncertainText = 'A requested change may have been made.'
+
+/** By its text, because a member that forwards a call passes on only an error's code and message. */
+export const isUnanswered = (error: unknown): boolean =>
+  error instanceof HoldfastError && error.message.endsWith(uncertainText)
+
 export const unanswered = ({ name }: NodeRef, reason: string) =>
-  new HoldfastError(
-    'busy',
-    `The node ${name} did not answer: ${reason}. A requested change may have been made.`,
-  )
+  new HoldfastError('busy', `The node ${name} did not answer: ${reason}. ${uncertainText}`)
 
 export const notRunning = () =>
   new HoldfastError('busy', 'The node is starting or stopping. Try again shortly.')

@@ -37,6 +37,7 @@ import { callerActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { sharedAddressOf } from '../../../state/shared-address.ts'
 import type { Intake } from '../../alarms/intake/intake.ts'
+import { isUnanswered } from '../../cluster/nodes/call-protocol.ts'
 import { appliedChangeSchema, LocalSettings } from './local-settings.ts'
 import {
   hashOfToken,
@@ -156,7 +157,7 @@ function listeningAddresses(host: string): string[] {
 }
 
 /** The receiving node's side. */
-function nodeConfigApi(
+export function nodeConfigApi(
   { folder, proposer, nodeCalls, clock, logger }: NodeConfigOptions,
   operations: ReturnType<typeof defineOperations>,
 ): NodeConfigApi {
@@ -176,11 +177,23 @@ function nodeConfigApi(
       throw error
     }
   }
+  /** Without a reply, the target may have made the change. */
+  const auditUnanswered =
+    (node: string, caller: Caller, key: string, requested: string | null) => async (error: unknown) => {
+      const settings = { [key]: { requested, confirmed: false } }
+      if (isUnanswered(error))
+        await proposer
+          .propose('settings.node', callerActor(caller), { node, settings })
+          .catch((err) => logger.error({ err, node, key }, 'an unconfirmed change could not be audited'))
+      throw error
+    }
   const setToken = async (node: string | undefined, token: StoredToken | null, caller: Caller) => {
     const { id } = nodeCalls.find(node)
-    const { previous } = await operations.setToken(id, { token })
-    if (token === null && previous === null) return
     const metricsToken = token === null ? 'revoked' : 'created'
+    const { previous } = await operations
+      .setToken(id, { token })
+      .catch(auditUnanswered(id, caller, 'metricsToken', metricsToken))
+    if (token === null && previous === null) return
     await audit(id, caller, { metricsToken }, () => operations.setToken(id, { token: previous }))
   }
   return {
@@ -190,7 +203,9 @@ function nodeConfigApi(
       if (change.key === 'trustedProxies') requireProvenOwner(caller)
       const { id } = nodeCalls.find(node)
       const client = id === folder.identity.nodeId && isIP(caller.remote) !== 0 ? caller.remote : null
-      const { setting, before } = await operations.set(id, { ...change, client })
+      const { setting, before } = await operations
+        .set(id, { ...change, client })
+        .catch(auditUnanswered(id, caller, change.key, change.value))
       const revert = () =>
         operations.set(id, {
           key: change.key,
