@@ -39,7 +39,6 @@ test('a chat continues at another node, returns, and warns when no node is left'
   await using first = await startNode({ inCluster: true })
   await using second = await startNode({ inCluster: true, isSetUp: false })
   await using third = await startNode({ inCluster: true, isSetUp: false })
-  await formCluster(first, [second, third])
   const ana = await addPerson(first, { displayName: 'Ana Keller' })
   const quay = await addChannel(first, { members: [ana.id] })
   const post = (node: TestNode, body: string, more = {}) =>
@@ -60,15 +59,29 @@ test('a chat continues at another node, returns, and warns when no node is left'
   const page = await context.newPage()
   await page.addInitScript(countTones)
   const port = followPort(page)
-  const issued = page.waitForResponse('**/trpc/auth.failover')
   await openChannel(page, first, quay)
-  await issued
   const isCached = async () =>
     (await caches.match('/messages', { ignoreVary: true })) !== undefined &&
     navigator.serviceWorker.controller !== null
   await expect.poll(() => page.evaluate(isCached), slow).toBe(true)
   const box = page.getByRole('textbox', { name: `Message ${quay.name}` })
   const warning = page.getByRole('alert').filter({ hasText: 'Alarms cannot reach you' })
+
+  await test.step('the cluster is formed while the page is open', async () => {
+    await formCluster(first, [second, third])
+    const policies = async () => {
+      // Saves the wait for the page's periodic session check.
+      window.dispatchEvent(new Event('visibilitychange'))
+      const cached = await caches.match('/messages', { ignoreVary: true })
+      const frame = [...document.querySelectorAll('iframe')].at(-1)?.contentDocument
+      return [
+        frame?.readyState === 'complete' && frame.body.textContent,
+        cached?.headers.get('content-security-policy'),
+      ]
+    }
+    const newest = expect.stringContaining(`:${third.port}`)
+    await expect.poll(() => page.evaluate(policies), slow).toEqual([newest, newest])
+  })
 
   await test.step('a frozen node: the unsent message, its files and an alarm', async () => {
     let uploads = 0

@@ -79,12 +79,12 @@ async function networkFirst(
   return (await fallback()) ?? network
 }
 
-function fetchPage(event: FetchEvent): Promise<Response> {
-  const network = fetch(event.request)
+function fetchPage(event: ExtendableEvent, request: Request): Promise<Response> {
+  const network = fetch(request)
   const checkBuild = async (response: Response) => {
     if (!response.ok) return
     const copy = response.clone()
-    const key = pageKey(new URL(event.request.url).pathname)
+    const key = pageKey(new URL(request.url).pathname)
     if (!(await isOfThisBuild(response.clone()))) await caches.delete(cacheName)
     // The page's content security policy names the cluster's members, which change within a build.
     // Only a page in this build's own cache has its assets there.
@@ -101,7 +101,7 @@ let isReplacing = false
 async function openChat(event: FetchEvent): Promise<Response> {
   const page = isReplacing || event.request.cache !== 'default' ? undefined : await cached(chatPath)
   isReplacing = false
-  const network = fetchPage(event)
+  const network = fetchPage(event, event.request)
   if (page === undefined) return networkFirst(network, () => cached(chatPath))
   const policyOf = ({ headers }: Response) => headers.get('content-security-policy')
   const shown = page.clone()
@@ -137,9 +137,9 @@ function respond(event: FetchEvent): Promise<Response> | null {
   switch (strategyOf(event.request, { origin: self.location.origin, files })) {
     case 'page':
       if (pageKey(pathname) === chatPath) return openChat(event)
-      return networkFirst(fetchPage(event), () => cached(pageKey(pathname)))
+      return networkFirst(fetchPage(event, event.request), () => cached(pageKey(pathname)))
     case 'start-page':
-      return networkFirst(fetchPage(event), redirectToChat)
+      return networkFirst(fetchPage(event, event.request), redirectToChat)
     case 'cache-first':
       return cached(pathname).then((response) => response ?? fetch(event.request))
     case 'network-first':
@@ -154,7 +154,8 @@ async function openWindow(url: string): Promise<void> {
   const windows = await self.clients.matchAll({ type: 'window', includeUncontrolled: true })
   const pathOf = (client: Client) => pageKey(new URL(client.url).pathname)
   const chat = windows.find((client) => pathOf(client) === chatPath)
-  const client = chat ?? windows.find((each) => !pathOf(each).startsWith('/manual'))
+  const client =
+    chat ?? windows.find((each) => each.frameType !== 'nested' && !pathOf(each).startsWith('/manual'))
   if (client === undefined) {
     await self.clients.openWindow(url)
     return
@@ -167,6 +168,8 @@ self.addEventListener('install', (event) => event.waitUntil(install()))
 self.addEventListener('activate', (event) => event.waitUntil(self.clients.claim()))
 self.addEventListener('message', (event) => {
   if (event.data === 'precache') event.waitUntil(precache())
+  if (event.data === 'refresh-pages')
+    for (const path of files.pages) void fetchPage(event, new Request(path, { cache: 'reload' }))
 })
 self.addEventListener('fetch', (event) => {
   const response = respond(event)

@@ -16,10 +16,11 @@ const photoBytesMax = 256 * 1024 ** 2
  */
 export const sendFile: SendFile = async (original, { name, type, signal, ...options }) => {
   // Loaded with the first file, so that the page does not carry it.
-  const [{ upload }, { provingKey }, { previewOf }] = await Promise.all([
+  const [{ upload }, { provingKey }, { previewOf }, { uploadStack }] = await Promise.all([
     import('@holdfast/api/client/upload'),
     import('../../lib/browser-proof.ts'),
     import('./pictures.ts'),
+    import('../../lib/failover/upload-stack.ts'),
   ])
   const placeless = await withoutPlace(original, type)
   const content = placeless === null || options.keepsPlace ? original : placeless
@@ -27,7 +28,7 @@ export const sendFile: SendFile = async (original, { name, type, signal, ...opti
   const isPicture = kindOfFile(type) === 'picture'
   options.onFound({ hasPlace: placeless !== null, picture: small ?? (isPicture ? content : null) })
   const { url, ...credentials } = await nodeAccess(await provingKey())
-  const access = { urls: [url], signal, ...credentials }
+  const access = { urls: [url], signal, httpStack: uploadStack, ...credentials }
   try {
     const { begun } = options
     const preview =

@@ -7,6 +7,7 @@ const essentials = [
   loadPopups,
   () => import('@holdfast/api/client/upload'),
   () => import('../../lib/browser-proof.ts'),
+  () => import('../../lib/failover/upload-stack.ts'),
   () => import('../files/pictures.ts'),
   () => import('../files/jpeg.ts'),
   () => import('../files/png.ts'),

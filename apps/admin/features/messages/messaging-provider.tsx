@@ -1,10 +1,12 @@
 'use client'
 import { Client } from '@holdfast/api/client'
 import { NodeList } from '@holdfast/api/client/node-list'
+import type { SocketLike } from '@holdfast/api/client/socket'
 import { type ReactNode, useContext, useEffect, useState } from 'react'
 import { useUnloadWarning } from '../../components/unsaved-changes.ts'
 import { useIsAway } from '../../components/use-is-away.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { realmFor } from '../../lib/failover/realms.ts'
 import { onRecovery } from '../../lib/reachability.ts'
 import { setUnthrottledTimer } from '../../lib/unthrottled-timer.ts'
 import packageJson from '../../package.json' with { type: 'json' }
@@ -97,6 +99,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
         const { token, deviceKey } = failover.current?.access(key, url) ?? {}
         return token && deviceKey ? { token, deviceKey } : null
       },
+      openSocket: (url) => new (realmFor(url).WebSocket)(url) as unknown as SocketLike,
       timing: { clusterIdleMs },
       setTimer: setUnthrottledTimer,
       begin: 'now',

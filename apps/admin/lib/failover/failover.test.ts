@@ -33,10 +33,12 @@ async function page(modes: Record<string, Mode>) {
   }
   const nodes = [second, third].map((url) => ({ name: url, url, addedAt: 0 }))
   const moves: string[] = []
-  const store = { renew: async () => null, remove: vi.fn(async () => {}) }
+  const allowNodes = vi.fn(async (_urls: string[]) => {})
+  const store = { renew: async () => ({ token: 't', key, nodes }), remove: vi.fn(async () => {}) }
   const failover = new Failover({
     origin: own,
     store,
+    allowNodes,
     credential: { token: 't', key, nodes },
     onMove: (url) => moves.push(url),
   })
@@ -53,8 +55,19 @@ async function page(modes: Record<string, Mode>) {
     await vi.waitUntil(() => outcome, { timeout: 60_000 })
     return outcome
   }
-  return { call, sent, moves, store, failover }
+  return { call, sent, moves, store, failover, nodes, allowNodes }
 }
+
+test('a node that joins or changes its address after the page was loaded is made reachable', async () => {
+  const [joined, moved] = ['https://four', 'https://two.example']
+  const { call, failover, nodes, allowNodes } = await page({ [own]: 'dead', [joined]: 'up' })
+  nodes.push({ name: 'four', url: joined, addedAt: Date.now() })
+  await failover.renew(async () => null)
+  nodes[0] = { name: second, url: moved, addedAt: 0 }
+  await failover.renew(async () => null)
+  expect(allowNodes.mock.calls).toEqual([[[joined]], [[moved, joined]]])
+  expect(await call('/trpc/auth.me')).toBe(joined)
+})
 
 test.each(['dead', 'silent'] as const)(
   'a query at a %s node is answered by the next that accepts the token',

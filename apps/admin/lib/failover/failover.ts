@@ -27,6 +27,8 @@ const searchWaitMs = 1_500
 const queryAttempts = 4
 /** The shortest interval between health checks of the page's own node. Jitter adds up to as much again. */
 const returnCheckMs = 3_000
+/** A node enters the content security policy only when it has finished joining. This also covers clock errors. */
+const joinMs = 3600_000
 const gatewayErrors = [502, 503, 504]
 /** These calls need or set the cookie. */
 const ownNodeOnly = /^\/trpc\/(auth\.(login|recover|failover)|oidc\.)/
@@ -38,6 +40,8 @@ export interface FailoverOptions {
   origin: string
   store: Pick<typeof credentialStore, 'renew' | 'remove'>
   credential: Credential | null
+  /** Makes nodes reachable that the page's content security policy lacks. */
+  allowNodes: (urls: string[]) => Promise<void>
   onMove: (url: string) => void
 }
 
@@ -57,6 +61,8 @@ export class Failover {
   /** Cancel the queries that await a response. */
   readonly #queries = new Set<() => void>()
   #credential: Credential | null
+  /** The nodes in the page's content security policy; null before the first renewal. */
+  #original: string[] | null = null
   #current: string
   #followed: Followed | null = null
   #searching: Promise<void> | null = null
@@ -78,13 +84,15 @@ export class Failover {
 
   async renew(issue: Issue): Promise<void> {
     const renewed = await this.#o.store.renew(issue)
-    // Nodes that joined after the page was loaded are not in its content security policy.
     const loadedAt = nodeNow() - performance.now()
-    this.#credential = renewed && {
-      ...renewed,
-      nodes: renewed.nodes.filter(({ addedAt }) => addedAt < loadedAt),
+    this.#original ??=
+      renewed?.nodes.filter(({ addedAt }) => addedAt < loadedAt - joinMs).map(({ url }) => url) ?? []
+    this.#credential = renewed
+    try {
+      await this.#o.allowNodes(this.#others().filter((url) => !this.#original?.includes(url)))
+    } finally {
+      this.#followed?.nodes.learn(this.#others())
     }
-    this.#followed?.nodes.learn(this.#others())
   }
 
   /** The session has ended. */

@@ -1,4 +1,5 @@
 import { paths } from '../paths.ts'
+import { realmFor } from './realms.ts'
 
 const timeoutMs = 2_000
 
@@ -9,7 +10,8 @@ const timeoutMs = 2_000
  */
 export async function isHealthy(url: string, name?: string): Promise<boolean> {
   const signal = AbortSignal.timeout(timeoutMs)
-  const read = async (path: string) => (await fetch(url + path, { signal, cache: 'no-store' })).json()
+  const read = async (path: string) =>
+    (await realmFor(url).fetch(url + path, { signal, cache: 'no-store' })).json()
   try {
     const { ready, readOnly } = await read('/readyz')
     if (ready !== true || readOnly !== undefined) return false

@@ -1,4 +1,5 @@
 import type { DeviceKey } from '@holdfast/api/client/device-key'
+import { realmFor } from './realms.ts'
 
 /** How to reach one node. Without a token, the session cookie authenticates. */
 export interface NodeAccess {
@@ -18,5 +19,5 @@ export async function signedFetch(
   if (token !== undefined) headers.set('authorization', `DPoP ${token}`)
   const claims = { htm: init.method ?? 'GET', htu: url + target.pathname, ...(token && { token }) }
   if (deviceKey !== undefined) headers.set('dpop', await deviceKey.proof(claims))
-  return fetch(target, { ...init, headers, credentials: 'same-origin' })
+  return realmFor(url).fetch(target, { ...init, headers, credentials: 'same-origin' })
 }

@@ -225,6 +225,17 @@ test("another member's page comes in with a failover token, and never with the c
   socket.close()
 })
 
+test('the failover frame allows the current members, and only its own origin may embed it', async () => {
+  const members = ['https://10.0.0.2:7443', 'https://[fd00::3]:8443']
+  await using server = await startHttp({ failover: { origins: new Set(members), targetUrls: () => members } })
+  const { headers, body } = await server.call('/failover-frame')
+  expect(body).toBe('<!doctype html>https://10.0.0.2:7443 https://[fd00::3]:8443')
+  expect(headers['cache-control']).toBe('no-store')
+  expect(headers['content-security-policy']).toContain(
+    "default-src 'none'; connect-src 'self' https://10.0.0.2:7443 wss://10.0.0.2:7443 https://*:8443 wss://*:8443; frame-ancestors 'self';",
+  )
+})
+
 test('only the cookie obtains a failover token', async () => {
   await using server = await startHttp()
   const input = { thumbprint: 'a'.repeat(43) }

@@ -27,6 +27,7 @@ export function pagePolicy(html: string): string {
     ownConnections,
     "manifest-src 'self'",
     "worker-src 'self'",
+    "frame-src 'self'",
     "frame-ancestors 'none'",
     "base-uri 'none'",
     "form-action 'self'",
@@ -35,9 +36,14 @@ export function pagePolicy(html: string): string {
 
 /** Extends a page's policy, so that the page can fail over to these origins. */
 export function withFailoverTargets(policy: string, origins: readonly string[]): string {
-  const sources = origins.flatMap((origin) => [origin, origin.replace(/^https/, 'wss')])
+  // A policy cannot name an IPv6 address (CSP 3, section 2.3.1), so such a node is allowed by its port.
+  const hosts = new Set(origins.map((origin) => origin.replace(/\[.*\]/, '*')))
+  const sources = [...hosts].flatMap((origin) => [origin, origin.replace(/^https/, 'wss')])
   return policy.replace(ownConnections, [ownConnections, ...sources].join(' '))
 }
+
+/** The frame through which an open page reaches nodes that joined later. It has no script of its own. */
+export const failoverFramePolicy = `default-src 'none'; ${ownConnections}; frame-ancestors 'self'; base-uri 'none'; form-action 'none'`
 
 /** A service worker runs under the policy of its own script. It fetches the UI's files and the icons of notifications. */
 export const serviceWorkerPolicy = "default-src 'none'; connect-src 'self'; img-src 'self'"

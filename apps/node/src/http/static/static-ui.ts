@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises'
 import { decodePath } from '../request.ts'
 import { answer, methodAllowed } from '../server/answers.ts'
 import { setSubresourceHeaders } from '../server/headers.ts'
-import { withFailoverTargets } from './csp.ts'
+import { failoverFramePolicy, withFailoverTargets } from './csp.ts'
 import { type Encoding, encodings, manualPrefix, type UiFile, type UiFiles } from './ui-files.ts'
 
 const notBuilt = `<!doctype html>
@@ -33,6 +33,7 @@ export async function serveUi(
   failoverTargets: () => string[],
 ): Promise<void> {
   if (!methodAllowed(request, response, ['GET'])) return
+  if (path === '/failover-frame') return sendFailoverFrame(response, failoverTargets())
   if (files === null) {
     const body = path === '/' ? notBuilt : 'Not found.\n'
     const type = path === '/' ? 'text/html; charset=utf-8' : undefined
@@ -51,6 +52,16 @@ export async function serveUi(
     : undefined
   if (page) return sendFile(page, request, response, 404)
   answer(response, { status: 404, body: 'Not found.\n' })
+}
+
+function sendFailoverFrame(response: ServerResponse, targets: string[]): void {
+  response.setHeader('Content-Security-Policy', withFailoverTargets(failoverFramePolicy, targets))
+  // `MemberOrigins.targets` admits no character of markup.
+  answer(response, {
+    status: 200,
+    type: 'text/html; charset=utf-8',
+    body: `<!doctype html>${targets.join(' ')}`,
+  })
 }
 
 const forCluster = (file: UiFile, targets: () => string[]): UiFile =>

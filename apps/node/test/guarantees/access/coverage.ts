@@ -128,7 +128,9 @@ export const serverFrames: Record<ServerFrame['t'], string | null> = {
   pong: null,
 }
 
-export const sweptRoutes = words('/healthz /readyz /readyz/writable /metrics /.well-known/holdfast')
+export const sweptRoutes = words(
+  '/healthz /readyz /readyz/writable /metrics /.well-known/holdfast /failover-frame',
+)
 
 /** By the first segment of the path. */
 export const routes: Coverage = {
@@ -140,7 +142,7 @@ export const routes: Coverage = {
     '/pager-': 'pagerStream',
   },
   withoutContent: {
-    'returns the state of the node': words('/healthz /readyz /metrics /.well-known'),
+    'returns the state of the node': words('/healthz /readyz /metrics /.well-known /failover-frame'),
     'serves files that are the same for everyone': words(`
       / /index /locales /manual /sdk /sw.js /manifest.webmanifest /trust /ca.pem /ca.crt /ca.mobileconfig /ca-embedded.pem`),
     'accepts a message, and returns at most its own text': words('/hooks /message /TOPIC /send /trigger'),

@@ -48,7 +48,7 @@ test('the addresses, the domain and the shared address are origins of the cluste
   expect([...own, ...foreign].filter((host) => origins.has(`https://${host}`))).toEqual(own)
 })
 
-test('a page skips an older member, and reaches an IPv6 member only by name', () => {
+test('a page skips an older member, and reaches an IPv6 member by name if it has one', () => {
   const nodes: [string, string][] = [
     ['10.0.0.1', '0.4.0'],
     ['10.0.0.2', '0.3.0'],
@@ -59,7 +59,7 @@ test('a page skips an older member, and reaches an IPv6 member only by name', ()
     originsOf(nodes, settings)
       .targets('n_0')
       .map(({ url }) => url)
-  expect(urls()).toEqual(['https://10.0.0.4:7443'])
+  expect(urls()).toEqual(['https://[fd00::3]:7443', 'https://10.0.0.4:7443'])
   expect(urls({ domain: 'kaldvik.internal' })).toEqual([
     'https://node2.kaldvik.internal:7443',
     'https://10.0.0.4:7443',

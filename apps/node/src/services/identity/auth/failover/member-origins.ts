@@ -44,10 +44,10 @@ export class MemberOrigins {
     return [...nodes.values()].flatMap(({ id, name, address, httpsPort, version, addedAt }) => {
       if (id === exceptId || address === null || httpsPort === null) return []
       const siteName = isSiteName ? ownSiteName(this.#o.directory, { id, name }) : undefined
-      // A content security policy cannot name an IPv6 address (CSP 3, section 2.3.1).
-      const host = siteName ?? (isIPv6(address) ? domain && hostOf(name, domain) : address)
-      const url = host && originOf(host, httpsPort)
-      const isValid = url && /^https:\/\/[a-z\d.-]+(:\d+)?$/.test(url)
+      // A content security policy can allow an IPv6 address only with a wildcard, so a name is preferred.
+      const host = siteName ?? (isIPv6(address) && domain ? hostOf(name, domain) : address)
+      const url = originOf(host, httpsPort)
+      const isValid = url && /^https:\/\/([a-z\d.-]+|\[[a-f\d:]+\])(:\d+)?$/.test(url)
       return isValid && supports(version, 'browserFailover') ? [{ name, url, addedAt }] : []
     })
   }
