@@ -94,6 +94,8 @@ export class CoreTransport implements Part {
       if (!(error instanceof PeerError)) throw error
       const subject = isForwarded ? `it follows ${member.name}, which` : 'it'
       if (error.fault === 'timeout') throw unanswered(target, `${subject} timed out`)
+      if ((error.cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNRESET')
+        throw unanswered(target, `${subject} closed the connection`)
       throw unreachable(
         target,
         error.fault === 'unreachable'
