@@ -93,6 +93,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   generation: 'operating/disaster-recovery#if-the-lost-nodes-come-back',
   'input-delayed': 'operating/equipment#delayed-alarms',
   'input-dropped': 'operating/equipment#dropped-input',
+  'inputs-off': 'operating/node-settings#inputs',
   'input-port': 'operating/node-settings#inputs',
   'input-refused': 'operating/equipment#dropped-input',
   'input-unknown-sender': 'operating/equipment#dropped-input',

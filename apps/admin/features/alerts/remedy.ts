@@ -57,6 +57,7 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'input-delayed':
     case 'input-dropped':
     case 'input-port':
+    case 'inputs-off':
       return { label: t`Open node`, path: paths.nodes(node, 'inputs') }
     case 'edge-copy':
     case 'site-disconnected':

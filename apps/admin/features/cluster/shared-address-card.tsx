@@ -34,13 +34,17 @@ const refresh = () =>
     [trpc.sharedAddress, trpc.setup.state].map((each) => queryClient.invalidateQueries(each.pathFilter())),
   )
 
-export function SharedAddressCard() {
+/** @param isSingle a single node has the card only after a restore, to remove the address */
+export function SharedAddressCard({ isSingle = false }: { isSingle?: boolean }) {
   const may = useAllowed()
-  const query = useQuery(trpc.sharedAddress.get.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const query = useQuery(
+    trpc.sharedAddress.get.queryOptions(undefined, { refetchInterval: !isSingle && refreshMs }),
+  )
   const [dialog, setDialog] = useState<'set' | 'test' | 'clear' | null>(null)
   const [test, setTest] = useState<{ id: string; from: string; at: number } | null>(null)
   const now = useNow()
   const view = query.data
+  if (isSingle && !view?.address) return null
   if (view === undefined) return <FailureAlert error={query.error} />
   const close = () => setDialog(null)
   const result = view.tests.find(({ id }) => id === test?.id)
@@ -67,12 +71,17 @@ export function SharedAddressCard() {
           )}
           {may('sharedAddress.set') && (
             <Flex gap={{ default: 'gapSm' }}>
-              <Button variant="secondary" onClick={() => setDialog('set')}>
+              <Button variant="secondary" isDisabled={isSingle} onClick={() => setDialog('set')}>
                 {view.address === null ? t`Set shared address…` : t`Change…`}
               </Button>
               {view.address !== null && (
                 <>
-                  <BusyButton variant="secondary" isBusy={isTesting} onClick={() => setDialog('test')}>
+                  <BusyButton
+                    variant="secondary"
+                    isDisabled={isSingle}
+                    isBusy={isTesting}
+                    onClick={() => setDialog('test')}
+                  >
                     <Trans>Test handover…</Trans>
                   </BusyButton>
                   <Button variant="link" onClick={() => setDialog('clear')}>
@@ -124,7 +133,10 @@ function AddressFacts({ view }: { view: SharedAddressView }) {
     <Facts
       label={t`Shared address`}
       facts={[
-        { term: t`Address`, value: <CopyableText text={view.url ?? ''} label={t`address`} isWrapped /> },
+        {
+          term: t`Address`,
+          value: <CopyableText text={view.url ?? view.address ?? ''} label={t`address`} isWrapped />,
+        },
         ...view.nodes.map((node) => ({ term: node.name, value: <NodeState node={node} /> })),
       ]}
     />
@@ -145,7 +157,7 @@ function NodeState({ node: { state, problem } }: { node: SharedAddressNode }) {
 function TestResult({ from, pauseMs }: { from: string; pauseMs: number | null }) {
   const title =
     pauseMs === null
-      ? t`No other node took over from ${from}. Check that the network allows the address to move.`
+      ? t`${from} could not reach the shared address at another node. Check that the network allows the address to move, and that firewalls allow HTTPS from the nodes to it.`
       : t`${from} handed the address over. It accepted connections again after ${pauseMs} ms.`
   return <Alert variant={pauseMs === null ? 'danger' : 'success'} isInline component="h3" title={title} />
 }

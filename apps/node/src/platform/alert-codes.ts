@@ -256,6 +256,12 @@ export const alertCodes = [
       "Free the port and save it again, or choose another, on the node's [**Inputs** tab](../operating/node-settings.md#inputs).",
   },
   {
+    codes: ['inputs-off'],
+    cause:
+      'The facility has equipment, but all inputs of this restored node are off. If there are other nodes, it ends 7 days after the restore.',
+    action: 'Turn on the [inputs](../operating/node-settings.md#inputs) that the previous node had.',
+  },
+  {
     codes: ['input-refused:PROGRAM'],
     cause:
       "In the last 24 hours, a device's input was unreadable, refused or truncated, or lost an attachment.",
@@ -334,7 +340,8 @@ export const alertCodes = [
   {
     codes: ['shared-address'],
     cause: 'No node, or more than 1, has held the [shared address](../operating/failover.md) for 15 s.',
-    action: 'See **Nodes > Failover**. Allow IP protocol 112 between the nodes.',
+    action:
+      'See **Nodes > Failover**. Allow IP protocol 112 between the nodes. After a restore, create the cluster again.',
   },
   {
     codes: ['shared-address-inputs'],

@@ -11,6 +11,7 @@ import { copiesPart } from '../services/cluster/copies/copies-part.ts'
 import { SingleCluster } from '../services/cluster/membership/single-cluster.ts'
 import { CoreTransport } from '../services/cluster/nodes/core-transport.ts'
 import { processesPart } from '../services/cluster/processes/processes.ts'
+import { dormantAddressPart } from '../services/cluster/shared-address/dormant-address.ts'
 import { Files } from '../services/files/files.ts'
 import { LostEntries } from '../services/messaging/messages/lost-entries.ts'
 import { caPart } from '../services/network/ca/ca.ts'
@@ -111,6 +112,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
     copies,
     new Announced(shared, copies),
     holdsPart(shared),
+    dormantAddressPart(shared),
   ]
   parts.use(list, config.services)
   return {

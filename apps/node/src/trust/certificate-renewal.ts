@@ -26,6 +26,8 @@ export class CertificateRenewal {
     setting: (keys: readonly string[]) => {
       if (['domain', 'ca', 'cluster.shared-address'].some((key) => keys.includes(key))) this.job.retry()
     },
+    // A restored node's shared address takes effect with its cluster address.
+    node: () => this.job.retry(),
     // It may be a relay, whose names belong into the certificate.
     edge: () => this.job.retry(),
   }

@@ -62,6 +62,12 @@ test('a drill contacts nothing until it is ended, and an ordinary restore is not
     channels: [channel],
     pushTo: `http://${hook.host}:${hook.port}/`,
   })
+  await api.tokens.create.mutate({
+    name: 'ups',
+    can: ['post', 'device'],
+    channels: [channel],
+    networks: ['127.0.0.1'],
+  })
   const { file } = await backUp(live)
   await expect.poll(() => readdirSync(place)).toEqual([file])
   await live.stop()
@@ -99,6 +105,8 @@ test('a drill contacts nothing until it is ended, and an ordinary restore is not
   expect(await found()).toEqual([])
   expect(contacted()).toEqual([false, false, false])
   expect(readdirSync(place)).toEqual([file])
+  const alertsAt = async (api) => (await api.alerts.list.query()).alerts.map(({ code }) => code)
+  expect(await alertsAt(owner.api)).not.toContain('inputs-off')
 
   const cli = await terminal(drill, ownerName)
   expect(await cli('backup', 'end-drill')).toContain('The drill has ended')
@@ -110,6 +118,10 @@ test('a drill contacts nothing until it is ended, and an ordinary restore is not
 
   log.connections = 0
   await using real = await restore('real', join(drill.dataDir, 'backups', second.file))
-  expect((await (await real.signIn(ownerName)).api.backups.status.query()).isDrill).toBe(false)
+  const restored = (await real.signIn(ownerName)).api
+  expect((await restored.backups.status.query()).isDrill).toBe(false)
   await expect.poll(() => log.connections).toBeGreaterThan(0)
+  await expect.poll(() => alertsAt(restored)).toContain('inputs-off')
+  await restored.nodeConfig.set.mutate({ key: 'smtpPort', value: String(await freePort()) })
+  await expect.poll(() => alertsAt(restored)).not.toContain('inputs-off')
 })

@@ -14,7 +14,13 @@ import { PaceStages, PaceText } from '../status/pace-text.tsx'
 import type { TaskProps } from './task-dialog.tsx'
 
 export function AvailabilityTab({ cluster, onTask }: TaskProps) {
-  if (cluster.mode === 'single') return <SingleNode cluster={cluster} onTask={onTask} />
+  if (cluster.mode === 'single')
+    return (
+      <>
+        <SingleNode cluster={cluster} onTask={onTask} />
+        <SharedAddressCard isSingle />
+      </>
+    )
   const { reachableVoters, voters, quorum, pace, invitations } = cluster
   return (
     <>

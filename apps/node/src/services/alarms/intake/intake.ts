@@ -31,6 +31,7 @@ import { Drops } from './drops.ts'
 import { InputAlerts } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
+import { restoredInputsCheck } from './restored-inputs.ts'
 import { Runs } from './runs.ts'
 import { Dispatcher } from './spool/dispatcher.ts'
 import { Spool } from './spool/spool.ts'
@@ -101,6 +102,7 @@ export class Intake implements Part {
   readonly #runs: Runs
   readonly #dispatcher: Dispatcher
   readonly #announcer: SpoolAnnouncer
+  readonly #checkRestored: (ports: number[]) => void
   readonly #udpDrops = new UdpDrops()
   readonly #sharedAddress = existsSync(appliancePaths(readEnvironment().machineRoot).sharedAddress)
     ? new EventEmitter<{ acquired: [] }>()
@@ -108,6 +110,7 @@ export class Intake implements Part {
 
   constructor(options: IntakeOptions) {
     this.#o = options
+    this.#checkRestored = restoredInputsCheck(options)
     this.activity = new Activity(options.clock)
     const spool = new Spool(join(options.folder.path, 'spool'), options.clock)
     this.spool = spool
@@ -170,6 +173,7 @@ export class Intake implements Part {
   async checkSpool(): Promise<void> {
     this.#dispatcher.confirmOverdue()
     this.#alerts.update()
+    this.#checkRestored(Object.values(this.status().inputPorts))
     await this.spool.journal.flush()
   }
 
