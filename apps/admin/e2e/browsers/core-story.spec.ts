@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@playwright/test'
 import { addPerson, asOwner } from '../calls.ts'
+import { formCluster } from '../form-cluster.ts'
 import { readStore } from '../message-store.ts'
 import { startNode } from '../node.ts'
 import { addChannel } from '../talk.ts'
@@ -122,4 +123,41 @@ for (const [name, launch] of Object.entries(browsers))
         'berth 4 is clear',
       ])
     })
+  })
+
+for (const [name, launch] of Object.entries(browsers))
+  test(`${name}: failover to nodes that joined after the page was loaded`, async ({
+    request,
+    launchOptions,
+  }) => {
+    test.setTimeout(600_000)
+    await using cleanup = new AsyncDisposableStack()
+    const folder = await mkdtemp(join(tmpdir(), 'holdfast-browser-'))
+    cleanup.defer(() => rm(folder, { recursive: true, force: true, maxRetries: 10 }))
+    const first = cleanup.use(await startNode({ inCluster: true }))
+    const second = cleanup.use(await startNode({ inCluster: true, isSetUp: false }))
+    const third = cleanup.use(await startNode({ inCluster: true, isSetUp: false }))
+    const ana = await addPerson(first)
+    const channel = await addChannel(first, { members: [ana.id] })
+    const [caFile, file] = [join(folder, 'ca.pem'), join(folder, 'tides.txt')]
+    await writeFile(caFile, await (await request.get(`${first.url}/ca.pem`)).text())
+    await writeFile(file, 'High water 06:12')
+    const driver = await launch({ folder, caFile, cleanup }, launchOptions)
+    const { see, enter } = userOf(driver)
+    await driver.goto(`${first.url}/messages?id=${channel.id}`)
+    await enter('[autocomplete=username]', ana.name)
+    await enter('[type=password]', `${ana.password}\n`)
+    await see('textarea')
+
+    await formCluster(first, [second, third])
+    const allowed = `[...document.querySelectorAll('iframe')].at(-1)?.contentDocument?.body?.textContent ?? ''`
+    await expect.poll(() => driver.evaluate(allowed), { timeout: 120_000 }).toContain(`:${third.port}`)
+    await driver.attach('input[type=file]', file)
+    await see('li', 'tides.txt')
+    first.signal('SIGKILL')
+    const post = { channel: channel.id, id: 'after', text: 'berth 4 is clear' }
+    await retry(() => asOwner(second, (call) => call('messages.post', post)))
+    await see('article', post.text)
+    await enter('textarea', 'tide table\n')
+    await see('article a', 'tides.txt')
   })
