@@ -1,8 +1,8 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { EllipsisHIcon } from '@patternfly/react-icons/dist/esm/icons/ellipsis-h-icon'
 import { ActionsColumn, type IAction } from '@patternfly/react-table'
-import { translateText } from '../lib/translate-text.ts'
 import css from './table.module.css'
 
 /** The actions of a table row. PatternFly's own toggle would compute hundreds of custom properties per row. */
@@ -16,7 +16,7 @@ export function RowMenu({ items }: { items: IAction[] }) {
           ref={toggleRef}
           type="button"
           className={css.iconButton}
-          aria-label={translateText('Kebab toggle')}
+          aria-label={t`Actions`}
           aria-expanded={isOpen}
           onClick={onToggle}
         >

@@ -144,7 +144,7 @@ test('a backup key is created in the browser, and backups are encrypted with it'
     await expect(shownKey).not.toHaveValue(previousKey)
   })
 
-  await table.getByRole('button', { name: 'Kebab toggle' }).click()
+  await table.getByRole('button', { name: 'Actions', exact: true }).click()
   await page.getByRole('menuitem', { name: 'Delete…' }).click()
   await page.getByRole('button', { name: 'Delete' }).click()
   await expect(page.getByText('No backups yet')).toBeVisible()

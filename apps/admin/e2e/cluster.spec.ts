@@ -151,7 +151,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await expect(used.first().getByText('–')).toBeVisible()
     await expectAccessible(page)
     await openTab(page, 'All nodes')
-    await memberRow(page, 'server-room-2').getByRole('button', { name: 'Kebab toggle' }).click()
+    await memberRow(page, 'server-room-2').getByRole('button', { name: 'Actions', exact: true }).click()
     await page.getByRole('menuitem', { name: 'Remove…' }).click()
     const dialog = page.getByRole('dialog')
     await expect(dialog.getByRole('row', { name: 'Quorum 2 2' })).toBeVisible()

@@ -147,7 +147,7 @@ test.describe('keyboard', () => {
     await page.keyboard.press('Escape')
     await page.goto(`${node.url}/people`)
     await page.getByRole('textbox', { name: 'Search people' }).fill(name)
-    await page.getByRole('row', { name }).getByRole('button', { name: 'Kebab toggle' }).press('Enter')
+    await page.getByRole('row', { name }).getByRole('button', { name: 'Actions', exact: true }).press('Enter')
     await page.getByRole('menuitem', { name: 'Suspend…' }).press('Enter')
     await expect(page.getByRole('dialog').getByRole('button', { name: 'Cancel' })).toBeFocused()
   })
@@ -225,7 +225,7 @@ test('tables fit between 800 and 1280 pixels, however long the names are @full',
   ] as const) {
     await page.goto(node.url + path)
     await page.getByRole('textbox', { name: /^Search / }).fill(row)
-    const actions = page.getByRole('row', { name: row }).getByRole('button', { name: 'Kebab toggle' })
+    const actions = page.getByRole('row', { name: row }).getByRole('button', { name: 'Actions', exact: true })
     for (const width of [1280, 1000, 800]) {
       await page.setViewportSize({ width, height: 720 })
       await expect(actions).toBeVisible()

@@ -85,7 +85,7 @@ test('a file that may hold malware is held back until somebody releases it', asy
   await expectAccessible(page)
   await page
     .getByRole('grid', { name: 'Quarantined files' })
-    .getByRole('button', { name: 'Kebab toggle' })
+    .getByRole('button', { name: 'Actions', exact: true })
     .click()
   await page.getByRole('menuitem', { name: 'Release…' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Release' }).click()

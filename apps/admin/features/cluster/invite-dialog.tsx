@@ -100,7 +100,7 @@ function Invitation({ made, onClose }: { made: InvitationMade; onClose: () => vo
         <Content component="p">
           <Trans>
             Open the new node in a browser, choose “Join a cluster” and paste the code. Or run this command on
-            the new node before it has a data folder, and enter the code when prompted:
+            the new node while its service is stopped, and enter the code when prompted:
           </Trans>
         </Content>
         <CopyableText text={command} label={t`command`} isWrapped />

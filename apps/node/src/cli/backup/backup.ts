@@ -176,7 +176,7 @@ async function status(flags: NodeFlags): Promise<void> {
       newest === undefined ? 'never' : `${age(newest.at)} ago on ${newest.nodeName}, ${newest.file}`,
     ],
     ['Off-node copy', outsideText(view.outside)],
-    ['Next', view.nextAt === null ? null : dateTime(view.nextAt)],
+    ['Next', view.nextAt === null ? 'none on this node' : dateTime(view.nextAt)],
     ['Restore tested', view.proven === null ? 'never' : `${age(view.proven.at)} ago, ${view.proven.file}`],
   ])
   for (const line of lines) print(line)

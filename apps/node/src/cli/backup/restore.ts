@@ -9,6 +9,7 @@ import type { RecoveryKey } from '../../services/operations/backup/recovery-key.
 import { matching } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
 import { readShortFile } from '../files.ts'
+import { printStartCommand } from '../node/start-command.ts'
 import { bytes, count, dateTime, green, note, print, printJson } from '../output.ts'
 import { loadProfile } from '../profile.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
@@ -164,7 +165,9 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
       ? 'This is a drill: backup copies, alert mail, outgoing webhooks, audit forwarding and discovery are paused. To resume them: holdfast backup end-drill'
       : 'The node will use the facility’s backup target, mail relay, webhooks and log server. For a test beside the live node, restore with --drill instead.',
   )
-  print(`Start the node:  holdfast serve --data ${flags.data}`)
+  if (!flags.drill)
+    print('For equipment, turn the inputs on again. A shared address returns with holdfast cluster create.')
+  printStartCommand('Start the node', flags.data)
 }
 
 async function tell({

@@ -40,7 +40,7 @@ async function invite(flags: RemoteFlags & { minutes: number }): Promise<void> {
   printSecret(made.code, {
     before: `One node can join with this code until ${dateTime(made.expiresAt)} (${carriedOut(made.by, view)}):`,
     after: [
-      'Run this on the new node, before it has a data folder:',
+      'Run this on the new node, while its service is stopped:',
       '  holdfast cluster join --data DIR --node NAME     (prompts for the code)',
       'or open the new node in a browser, choose “Join a cluster”, and paste the code there.',
       `To revoke it: holdfast cluster revoke-invitation ${made.id}`,

@@ -2,6 +2,7 @@ import { joinCodeCharacters, joinCodeSchema } from '@holdfast/api/contract/clust
 import { Command } from 'commander'
 import { integer } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
+import { printStartCommand } from '../node/start-command.ts'
 import { note, print, printJson } from '../output.ts'
 import { readPassword, readStdin } from '../secrets.ts'
 
@@ -61,7 +62,7 @@ async function join(argument: string | undefined, flags: JoinFlags): Promise<voi
   })
   if (flags.json) return printJson(joined)
   print(`${flags.node} (${joined.nodeId}) has joined the cluster of ${joined.facility}.`)
-  print(`Start the node to replicate the facility's data:  holdfast serve --data ${flags.data}`)
+  printStartCommand("Start the node to replicate the facility's data", flags.data)
 }
 
 /** The code of an invitation, from wherever the command line says. */

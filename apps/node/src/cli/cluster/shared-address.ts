@@ -67,7 +67,7 @@ async function test(flags: RemoteFlags): Promise<void> {
   const pauseMs = resultIn(view)?.pauseMs ?? null
   if (pauseMs === null)
     throw new CommandError(
-      `No other node took over from ${from}. Run holdfast cluster shared-address show, and check that the network allows the address to move.`,
+      `${from} could not reach the shared address at another node. Check that the network allows the address to move, and that firewalls allow HTTPS from the nodes to it.`,
     )
   const [to = null] = view.holders
   if (flags.json) printJson({ from, to, pauseMs })
@@ -101,11 +101,13 @@ function printView(view: SharedAddressView, { json }: RemoteFlags): void {
     return void print(
       'The cluster has no shared address. Set one: holdfast cluster shared-address set ADDRESS/PREFIX',
     )
-  print(`Shared address ${view.address} (${view.url}), held by ${view.holders.join(' and ') || 'no node'}.`)
+  print(
+    `Shared address ${view.address}${view.url === null ? '' : ` (${view.url})`}, held by ${view.holders.join(' and ') || 'no node'}.`,
+  )
   const rows = table(view.nodes, [
     { title: 'node', value: (node) => node.name },
     { title: 'state', value: (node) => node.state },
     { title: 'problem', value: (node) => node.problem ?? '' },
   ])
-  for (const line of [...rows, ...view.problems]) print(line)
+  for (const line of [...(view.nodes.length > 0 ? rows : []), ...view.problems]) print(line)
 }

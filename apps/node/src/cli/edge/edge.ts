@@ -158,7 +158,7 @@ async function invite(name: string, flags: InviteFlags): Promise<void> {
     before: `The ${isRelay ? 'relay' : 'edge node'} ${name} can join with this code until ${dateTime(made.expiresAt)}:`,
     after: [
       ...(cost === null ? [] : [`Estimated traffic: ${costText(cost)}.`]),
-      'Run this on the new node, before it has a data folder:',
+      'Run this on the new node, while its service is stopped:',
       `  holdfast edge join --data DIR --node ${name}     (prompts for the code)`,
       'or open the new node in a browser, choose “Join a cluster”, and paste the code there.',
       `To revoke the invitation: holdfast edge remove ${name}`,

@@ -3,6 +3,7 @@ import { Command, Option } from 'commander'
 import { integer } from '../arguments.ts'
 import { readJoinCode } from '../cluster/join.ts'
 import { UsageError } from '../errors.ts'
+import { printStartCommand } from '../node/start-command.ts'
 import { print, printJson } from '../output.ts'
 
 interface JoinFlags {
@@ -55,5 +56,5 @@ async function join(argument: string | undefined, flags: JoinFlags): Promise<voi
   if (flags.json) return printJson(joined)
   print(`${flags.node} is now ${joined.isRelay ? 'a relay' : 'an edge node'} of ${joined.facility}.`)
   const does = joined.isRelay ? 'forward connections to the core' : 'replicate its channels from the core'
-  print(`Start the node to ${does}:  holdfast serve --data ${flags.data}`)
+  printStartCommand(`Start the node to ${does}`, flags.data)
 }

@@ -1,8 +1,7 @@
-import { resolve } from 'node:path'
 import { Command } from 'commander'
-import { appliancePaths } from '../../machine/paths.ts'
 import { facts, print, printJson } from '../output.ts'
 import { readNewPassword } from '../secrets.ts'
+import { printStartCommand } from './start-command.ts'
 
 interface InitFlags {
   data: string
@@ -77,7 +76,5 @@ async function init(flags: InitFlags): Promise<void> {
   for (const line of lines) print(line)
   print("\nThe owner's recovery codes. Each works once. Print them and store them securely:")
   for (const code of made.recoveryCodes) print(`  ${code}`)
-  print(`\nStart the node:  holdfast serve --data ${flags.data}`)
-  if (resolve(flags.data) === appliancePaths().node)
-    print('With the Debian package, run this instead:  sudo systemctl start holdfast')
+  printStartCommand('\nStart the node', flags.data)
 }

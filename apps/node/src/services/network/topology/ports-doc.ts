@@ -41,10 +41,10 @@ An appliance serves HTTPS on 443 instead of 7443.
 |---|---|---|---|---|
 ${needs.map(row).join('\n')}
 
-A [shared address](../operating/failover.md) also needs VRRP (IP protocol 112) between the core nodes.
+A [shared address](../operating/failover.md) also needs unicast VRRP (IP protocol 112) between the core nodes, and HTTPS from them to that address.
 
 Allow only nodes to reach the peer link and Raft ports. \`holdfast edge paths\` tests every network path and prints
-firewall rules with this facility's addresses.
+firewall rules with this facility's addresses. The [firewall example](firewall.md) has complete rules for a node, including loopback and discovery replies.
 
 [Discovery](discovery.md) uses 5353/udp and 7447/udp within each network and needs no firewall rules between networks. Each node's etcd
 listens on 7445/tcp on loopback only.
