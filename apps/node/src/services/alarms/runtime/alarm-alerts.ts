@@ -144,8 +144,12 @@ export class AlarmAlerts {
       plan.stepsOf(ref.channel, alarm).findLastIndex(({ isEmpty, round }) => !isEmpty && round === 0) + 1
     if (lastStep > 0 && ages.ageMs(timer, lastStep) < Math.min(alarm.ack.withinMs, patienceMs)) return null
     if (help !== null) return 'has a request for help that nobody has taken'
-    if (alarm.taken !== null)
-      return hasStarted && alarm.ack.rollCall ? 'is an overdue roll call with missing people' : null
+    if (alarm.taken !== null) {
+      if (!hasStarted || alarm.ack.from === 'any') return null
+      return alarm.ack.rollCall
+        ? 'is an overdue roll call with missing people'
+        : 'is overdue, and not everyone has acknowledged it'
+    }
     if (lastStep > 0) return 'is unacknowledged after its last escalation step'
     if (plan.missing(current).next().done)
       return 'reached nobody: it has no recipients and nobody to escalate to'

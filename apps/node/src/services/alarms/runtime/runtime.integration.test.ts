@@ -35,7 +35,7 @@ test('a single node keeps an alarm over a restart, repeats it, and posts each st
 
 test('an empty step is skipped at once and raises an alert, as does an unanswered alarm', async () => {
   await using node = await startNode()
-  const { chief, channel, targets } = await escalatingChannel(node)
+  const { anna, ben, chief, channel, targets } = await escalatingChannel(node)
   const { api } = node.owner
   await api.alarmPolicy.set.mutate({
     channel,
@@ -53,6 +53,20 @@ test('an empty step is skipped at once and raises an alert, as does an unanswere
   await api.messages.post.mutate({ channel, text: 'Ammonia', ack: { withinMs: 1000, from: 'any' } })
   await expect.poll(alerts).toEqual(['alarm-unanswered', 'alarm-unanswered', 'escalation-empty'])
   for (const alarm of (await chief.api.alarms.list.query()).alarms) perform(atChief, 'acknowledge', alarm)
+  await expect.poll(alerts).toEqual(['escalation-empty'])
+
+  // An alarm for everyone is unanswered until its last recipient acknowledges it.
+  const [atAnna, atBen] = [await node.connect(anna), await node.connect(ben)]
+  const { seq } = await api.messages.post.mutate({
+    channel,
+    text: 'Wear masks',
+    ack: { withinMs: 1000, from: 'all' },
+  })
+  atAnna.send({ t: 'acknowledge', channel, id: nextId(), seq })
+  await expect
+    .poll(async () => JSON.stringify(await api.alerts.list.query()))
+    .toContain('not everyone has acknowledged')
+  atBen.send({ t: 'acknowledge', channel, id: nextId(), seq })
   await expect.poll(alerts).toEqual(['escalation-empty'])
 })
 
