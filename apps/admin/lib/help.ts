@@ -59,6 +59,7 @@ export const jobTable = 'reference/jobs'
 export const alertHelp: Readonly<Record<string, string>> = {
   address: 'operating/cluster#change-a-nodes-address',
   'alert-delivery': 'operating/monitoring#notifications',
+  'alert-overflow': 'reference/alerts#alert-limits',
   'audit-forwarding': 'operating/audit-forwarding#errors',
   backup: 'operating/backup',
   'backup-copy': 'operating/backup-copies#copy-backups-to-a-server-or-another-node',

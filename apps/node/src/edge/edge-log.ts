@@ -18,7 +18,7 @@ import { CoreRequests } from './link/core-requests.ts'
 import { type LinkState, LinkStatus } from './link/link-status.ts'
 import type { LinkStream } from './link/link-stream.ts'
 import type { Meter, StreamAbout } from './link/link-streams.ts'
-import { isRefusal, type SessionProof, type StateFrame } from './link/protocol.ts'
+import { isRefusal, type SessionProof, type StateFrame, type TellOptions } from './link/protocol.ts'
 import { localCommands } from './local-commands.ts'
 import type { Attachments } from './outbox/attachments.ts'
 import type { Signed } from './outbox/outbox.ts'
@@ -263,10 +263,10 @@ export class EdgeLog implements Log {
   }
 
   /** Returns a function that sends on the current link only: the next one may lead to an older core node. */
-  replier(): (kind: string, payload: unknown) => void {
+  replier(): (kind: string, payload: unknown, options?: TellOptions) => void {
     const isConnected = this.#status.watchConnection()
-    return (kind, payload) => {
-      if (isConnected()) this.#line.said.tell({ t: 'tell', kind, payload })
+    return (kind, payload, options) => {
+      if (isConnected()) this.#line.said.tell({ t: 'tell', kind, payload }, options)
     }
   }
 

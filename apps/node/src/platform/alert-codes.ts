@@ -14,7 +14,7 @@ export const alertCodes = [
   {
     codes: ['alarm-unanswered'],
     cause:
-      'An alarm or a request for help has no answer, and nobody is left to escalate to. During a link outage, an edge node raises it only for alarms, updates and requests for help that are queued at its site.',
+      'An alarm or a request for help lacks a required answer, and nobody is left to escalate to. During a link outage, an edge node raises it only for alarms, updates and requests for help that are queued at its site.',
     action: "Contact the channel's members; [add escalation steps](../using/escalation.md).",
   },
   {
@@ -22,6 +22,11 @@ export const alertCodes = [
     cause: 'A notification rule cannot deliver, or does not reach some recipients.',
     action:
       'Fix the cause that the alert names, then choose [**Send test**](../operating/monitoring.md#notifications).',
+  },
+  {
+    codes: ['alert-overflow'],
+    cause: 'A node or a notification rule has [too many open alerts](#alert-limits).',
+    action: "Read the omitted alerts on the node's own **Overview**, or for a rule under **Alerts**.",
   },
   {
     codes: ['audit-ahead'],

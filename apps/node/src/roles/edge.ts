@@ -184,7 +184,7 @@ export async function edge(
     new EdgeWays({ clock, authorities, kind: 'edge', edgeId, line: log, members }),
     line,
     isGateway && coreNodes,
-    edgeAlertsPart(shared, () => log.state.isLive && !log.isTextUsedUp),
+    edgeAlertsPart(shared, log),
     updater,
     edgeCallsPart(shared, log),
     shared.trial,

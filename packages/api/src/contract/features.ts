@@ -109,6 +109,8 @@ export const features = {
   /** A node reports its security state and its disk recovery key. */
   securityReport: '0.4.0',
   sharedAddress: '0.4.0',
+  /** An edge node receives the ringing rules of its channels, and posts its own alerts. */
+  siteAlertRules: '0.4.0',
   siteCertificates: '0.4.0',
   /** The core sends update bundles to edge nodes and relays. */
   siteUpdates: '0.4.0',

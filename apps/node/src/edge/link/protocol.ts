@@ -103,6 +103,11 @@ export function lacksColumns(place: Place): boolean {
   return count(edgeVersionOf({ ...place, edgeVersion: place.copiedFor })) < count(edgeVersionOf(place))
 }
 
+export interface TellOptions {
+  /** Sends a `tell` frame in the link's urgent class, which has no quota. */
+  isUrgent?: boolean
+}
+
 /** What an edge has. */
 export interface Place {
   index: number

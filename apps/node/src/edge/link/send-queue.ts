@@ -2,7 +2,7 @@ import type { LineClass } from '@holdfast/api/contract/edges'
 import type { MarkRow } from '../../state/mark-row.ts'
 import { encodeOperation, isUrgent, type Operation } from '../../state/operations/codec.ts'
 import type { LinkSource } from './paced-link.ts'
-import type { EdgeFrame, Forwarded, TellFrame } from './protocol.ts'
+import type { EdgeFrame, Forwarded, TellFrame, TellOptions } from './protocol.ts'
 
 /** Entries in one frame, at most: so many of the largest texts are within what home takes. */
 const saidAtOnce = 20
@@ -20,6 +20,7 @@ export class SendQueue implements LinkSource {
   /** The highest marks, by channel and person. */
   readonly #marks = new Map<string, MarkRow>()
   #told: TellFrame[] = []
+  #urgentTold: TellFrame[] = []
   readonly #wake: () => void
 
   /** @param wake there is something to say */
@@ -57,8 +58,9 @@ export class SendQueue implements LinkSource {
     }
   }
 
-  tell(frame: TellFrame): void {
-    if (this.#told.length < mostTold) this.#told.push(frame)
+  tell(frame: TellFrame, { isUrgent }: TellOptions = {}): void {
+    const queue = isUrgent ? this.#urgentTold : this.#told
+    if (queue.length < mostTold) queue.push(frame)
     this.#wake()
   }
 
@@ -74,10 +76,11 @@ export class SendQueue implements LinkSource {
     this.#said = []
     this.#marks.clear()
     this.#told = []
+    this.#urgentTold = []
   }
 
   #next(kind: LineClass, room: number): EdgeFrame | null {
-    const asked = kind === 'urgent' ? this.#asked.shift() : undefined
+    const asked = kind === 'urgent' ? (this.#asked.shift() ?? this.#urgentTold.shift()) : undefined
     if (asked !== undefined) return asked
     if (kind === 'urgent' || kind === 'text') {
       const said = take(kind === 'urgent' ? this.#urgent : this.#said, room)

@@ -24,9 +24,9 @@ import { siteBundleSchema, siteRecordSchema } from '../site-update.ts'
 
 /**
  * The edge nodes that receive a setting: none, all, or those that serve the channel or program in its key.
- * Each edge node writes its own `local` settings.
+ * Each edge node writes its own `local` settings. The core computes `derived` ones for each edge node, and does not store them.
  */
-type Edges = 'none' | 'all' | 'channel' | 'program' | 'local'
+type Edges = 'none' | 'all' | 'channel' | 'program' | 'local' | 'derived'
 
 interface Declaration<Value = unknown> {
   schema: z.ZodType<Value>
@@ -123,6 +123,13 @@ export const settingsByKey = {
   'alerts.config': setting(alertConfigSchema, { rules: [], relay: null, senderId: null }),
   /** The end of each mute, by `alertKey`. */
   'alerts.mutes': map(time),
+  /** An edge node's name, mutes and ringing rules. */
+  'alerts.site': optional(
+    alertConfigSchema
+      .pick({ rules: true })
+      .extend({ node: text, senderId: text, mutes: z.record(text, time) }),
+    'derived',
+  ),
 
   /** Nodes whose history differs: the size of the first checkpoint that each could not confirm, and its own root in Base64. */
   'audit.disputes': setting(z.array(z.object({ node: text, size: z.int(), root: text, at: time })), []),

@@ -5,6 +5,7 @@ import { demandFeature } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
+import type { TellOptions } from '../../../edge/link/protocol.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import {
   type Call,
@@ -22,10 +23,13 @@ import {
 const requestFrame = callSchema.extend({ n: z.int() })
 const replyFrame = z.object({ n: z.int(), reply: z.unknown() })
 
+/** A link's quota must not delay alerts. */
+const priorityOf = ({ operation }: Call): TellOptions => ({ isUrgent: operation === 'alerts.open' })
+
 interface EdgeLink {
   /** The version that the edge node reported when this link opened. */
   version: string
-  line: { tell(kind: string, payload: unknown): void }
+  line: { tell(kind: string, payload: unknown, options?: TellOptions): void }
   socket: { once(event: 'close', listener: () => void): unknown }
 }
 
@@ -70,7 +74,7 @@ export class EdgeCalls {
     )
     link.pending.set(n, { resolve, fail })
     try {
-      link.line.tell(callKind, { n, ...call })
+      link.line.tell(callKind, { n, ...call }, priorityOf(call))
       const value = valueIn(await promise, node)
       demandSize(value, 'result')
       return value
@@ -99,7 +103,7 @@ export function edgeCallsPart(
     const { n, operation, input } = request
     const send = log.replier()
     const work = () => (isRunning ? nodeCalls.answer(operation, input) : Promise.reject(notRunning()))
-    void replyTo(work, logger).then((reply) => send(callKind, { n, reply }))
+    void replyTo(work, logger).then((reply) => send(callKind, { n, reply }, priorityOf(request)))
   })
   return {
     name: 'node-calls',

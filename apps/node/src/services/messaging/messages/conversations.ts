@@ -72,6 +72,8 @@ export interface Participant {
   readonly sessionId?: string
   /** Acts in an offline session, which has a member's rights whatever the account's role. */
   readonly isOffline?: boolean
+  /** May write to the space that a full disk has in reserve, so that the alert about it can ring. */
+  readonly usesDiskReserve?: boolean
   /** How far the person has read, by number of the channels that are written to from here. */
   readonly ownRead: Map<number, number>
   readonly closed: boolean
@@ -399,7 +401,7 @@ export class Conversations {
 
   private propose(by: Participant, operation: Operation, settled: Settled): void {
     const refusal = this.options.refusal()
-    if (refusal) throw refusal
+    if (refusal && !by.usesDiskReserve) throw refusal
     const { budgets, audience, log, directory, roster } = this.options
     const command = operationText(
       withValidThreadOnly(

@@ -3,7 +3,9 @@
 import type { WireRecord } from '../../../edge/link/protocol.ts'
 import { columnsOf } from '../../../edge/link/replicated-tables.ts'
 import type { ChannelRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
+import { supports } from '../../../state/feature-gates.ts'
 import { type SettingKey, scopeOf } from '../../../state/settings/table.ts'
+import { hasRingingRule, siteAlertRules } from '../../../state/site-alert-rules.ts'
 import { snmpUserOf } from '../../../state/snmp-user.ts'
 import { verifierOf } from '../../../trust/tokens.ts'
 import type { SnmpUsers } from './snmp-users.ts'
@@ -13,6 +15,7 @@ export const isPostingProgram = ({ can }: Pick<PersonRecord, 'can'>): boolean =>
 
 export interface SiteProgramsOptions {
   edgeId: string
+  edgeVersion: () => string
   directory: Directory
   snmpUsers?: Pick<SnmpUsers, 'forEdge'> | undefined
   /** Whether the edge node replicates a channel and queues its messages. */
@@ -24,6 +27,8 @@ export class SitePrograms {
   readonly #o: SiteProgramsOptions
   /** Ids of the programs whose records are current on this link. */
   readonly #sent = new Set<string>()
+  /** The value of `alerts.site` that this link has carried, as JSON. */
+  #sentAlertRules = ''
 
   constructor(options: SiteProgramsOptions) {
     this.#o = options
@@ -36,7 +41,6 @@ export class SitePrograms {
     for (const program of directory.programs())
       if (channel.members.has(program.no) && isPostingProgram(program) && !this.#sent.has(program.id))
         added.add(program.id)
-    if (added.size === 0) return []
     for (const id of added) this.#sent.add(id)
     const tokens = [...added].flatMap((id) => directory.sessionsOf(id))
     const withUser = [...added].filter((id) => snmpUserOf(directory, id) !== null)
@@ -44,6 +48,7 @@ export class SitePrograms {
       .flatMap((id) => [`alarms.rule.${id}`, `heartbeat.${id}`, `program.channels.${id}`] as const)
       .filter((key) => directory.settings.has(key))
     return [
+      ...(hasRingingRule(directory, channel.no) ? [{ kind: 'setting' as const, id: 'alerts.config' }] : []),
       ...settings.map((id) => ({ kind: 'setting' as const, id })),
       ...tokens.map(({ id }) => ({ kind: 'session' as const, id })),
       ...withUser.map((id) => ({ kind: 'setting' as const, id: `snmp.user.${id}` })),
@@ -58,9 +63,10 @@ export class SitePrograms {
     return [['session', columnsOf('session').map((name) => row[name])]]
   }
 
-  /** A program's alarm rule, heartbeat, assigned channels or SNMPv3 keys; null: this is another setting. */
+  /** A program's alarm rule, heartbeat, assigned channels, SNMPv3 keys or notification rules; null: this is another setting. */
   setting(key: string): WireRecord[] | null {
     const { directory, snmpUsers } = this.#o
+    if (key === 'alerts.config' || key === 'alerts.mutes') return this.#alertRules()
     const program = scopeOf(key, 'program')
     if (program === null) return null
     const value =
@@ -68,9 +74,16 @@ export class SitePrograms {
       (key === `snmp.user.${program}`
         ? snmpUsers?.forEdge(program)
         : directory.settings.get(key as SettingKey))
-    if (!value) return [['gone', 'setting', key]]
-    const row = { key, value: JSON.stringify(value), version: 1, updatedAt: 0 }
-    return [['setting', columnsOf('setting').map((name) => row[name])]]
+    return [settingRecord(key, value)]
+  }
+
+  #alertRules(): WireRecord[] {
+    const { directory, edgeId, edgeVersion, serves } = this.#o
+    if (!supports(edgeVersion(), 'siteAlertRules')) return []
+    const value = siteAlertRules(directory, edgeId, serves)
+    if (JSON.stringify(value) === this.#sentAlertRules) return []
+    this.#sentAlertRules = JSON.stringify(value)
+    return [settingRecord('alerts.site', value)]
   }
 
   #postsAtSite(personId: string): boolean {
@@ -80,4 +93,10 @@ export class SitePrograms {
     this.#sent.delete(personId)
     return false
   }
+}
+
+function settingRecord(key: string, value: unknown): WireRecord {
+  if (!value) return ['gone', 'setting', key]
+  const row = { key, value: JSON.stringify(value), version: 1, updatedAt: 0 }
+  return ['setting', columnsOf('setting').map((name) => row[name])]
 }

@@ -2,6 +2,7 @@ import {
   alertCodeSchema,
   alertKey,
   alertLevels,
+  alertLimits,
   isFacilityAlert,
   severity,
 } from '@holdfast/api/contract/alerts'
@@ -15,7 +16,7 @@ import { supports } from '../../../state/feature-gates.ts'
 export const collectorLimits = {
   /** A node may be away for this long, as during a restart, before that is an alert. */
   graceMs: 30_000,
-  /** Age at which a cluster member's alerts are fetched again. */
+  /** Age at which the alerts of a cluster member or relay are fetched again. */
   memberMaxAgeMs: 5000,
   /** The same for an edge node, whose link may be narrow or metered. It announces changes in between. */
   edgeMaxAgeMs: 5 * 60_000,
@@ -38,8 +39,29 @@ export const reported = z.array(
     code: alertCodeSchema,
     message: z.string().transform((text) => text.slice(0, collectorLimits.messageChars)),
     since: z.number().min(0).max(8e15),
+    postedFor: z.array(z.string().max(100)).max(alertLimits.rules).exactOptional(),
   }),
 )
+
+/** `postedFor`: the rules, by `ruleKey`, for which an edge node has posted the alert itself. */
+export type ReportedAlert = Alert & { postedFor?: string[] }
+
+export const disconnectedText = (site: string): string =>
+  `The site ${site} is disconnected. Its messages are queued until the link is up again.`
+
+const overflowCode = 'alert-overflow'
+
+/** The `max` most severe alerts, and `alert-overflow` for the rest. Within a level, alerts with a suffix are omitted first. */
+export function limitAlerts(alerts: ReportedAlert[], max: number): ReportedAlert[] {
+  const rank = ({ code }: Alert) => (code === overflowCode ? 2 : Number(code.includes(':')))
+  const sorted = alerts.toSorted((a, b) => severity(b.level) - severity(a.level) || rank(a) - rank(b))
+  const level = sorted[max]?.level
+  if (level === undefined) return sorted
+  const message = `The node has more than ${max} open alerts, and reports only the most severe. Read the others on its own Overview page.`
+  // A notification's ID contains this time, so it must differ when the overflow recurs.
+  const since = alerts.reduce((latest, alert) => Math.max(latest, alert.since), 0)
+  return [...sorted.slice(0, max), { level, code: overflowCode, message, since }]
+}
 
 export type OpenAlert = Alert & { node: string }
 
@@ -50,12 +72,20 @@ export interface Collected {
   unknownNodes: string[]
   /** Nodes that are not connected, including those within the grace time. */
   absentNodes: string[]
+  /** Nodes that have omitted alerts. */
+  overflowingNodes?: string[]
+  /** `postedFor` of the entries of `alerts` that have it. */
+  postedFor?: ReadonlyMap<OpenAlert, string[]>
 }
 
-/** Whether an alert that is missing from the list may still be open, because its node cannot be asked. */
-export const isUndecided = ({ node, code }: OpenAlert, { absentNodes, unknownNodes }: Collected): boolean =>
+/** Whether an alert that is missing from the list may still be open, because its node cannot be asked or has omitted it. */
+export const isUndecided = (
+  { node, code }: OpenAlert,
+  { absentNodes, unknownNodes, overflowingNodes = [] }: Collected,
+): boolean =>
   !isFacilityAlert(code) &&
-  (absentNodes.includes(node) || (!absenceCodes.has(code) && unknownNodes.includes(node)))
+  (absentNodes.includes(node) ||
+    (!absenceCodes.has(code) && [...unknownNodes, ...overflowingNodes].includes(node)))
 
 export interface CollectorOptions {
   clock: Pick<Clock, 'now' | 'monotonic'>
@@ -63,7 +93,7 @@ export interface CollectorOptions {
   /** The other cluster members. */
   members: () => { id: string; name: string; isReachable: boolean }[]
   edges: () => Pick<EdgeView, 'id' | 'name' | 'state' | 'since' | 'version' | 'isRelay' | 'isGateway'>[]
-  fetch: (nodeId: string) => Promise<Alert[]>
+  fetch: (nodeId: string) => Promise<ReportedAlert[]>
 }
 
 interface Source {
@@ -77,7 +107,7 @@ interface Fetched {
   askedAt: number
   /** The node has announced a change since it was asked. */
   isStale?: boolean
-  alerts: Alert[] | null
+  alerts: ReportedAlert[] | null
   pending: Promise<void> | null
 }
 
@@ -115,19 +145,23 @@ export class AlertCollector {
     const connected = new Set(sources.map(({ id }) => id))
     for (const id of this.#fetched.keys()) if (!connected.has(id)) this.#fetched.delete(id)
     const unknownNodes: string[] = []
+    const postedFor = new Map<OpenAlert, string[]>()
     const keys = new Set(alerts.map(alertKey))
     for (const { id, name } of sources) {
       const answer = this.#fetched.get(id)?.alerts ?? null
       if (answer === null) unknownNodes.push(name)
-      for (const alert of (answer ?? []).map((each) => ({ ...each, node: name }))) {
+      for (const { postedFor: rules, ...fields } of answer ?? []) {
+        const alert = { ...fields, node: name }
         // After an election, the former leader's last answer repeats the new leader's alerts.
         if (keys.has(alertKey(alert))) continue
         keys.add(alertKey(alert))
         alerts.push(alert)
+        if (rules !== undefined) postedFor.set(alert, rules)
       }
     }
     alerts.sort((a, b) => severity(b.level) - severity(a.level) || a.since - b.since)
-    return { ownNode: own.name, alerts, unknownNodes, absentNodes }
+    const overflowingNodes = alerts.flatMap(({ code, node }) => (code === overflowCode ? node : []))
+    return { ownNode: own.name, alerts, unknownNodes, absentNodes, overflowingNodes, postedFor }
   }
 
   #sources(): Source[] {
@@ -141,7 +175,12 @@ export class AlertCollector {
       )
     return [
       ...members.map(({ id, name }) => ({ id, name, maxAgeMs: memberMaxAgeMs, maxAlerts: alertsPerNode })),
-      ...edges.map(({ id, name }) => ({ id, name, maxAgeMs: edgeMaxAgeMs, maxAlerts: alertsPerEdge })),
+      ...edges.map(({ id, name, isRelay }) => ({
+        id,
+        name,
+        maxAgeMs: isRelay ? memberMaxAgeMs : edgeMaxAgeMs,
+        maxAlerts: alertsPerEdge,
+      })),
     ]
   }
 
@@ -169,7 +208,7 @@ export class AlertCollector {
     for (const edge of this.#o.edges()) {
       const message = edge.isRelay
         ? `The relay ${edge.name} is disconnected. Check its power and its link.`
-        : `The site ${edge.name} is disconnected. Its messages are queued until the link is up again.`
+        : disconnectedText(edge.name)
       // Gateways come and go with the load.
       if (edge.state === 'cut' && !edge.isGateway) note(edge, { code: 'site-disconnected', message })
     }
@@ -196,7 +235,7 @@ export class AlertCollector {
     entry.isStale = false
     entry.askedAt = clock.monotonic()
     entry.pending = fetch(id)
-      .then((answer) => answer.slice(0, maxAlerts))
+      .then((answer) => limitAlerts(answer, maxAlerts))
       .catch(() => null)
       .then((alerts) => {
         entry.alerts = alerts

@@ -37,3 +37,10 @@ test('a link that falls silent', async () => {
   await clock.advance(deadlineMs - silentLinkMs)
   expect(sentAbout('site-disconnected')).toHaveLength(1)
 })
+
+test('a stalled job of a relay', async () => {
+  const { clock, runner, sentAbout } = testSite({ isRelay: true })
+  runner.start([new Job({ name: 'sweep', everyMs: 20_000, run: () => new Promise(() => {}) })])
+  await clock.advance(deadlineMs, { awaitRuns: false })
+  expect(sentAbout('job-failing:sweep')).toHaveLength(1)
+})

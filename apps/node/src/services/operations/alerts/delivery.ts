@@ -8,8 +8,9 @@ import { keptAuthorities } from '../../../trust/files.ts'
 import { FactorKey } from '../../identity/factors/factor-key.ts'
 import { Mailer, type MailerOptions } from './mail/mailer.ts'
 import type { Notification } from './notification.ts'
+import { coreClientId } from './outage-posts.ts'
 
-export interface DeliveryOptions extends MailerOptions, Pick<Authority, 'proposer'> {
+export interface DeliveryOptions extends MailerOptions, Pick<Authority, 'proposer' | 'db'> {
   messages: Pick<MessagesApi, 'post'>
 }
 
@@ -32,9 +33,10 @@ export class Delivery {
     return this.#key.seal(password, 'alerts.config')
   }
 
-  send({ id, target }: AlertRule, notification: Notification): Promise<void> {
+  send(rule: AlertRule, notification: Notification): Promise<void> {
+    const { id, target } = rule
     if (target.kind === 'mail') return this.mailer.send(id, target.to, notification)
-    return this.#post(target.channel, notification)
+    return this.#post(rule, target.channel, notification)
   }
 
   /** As `send`, but fails unless every recipient accepts it now. */
@@ -43,8 +45,9 @@ export class Delivery {
     return this.send(rule, notification)
   }
 
-  async #post(channelId: string, { id, text, isSevere, alarm }: Notification): Promise<void> {
-    const { directory, messages } = this.#o
+  async #post(rule: AlertRule, channelId: string, notification: Notification): Promise<void> {
+    const { db, directory, messages } = this.#o
+    const { text, isSevere, alarm } = notification
     const sender = directory.people.get(directory.settings.get('alerts.config').senderId ?? '')
     const channel = directory.channels.get(channelId)
     if (sender === undefined || channel === undefined || !may('send', channel, sender))
@@ -53,8 +56,9 @@ export class Delivery {
         'The program "Holdfast alerts" may not post in the channel. Save the rule again, or choose another channel.',
       )
     const { name, displayName, role } = sender
+    const id = coreClientId(db, sender.no, rule, notification)
     await messages.post(
-      { channel: channelId, id: `alert-${id}`, text, priority: isSevere ? 'high' : 'normal', ...alarm },
+      { channel: channelId, id, text, priority: isSevere ? 'high' : 'normal', ...alarm },
       { sessionId: '', personId: sender.id, name, displayName, role, deviceId: null, remote: '' },
     )
   }

@@ -5,29 +5,32 @@
 import * as z from 'zod'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
+import type { EdgeLog } from '../../../edge/edge-log.ts'
 import { Job } from '../../../platform/jobs/job.ts'
-import type { Directory } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
-import { EdgeReport, type EdgeReportOptions } from './edge-report.ts'
+import { EdgeReport, fingerprintOf } from './edge-report.ts'
 import { type NodeAlertsOptions, shareAlerts } from './node-alerts.ts'
+import { SiteNotifier, type SiteNotifierOptions } from './site-notifier.ts'
 
 /** On an edge link and between members. */
 export const alertsChangedKind = 'alerts.changed'
 const checkMs = 1000
 const edgeIdSchema = z.string().max(40)
 
-interface EdgeAlertsOptions extends NodeAlertsOptions, Omit<EdgeReportOptions, 'canReport'> {
-  directory: Directory
-  standing: Pick<Standing, 'peers'>
-}
+type EdgeAlertsOptions = Pick<NodeAlertsOptions, 'nodeCalls'> & Omit<SiteNotifierOptions, 'link'>
 
 /** The edge node's end. */
-export function edgeAlertsPart(options: EdgeAlertsOptions, canReport: () => boolean): Part {
-  const { nodeCalls, directory, standing } = options
-  const report = new EdgeReport({ ...options, canReport })
+export function edgeAlertsPart(
+  options: EdgeAlertsOptions,
+  log: Pick<EdgeLog, 'state' | 'peers' | 'replier'>,
+): Part {
+  const { nodeCalls, directory } = options
+  const canReport = () => log.state.isLive
+  const notifier = new SiteNotifier({ ...options, link: () => log.state })
+  const report = new EdgeReport({ ...options, alerts: notifier, canReport })
   shareAlerts({ nodeCalls, alerts: { list: () => report.fetch() } })
   let announced: string | null = null
-  standing.peers?.onStale(() => {
+  log.peers.onStale(() => {
     announced = null
   })
   const run = () => {
@@ -36,12 +39,15 @@ export function edgeAlertsPart(options: EdgeAlertsOptions, canReport: () => bool
       announced = null
       return
     }
-    // Without the texts, whose counters would keep a metered link busy.
-    const current = JSON.stringify(report.list().map(({ code, level }) => [code, level]))
-    if (current !== announced) standing.peers?.send(alertsChangedKind, {})
+    const current = fingerprintOf(report.list())
+    if (current !== announced) log.replier()(alertsChangedKind, {}, { isUrgent: true })
     announced = current
   }
-  return { name: 'edge-alerts', jobs: [new Job({ name: 'alert-report', everyMs: checkMs, run })] }
+  const jobs = [
+    new Job({ name: 'alert-report', everyMs: checkMs, run }),
+    new Job({ name: 'alert-rules', everyMs: checkMs, run: () => notifier.step() }),
+  ]
+  return { name: 'edge-alerts', jobs }
 }
 
 /** The core's end. The leader may not be the member that has the link, so announcements are forwarded. */

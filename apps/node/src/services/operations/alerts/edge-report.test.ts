@@ -3,12 +3,9 @@ import { testSite } from './site-fixture.ts'
 
 const minuteMs = 60_000
 
-test.each([
-  ['is down', { isUp: false }],
-  ['is over its quota', { isOverQuota: true }],
-])('an alert that ends while the link %s is sent once afterwards, also after a restart', async (_, fault) => {
+test('an alert that ends while the link is down is sent once afterwards, also after a restart', async () => {
   const { clock, alerts, link, sentAbout, restartEdge } = testSite()
-  Object.assign(link, fault)
+  link.isUp = false
   alerts.raise('alert', 'disk', 'The disk is full.')
   alerts.raise('warning', 'slow', 'Writes are slow.')
   await clock.advance(10_000)
@@ -18,7 +15,7 @@ test.each([
   await clock.advance(10 * minuteMs)
   restartEdge()
   await clock.advance(10 * minuteMs)
-  Object.assign(link, { isUp: true, isOverQuota: false })
+  link.isUp = true
   await clock.advance(minuteMs)
   expect(sentAbout('disk')).toEqual([expect.stringMatching(/^Alert: .*has ended.*The disk is full/s)])
   await clock.advance(10 * minuteMs)
@@ -50,4 +47,16 @@ test('on a working link, the all-clear is not delayed', async () => {
   alerts.clear('disk')
   await clock.advance(minuteMs)
   expect(sentAbout('disk')).toEqual([expect.stringMatching(/^Alert/), expect.stringMatching(/^Resolved/)])
+})
+
+test("an edge node's overflow is an alert, hides no alert about the node, and resolves nothing", async () => {
+  const { clock, alerts, sentAbout } = testSite()
+  alerts.raise('warning', 'slow', 'Writes are slow.')
+  await clock.advance(minuteMs)
+  for (let n = 0; n < 25; n++) alerts.raise('alert', `input-dropped:${n}`, 'Input was dropped.')
+  alerts.raise('alert', 'disk', 'The disk is full.')
+  await clock.advance(5 * minuteMs)
+  for (const code of ['disk', 'alert-overflow'])
+    expect(sentAbout(code)).toEqual([expect.stringMatching(/^Alert/)])
+  expect(sentAbout('slow')).toHaveLength(1)
 })

@@ -1,9 +1,9 @@
 import { alertRuleDefaults, severity } from '@holdfast/api/contract/alerts'
 import type { Alert } from '@holdfast/api/contract/overview'
 import type { NodeValues } from '../../../data/node-values.ts'
-import { type Alerts, utc } from '../../../platform/alerts.ts'
+import { utc } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
-import { collectorLimits, reported } from './collector.ts'
+import { collectorLimits, limitAlerts, type ReportedAlert, reported } from './collector.ts'
 
 export const edgeReportLimits = {
   /** A rule with the default delay would not have sent a shorter alert. */
@@ -16,15 +16,15 @@ export const edgeReportLimits = {
 const valueKey = 'alerts.unreported'
 
 export interface EdgeReportOptions {
-  alerts: Pick<Alerts, 'list'>
+  alerts: { list(): ReportedAlert[] }
   clock: Pick<Clock, 'monotonic'>
   values: Pick<NodeValues, 'read' | 'note'>
-  /** Whether the link is up and within its quota. */
+  /** Whether the link is up. */
   canReport: () => boolean
 }
 
 interface Tracked {
-  alert: Alert
+  alert: ReportedAlert
   isOpen: boolean
   openMs: number
   /** The core has fetched it, and the link has worked since. */
@@ -36,6 +36,9 @@ interface Tracked {
 
 /** A higher level notifies again, so it is tracked by itself. */
 const keyOf = ({ level, code }: Alert): string => `${level} ${code}`
+/** Omits the texts, whose counters would keep the disk and a metered link busy. */
+export const fingerprintOf = (alerts: ReportedAlert[]): string =>
+  JSON.stringify(alerts.map(({ code, level, postedFor }) => [code, level, postedFor]))
 const untracked = { isOpen: false, openMs: 0, isAtCore: false, atCoreMs: 0, isUnreported: false }
 
 /** The alerts that an edge node gives to the core: the open ones, and those that ended before the core could send them. */
@@ -50,11 +53,11 @@ export class EdgeReport {
     this.#updatedAt = options.clock.monotonic()
     const saved = reported.catch([]).parse(options.values.read(valueKey)?.value)
     for (const alert of saved) this.#tracked.set(keyOf(alert), { ...untracked, alert, isUnreported: true })
-    this.#savedKeys = saved.map(keyOf).join()
+    this.#savedKeys = fingerprintOf(saved)
   }
 
   /** The most severe first, with 1 alert per code. */
-  list(): Alert[] {
+  list(): ReportedAlert[] {
     const open = this.#o.alerts.list()
     const openKeys = new Set(open.map(keyOf))
     const ended = this.#unreported()
@@ -64,14 +67,15 @@ export class EdgeReport {
         message: `This alert began at ${utc(alert.since)} and has ended; the link delayed its report: ${alert.message}`,
       }))
     const sorted = [...open, ...ended].sort((a, b) => severity(b.level) - severity(a.level))
-    return [...Map.groupBy(sorted, ({ code }) => code).values()].flatMap((each) => each.slice(0, 1))
+    const distinct = [...Map.groupBy(sorted, ({ code }) => code).values()].flatMap((each) => each.slice(0, 1))
+    return limitAlerts(distinct, collectorLimits.alertsPerEdge)
   }
 
   /** `list` for a request of the core. */
-  fetch(): Alert[] {
+  fetch(): ReportedAlert[] {
     this.update()
     const alerts = this.list()
-    const taken = new Set(alerts.slice(0, collectorLimits.alertsPerEdge).map(({ code }) => code))
+    const taken = new Set(alerts.map(({ code }) => code))
     for (const entry of this.#tracked.values())
       entry.isAtCore = this.#o.canReport() && taken.has(entry.alert.code)
     return alerts
@@ -98,14 +102,14 @@ export class EdgeReport {
     this.#save()
   }
 
-  #unreported(): Alert[] {
+  #unreported(): ReportedAlert[] {
     return [...this.#tracked.values()].flatMap(({ alert, isUnreported }) => (isUnreported ? [alert] : []))
   }
 
   #save(): void {
     const unreported = this.#unreported().sort((a, b) => severity(b.level) - severity(a.level))
     for (const alert of unreported.splice(edgeReportLimits.unreported)) this.#tracked.delete(keyOf(alert))
-    const keys = unreported.map(keyOf).join()
+    const keys = fingerprintOf(unreported)
     if (keys !== this.#savedKeys) this.#o.values.note(valueKey, unreported)
     this.#savedKeys = keys
   }

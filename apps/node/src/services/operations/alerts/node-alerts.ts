@@ -1,9 +1,8 @@
-import type { Alert } from '@holdfast/api/contract/overview'
 import { nodeCall, noInput } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeOperation } from '../../../data/calls/node-calls.ts'
 import type { CallHandlers } from '../../../data/calls/relay-calls.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
-import { collectorLimits, reported } from './collector.ts'
+import { collectorLimits, limitAlerts, type ReportedAlert, reported } from './collector.ts'
 
 export interface NodeAlertsOptions {
   nodeCalls: Pick<NodeCalls, 'handle'>
@@ -16,14 +15,14 @@ const openCall = nodeCall('alerts.open', noInput, reported, { reachesRelays: tru
 export const shareAlerts = ({
   nodeCalls,
   alerts,
-}: NodeAlertsOptions): NodeOperation<Record<string, never>, Alert[]> =>
+}: NodeAlertsOptions): NodeOperation<Record<string, never>, ReportedAlert[]> =>
   nodeCalls.handle(openCall, () => openAlerts(alerts))
 
 export const shareRelayAlerts = (calls: CallHandlers, alerts: NodeAlertsOptions['alerts']): void =>
   void calls.handle(openCall, () => openAlerts(alerts))
 
-const openAlerts = (alerts: NodeAlertsOptions['alerts']): Alert[] =>
-  alerts
-    .list()
-    .slice(0, collectorLimits.alertsPerNode)
-    .map((alert) => ({ ...alert, message: alert.message.slice(0, collectorLimits.messageChars) }))
+const openAlerts = (alerts: NodeAlertsOptions['alerts']): ReportedAlert[] =>
+  limitAlerts(alerts.list(), collectorLimits.alertsPerNode).map((alert) => ({
+    ...alert,
+    message: alert.message.slice(0, collectorLimits.messageChars),
+  }))

@@ -20,7 +20,15 @@ export interface Notification {
   isSevere: boolean
   /** Only of a rule that rings. */
   alarm?: Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear' | 'priority'>
+  /** Only of a rule that rings: the event of `site-disconnected`, which the site also posts. */
+  outage?: AlertEvent
 }
+
+export const clientIdOf = ({ id }: Notification): string => `alert-${id}`
+
+/** Identifies a rule together with its channel, because a new channel gets the open alerts again. */
+export const ruleKey = ({ id, target }: AlertRule): string =>
+  target.kind === 'channel' ? `${id} ${target.channel}` : id
 
 const levelWords: Record<Alert['level'], string> = { alert: 'Alert', warning: 'Warning', info: 'Notice' }
 
@@ -72,5 +80,6 @@ export function notificationOf({ id, ackWithinMs }: AlertRule, events: readonly 
     id: digest([id, facts]),
     ...notificationText(events),
     ...(ackWithinMs && first && { alarm: alarmOf(first, ackWithinMs) }),
+    ...(ackWithinMs && first?.alert.code === 'site-disconnected' && { outage: first }),
   }
 }

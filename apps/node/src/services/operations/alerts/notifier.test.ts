@@ -211,6 +211,21 @@ test('a burst is batched, and leaves room for other alerts', async () => {
   expect(world.sent.slice(40)).toEqual([opened])
 })
 
+test('a full rule sends an alert about its overflow, and still sends a more severe alert', async () => {
+  const { world, start } = facility()
+  const { run, alerts } = start()
+  const devices = Array.from({ length: 410 }, (_, n) => ({ ...disk, code: `device-offline:${n}` }))
+  await run(80, devices)
+  const overflow = alerts.list().map((alert) => ({ ...alert, node: 'a' }))
+  expect(overflow).toMatchObject([{ level: 'warning', message: expect.stringContaining('not sent 10 ') }])
+  await run(40, [...devices, ...overflow])
+  await run(40, [{ ...disk, code: 'input-dropped:ups', level: 'alert' }, ...devices, ...overflow])
+  expect(world.sent.slice(40)).toEqual(['Warning: alert-overflow:ar_1 on a', 'Alert: input-dropped:ups on a'])
+  await run(40, devices.slice(20))
+  expect(world.texts.join()).toContain('Warning: device-offline:409')
+  expect(alerts.list()).toEqual([])
+})
+
 test('a ringing rule posts 1 alarm per alert, ignores a changed text, and clears each alarm by its key', async () => {
   const { world, start } = facility(ringing)
   const { run } = start()

@@ -1,4 +1,11 @@
-import { type AlertRule, baseCode, deliveryAlertCode, severity } from '@holdfast/api/contract/alerts'
+import {
+  type AlertRule,
+  alertLevels,
+  baseCode,
+  deliveryAlertCode,
+  isFacilityAlert,
+  severity,
+} from '@holdfast/api/contract/alerts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { backoffMs } from '../../../platform/jobs/backoff.ts'
@@ -10,7 +17,7 @@ import {
 } from '../../../state/alert-settings.ts'
 import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
 import { MailError, silentRelayAdvice } from './mail/problems.ts'
-import { type AlertEvent, type Notification, notificationOf } from './notification.ts'
+import { type AlertEvent, type Notification, notificationOf, ruleKey } from './notification.ts'
 
 export const notifierLimits = {
   /** A node raises its alerts again after a start, those of offline devices within 125 s. Until then, a missing alert gets no all-clear. */
@@ -25,9 +32,21 @@ export const notifierLimits = {
   rejectedRetryMs: 30 * 60_000,
   /** With 500 characters each, they fit into one message. */
   eventsPerNotification: 10,
-  /** Entries that alerts with a suffix, of which there may be hundreds, leave to the others. */
-  reservedEntries: 100,
+  /** A full record still takes an alert while it has fewer entries of that level or higher. */
+  entriesPerLevel: 200,
+  /** The fraction of each limit that alerts with a suffix may use, because there may be hundreds. */
+  suffixFraction: 0.8,
 } as const
+
+const overflowCode = (ruleId: string) => `alert-overflow:${ruleId}` as const
+
+function hasRoom(entries: Record<OpenAlert['level'], number>, { code, level }: OpenAlert): boolean {
+  const { suffixFraction, entriesPerLevel } = notifierLimits
+  const fraction = code.includes(':') ? suffixFraction : 1
+  const countFrom = (lowest: OpenAlert['level']) =>
+    alertLevels.slice(severity(lowest)).reduce((sum, each) => sum + entries[each], 0)
+  return countFrom('info') < fraction * maxNotifiedPerRule || countFrom(level) < fraction * entriesPerLevel
+}
 
 /** `all`: this node leads. `own`: it has no quorum, so no leader can speak for it, and it mails its own alerts or keeps them for a channel. */
 export type Duty = 'all' | 'own' | 'none'
@@ -38,8 +57,8 @@ export interface NotifierOptions {
   /** The rule's replicated record of notifications. */
   recorded: () => Record<string, Notified>
   record: (changes: NotifiedChanges) => Promise<unknown>
-  /** Node-local storage for the changes that `record` has not taken yet. */
-  unrecorded: { load(): NotifiedChanges; save(changes: NotifiedChanges): void }
+  /** Node-local storage for the changes that `record` has not taken yet. Absent if the record itself is node-local. */
+  unrecorded?: { load(): NotifiedChanges; save(changes: NotifiedChanges): void }
   keyOf: (alert: OpenAlert) => string
   isMuted: (alert: OpenAlert) => boolean
   deliver: (rule: AlertRule, notification: Notification) => Promise<void>
@@ -70,17 +89,18 @@ export class RuleNotifier {
 
   constructor(options: NotifierOptions) {
     this.#o = options
-    this.#unrecorded = options.unrecorded.load()
+    this.#unrecorded = options.unrecorded?.load() ?? {}
   }
 
   /** Resolves when the work that is under way has ended. Never rejects. */
   async step(rule: AlertRule, collected: Collected, duty: Duty): Promise<void> {
     if (duty === 'none') {
       this.#episodes.clear()
+      this.#reportOverflow(rule, [])
       this.#succeeded(rule.id)
     } else {
       this.#migrateKeys()
-      const events = this.#due(rule, collected, duty)
+      const events = this.#due(rule, this.#leaveToSites(rule, collected), duty)
       this.#owe(events)
       this.#save()
       const canSend = duty === 'all' || rule.target.kind === 'mail'
@@ -116,12 +136,13 @@ export class RuleNotifier {
   /** The rule was removed, or has another target. */
   close(ruleId: string): void {
     this.#isClosed = true
+    this.#o.alerts.clear(overflowCode(ruleId))
     this.#o.alerts.clear(deliveryAlertCode(ruleId))
   }
 
   #save(): void {
     try {
-      if (!this.#isClosed) this.#o.unrecorded.save(this.#unrecorded)
+      if (!this.#isClosed) this.#o.unrecorded?.save(this.#unrecorded)
     } catch {
       // A failing disk must not stop the notification about it. The next step tries again.
     }
@@ -138,6 +159,19 @@ export class RuleNotifier {
         Object.assign(this.#unrecorded, { [key]: null, [this.#o.keyOf(alert)]: alert })
   }
 
+  /** Removes the alerts that an edge node has posted itself, and for which it also posts the all-clear. */
+  #leaveToSites(rule: AlertRule, collected: Collected): Collected {
+    const posted = new Set<OpenAlert>()
+    for (const [alert, rules] of collected.postedFor ?? []) {
+      if (!rule.ackWithinMs || !rules.includes(ruleKey(rule))) continue
+      posted.add(alert)
+      const key = this.#o.keyOf(alert)
+      // For a facility-wide alert, the site's alarm and the core's are separate.
+      if (!isFacilityAlert(alert.code) && key in this.#notified()) this.#unrecorded[key] = null
+    }
+    return { ...collected, alerts: collected.alerts.filter((alert) => !posted.has(alert)) }
+  }
+
   /** An alert that was due is reported even if it ends before it can be delivered. */
   #owe(events: readonly AlertEvent[]): void {
     const notified = this.#notified()
@@ -147,13 +181,15 @@ export class RuleNotifier {
   }
 
   #due(rule: AlertRule, collected: Collected, duty: Duty): AlertEvent[] {
-    const { settleMs, flapWindowMs, reservedEntries } = notifierLimits
+    const { settleMs, flapWindowMs } = notifierLimits
     const now = this.#o.clock.monotonic()
     const delayMs = rule.delaySeconds * 1000
     const notified = this.#notified()
     const events: AlertEvent[] = []
     const open = new Set<string>()
-    let entries = Object.keys(notified).length
+    const entries = { info: 0, warning: 0, alert: 0 }
+    for (const { level } of Object.values(notified)) entries[level] += 1
+    const omitted: OpenAlert[] = []
     for (const alert of collected.alerts) {
       if (alert.code === deliveryAlertCode(rule.id)) continue
       if (duty === 'own' && alert.node !== collected.ownNode) continue
@@ -169,11 +205,15 @@ export class RuleNotifier {
       if (rule.ackWithinMs && baseCode(alert.code) === 'webhook-stuck' && alert.node !== collected.ownNode)
         continue
       if (known === undefined) {
-        if (entries >= maxNotifiedPerRule - (alert.code.includes(':') ? reservedEntries : 0)) continue
-        entries += 1
+        if (alert.code !== overflowCode(rule.id) && !hasRoom(entries, alert)) {
+          omitted.push(alert)
+          continue
+        }
+        entries[alert.level] += 1
       }
       events.push({ kind: 'open', alert })
     }
+    this.#reportOverflow(rule, omitted)
     for (const [key, { presentUntil }] of this.#episodes)
       if (!open.has(key) && notified[key] === undefined && now - presentUntil >= delayMs)
         this.#episodes.delete(key)
@@ -190,6 +230,15 @@ export class RuleNotifier {
         events.push({ kind: alert.isSent ? 'resolved' : 'missed', alert })
     }
     return events
+  }
+
+  #reportOverflow({ id, name }: AlertRule, omitted: readonly OpenAlert[]): void {
+    const [worst] = omitted.toSorted((a, b) => severity(b.level) - severity(a.level))
+    if (worst === undefined) this.#o.alerts.clear(overflowCode(id))
+    else {
+      const message = `The notification rule "${name}" has too many open alerts, and has not sent ${omitted.length} of them, including ${worst.code} on ${worst.node}. Read them on the Alerts page.`
+      this.#o.alerts.raise(worst.level, overflowCode(id), message)
+    }
   }
 
   #clearDelayMs(key: string, delayMs: number): number {

@@ -10,18 +10,18 @@ import { UnrecordedStore } from './unrecorded-store.ts'
 
 const rule: AlertRule = { ...alertRuleDefaults, id: 'ar_1', name: 'Ops', target: { kind: 'mail', to: [] } }
 
-/** The edge node "pier" and a leader with a default rule, on a test clock. This is the slowest path of an alert. */
-export function testSite() {
+/** The edge node or relay "pier" and a leader with a default rule, on a test clock. This is the slowest path of an alert. */
+export function testSite({ isRelay = false } = {}) {
   const edge = startJobs({})
   const { clock, alerts } = edge
-  const link = { isUp: true, isOverQuota: false }
+  const link = { isUp: true }
   const sent: string[] = []
   const values = testValues(clock)
-  const canReport = () => link.isUp && !link.isOverQuota
+  const canReport = () => link.isUp
   let report = new EdgeReport({ alerts, clock, values, canReport })
   let recorded: Record<string, Notified> = {}
   const core = startJobs({}, { clock })
-  const pier = { id: 'pier', name: 'pier', since: null, version: '', isRelay: false, isGateway: false }
+  const pier = { id: 'pier', name: 'pier', since: null, version: '', isRelay, isGateway: false }
   const collector = new AlertCollector({
     clock,
     own: () => ({ name: 'core', alerts: [] }),
@@ -48,7 +48,7 @@ export function testSite() {
   const run = async () => {
     report.update()
     // Announcing constantly makes the core as slow as it is with a cluster member.
-    if (canReport()) collector.invalidate(pier.id)
+    if (canReport() && !isRelay) collector.invalidate(pier.id)
     await collector.refresh()
     await notifier.step(rule, collector.current(), 'all')
   }

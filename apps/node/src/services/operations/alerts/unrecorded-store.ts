@@ -31,7 +31,7 @@ export class UnrecordedStore {
     this.#values.note(valueKey, this.#rules)
   }
 
-  of(ruleId: string, target: string): NotifierOptions['unrecorded'] {
+  of(ruleId: string, target: string): NonNullable<NotifierOptions['unrecorded']> {
     const load = () => ({ ...this.#rules[ruleId]?.changes })
     return {
       load,

@@ -104,7 +104,7 @@ export class Replicator {
   constructor(options: ReplicatorOptions) {
     this.#o = options
     const serves = (channel: ChannelRecord) => !this.edge?.isGateway && this.#isInScope(channel)
-    this.#programs = new SitePrograms({ ...options, serves })
+    this.#programs = new SitePrograms({ ...options, serves, edgeVersion: () => this.#edgeVersion })
     this.#entries = new ChannelCursors(options)
     this.#members = new MemberDeltas(options.directory)
     this.#profiles = new ProfileFeed(options.feed)

@@ -139,3 +139,42 @@ test("a pager's credential authorizes only acknowledgements, and only while the 
   speakers.revalidate()
   expect(await say({ t: 'acknowledge', ...target })).toBe('unauthenticated')
 })
+
+test("an edge node posts as the alerts' program only in its own channels that have a ringing rule", async () => {
+  using machine = new TestMachine().setUp().populate()
+  const { directory } = machine.machine
+  const newSender = { id: idOf('p', 9), name: 'holdfast-alerts' }
+  for (const [version, ackWithinMs] of [60_000, null, 60_000].entries()) {
+    const target = { kind: 'channel', channel: idOf('c', version + 1) }
+    const rule = { id: `ar_${version}`, name: 'Ops', minLevel: 'info', delaySeconds: 0, ackWithinMs, target }
+    machine.control('alert.saveRule', { version, rule, isNew: true, newSender })
+  }
+  const conversations = {
+    perform: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
+  }
+  const speakers = new ForwardedWrites({
+    ...{ edge: 1, remote: '', directory, log: { admit: () => {} }, clock: { now: () => 0 } },
+    has: (no) => no !== 3,
+    sessions: { demandNetwork: () => {} } as unknown as SessionGuard,
+    conversations: conversations as unknown as Conversations,
+    wasThere: () => false,
+    wasSetAside: () => false,
+    noteShown: async () => {},
+    endSession: async () => {},
+    openDirect: async () => {},
+    setAside: async () => {},
+  })
+  const senderNo = directory.people.get(newSender.id)?.no ?? 0
+  const forward = (no: number, fields: { t: 'send'; body: string } | { t: 'delete'; seq: number }) =>
+    new Promise((resolve) => {
+      const settled: Settled = (error) => resolve(error?.code ?? 'stored')
+      const frame = { ...fields, channel: idOf('c', no), id: 'id' }
+      const command = JSON.parse(operationText(operationOf(frame, no, senderNo)))
+      void speakers.say(command, { writtenAt: null, proof: null, writer: null, settled, isOpen: () => true })
+    })
+  const post = { t: 'send', body: 'Alert' } as const
+  expect(await forward(1, post)).toBe('stored')
+  expect(await forward(2, post)).toBe('forbidden')
+  expect(await forward(3, post)).toBe('not-member')
+  expect(await forward(1, { t: 'delete', seq: 1 })).toBe('unauthenticated')
+})

@@ -29,6 +29,7 @@ import {
   operationOf,
 } from '../../../../state/operations/codec.ts'
 import { isPagerSession } from '../../../../state/pager-session.ts'
+import { hasRingingRule } from '../../../../state/site-alert-rules.ts'
 import { everyone } from '../../../identity/auth/revalidation.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../../../messaging/messages/conversations.ts'
@@ -296,7 +297,11 @@ export class ForwardedWrites {
       this.#speakerOf(person.id)
       return false
     }
-    if (isValid && isHeartbeatAlarm(operation, person, directory)) {
+    const isAlert =
+      operation.name === 'send' && person.id === directory.settings.get('alerts.config').senderId
+    if (isAlert && (this.#o.isGateway || !hasRingingRule(directory, channelNo)))
+      throw new HoldfastError('forbidden', 'No notification rule lets this edge node ring in this channel.')
+    if (isValid && (isAlert || isHeartbeatAlarm(operation, person, directory))) {
       this.#speakerOf(person.id)
       return false
     }

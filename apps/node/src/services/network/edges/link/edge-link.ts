@@ -11,7 +11,14 @@ import type { LinkStreams } from '../../../../edge/link/link-streams.ts'
 import type { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import { type LineSocket, PacedLink } from '../../../../edge/link/paced-link.ts'
 import type { PagerLink } from '../../../../edge/link/pager-requests.ts'
-import type { Answer, CoreFrame, EdgeFrame, Place, TellFrame } from '../../../../edge/link/protocol.ts'
+import type {
+  Answer,
+  CoreFrame,
+  EdgeFrame,
+  Place,
+  TellFrame,
+  TellOptions,
+} from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { Logger } from '../../../../platform/logger.ts'
@@ -58,6 +65,7 @@ export class EdgeLink {
   /** What the edge node goes by until it hears something else. */
   #toldSettings = JSON.stringify(lineSettings.parse({}))
   readonly #told: TellFrame[] = []
+  readonly #urgentTold: TellFrame[] = []
   readonly #incoming: EdgeFrame[] = []
   #isTaking = false
   #isOpen = true
@@ -88,8 +96,9 @@ export class EdgeLink {
   }
 
   /** Says something that nobody misses. */
-  tell(kind: string, payload: unknown): void {
-    if (this.#told.length < mostTold) this.#told.push({ t: 'tell', kind, payload })
+  tell(kind: string, payload: unknown, { isUrgent }: TellOptions = {}): void {
+    const queue = isUrgent ? this.#urgentTold : this.#told
+    if (queue.length < mostTold) queue.push({ t: 'tell', kind, payload })
     this.wake()
   }
 
@@ -97,7 +106,8 @@ export class EdgeLink {
     if (kind === 'marks') return this.#told.shift() ?? null
     const settings = this.#o.settings()
     const known = JSON.stringify(settings)
-    if (kind !== 'urgent' || this.#toldSettings === known) return null
+    if (kind !== 'urgent') return null
+    if (this.#toldSettings === known) return this.#urgentTold.shift() ?? null
     this.#toldSettings = known
     return { t: 'line', settings }
   }

@@ -1,0 +1,105 @@
+/** An edge node's own alerts while its link is down or over its quota. */
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { perform } from '../../src/services/alarms/runtime/runtime-fixture.ts'
+import { startEdge } from '../edge-harness.ts'
+import { eventually, startNode, type TestNode } from '../harness.ts'
+import { Volume } from '../volume.ts'
+
+/** 2 ringing rules: for the channel `local`, which the site replicates, and for `central`. */
+async function startSite(options: { dataDir?: string } = {}) {
+  await using stack = new AsyncDisposableStack()
+  const core = stack.use(await startNode())
+  const person = await core.newPerson()
+  const [local, central] = [await core.newChannel([person]), await core.newChannel([])]
+  for (const [version, channel] of [local, central].entries()) {
+    const rule = { name: 'On call', minLevel: 'info', delaySeconds: 0, ackWithinMs: 600_000 } as const
+    await core.owner.api.alerts.saveRule.mutate({
+      version,
+      rule: { ...rule, target: { kind: 'channel', channel } },
+    })
+  }
+  const edge = stack.use(await startEdge(core, { ...options, channels: [local] }))
+  const anna = await edge.node.signIn(person.name)
+  const client = await edge.node.connect(anna)
+  const openAlarm = async (node: TestNode, code: string) =>
+    (await node.api(anna.token).alarms.list.query({})).alarms.find(({ text }) => text.includes(`: ${code}`))
+  /** The first word of each stored notification about an alert of the site. */
+  const posts = async (channel: string, code: string) =>
+    (await core.owner.api.messages.page.query({ channel })).entries.flatMap(
+      ({ body }) => new RegExp(`^(\\w+): ${code} on pier`).exec(body)?.[1] ?? [],
+    )
+  const cut = async () => {
+    edge.line.cut()
+    await eventually(
+      'the outage',
+      async () =>
+        edge.node.log.lastIndexOf('link to the core is down') > edge.node.log.lastIndexOf('replicating from'),
+    )
+  }
+  return Object.assign(stack.move(), { core, edge, client, local, central, openAlarm, posts, cut })
+}
+
+test('a full disk rings at a disconnected site and is stored once; a quota delays no alert', async () => {
+  using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-disk-')), 640)
+  await using site = await startSite({ dataDir: volume.dataDir })
+  const { core, edge, client, local, central, posts } = site
+  const severe = async (channel: string) =>
+    (await posts(channel, 'disk')).filter((word) => word !== 'Warning')
+  await site.cut()
+  volume.fill(0)
+  await client.next('alarm', ({ alarm }) => alarm.text.startsWith('Alert: disk on pier'))
+  edge.line.repair()
+  await expect.poll(() => severe(central)).toEqual(['Alert'])
+  volume.clear()
+  await expect.poll(() => severe(local)).toEqual(['Alert', 'Resolved'])
+  expect(await site.openAlarm(core, 'disk')).toBeUndefined()
+
+  const { edges, nodeLogs } = core.owner.api
+  await client.say(local, randomBytes(3000).toString('hex'))
+  // Node calls count as receipts, in both directions.
+  await eventually('1 KB of node calls', async () => {
+    await nodeLogs.read.query({ node: 'pier' })
+    await nodeLogs.read.query({ node: 'pier', text: randomBytes(150).toString('base64') })
+    return ((await edges.list.query())[0]?.sent?.marks ?? 0) > 1024
+  })
+  await edges.line.mutate({ id: edge.id, line: { hourlyKb: { text: 1, marks: 1 } } })
+  await edge.node.http().call('/metrics', {})
+  for (const channel of [central, local])
+    await expect.poll(() => posts(channel, 'metrics-refused')).toHaveLength(1)
+  expect(await severe(local)).toEqual(['Alert', 'Resolved'])
+})
+
+test('an outage rings on both sides, and neither a restart nor the merge repeats an alarm', {
+  tags: 'full',
+}, async () => {
+  await using site = await startSite()
+  const { core, edge, client, local, central, posts, openAlarm } = site
+  const outage = 'site-disconnected'
+  const rings = (node: TestNode) =>
+    expect.poll(() => openAlarm(node, outage), { timeout: 90_000 }).toBeDefined()
+  await site.cut()
+  await edge.node.http().call('/metrics', {})
+  for (const node of [edge.node, core]) await rings(node)
+  for (const code of [outage, 'metrics-refused']) {
+    perform(client, 'acknowledge', await eventually(code, () => openAlarm(edge.node, code)))
+    await expect.poll(() => openAlarm(edge.node, code)).toBeUndefined()
+  }
+  // The alert returns with another start time.
+  await edge.node.restart()
+  await edge.node.http().call('/metrics', {})
+  edge.line.repair()
+  await expect.poll(() => posts(central, 'metrics-refused')).toHaveLength(1)
+  await expect.poll(() => posts(local, outage)).toEqual(['Alert', 'Resolved'])
+  await expect.poll(() => openAlarm(core, 'metrics-refused')).toBeUndefined()
+
+  // A stopped core posts nothing, so the site also posts the all-clear.
+  await core.stop()
+  await rings(edge.node)
+  await core.startAgain()
+  await expect.poll(() => posts(local, outage)).toEqual(['Alert', 'Resolved', 'Alert', 'Resolved'])
+  expect(await posts(local, 'metrics-refused')).toHaveLength(1)
+})
