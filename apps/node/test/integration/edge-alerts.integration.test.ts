@@ -63,7 +63,7 @@ test('a full disk rings at a disconnected site and is stored once; a quota delay
   // Node calls count as receipts, in both directions.
   await eventually('1 KB of node calls', async () => {
     await nodeLogs.read.query({ node: 'pier' })
-    await nodeLogs.read.query({ node: 'pier', text: randomBytes(150).toString('base64') })
+    await nodeLogs.read.query({ node: 'pier', search: randomBytes(150).toString('base64') })
     return ((await edges.list.query())[0]?.sent?.marks ?? 0) > 1024
   })
   await edges.line.mutate({ id: edge.id, line: { hourlyKb: { text: 1, marks: 1 } } })
