@@ -117,7 +117,7 @@ export class LdapConnection implements Disposable {
   /** @returns the TLS version */
   async secure(): Promise<string> {
     const { ca, clock } = this.#o
-    if (this.usesStartTls) await this.#startTls()
+    if (this.usesStartTls) await this.startTls()
     this.#phase = 'handshake'
     const socket = this.#watch(
       connectTls({
@@ -194,7 +194,8 @@ export class LdapConnection implements Disposable {
     this.#fail(closedError(this.#phase, this.url))
   }
 
-  async #startTls(): Promise<void> {
+  /** @returns the socket, ready for the TLS handshake */
+  async startTls(): Promise<Socket> {
     this.#phase = 'starttls'
     // This reader is discarded, so that no clear text counts as part of a later answer.
     const read = this.#reader()
@@ -204,6 +205,7 @@ export class LdapConnection implements Disposable {
     )
     socket.off('data', read)
     if (response.status !== resultCodes.success) throw this.#fail(startTlsError(this.url, response))
+    return socket
   }
 
   #request(request: {

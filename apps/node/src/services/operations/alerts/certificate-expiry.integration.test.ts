@@ -1,8 +1,12 @@
 import { X509Certificate } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import type { AddressInfo, Server } from 'node:net'
 import { SMTPServer } from 'smtp-server'
 import { expect, onTestFinished, test } from 'vitest'
+import { siteCertificate } from '../../../../test/identity/site-ca.ts'
+import { startSlapd } from '../../../../test/identity/slapd.ts'
+import { tempFolder } from '../../../../test/terminal.ts'
 import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { createAuthority, createKeyPair, issueNodeCertificate } from '../../../trust/ca.ts'
@@ -47,7 +51,9 @@ function facility() {
       ...{ pushTo, pushCa: parsePushCa(ca, pushTo), token: { id: idOf('t', 1), hash: 'ab', lifeMs: null } },
     })
   }
-  return { machine, alertsAt, addWebhook }
+  const set = (key: string, value: object) =>
+    directory.settings.load(key, { value: JSON.stringify(value), version: 1 })
+  return { machine, set, alertsAt, addWebhook }
 }
 
 test("an idle webhook warns before its receiver's certificate expires, until it is renewed", async () => {
@@ -103,3 +109,58 @@ test.each(['starttls', 'tls'])(
     ])
   },
 )
+
+test('each directory server warns, over LDAPS and StartTLS, also after it has gone down', async () => {
+  const { set, alertsAt } = facility()
+  const warnings = [1, 2].map((no) =>
+    expect.stringContaining(
+      `warning certificate-expiry:directory:${no} The certificate of the directory server (localhost:`,
+    ),
+  )
+  {
+    await using slapd = await startSlapd({ certificateDays: 12 })
+    set('ldap.config', { config: { ...slapd.config, urls: [...slapd.config.urls, slapd.startTlsUrl] } })
+    expect(await alertsAt(nowMs + 9 * dayMs)).toEqual([])
+    expect((await alertsAt(nowMs + 11 * dayMs)).sort()).toEqual(warnings)
+  }
+  expect((await alertsAt(nowMs + 11 * dayMs)).sort()).toEqual(warnings)
+})
+
+test('an identity provider warns until the certificates of all its endpoints are renewed', async () => {
+  const { set, alertsAt } = facility()
+  const [first, second] = [await credentials(nowMs - dayMs), await credentials()]
+  const keyServer = createServer(second)
+  const keyHost = `127.0.0.1:${await listen(keyServer)}`
+  const provider = createServer(first, (_, response) => {
+    const endpoints = {
+      authorization_endpoint: issuer,
+      token_endpoint: issuer,
+      jwks_uri: `https://${keyHost}`,
+    }
+    response.end(JSON.stringify({ issuer, ...endpoints }))
+  })
+  const issuer: string = `https://127.0.0.1:${await listen(provider)}`
+  set('oidc', { config: { issuer, ca: siteCa.certificate } })
+  const at = endOf(first.cert) - dayMs
+  expect(await alertsAt(at)).toEqual([expect.stringContaining(`provider (${new URL(issuer).host}) expires`)])
+  provider.setSecureContext(await credentials(at))
+  expect(await alertsAt(at)).toEqual([expect.stringContaining(`provider (${keyHost}) expires`)])
+  keyServer.setSecureContext(await credentials(at))
+  expect(await alertsAt(at)).toEqual([])
+})
+
+test('the log server and the ACME server warn about a CA that they present', async () => {
+  const { set, alertsAt } = facility()
+  const { ca, certFile, keyFile } = siteCertificate(tempFolder(), '127.0.0.1', 365)
+  const at = endOf(ca) - dayMs
+  const port = await listen(
+    createServer({ key: readFileSync(keyFile), cert: readFileSync(certFile, 'utf8') + ca }),
+  )
+  set('audit.forwarding', { server: { host: '127.0.0.1', port, ca: null } })
+  set('certificate:core', { acme: { config: { directoryUrl: `https://127.0.0.1:${port}/`, ca: null } } })
+  expect((await alertsAt(at)).sort()).toEqual(
+    ['acme:core', 'log-server'].map((id) =>
+      expect.stringContaining(`certificate-expiry:${id} The CA certificate`),
+    ),
+  )
+})

@@ -6,8 +6,8 @@ import { Job } from '../../../platform/jobs/job.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { caCertificates, quote } from '../../../trust/certificate-problem.ts'
-import { fetchChain } from './certificate-probe.ts'
-import { type TlsPeer, tlsPeers } from './tls-peers.ts'
+import { endpointsOf, fetchChain, hostPort, type TlsEndpoint, type TlsServer } from './certificate-probe.ts'
+import { discoverServers, type TlsPeer, tlsPeers } from './tls-peers.ts'
 
 export const expiryLimits = {
   checkMs: 30_000,
@@ -26,6 +26,20 @@ interface Options {
   leads: () => boolean
 }
 
+interface Probed {
+  endpoint: TlsEndpoint
+  /** Empty until a handshake has succeeded. */
+  chain: X509Certificate[]
+}
+
+interface Watched {
+  peer: TlsPeer
+  discovered: TlsServer[]
+  probed: Probed[]
+  /** Monotonic. */
+  probedAt: number
+}
+
 /** On the leader, warns before the certificate or configured CA of one of the site's servers expires. */
 export class CertificateExpiry implements Part {
   readonly name = 'certificate-expiry'
@@ -34,8 +48,8 @@ export class CertificateExpiry implements Part {
   ]
   readonly #o: Options
   readonly #raised: AlertSet
-  /** By the peer's whole configuration, so that a change is probed at once. `probedAt` is monotonic. */
-  #known = new Map<string, { peer: TlsPeer; chain: X509Certificate[]; probedAt: number }>()
+  /** By the peer's whole configuration, so that a change is probed at once. */
+  #known = new Map<string, Watched>()
 
   constructor(options: Options) {
     this.#o = options
@@ -47,22 +61,37 @@ export class CertificateExpiry implements Part {
     this.#known = new Map(
       (leads() && !isRestoreDrill(directory) ? [...tlsPeers(directory)] : []).map((peer) => {
         const key = JSON.stringify(peer)
-        return [key, this.#known.get(key) ?? { peer, chain: [], probedAt: -Infinity }]
+        return [key, this.#known.get(key) ?? { peer, discovered: [], probed: [], probedAt: -Infinity }]
       }),
     )
     const known = [...this.#known.values()]
     const due = known.filter(({ probedAt }) => clock.monotonic() - probedAt >= expiryLimits.probeMs)
-    await Promise.all(
-      due.slice(0, expiryLimits.probesPerCheck).map(async (entry) => {
-        const { server } = entry.peer
-        entry.probedAt = clock.monotonic()
-        // A server that is down has not renewed its certificate.
-        entry.chain = (server && (await fetchChain(server, signal))) ?? entry.chain
-      }),
-    )
-    this.#raised.replace(known.flatMap(({ peer, chain }) => findingOf(peer, chain, clock.now()) ?? []))
+    await Promise.all(due.slice(0, expiryLimits.probesPerCheck).map((each) => this.#probe(each, signal)))
+    this.#raised.replace(known.flatMap((each) => findingOf(each, clock.now()) ?? []))
+  }
+
+  /** A failed step keeps its previous result, because an unreachable server has not renewed its certificate. */
+  async #probe(watched: Watched, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#o
+    const { peer, discovered, probed } = watched
+    watched.probedAt = clock.monotonic()
+    watched.discovered = await discoverServers(peer, clock).catch(() => discovered)
+    const servers = new Map([peer.server, ...watched.discovered].map((server) => [nameOf(server), server]))
+    const probeAll = async ([name, server]: [string, TlsServer]): Promise<Probed[]> => {
+      const previous = probed.filter(({ endpoint }) => nameOf(endpoint) === name)
+      const endpoints = await endpointsOf(server).catch(() => previous.map(({ endpoint }) => endpoint))
+      return await Promise.all(
+        endpoints.map(async (endpoint) => {
+          const last = previous.find((each) => each.endpoint.address === endpoint.address)
+          return { endpoint, chain: (await fetchChain(endpoint, clock, signal)) ?? last?.chain ?? [] }
+        }),
+      )
+    }
+    watched.probed = (await Promise.all([...servers].map(probeAll))).flat()
   }
 }
+
+const nameOf = ({ host, port }: TlsServer): string => hostPort(host, port)
 
 const endOf = ({ validToDate }: X509Certificate): number => validToDate.getTime()
 
@@ -71,25 +100,37 @@ function warnAt(certificate: X509Certificate): number {
   return endOf(certificate) - Math.min(expiryLimits.warningMs, lifetimeMs * expiryLimits.lifetimeShare)
 }
 
-function findingOf({ id, noun, ca }: TlsPeer, chain: X509Certificate[], now: number): Finding | null {
+/** The certificates on which a connection depends. */
+function certificatesInUse(chain: X509Certificate[], ca: string | null): X509Certificate[] {
   const [leaf, ...issuers] = chain
   // A configured CA matters only if the server uses it. Without the server's chain, any of them may.
-  const isUsed = (each: X509Certificate) => !leaf || chain.some(({ issuer }) => issuer === each.subject)
-  const cas = [...issuers, ...caCertificates(ca).filter(isUsed)]
+  const saved = caCertificates(ca).filter(
+    (each) => !leaf || chain.some(({ issuer }) => issuer === each.subject),
+  )
+  // TLS prefers a configured CA to the server's copy, so only a configured one counts as a renewal.
   const isRenewed = (old: X509Certificate) =>
-    cas.some((each) => each.subject === old.subject && endOf(each) > endOf(old))
-  const [first] = [...(leaf ? [leaf] : []), ...cas.filter((each) => !isRenewed(each))]
-    .filter((each) => now >= warnAt(each))
-    .sort((a, b) => endOf(a) - endOf(b))
+    saved.some((each) => each.subject === old.subject && endOf(each) > endOf(old))
+  return [...chain.slice(0, 1), ...[...issuers, ...saved].filter((each) => !isRenewed(each))]
+}
+
+function findingOf({ peer: { id, noun, ca, server }, probed }: Watched, now: number): Finding | null {
+  const reached = probed.filter(({ chain }) => chain.length > 0)
+  const unreached: Probed = { endpoint: { ...server, address: server.host }, chain: [] }
+  const [first] = (reached.length > 0 ? reached : [unreached])
+    .flatMap((each) => certificatesInUse(each.chain, ca).map((certificate) => ({ ...each, certificate })))
+    .filter(({ certificate }) => now >= warnAt(certificate))
+    .sort((a, b) => endOf(a.certificate) - endOf(b.certificate))
   if (first === undefined) return null
-  const hasExpired = now >= endOf(first)
-  const fact = `${hasExpired ? 'expired' : 'expires'} at ${utc(endOf(first))}`
+  const { certificate, chain, endpoint } = first
+  const hasExpired = now >= endOf(certificate)
+  const address = endpoint.address === endpoint.host ? '' : `, ${endpoint.address}`
+  const fact = `${noun} (${quote(nameOf(endpoint))}${address}) ${hasExpired ? 'expired' : 'expires'} at ${utc(endOf(certificate))}`
   return {
     level: hasExpired ? 'alert' : 'warning',
     code: `certificate-expiry:${id}`,
     message:
-      first === leaf
-        ? `The certificate of ${noun} ${fact}. Renew it on that server; connections fail without a valid one.`
-        : `The CA certificate "${quote(first.subject)}" of ${noun} ${fact}. Replace it, or remove it if it is obsolete.`,
+      certificate === chain[0]
+        ? `The certificate of ${fact}. Renew it on that server; connections fail without a valid one.`
+        : `The CA certificate "${quote(certificate.subject)}" of ${fact}. Replace it, or remove it if it is obsolete.`,
   }
 }
