@@ -5,6 +5,7 @@ import { channelId, line, pick } from './value-fixture.ts'
 const version = fc.integer({ min: 0, max: 3 })
 const ruleId = pick('ar', 2)
 const alert = { level: 'warning', code: 'disk', message: 'Low', since: 1, node: 'node1', isSent: true }
+const mail = { id: 'm1', to: ['ops@example.internal'], subject: 'Disk', text: 'Low' }
 
 export const alertPayloads = {
   'alert.saveRule': fc.record({
@@ -38,6 +39,10 @@ export const alertPayloads = {
     ),
   }),
   'alert.mute': fc.record({ node: line, code: fc.constant('disk'), minutes: fc.nat({ max: 2 }) }),
+  'alert.deferred': fc.record({
+    rule: ruleId,
+    changes: fc.record({ m1: fc.option(fc.constant({ mail, waiting: mail.to, at: 1 })) }),
+  }),
   'alert.notified': fc.record({
     rule: ruleId,
     changes: fc.record({ 'node1 disk': fc.option(fc.constant(alert)) }),

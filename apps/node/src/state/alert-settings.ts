@@ -34,12 +34,24 @@ export type NotifiedChanges = Record<string, Notified | null>
 
 export const maxNotifiedPerRule = 500
 
-export const withChanges = (
-  notified: Record<string, Notified>,
-  changes: NotifiedChanges,
-): Record<string, Notified> =>
+/** A mail that the relay has not yet accepted for the `waiting` recipients. */
+export const deferredMailSchema = z.object({
+  mail: z.object({ id: z.string(), to: z.array(z.string()), subject: z.string(), text: z.string() }),
+  waiting: z.array(z.string()),
+  /** The time of the first attempt, which also orders the queue. */
+  at: z.number(),
+})
+export type DeferredMail = z.infer<typeof deferredMailSchema>
+
+/** By mail ID; null removes the mail. */
+export type DeferredChanges = Record<string, DeferredMail | null>
+
+export const maxDeferredPerRule = 100
+
+export const withChanges = <T>(
+  recorded: Record<string, T>,
+  changes: Record<string, T | null>,
+): Record<string, T> =>
   Object.fromEntries(
-    Object.entries({ ...notified, ...changes }).filter(
-      (entry): entry is [string, Notified] => entry[1] !== null,
-    ),
+    Object.entries({ ...recorded, ...changes }).filter((entry): entry is [string, T] => entry[1] !== null),
   )

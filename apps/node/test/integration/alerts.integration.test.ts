@@ -20,12 +20,14 @@ import { terminal } from '../terminal.ts'
 const shared = sharedNode()
 const siteCa = await createAuthority({ facility: 'Site', permitted: null, nowMs: Date.now() })
 const password = 'relay-secret-1234'
+const grey = 'grey@site'
 
 async function smtpServer(options: SMTPServerOptions = {}) {
   const { publicKey, privateKey: key } = createKeyPair()
   const names = { nodeName: 'mail', hostnames: [], ipAddresses: ['127.0.0.1'] }
   const { certificate: cert } = await issueNodeCertificate(siteCa, { ...names, publicKey, nowMs: Date.now() })
   const mails: string[] = []
+  const greyMails: string[] = []
   const server = new SMTPServer({
     key,
     cert,
@@ -33,9 +35,10 @@ async function smtpServer(options: SMTPServerOptions = {}) {
     disableReverseLookup: true,
     onAuth: (auth, _session, done) =>
       auth.password === password ? done(null, { user: 'holdfast' }) : done(new Error('Wrong password')),
-    onData: async (stream, _session, done) => {
+    onData: async (stream, { envelope }, done) => {
       const { subject, text: body } = await PostalMime.parse(await text(stream))
-      mails.push(`${subject}\n${body}`)
+      for (const { address } of envelope.rcptTo)
+        (address === grey ? greyMails : mails).push(`${subject}\n${body}`)
       done()
     },
     ...options,
@@ -53,7 +56,7 @@ async function smtpServer(options: SMTPServerOptions = {}) {
     from: 'holdfast@site',
     user: 'holdfast',
   }
-  return { relay, mails }
+  return { relay, mails, greyMails }
 }
 
 const versionOf = async ({ api }: Person) => (await api.alerts.config.query()).version
@@ -191,18 +194,26 @@ test('a mute is audited, and the command line shows it', async () => {
   expect(JSON.stringify(await node.owner.api.audit.search.query({}))).toMatch(/alert\.unmuted.*alert\.muted/)
 })
 
-test("a cluster mails each node's alert once, also after a failover", async () => {
+test("a cluster mails each node's alert once, also after a failover and to a greylisted recipient", async () => {
   await using cluster = await startCluster(3)
-  const { relay, mails } = await smtpServer()
+  let isGreylisting = true
+  const { relay, mails, greyMails } = await smtpServer({
+    onRcptTo: ({ address }, _session, done) =>
+      done(
+        isGreylisting && address === grey
+          ? Object.assign(new Error('Greylisted'), { responseCode: 451 })
+          : null,
+      ),
+  })
   const { owner } = cluster.first
   await setRelay(owner, relay, password)
-  await addRule(owner, { kind: 'mail', to: ['ops@site'] })
+  await addRule(owner, { kind: 'mail', to: ['ops@site', grey] })
   const { members } = await cluster.view(cluster.first)
   const [leader, early, late] = members
     .toSorted((a, b) => Number(b.leader) - Number(a.leader))
     .map(({ name, url }) => ({ name, node: cluster.nodes.find(({ port }) => url?.endsWith(`:${port}`))! }))
-  const mailed = ({ name }: { name: string }) =>
-    mails.filter((mail) => mail.includes(`metrics-refused on ${name}`))
+  const mailed = ({ name }: { name: string }, mailbox = mails) =>
+    mailbox.filter((mail) => mail.includes(`metrics-refused on ${name}`))
   await early!.node.http().call('/metrics', {})
   await eventually("a follower's alert", async () => mailed(early!).length > 0)
   // A second mail follows the record of the first.
@@ -210,12 +221,15 @@ test("a cluster mails each node's alert once, also after a failover", async () =
   await eventually("the leader's alert", async () => mailed(leader!).length > 0)
 
   await leader!.node.stop()
+  isGreylisting = false
   await cluster.writesWithout(leader!.node)
   await late!.node.http().call('/metrics', {})
   await eventually('an alert after the failover', async () => mailed(late!).length > 0)
   const { alerts } = await cluster.api(late!.node).alerts.list.query()
   expect(alerts).toContainEqual(expect.objectContaining({ code: 'metrics-refused', node: early!.name }))
   expect([leader!, early!, late!].map((each) => mailed(each).length)).toEqual([1, 1, 1])
+  await eventually('the deferred mails', async () => mailed(late!, greyMails).length > 0)
+  expect([leader!, early!, late!].map((each) => mailed(each, greyMails).length)).toEqual([1, 1, 1])
 })
 
 test("a rule rings for its test, a refused post and an edge node's alert, and the remedy clears the alarm", async () => {

@@ -82,6 +82,8 @@ export const features = {
   builtInPrograms: '0.4.0',
   /** A cached directory password is stored with the user's names that include a domain. */
   cachedQualifiedNames: '0.4.0',
+  /** The queue of alert mails for deferred recipients is replicated. */
+  deferredMail: '0.4.0',
   /** Duty roles, maintenance silences, repeated escalation and alarms that ring again. */
   dutyRoles: '0.4.0',
   /** An edge node announces changes of its alerts. An older core closes the link at that frame. */

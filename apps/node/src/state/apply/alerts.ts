@@ -2,6 +2,8 @@
 import { type AlertMute, type AlertRule, alertLimits } from '@holdfast/api/contract/alerts'
 import { legacyAlertKey, storedAlertKey } from '../alert-key.ts'
 import {
+  type DeferredChanges,
+  maxDeferredPerRule,
   maxNotifiedPerRule,
   type NotifiedChanges,
   type StoredAlertConfig,
@@ -75,6 +77,7 @@ const saveRule: Handler<{ version: number; rule: AlertRule; isNew: boolean; newS
   // New recipients get the alerts that are already open.
   if (JSON.stringify(before?.target) !== JSON.stringify(target))
     deleteSetting(applying, `alerts.notified.${id}`)
+  if (target.kind !== 'mail') deleteSetting(applying, `alerts.deferred.${id}`)
   const rules = isNew ? [...config.rules, rule] : config.rules.map((each) => (each.id === id ? rule : each))
   storeSetting(applying, 'alerts.config', { ...config, rules, senderId })
   applying.audit(actor, { action: 'alert.rule-saved', target: id, detail: { ...facts, ...target } })
@@ -83,6 +86,7 @@ const saveRule: Handler<{ version: number; rule: AlertRule; isNew: boolean; newS
 const removeRule: Handler<{ version: number; id: string }> = (applying, { version, id }, actor) => {
   const config = configAt(applying, version)
   const { name } = ruleOf(config, id)
+  deleteSetting(applying, `alerts.deferred.${id}`)
   deleteSetting(applying, `alerts.notified.${id}`)
   storeSetting(applying, 'alerts.config', { ...config, rules: config.rules.filter((rule) => rule.id !== id) })
   applying.audit(actor, { action: 'alert.rule-removed', target: id, detail: { name } })
@@ -129,10 +133,21 @@ const notified: Handler<{ rule: string; changes: NotifiedChanges }> = (applying,
   )
 }
 
+const deferred: Handler<{ rule: string; changes: DeferredChanges }> = (applying, { rule, changes }) => {
+  const { settings } = applying.directory
+  if (!settings.get('alerts.config').rules.some(({ id, target }) => id === rule && target.kind === 'mail'))
+    return
+  const key = `alerts.deferred.${rule}` as const
+  const entries = Object.entries(withChanges(settings.get(key), changes))
+  // The leader trims the queue to the limit, and reports the recipients that lose a mail.
+  storeSetting(applying, key, Object.fromEntries(entries.slice(-2 * maxDeferredPerRule)))
+}
+
 export const alertHandlers = {
   'alert.saveRule': { apply: saveRule, by: 'person', feature: 'alertRules' },
   'alert.removeRule': { apply: removeRule, by: 'person', feature: 'alertRules' },
   'alert.setRelay': { apply: setRelay, by: 'person', feature: 'alertRules' },
   'alert.mute': { apply: mute, by: 'person', feature: 'alertRules' },
   'alert.notified': { apply: notified, by: 'node', feature: 'alertRules' },
+  'alert.deferred': { apply: deferred, by: 'node', feature: 'deferredMail' },
 } satisfies Handlers

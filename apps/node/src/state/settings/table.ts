@@ -14,7 +14,7 @@ import { deviceRule } from '@holdfast/api/contract/tokens'
 import { drawingSchema, topologySetPicture } from '@holdfast/api/contract/topology'
 import * as z from 'zod'
 import { snmpCredentials } from '../../trust/snmp-keys.ts'
-import { alertConfigSchema, notifiedSchema } from '../alert-settings.ts'
+import { alertConfigSchema, deferredMailSchema, notifiedSchema } from '../alert-settings.ts'
 import { dutyRoleSchema } from '../duty/roles.ts'
 import { ldapSyncSchema, neverSynced } from '../identities/ldap-sync-state.ts'
 import { rolloutSchema } from '../rollout.ts'
@@ -224,6 +224,8 @@ export const settingsByPrefix = {
   'snmp.user.': optional(z.union([z.object({ view: snmpUserView, sealed }), snmpCredentials]), 'program'),
   /** By notification rule, then by `alertKey`. */
   'alerts.notified.': map(notifiedSchema),
+  /** By notification rule, then by mail ID. */
+  'alerts.deferred.': map(deferredMailSchema),
   /** By scope: `core`, or an edge node. */
   'certificate:': setting(siteCertificateSchema, noSiteCertificate),
   /** By edge node: the users who can sign in there during an outage. */

@@ -122,7 +122,7 @@ export class AlertsService implements Part {
     this.#history.observe(collected)
     this.#absenceAlerts = collected.alerts.filter(({ code }) => absenceCodes.has(code)).length
     this.#followConfig(rules)
-    this.#delivery.mailer.step(rules)
+    this.#delivery.mailer.step(rules, duty)
     for (const rule of rules) {
       const isPaused = rule.target.kind === 'mail' && isRestoreDrill(directory)
       void this.#notifiers.get(rule.id)?.notifier.step(rule, collected, isPaused ? 'none' : duty)
@@ -148,7 +148,11 @@ export class AlertsService implements Part {
         clock,
         alerts,
         recorded: () => directory.settings.get(`alerts.notified.${id}`),
-        record: (changes) => proposer.propose('alert.notified', systemActor, { rule: id, changes }),
+        record: async (changes) => {
+          // The next leader must not find a mail recorded as sent without its deferred recipients.
+          await this.#delivery.mailer.record(id)
+          await proposer.propose('alert.notified', systemActor, { rule: id, changes })
+        },
         unrecorded: this.#unrecorded.of(id, target),
         keyOf: (alert) => storedAlertKey(directory, alert),
         isMuted: (alert) => this.#mutedUntil(alert) !== null,

@@ -1,7 +1,6 @@
 import type { AlertRule } from '@holdfast/api/contract/alerts'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagesApi } from '@holdfast/api/contract/messages'
-import type { Authority } from '../../../data/authority.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { may } from '../../../state/conversation.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
@@ -9,7 +8,7 @@ import { FactorKey } from '../../identity/factors/factor-key.ts'
 import { Mailer, type MailerOptions } from './mail/mailer.ts'
 import type { Notification } from './notification.ts'
 
-export interface DeliveryOptions extends MailerOptions, Pick<Authority, 'proposer'> {
+export interface DeliveryOptions extends MailerOptions {
   messages: Pick<MessagesApi, 'post'>
 }
 

@@ -2,8 +2,11 @@ import type { AlertRule } from '@holdfast/api/contract/alerts'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { oneLine } from '@holdfast/api/contract/printable'
 import type { Authority } from '../../../../data/authority.ts'
+import { systemActor } from '../../../../state/commands.ts'
+import { coreSupports } from '../../../../state/feature-gates.ts'
 import { isRestoreDrill, refuseInRestoreDrill } from '../../../../state/restore-drill.ts'
 import type { Notification } from '../notification.ts'
+import type { Duty } from '../notifier.ts'
 import { MailError, silentRelayAdvice } from './problems.ts'
 import { RecipientQueue, refusalsText } from './recipient-queue.ts'
 import { type Mail, type Refusal, sendMail } from './smtp.ts'
@@ -11,7 +14,10 @@ import { type Mail, type Refusal, sendMail } from './smtp.ts'
 /** The command line waits 30 s for an answer. */
 const testTimeoutMs = 25_000
 
-export type MailerOptions = Pick<Authority, 'folder' | 'directory' | 'alerts' | 'clock' | 'values' | 'logger'>
+export type MailerOptions = Pick<
+  Authority,
+  'folder' | 'directory' | 'alerts' | 'clock' | 'values' | 'logger' | 'proposer'
+>
 
 /** Sends the mails of all rules through the configured relay. */
 export class Mailer {
@@ -45,8 +51,13 @@ export class Mailer {
     this.#queueOf(ruleId).tested()
   }
 
-  /** Follows the configuration, and retries deferred recipients. A former leader finishes its own queues. */
-  step(rules: readonly AlertRule[]): void {
+  /** Replicates the rule's deferred mails. @throws if the log is read-only */
+  async record(ruleId: string): Promise<void> {
+    await this.#queues.get(ruleId)?.record()
+  }
+
+  /** Follows the configuration, and retries deferred recipients. */
+  step(rules: readonly AlertRule[], duty: Duty): void {
     this.#followRelay()
     for (const [id, queue] of this.#queues) {
       if (rules.some((rule) => rule.id === id && rule.target.kind === 'mail')) continue
@@ -55,7 +66,7 @@ export class Mailer {
     }
     if (isRestoreDrill(this.#o.directory)) return
     for (const { id, name, target } of rules)
-      if (target.kind === 'mail') void this.#queueOf(id).step({ name, to: target.to })
+      if (target.kind === 'mail') void this.#queueOf(id).step({ name, to: target.to }, duty)
   }
 
   stop(): void {
@@ -72,9 +83,16 @@ export class Mailer {
   }
 
   #queueOf(ruleId: string): RecipientQueue {
-    const { values, alerts, clock } = this.#o
-    const submit = (mail: Mail, recipients: readonly string[]) => this.#submit(mail, recipients)
-    const queue = this.#queues.get(ruleId) ?? new RecipientQueue({ ruleId, values, alerts, clock, submit })
+    const { values, alerts, clock, directory, proposer } = this.#o
+    const queue =
+      this.#queues.get(ruleId) ??
+      new RecipientQueue({
+        ...{ ruleId, values, alerts, clock },
+        submit: (mail, recipients) => this.#submit(mail, recipients),
+        recorded: () => directory.settings.get(`alerts.deferred.${ruleId}`),
+        canRecord: () => coreSupports(directory, 'deferredMail'),
+        record: (changes) => proposer.propose('alert.deferred', systemActor, { rule: ruleId, changes }),
+      })
     this.#queues.set(ruleId, queue)
     return queue
   }

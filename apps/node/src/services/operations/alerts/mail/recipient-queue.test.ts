@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import { testValues } from '../../../../data/node-values-fixture.ts'
 import { Alerts } from '../../../../platform/alerts.ts'
+import { type DeferredMail, withChanges } from '../../../../state/alert-settings.ts'
+import type { Duty } from '../notifier.ts'
 import { RecipientQueue, recipientLimits } from './recipient-queue.ts'
 
 const to = ['ann@site', 'bo@site', 'cy@site']
@@ -13,11 +15,17 @@ function relay() {
   const codes = new Map<string, number>()
   const attempts: string[] = []
   const delivered: string[] = []
-  const start = () =>
+  const log = { mails: {} as Record<string, DeferredMail>, hasQuorum: true, isSupported: true }
+  const start = (node = { values, alerts }) =>
     new RecipientQueue({
       ruleId: 'ar_1',
-      values,
-      alerts,
+      ...node,
+      recorded: () => log.mails,
+      canRecord: () => log.isSupported,
+      record: async (changes) => {
+        if (!log.hasQuorum) throw new Error('no quorum')
+        log.mails = withChanges(log.mails, changes)
+      },
       clock,
       submit: async ({ id }, recipients) =>
         recipients.flatMap((recipient) => {
@@ -27,13 +35,27 @@ function relay() {
           return code === undefined ? [] : [{ recipient, reply: String(code), isPermanent: code >= 500 }]
         }),
     })
-  const run = async (queue: RecipientQueue, steps: number, { stepMs = 1000, current = to } = {}) => {
+  const run = async (
+    queue: RecipientQueue,
+    steps: number,
+    { stepMs = 1000, current = to, duty = 'all' as Duty } = {},
+  ) => {
     for (let step = 0; step < steps; step++) {
       nowMs += stepMs
-      await queue.step({ name: 'Ops', to: current })
+      await queue.step({ name: 'Ops', to: current }, duty)
     }
   }
-  return { codes, attempts, delivered, start, run, alerts: () => alerts.list().map(({ message }) => message) }
+  const startOther = () => start({ values: testValues(clock), alerts: new Alerts(clock) })
+  return {
+    log,
+    startOther,
+    codes,
+    attempts,
+    delivered,
+    start,
+    run,
+    alerts: () => alerts.list().map(({ message }) => message),
+  }
 }
 
 test('a deferred recipient is retried alone, in order and after a restart', async () => {
@@ -92,3 +114,44 @@ test('the queue is limited in length and age, and the alert outlasts it', async 
   const late = delivered.filter((each) => each.endsWith('bo@site'))
   expect([late.length, late[0]]).toEqual([recipientLimits.queuedMails, '1 bo@site'])
 })
+
+test.each(['all', 'own'] as const)(
+  'a member with the duty "%s" takes over, and the former leader repeats nothing',
+  async (duty) => {
+    const { log, codes, delivered, start, startOther, run, alerts } = relay()
+    const [leader, other] = [start(), startOther()]
+    codes.set('bo@site', 451)
+    await leader.send(mail('alert'))
+    await leader.send(mail('clear'))
+    await run(leader, 60)
+    expect(alerts()).toHaveLength(1)
+    codes.clear()
+    await run(other, 600, { duty: 'none' })
+    await run(other, 10, { duty: 'own' })
+    expect(delivered).toHaveLength(4)
+    log.hasQuorum = duty === 'all'
+    await run(other, 600, { duty })
+    log.hasQuorum = true
+    await run(other, 10, { duty: 'none' })
+    await run(start(), 600)
+    expect(delivered.slice(4)).toEqual(['alert bo@site', 'clear bo@site'])
+    expect([log.mails, alerts()]).toEqual([{}, []])
+  },
+)
+
+test.each(['hasQuorum', 'isSupported'] as const)(
+  'without %s, the sender keeps the mail across a restart',
+  async (flag) => {
+    const { log, codes, delivered, start, run } = relay()
+    log[flag] = false
+    codes.set('bo@site', 451)
+    const queue = start()
+    await queue.send(mail('alert'))
+    // A failure keeps the notifier from recording the mail as sent.
+    expect(await queue.record().catch(() => 'failed')).toBe(log.hasQuorum ? undefined : 'failed')
+    expect(log.mails).toEqual({})
+    codes.clear()
+    await run(start(), 600, { duty: 'none' })
+    expect(delivered.slice(2)).toEqual(['alert bo@site'])
+  },
+)

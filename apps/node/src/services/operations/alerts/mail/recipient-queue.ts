@@ -4,11 +4,13 @@
  */
 import { deliveryAlertCode } from '@holdfast/api/contract/alerts'
 import * as z from 'zod'
-import type { NodeValues } from '../../../../data/node-values.ts'
 import type { AlertCode } from '../../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../../platform/alerts.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { backoffMs } from '../../../../platform/jobs/backoff.ts'
+import { type DeferredMail, maxDeferredPerRule } from '../../../../state/alert-settings.ts'
+import type { Duty } from '../notifier.ts'
+import { DeferredMails, type DeferredMailsOptions } from './deferred-mails.ts'
 import { MailError } from './problems.ts'
 import type { Mail, Refusal } from './smtp.ts'
 
@@ -18,29 +20,25 @@ export const recipientLimits = {
   alertAfterMs: 45_000,
   /** RFC 5321, section 4.5.4.1. */
   giveUpMs: 5 * dayMs,
-  queuedMails: 100,
+  queuedMails: maxDeferredPerRule,
+  /** A member without a quorum waits this long for an election, and then retries the leader's mails itself. */
+  takeOverMs: 30_000,
   /** A node that no longer sends mail never learns that a recipient works again. */
   reportMs: 7 * dayMs,
 } as const
 
-const mailSchema = z.object({
-  id: z.string(),
-  to: z.array(z.string()),
-  subject: z.string(),
-  text: z.string(),
-})
-const stateSchema = z.object({
-  queue: z.array(z.object({ mail: mailSchema, waiting: z.array(z.string()), at: z.number() })),
-  /** The last refusal of each recipient that has not accepted a mail since. */
-  refusals: z.array(
-    z.object({ recipient: z.string(), reply: z.string(), isPermanent: z.boolean(), at: z.number() }),
-  ),
-})
-type State = z.output<typeof stateSchema>
+const refusalsSchema = z.array(
+  z.object({
+    recipient: z.string(),
+    reply: z.string(),
+    isPermanent: z.boolean(),
+    at: z.number(),
+    /** A mail for the recipient has exceeded a limit of the queue. */
+    hasLostMail: z.boolean().optional(),
+  }),
+)
 
-export interface RecipientQueueOptions {
-  ruleId: string
-  values: Pick<NodeValues, 'read' | 'note' | 'forget'>
+export interface RecipientQueueOptions extends DeferredMailsOptions {
   alerts: Pick<Alerts, 'raise' | 'clear'>
   clock: Pick<Clock, 'now' | 'monotonic'>
   submit: (mail: Mail, recipients: readonly string[]) => Promise<Refusal[]>
@@ -59,7 +57,13 @@ export class RecipientQueue {
   readonly #key: string
   /** It differs from the rule's own failure, so the rule mails it to its other recipients. */
   readonly #alertCode: AlertCode
-  readonly #state: State
+  readonly #mails: DeferredMails
+  /** The last refusal of each recipient that has not accepted a mail since. */
+  #refusals: z.output<typeof refusalsSchema>
+  /** Whether this node retries the replicated mails. */
+  #isInCharge = false
+  /** The monotonic time at which this node started, or last followed a leader. */
+  #followedAtMs: number
   #isRetrying = false
   #isClosed = false
   #failures = 0
@@ -67,15 +71,16 @@ export class RecipientQueue {
 
   constructor(options: RecipientQueueOptions) {
     this.#o = options
-    this.#key = `alerts.deferred.${options.ruleId}`
+    this.#key = `alerts.refusals.${options.ruleId}`
     this.#alertCode = `${deliveryAlertCode(options.ruleId)}:recipients`
-    const stored = stateSchema.safeParse(options.values.read(this.#key)?.value)
-    this.#state = stored.data ?? { queue: [], refusals: [] }
+    this.#mails = new DeferredMails(options)
+    this.#refusals = refusalsSchema.safeParse(options.values.read(this.#key)?.value).data ?? []
+    this.#followedAtMs = options.clock.monotonic()
   }
 
   /** @throws MailError if all recipients fail alike; the mail is then still the caller's to retry */
   async send(mail: Mail): Promise<void> {
-    const { queue } = this.#state
+    const queue = this.#mails.all()
     // An all-clear must not overtake its alert.
     const behind = mail.to.filter((each) => queue.some(({ waiting }) => waiting.includes(each)))
     const recipients = mail.to.filter((each) => !behind.includes(each))
@@ -87,27 +92,37 @@ export class RecipientQueue {
     const waiting = [...behind, ...deferred]
     if (waiting.length > 0) {
       if (queue.length === 0) this.#backOff()
-      this.#state.queue.push({ mail: { ...mail, to: [...mail.to] }, waiting, at: this.#o.clock.now() })
+      const at = Math.max(this.#o.clock.now(), (queue.at(-1)?.at ?? -1) + 1)
+      this.#mails.set({ mail: { ...mail, to: [...mail.to] }, waiting, at })
     }
     this.#save()
   }
 
+  /** Replicates the queue. @throws if the log is read-only */
+  record(): Promise<void> {
+    return this.#mails.record()
+  }
+
   /** Updates the alert, and retries the mails that are due. Never rejects. */
-  async step(rule: { name: string; to: readonly string[] }): Promise<void> {
+  async step(rule: { name: string; to: readonly string[] }, duty: Duty): Promise<void> {
+    const now = this.#o.clock.monotonic()
+    if (duty === 'none') this.#followedAtMs = now
+    this.#isInCharge = duty === 'all' || now - this.#followedAtMs >= recipientLimits.takeOverMs
     this.#expire(rule.to)
     this.#updateAlert(rule.name)
-    if (this.#isRetrying || this.#state.queue.length === 0 || this.#o.clock.monotonic() < this.#retryAtMs)
-      return
-    this.#isRetrying = true
-    await this.#retry()
-    this.#isRetrying = false
-    if (this.#state.queue.length > 0) this.#backOff()
-    else this.#failures = 0
+    this.#mails.recordInBackground()
+    if (this.#ownMails().length === 0) this.#failures = 0
+    else if (!this.#isRetrying && now >= this.#retryAtMs) {
+      this.#isRetrying = true
+      await this.#retry()
+      this.#isRetrying = false
+      if (this.#ownMails().length > 0) this.#backOff()
+    }
   }
 
   /** Every recipient has accepted a test mail. */
   tested(): void {
-    this.#state.refusals = this.#state.refusals.filter(({ isPermanent }) => !isPermanent)
+    this.#refusals = this.#refusals.filter(({ isPermanent }) => !isPermanent)
     this.retryNow()
     this.#save()
   }
@@ -119,28 +134,47 @@ export class RecipientQueue {
   /** The rule was removed, or no longer sends mail. */
   discard(): void {
     this.#isClosed = true
+    this.#mails.discard()
     this.#o.values.forget(this.#key)
     this.#o.alerts.clear(this.#alertCode)
   }
 
+  #isOwn(entry: DeferredMail): boolean {
+    return this.#isInCharge || this.#mails.isLocal(entry)
+  }
+
+  #ownMails(): DeferredMail[] {
+    return this.#mails.all().filter((entry) => this.#isOwn(entry))
+  }
+
   async #retry(): Promise<void> {
     const stillDeferred = new Set<string>()
-    // The loop also reaches mails that are queued while it runs.
-    for (let entry = this.#state.queue[0], tried = new Set(); entry && !this.#isClosed; ) {
-      tried.add(entry)
+    const tried = new Set<string>()
+    while (!this.#isClosed) {
+      // The loop also reaches mails that are queued while it runs.
+      const entry = this.#mails.all().find(({ mail }) => !tried.has(mail.id))
+      if (entry === undefined) return
+      tried.add(entry.mail.id)
+      if (!this.#isOwn(entry)) for (const each of entry.waiting) stillDeferred.add(each)
       const recipients = entry.waiting.filter((each) => !stillDeferred.has(each))
-      if (recipients.length > 0) {
-        const refusals = await this.#o.submit(entry.mail, recipients).catch((error: Error) => {
-          const isPermanent = error instanceof MailError && error.isPermanent
-          return recipients.map((recipient) => ({ recipient, reply: error.message, isPermanent }))
-        })
-        for (const each of deferredOf(refusals)) stillDeferred.add(each)
-        entry.waiting = entry.waiting.filter((each) => stillDeferred.has(each))
-        this.#noteReplies(recipients, refusals)
-        this.#save()
-      }
-      entry = this.#state.queue.find((each) => !tried.has(each))
+      if (recipients.length === 0) continue
+      const refusals = await this.#o.submit(entry.mail, recipients).catch((error: Error) => {
+        const isPermanent = error instanceof MailError && error.isPermanent
+        return recipients.map((recipient) => ({ recipient, reply: error.message, isPermanent }))
+      })
+      for (const each of deferredOf(refusals)) stillDeferred.add(each)
+      // The mail may have changed during the submission.
+      const current = this.#mails.all().find(({ mail }) => mail.id === entry.mail.id)
+      if (current) this.#keepWaiting(current, (each) => stillDeferred.has(each) || !recipients.includes(each))
+      this.#mails.recordInBackground()
+      this.#noteReplies(recipients, refusals)
+      this.#save()
     }
+  }
+
+  #keepWaiting(entry: DeferredMail, isWaiting: (recipient: string) => boolean): void {
+    const waiting = entry.waiting.filter(isWaiting)
+    if (waiting.length < entry.waiting.length) this.#mails.set({ ...entry, waiting })
   }
 
   #backOff(): void {
@@ -148,42 +182,45 @@ export class RecipientQueue {
   }
 
   #noteReplies(recipients: readonly string[], refusals: readonly Refusal[]): void {
-    const others = this.#state.refusals.filter(({ recipient }) => !recipients.includes(recipient))
-    this.#state.refusals = [...others, ...refusals.map((each) => ({ ...each, at: this.#o.clock.now() }))]
+    const others = this.#refusals.filter(({ recipient }) => !recipients.includes(recipient))
+    this.#refusals = [...others, ...refusals.map((each) => ({ ...each, at: this.#o.clock.now() }))]
   }
 
   #expire(current: readonly string[]): void {
     const { giveUpMs, queuedMails, reportMs } = recipientLimits
     const now = this.#o.clock.now()
-    const { queue, refusals } = this.#state
-    this.#state.refusals = refusals.filter(
-      ({ recipient, at }) => current.includes(recipient) && now - at < reportMs,
-    )
-    let isChanged = this.#state.refusals.length < refusals.length
+    const queue = this.#ownMails()
+    const lost = new Set<string>()
     for (const [index, entry] of queue.entries()) {
       const isKept = now - entry.at < giveUpMs && queue.length - index <= queuedMails
-      const waiting = isKept ? entry.waiting.filter((each) => current.includes(each)) : []
-      isChanged ||= waiting.length < entry.waiting.length
-      entry.waiting = waiting
+      if (!isKept) for (const each of entry.waiting) lost.add(each)
+      this.#keepWaiting(entry, (each) => isKept && current.includes(each))
     }
-    if (isChanged) this.#save()
+    // After a failover, the new leader reports the deferred recipients.
+    const waiting = new Set(queue.flatMap((entry) => entry.waiting))
+    const before = this.#refusals.length
+    this.#refusals = this.#refusals
+      .map((each) => (lost.has(each.recipient) ? { ...each, hasLostMail: true } : each))
+      .filter(({ recipient, at }) => current.includes(recipient) && now - at < reportMs)
+      .filter(
+        ({ recipient, isPermanent, hasLostMail }) => isPermanent || hasLostMail || waiting.has(recipient),
+      )
+    if (lost.size > 0 || this.#refusals.length < before) this.#save()
   }
 
   #updateAlert(ruleName: string): void {
     const { alerts, clock } = this.#o
-    const [oldest] = this.#state.queue
+    const [oldest] = this.#ownMails()
     const isOverdue = oldest === undefined || clock.now() - oldest.at >= recipientLimits.alertAfterMs
-    const reported = this.#state.refusals.filter(({ isPermanent }) => isPermanent || isOverdue)
+    const reported = this.#refusals.filter(({ isPermanent }) => isPermanent || isOverdue)
     const message = `The notification rule "${ruleName}" does not reach all recipients. ${refusalsText(reported)}`
     if (reported.length === 0) alerts.clear(this.#alertCode)
     else alerts.raise('warning', this.#alertCode, message)
   }
 
   #save(): void {
-    const state = this.#state
-    state.queue = state.queue.filter(({ waiting }) => waiting.length > 0)
     if (this.#isClosed) return
-    if (state.queue.length + state.refusals.length > 0) this.#o.values.note(this.#key, state)
+    if (this.#refusals.length > 0) this.#o.values.note(this.#key, this.#refusals)
     else if (this.#o.values.read(this.#key)) this.#o.values.forget(this.#key)
   }
 }
