@@ -20,6 +20,7 @@ import { SilenceList } from '../services/alarms/runtime/routing/silence-list.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { devicesPart } from '../services/devices/registry/devices.ts'
 import { Files } from '../services/files/files.ts'
+import { workerUploadsPart } from '../services/files/upload/worker-uploads.ts'
 import { signInPart } from '../services/identity/auth/sign-in-services.ts'
 import { FactorDuties } from '../services/identity/factors/duties.ts'
 import { oidcPart } from '../services/identity/oidc/oidc-part.ts'
@@ -79,6 +80,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('channels') && new ChannelsService(shared),
     has('channels') && new AlarmPolicyService(shared),
     files,
+    files && workerUploadsPart(core, files.uploads),
     has('audit') && new AuditLog(shared),
     has('devices') && devicesPart(shared),
     pagersPart(shared),

@@ -76,8 +76,8 @@ export function coreParts(
   options: NodeRoleOptions,
   { lost, files, fileCopies, backups, pagerFeed, edges, isReachable }: RoleParts,
 ): (Part | false)[] {
-  const { core, config } = shared
-  const intake = new Intake({ ...shared, uploads: config.services.includes('files') ? files.uploads : null })
+  const { core } = shared
+  const intake = new Intake({ ...shared, uploads: files.nodeUploads })
   const nodeConfig = nodeConfigPart(shared, intake)
   return [
     new Timekeeper(core),

@@ -128,7 +128,7 @@ export async function edge(
     whenSilent: (onSilence) => log.whenSilent(onSilence),
     onSignIn: isGateway ? null : edgeSignIns(core, log, shared.nodeCalls),
   })
-  const alarms = isGateway ? null : siteIntake(shared)
+  const alarms = site && siteIntake({ ...shared, uploads: site.uploads })
   if (isGateway) warnOfInputs(config, logger, 'gateway')
   const routes = { ...alarms?.routes, ...(site && { site, files: site }) }
   const pagerFeed = new PagerFeed(shared, { log, quota })

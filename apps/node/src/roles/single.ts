@@ -60,7 +60,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
     renewed,
     cluster: null,
     bundles: sites.sender,
-    files: config.services.includes('files') ? files.forEdges : null,
+    files: files.forEdges,
     serve: (connection, remote) => web.serve(connection, remote),
     forwardPages: (link) => pagerFeed.forwarder.open(link),
   })

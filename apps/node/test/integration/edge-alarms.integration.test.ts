@@ -9,6 +9,7 @@ import { connect } from '@holdfast/api/sdk/node'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { hashToken } from '../../src/trust/tokens.ts'
 import { courierWith, startEdge, type TestEdge } from '../edge-harness.ts'
+import { ask } from '../file-client.ts'
 import { freePorts } from '../free-ports.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 
@@ -174,7 +175,10 @@ test('during an outage, every input shows its alarm at the site, and the core st
     '--attach',
     `@${ca}`,
   ]
-  await shows('Edge nodes do not store attachments', run('swaks', mail))
+  await shows('The attachments follow', run('swaks', mail))
+  await shows('Attachments of', Promise.resolve())
+  const attachmentPath = `/files/${reader.all('pending').at(-1)?.files?.[0]?.id}`
+  expect(String((await ask(edge.node, ann, attachmentPath))?.body)).toBe(core.ca)
   // A repeat is dropped, and a state that returns is not.
   await shows('hot', mqtt('hot'))
   await mqtt('hot')
@@ -188,7 +192,11 @@ test('during an outage, every input shows its alarm at the site, and the core st
   edge.line.repair()
   const all = async () => (await stored(core)).slice(before)
   await eventually('the core has them', async () => (await all()).length > expected.length)
-  expect(await all()).toEqual(containing([...expected, 'cold']))
+  // Later texts overtake the attachments.
+  const isText = (body: string) => !body.includes('Attachments of')
+  expect((await all()).filter(isText)).toEqual(containing([...expected.filter(isText), 'cold']))
+  expect(await all()).toHaveLength(expected.length + 1)
+  expect(String((await ask(core, ann, attachmentPath))?.body)).toBe(core.ca)
 })
 
 test('a courier carries alarms; those of a revoked token are rejected, logged and audited', async () => {

@@ -34,6 +34,7 @@ import { incomingEnding } from './store/store-protocol.ts'
 import { StoredFiles } from './stored-files.ts'
 import { FileUploads } from './upload/file-uploads.ts'
 import { UploadRecords } from './upload/upload-records.ts'
+import { type Uploads, workerUploads } from './upload/worker-uploads.ts'
 
 const sweepEveryMs = 10 * 60_000
 /** Files that one command forgets. */
@@ -41,7 +42,7 @@ const forgetFiles = 500
 
 export interface FilesOptions {
   core: Authority
-  config: Pick<Config, 'clamdSocket'>
+  config: Pick<Config, 'clamdSocket' | 'services'>
   /** Whether this node does what one node does for all. */
   leads: () => boolean
 }
@@ -73,6 +74,8 @@ export class Files implements Part, FilesApi {
   /** Where whole files lie. */
   readonly folder: string
   readonly uploads: FileUploads
+  /** Like `uploads`, but also usable while a worker process runs this service. */
+  readonly nodeUploads: Uploads
   readonly readable: ReadableFiles
   readonly forEdges: CoreEndpoint
   readonly #o: FilesOptions
@@ -142,10 +145,12 @@ export class Files implements Part, FilesApi {
         })
       },
     })
+    const runsHere = options.config.services.includes('files')
+    this.nodeUploads = runsHere ? this.uploads : workerUploads(folder.path)
     this.forEdges = new CoreEndpoint({
       core,
-      readable: this.readable,
-      uploads: this.uploads,
+      readable: runsHere ? this.readable : null,
+      uploads: this.nodeUploads,
       fetches: this.#fetches,
     })
     const storedFiles = new StoredFiles({

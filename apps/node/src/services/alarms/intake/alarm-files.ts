@@ -2,7 +2,10 @@ import { Readable } from 'node:stream'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import type { Clock } from '../../../platform/clock.ts'
 import { newId } from '../../../platform/random.ts'
+import { within } from '../../../platform/within.ts'
+import type { SiteUploads } from '../../files/site/site-uploads.ts'
 import type { FileUploads } from '../../files/upload/file-uploads.ts'
 import { type Attachment, type Enclosure, hashOf, type SpooledAlarm } from './alarm.ts'
 import { shortName } from './alarm-text.ts'
@@ -16,21 +19,115 @@ export interface StoredAttachments {
   notes: string[]
 }
 
+export const attachmentLimits = {
+  /** The longest wait of a text for its attachments at a core node. */
+  waitMs: 10_000,
+  /** The result of a slower upload is kept this long for the message that follows. */
+  keepMs: 600_000,
+} as const
+
+export type AlarmUploads = Pick<FileUploads, 'begin'> & Partial<Pick<SiteUploads, 'makeRoom'>>
+
+export const deferred: StoredAttachments = {
+  ids: [],
+  notes: ['The attachments follow in a separate message.'],
+}
+
+interface Options {
+  uploads: AlarmUploads
+  isEdge: boolean
+  clock: Pick<Clock, 'monotonic'>
+}
+
+interface Mail {
+  alarm: SpooledAlarm
+  enclosure: () => Promise<Enclosure | null>
+}
+
+/** `endedAt` is monotonic, and null while the upload runs. */
+interface Upload {
+  result: Promise<StoredAttachments>
+  endedAt: number | null
+}
+
+/** Uploads the attachments of alarms, or defers them if they would delay a text. */
+export class AlarmFiles {
+  readonly #o: Options
+  /** Uploads that have exceeded `waitMs`, by program and the fingerprint of the message that will carry them. */
+  readonly #slow = new Map<string, Upload>()
+
+  constructor(options: Options) {
+    this.#o = options
+  }
+
+  /** @throws on a temporary failure, if the alarm consists only of attachments */
+  async store(mail: Mail, caller: Caller): Promise<StoredAttachments> {
+    if (mail.alarm.attachmentBytes === undefined) return { ids: [], notes: [] }
+    return await this.#store(mail, caller).catch((error: unknown) => {
+      if (mail.alarm.kind === 'attachments') throw error
+      return deferred
+    })
+  }
+
+  async #store({ alarm, enclosure }: Mail, caller: Caller): Promise<StoredAttachments> {
+    const { uploads, isEdge, clock } = this.#o
+    const hasText = alarm.kind !== 'attachments'
+    const key = `${alarm.programId} ${(hasText ? attachmentsLater(alarm) : alarm).fingerprint}`
+    for (const [each, { endedAt }] of this.#slow)
+      if (endedAt !== null && clock.monotonic() - endedAt > attachmentLimits.keepMs) this.#slow.delete(each)
+    const isStalled = [...this.#slow.values()].some(({ endedAt }) => endedAt === null)
+    if (!hasText) {
+      if (isStalled) throw stalled()
+      const finished = this.#slow.get(key)
+      this.#slow.delete(key)
+      if (finished) return await finished.result
+    }
+    const content = await enclosure()
+    if (content === null)
+      return { ids: [], notes: ['The attachments were not stored. The spool could not keep them.'] }
+    if (content.files.length === 0 && fitsMessage(content.text, [])) return { ids: [], notes: [] }
+    // A queued message waits for the upload of its files, and is undelivered if the core refuses one.
+    if (hasText && (isEdge || isStalled)) return deferred
+    const upload: Upload = { result: storeAttachments(content, uploads, caller), endedAt: null }
+    const ended = () => {
+      upload.endedAt = clock.monotonic()
+    }
+    await within(attachmentLimits.waitMs, upload.result.then(ended, ended))
+    if (upload.endedAt !== null) return await upload.result
+    this.#slow.set(key, upload)
+    throw stalled()
+  }
+}
+
+const stalled = () =>
+  new HoldfastError('busy', 'The files service or the malware scanner is slow to store attachments.')
+
+const fitsMessage = (text: string, notes: string[]): boolean =>
+  Buffer.byteLength(text) + Buffer.byteLength(notes.join('\n[]')) + reservedBytes <= limits.bodyBytes
+
+/** @throws the error, unless it is a permanent refusal */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof HoldfastError) || isTransient(error.code)) throw error
+  return error.message
+}
+
 /**
  * Uploads an alarm's attachments as its program, and the whole text if it does not fit a message.
  * @throws on a temporary failure, such as an unavailable malware scanner
  */
-export async function storeAttachments(
+async function storeAttachments(
   { text, files }: Enclosure,
-  { uploads, isEdge }: { uploads: Pick<FileUploads, 'begin'> | null; isEdge: boolean },
+  uploads: AlarmUploads,
   caller: Caller,
 ): Promise<StoredAttachments> {
+  const textBytes = Buffer.byteLength(text)
+  try {
+    uploads.makeRoom?.(files.reduce((sum, { content }) => sum + content.length, textBytes))
+  } catch (error) {
+    return { ids: [], notes: [`The attachments were not stored. ${reasonOf(error)}`] }
+  }
   const stored: StoredAttachments = { ids: [], notes: [] }
   const upload = async ({ name, type, content }: Attachment) => {
-    const refuse = (why: string) =>
-      void stored.notes.push(`Attachment ${shortName(name)} was not stored. ${why}`)
-    if (isEdge) return refuse('Edge nodes do not store attachments from devices.')
-    if (uploads === null) return refuse('The files service runs in a separate process.')
     try {
       const { id } = await uploads.begin(
         { name, type, size: content.length },
@@ -39,11 +136,9 @@ export async function storeAttachments(
       )
       stored.ids.push(id)
     } catch (error) {
-      if (!(error instanceof HoldfastError) || isTransient(error.code)) throw error
-      refuse(error.message)
+      stored.notes.push(`Attachment ${shortName(name)} was not stored. ${reasonOf(error)}`)
     }
   }
-  const textBytes = Buffer.byteLength(text)
   // Notes take less than half of a message, so only a longer text can need a file.
   const places = limits.messageFiles - (textBytes > limits.bodyBytes / 2 ? 1 : 0)
   for (const file of files.slice(0, places)) await upload(file)
@@ -51,7 +146,7 @@ export async function storeAttachments(
     stored.notes.push(
       `${files.length - places} of ${files.length} attachments were not stored. A message holds ${limits.messageFiles} files.`,
     )
-  if (textBytes + Buffer.byteLength(stored.notes.join('\n[]')) + reservedBytes > limits.bodyBytes)
+  if (!fitsMessage(text, stored.notes))
     await upload({ name: 'full-text.txt', type: 'text/plain', content: new TextEncoder().encode(text) })
   return stored
 }

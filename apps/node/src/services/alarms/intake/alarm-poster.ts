@@ -9,9 +9,8 @@ import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
-import type { FileUploads } from '../../files/upload/file-uploads.ts'
 import type { Enclosure, Received, SpooledAlarm } from './alarm.ts'
-import { type StoredAttachments, storeAttachments } from './alarm-files.ts'
+import { AlarmFiles, type AlarmUploads, deferred, type StoredAttachments } from './alarm-files.ts'
 import { AlarmHistory, type History } from './alarm-history.ts'
 import { type RuleContext, ruleFields } from './alarm-rule.ts'
 import { messageText, utcTime } from './alarm-text.ts'
@@ -33,7 +32,7 @@ export interface AlarmPosterOptions extends RuleContext {
   log: Pick<Log, 'admit' | 'readIndex'>
   journal: Journal
   messages: Pick<MessagesApi, 'post'>
-  uploads: Pick<FileUploads, 'begin'> | null
+  uploads: AlarmUploads
   isEdge: boolean
   drops: Pick<Drops, 'add'>
   clock: Pick<Clock, 'monotonic' | 'now'>
@@ -52,16 +51,16 @@ export interface Delivery {
 export const isTemporary = (error: unknown): boolean =>
   !(error instanceof HoldfastError) || errorStatus[error.code] === 429 || errorStatus[error.code] >= 500
 
-const deferred: StoredAttachments = { ids: [], notes: ['The attachments follow in a separate message.'] }
-
 /** Stores an alarm in its channels, unless it is a repeat. At an edge node, an alarm in the outbox counts as stored. */
 export class AlarmPoster {
+  readonly #files: AlarmFiles
   readonly #o: AlarmPosterOptions
   readonly #history: History
   /** This node has applied everything that the cluster committed before this monotonic time. */
   #currentAt = Number.NEGATIVE_INFINITY
 
   constructor(options: AlarmPosterOptions) {
+    this.#files = new AlarmFiles(options)
     this.#o = options
     this.#history = options.isEdge ? new SiteHistory(options.clock) : new AlarmHistory(options)
   }
@@ -79,7 +78,7 @@ export class AlarmPoster {
       this.#currentAt > Math.max(alarm.receivedAt, clock.monotonic() - postLimits.verifyEveryMs)
     if (this.#isCluster && !isCurrent) await this.#catchUp()
     let uploading: Promise<StoredAttachments> | undefined
-    const attachments = () => (uploading ??= this.#upload(delivery))
+    const attachments = () => (uploading ??= this.#files.store(delivery, callerOf(alarm)))
     const errors: unknown[] = []
     const missing = this.channelsOf(alarm).filter(({ id }) => !alarm.storedIn.includes(id))
     const outcomes = await Promise.all(
@@ -88,12 +87,15 @@ export class AlarmPoster {
       ),
     )
     if (errors.length > 0) throw errors.find(isTemporary) ?? errors[0]
+    // An edge node may have stopped between posting the text and spooling its attachments.
+    const mayOweFiles = this.#o.isEdge && alarm.isRetry && alarm.kind !== 'attachments'
     const uploaded = await uploading
+    const owed = mayOweFiles ? await attachments() : uploaded
     if (uploaded !== deferred) for (const note of uploaded?.notes ?? []) drops.add(alarm, 'attachment', note)
     const hasPosted = outcomes.some((outcome) => outcome !== 'repeat')
     if (outcomes.includes('truncated')) drops.add(alarm, 'truncated', 'the text is longer than a message')
     if (!hasPosted) drops.add(alarm, 'repeat', alarm.device)
-    return { hasPosted, hasDeferredFiles: uploaded === deferred }
+    return { hasPosted, hasDeferredFiles: owed === deferred }
   }
 
   /**
@@ -104,17 +106,6 @@ export class AlarmPoster {
     this.#o.log.admit()
     await this.#o.log.readIndex().catch((cause) => {
       throw new HoldfastError('no-quorum', 'This node cannot reach a quorum.', { cause })
-    })
-  }
-
-  async #upload({ alarm, enclosure }: Delivery): Promise<StoredAttachments> {
-    if (alarm.attachmentBytes === undefined) return { ids: [], notes: [] }
-    const content = await enclosure()
-    if (content === null)
-      return { ids: [], notes: ['The attachments were not stored. The spool could not keep them.'] }
-    return await storeAttachments(content, this.#o, callerOf(alarm)).catch((error) => {
-      if (alarm.kind === 'attachments') throw error
-      return deferred
     })
   }
 
@@ -180,7 +171,9 @@ export class AlarmPoster {
       })
       // A duplicate does not show that the alarm is still the device's latest one.
       if (duplicate && !isEdge) continue
-      this.#history.advance(alarm, channel, { id, seq, ...ruled })
+      // The attachments must not hide that the device's next mail is a repeat.
+      if (!isEdge || alarm.kind !== 'attachments')
+        this.#history.advance(alarm, channel, { id, seq, ...ruled })
       onStored(channel)
       return isTruncated ? 'truncated' : 'stored'
     }

@@ -54,7 +54,7 @@ export class TestFacility {
   /** A node, whose replica lags behind until it writes to the log itself or `catchUp` is called. */
   start({
     no = 1,
-    uploads = null,
+    uploads,
     isEdge = false,
   }: {
     no?: number

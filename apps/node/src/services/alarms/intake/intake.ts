@@ -19,7 +19,6 @@ import type { Directory, PersonRecord, SessionRecord } from '../../../state/dire
 import { newestToken } from '../../../state/newest-token.ts'
 import type { Trust } from '../../../trust/files.ts'
 import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
-import type { FileUploads } from '../../files/upload/file-uploads.ts'
 import type { SessionUse } from '../../identity/auth/session-use.ts'
 import type { Budgets } from '../../messaging/budgets/budgets.ts'
 import type { Heartbeats } from '../heartbeats/heartbeats.ts'
@@ -56,8 +55,7 @@ export interface IntakeOptions
   directory: Directory
   db: Database.Database
   messages: Pick<MessagesApi, 'post'>
-  /** Null at an edge node, and where the files service runs in another process. */
-  uploads: Pick<FileUploads, 'begin'> | null
+  uploads: AlarmPosterOptions['uploads']
   isEdge?: boolean
   metrics: Pick<Metrics, 'alarmsDropped'>
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>

@@ -2,7 +2,7 @@ import type { Part } from '../../../data/part.ts'
 import { Intake, type IntakeOptions } from './intake.ts'
 
 /** The parts with which an edge node receives alarms from devices and programs. */
-export function siteIntake(options: Omit<IntakeOptions, 'uploads' | 'snmpUsers'>) {
+export function siteIntake(options: Omit<IntakeOptions, 'snmpUsers'>) {
   const { directory, logger } = options
   const snmpUsers = {
     of(id: string) {
@@ -10,7 +10,7 @@ export function siteIntake(options: Omit<IntakeOptions, 'uploads' | 'snmpUsers'>
       return user && 'auth' in user ? user : null
     },
   }
-  const intake = new Intake({ ...options, isEdge: true, uploads: null, snmpUsers })
+  const intake = new Intake({ ...options, isEdge: true, snmpUsers })
   /** A program has had its acknowledgement and cannot be told. */
   const rejections: Part = {
     name: 'rejected-alarms',

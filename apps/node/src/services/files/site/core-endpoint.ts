@@ -10,7 +10,7 @@ import { usesSql } from '../../../state/apply/files.ts'
 import { channelNoOf } from '../../../state/keys.ts'
 import type { Fetches } from '../fetches.ts'
 import type { ReadableFiles } from '../readable-files.ts'
-import type { FileUploads } from '../upload/file-uploads.ts'
+import type { Uploads } from '../upload/worker-uploads.ts'
 import { FileCall, type FileReply, type FileRequest, requestSchema } from './link-calls.ts'
 
 /** An edge node makes at most one call of each kind at a time. */
@@ -30,8 +30,9 @@ type Request<T> = Extract<FileRequest, { t: T }>
 
 export interface CoreEndpointOptions {
   core: Authority
-  readable: ReadableFiles
-  uploads: FileUploads
+  /** Null: a worker process has the file store. */
+  readable: ReadableFiles | null
+  uploads: Uploads
   fetches: Fetches
 }
 
@@ -75,6 +76,8 @@ export class CoreEndpoint {
 
   async #get({ id, maxBytes }: Request<'get'>, call: FileCall, link: SiteLink): Promise<void> {
     const { core, readable } = this.#o
+    if (readable === null)
+      throw new HoldfastError('not-found', 'Prefetching needs the files service in the main process.')
     const file = readable.row(id)
     const timeOf = core.db.prepare<[number], number>('SELECT at FROM message WHERE key = ?').pluck()
     const isRecent = (key: number) => core.clock.now() - (timeOf.get(key) ?? 0) <= limits.prefetchAgeMs
@@ -109,7 +112,8 @@ export class CoreEndpoint {
     // The author's session or device has been checked against the device policy.
     const proven = { sessionId: '', deviceId: link.edgeId, remote: link.remote }
     const caller: Caller = { personId, name, displayName, role, ...(can && { can }), ...proven }
-    const refusal = refusalOf('files.upload', caller)
+    // Equipment attaches files to its mail without the ability `post`.
+    const refusal = refusalOf('files.upload', can?.includes('device') ? { role } : caller)
     if (refusal !== null) throw refusal
     const { offset, size } = await uploads.resume({ ...described, ...(preview && { preview }) }, caller)
     await call.send({ offset })

@@ -54,9 +54,9 @@ export class FileCall implements Disposable {
   readonly #chunks: AsyncIterator<Buffer>
   #unread: Buffer = Buffer.alloc(0)
 
-  constructor(stream: Duplex) {
+  constructor(stream: Duplex, chunks: AsyncIterator<Buffer> = stream[Symbol.asyncIterator]()) {
     this.#stream = stream
-    this.#chunks = stream[Symbol.asyncIterator]()
+    this.#chunks = chunks
   }
 
   send(line: FileRequest | FileReply): Promise<void> {
@@ -92,6 +92,15 @@ export class FileCall implements Disposable {
       const chunk = Buffer.from(this.#take(left))
       left -= chunk.length
       yield chunk
+    }
+  }
+
+  /** Like `content`, until the stream ends or breaks. */
+  async *rest(): AsyncGenerator<Buffer> {
+    try {
+      yield* this.content(Number.POSITIVE_INFINITY)
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error
     }
   }
 

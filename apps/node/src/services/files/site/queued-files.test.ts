@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import type { Operation } from '../../../state/operations/codec.ts'
 import { QueuedFiles, type QueuedFilesOptions } from './queued-files.ts'
 
-test('a reply waits for the upload of its target, unless it is urgent', () => {
-  const ann = { id: 'p_ann', no: 1 }
+test('a reply waits for the upload of its target, unless it is urgent; equipment blocks no channel', () => {
+  const ann = { id: 'p_ann', no: 1, can: [] as string[] }
   const file = { id: 'f_1', personId: ann.id, state: 'queued', preview: null }
   const files = new QueuedFiles({
     core: {
@@ -23,4 +23,6 @@ test('a reply waits for the upload of its target, unless it is urgent', () => {
   const urgent = { ...reply, priority: priorities.indexOf('urgent') }
   expect(files.readiness(urgent, [])).toEqual({})
   expect(files.needsLink(urgent)).toBe(false)
+  ann.can.push('device')
+  expect(files.readiness({ ...send, personNo: 1, clientId: 'mail', files: [file.id] }, [])).toBe('waits')
 })

@@ -137,6 +137,8 @@ export class QueuedFiles implements Attachments {
     const transfer = this.#pinned(entry).length === 0 ? null : this.#transferOf(entry, waited)
     const isUploaded = transfer === null || transfer.state === 'done'
     if (!this.#hold(entry, !isUploaded || this.#followsHeld(entry))) return { refusal: transfer?.refusal }
+    // The next alarm must not wait for a mail's attachments, which have their own message.
+    if (this.#o.core.directory.peopleByNo.get(entry.personNo)?.can?.includes('device')) return 'waits'
     const isFresh = (transfer?.beganAt ?? 0) + limits.queuedFileOrderMs > this.#o.core.clock.monotonic()
     return transfer?.state === 'running' && isFresh ? 'blocks' : 'waits'
   }

@@ -1,4 +1,4 @@
-/** Uploads that an edge node accepts during an outage. They take the core's path, but end in the cache instead of the log. */
+/** Uploads that an edge node accepts during an outage, and mail attachments. They take the core's path, but end in the cache instead of the log. */
 import type { Readable } from 'node:stream'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -48,11 +48,24 @@ export class SiteUploads extends FileUploads {
       )
     if (!this.#client.isSupported)
       return later(
-        'Files cannot be sent while the link to the core is down. That needs version 0.3.0 on every core node, with the files service in its main process.',
+        'Files cannot be sent while the link to the core is down. Update every core node to the version of this edge node.',
       )
     return size > largest
       ? later(`Files over ${largest / 1024 ** 2} MB cannot be sent while the link to the core is down.`)
       : null
+  }
+
+  /**
+   * Frees room for all attachments of a mail, so that a retry leaves no partial set in the cache.
+   * @throws HoldfastError `busy` while queued files fill the cache; another code if waiting does not help
+   */
+  makeRoom(bytes: number): void {
+    if (!this.#client.isSupported)
+      throw new HoldfastError('forbidden', 'The core does not accept queued files. Update every core node.')
+    if (this.refusalOf(bytes) !== null)
+      throw new HoldfastError('too-large', "This site's file cache is too small. Raise fileCacheMb.")
+    if (!this.#cache.makeRoom(bytes))
+      throw new HoldfastError('busy', "This site's file cache is full of queued files. Raise fileCacheMb.")
   }
 
   override async begin(wanted: WantedUpload, caller: Caller, content?: Readable) {

@@ -127,7 +127,7 @@ export class Dispatcher {
       if (lane.round !== null) this.#skipCopies(entry)
       const enclosure = hasDeferredFiles ? await delivery.enclosure() : null
       if (this.#state === 'stopped') return
-      if (enclosure !== null) void this.add(attachmentsLater(alarm), enclosure)
+      if (enclosure !== null) await this.#addAttachments(attachmentsLater(alarm), enclosure)
       lane.retryAt = 0
       this.#finish(entry, true)
     } catch (error) {
@@ -137,6 +137,13 @@ export class Dispatcher {
     } finally {
       lane.posting = null
     }
+  }
+
+  /** Resolves when they are on disk, so that a crash after the mail's confirmation cannot lose them. */
+  async #addAttachments(alarm: SpooledAlarm, enclosure: Enclosure): Promise<void> {
+    void this.add(alarm, enclosure)
+    const added = this.#o.spool.laneFor(alarm)?.waiting.at(-1)
+    if (added) await this.#isOnDisk(added)
   }
 
   #throttle({ alarm, lane }: Waiting): void {

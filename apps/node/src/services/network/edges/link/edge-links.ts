@@ -83,8 +83,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   /** Answers what somebody at an edge node asks over its line. */
   serve: (connection: Duplex, remote: string) => void
   forwardPages: (options: PagerLinkOptions) => PagerLink
-  /** Null: the files service runs in another process. */
-  files: { serve(stream: Duplex, link: SiteLink): unknown } | null
+  files: { serve(stream: Duplex, link: SiteLink): unknown }
   bundles: BundleSource
 }
 
@@ -348,7 +347,7 @@ export class EdgeLinks implements Part {
       wake: () => line.wake(),
       opened: (stream, { from, isOwn, bundle }) => {
         if (bundle) bundles.serve(stream, bundle, site)
-        else if (isOwn && files && !edge.isGateway) files.serve(stream, site)
+        else if (isOwn && !edge.isGateway) files.serve(stream, site)
         else serve(stream, throughEdge(from, { remote, name: edge.name }))
       },
     })
