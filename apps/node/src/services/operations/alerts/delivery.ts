@@ -10,7 +10,7 @@ import { Mailer, type MailerOptions } from './mail/mailer.ts'
 import type { Notification } from './notification.ts'
 import { coreClientId } from './outage-posts.ts'
 
-export interface DeliveryOptions extends MailerOptions, Pick<Authority, 'proposer' | 'db'> {
+export interface DeliveryOptions extends MailerOptions, Pick<Authority, 'db'> {
   messages: Pick<MessagesApi, 'post'>
 }
 
