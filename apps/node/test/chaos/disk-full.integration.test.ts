@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import { expect, test } from 'vitest'
 import { makeRoomToStart } from '../../src/platform/disk-guard.ts'
+import { perform } from '../../src/services/alarms/runtime/runtime-fixture.ts'
 import { announce, ask, patch, upload } from '../file-client.ts'
 import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
@@ -23,6 +24,25 @@ const reserveVolumeMib = 640
 const leftMib = 8
 /** Many different words, so that the full-text index needs room too. */
 const bodyOf = (n: number) => Array.from({ length: 3000 }, (_, i) => `w${n}x${i}`).join(' ')
+
+test('the alert about a full disk rings, and can be acknowledged', async () => {
+  using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-disk-')), reserveVolumeMib)
+  await using node = await startNode({ dataDir: volume.dataDir })
+  const anna = await node.newPerson()
+  const target = { kind: 'channel', channel: await node.newChannel([anna]) } as const
+  const rule = { name: 'On call', minLevel: 'alert', delaySeconds: 0, ackWithinMs: 600_000, target } as const
+  await node.owner.api.alerts.saveRule.mutate({ version: 0, rule })
+  const client = await node.connect(anna)
+  volume.fill(0)
+  const { alarm } = await client.next('alarm', ({ alarm }) => alarm.text.startsWith('Alert: disk on'))
+  perform(client, 'acknowledge', alarm)
+  await expect
+    .poll(async () => (await anna.api.alarms.list.query({})).alarms.map(({ id }) => id))
+    .not.toContain(alarm.id)
+  await expect(
+    anna.api.messages.post.mutate({ channel: target.channel, id: nextId(), text: 'On my way' }),
+  ).rejects.toThrow('is full')
+})
 
 test('a full disk refuses messages, keeps reads and logins, and all goes on once there is room', async () => {
   using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-disk-')), reserveVolumeMib)

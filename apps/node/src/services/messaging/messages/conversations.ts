@@ -72,8 +72,6 @@ export interface Participant {
   readonly sessionId?: string
   /** Acts in an offline session, which has a member's rights whatever the account's role. */
   readonly isOffline?: boolean
-  /** May write to the space that a full disk has in reserve, so that the alert about it can ring. */
-  readonly usesDiskReserve?: boolean
   /** How far the person has read, by number of the channels that are written to from here. */
   readonly ownRead: Map<number, number>
   readonly closed: boolean
@@ -401,7 +399,7 @@ export class Conversations {
 
   private propose(by: Participant, operation: Operation, settled: Settled): void {
     const refusal = this.options.refusal()
-    if (refusal && !by.usesDiskReserve) throw refusal
+    if (refusal && !usesDiskReserve(this.options.directory, by, operation)) throw refusal
     const { budgets, audience, log, directory, roster } = this.options
     const command = operationText(
       withValidThreadOnly(
@@ -441,3 +439,9 @@ export class Conversations {
     marks.mark(channelNo, personNo, seq, seq)
   }
 }
+
+/** On a full disk, its alert must still ring, and open alarms must still be acknowledged or escalate. */
+const usesDiskReserve = ({ settings }: Directory, { personId }: Participant, { name }: Operation): boolean =>
+  name === 'acknowledge' ||
+  personId === settings.get('alarms.sender') ||
+  personId === (settings.get('alerts.site') ?? settings.get('alerts.config')).senderId

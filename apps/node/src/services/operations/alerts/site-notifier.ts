@@ -170,7 +170,7 @@ export class SiteNotifier {
   #post(rule: AlertRule, { text, alarm }: Notification, id: string): Promise<void> {
     const { conversations, directory } = this.#o
     const { no: personNo = 0, id: personId = '' } = this.#sender ?? {}
-    const by = { personNo, personId, sessionId: deviceSession, edge: undefined, usesDiskReserve: true }
+    const by = { personNo, personId, sessionId: deviceSession, edge: undefined }
     const message = { ...alarm, channel: ringingChannel(directory, rule)?.id ?? '', id, body: text }
     return new Promise((resolve, reject) =>
       conversations.send({ ...by, ownRead: new Map(), closed: false }, message, (error) =>
