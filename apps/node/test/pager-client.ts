@@ -66,11 +66,18 @@ export class EventLog {
   }
 }
 
+interface Server {
+  url: string
+  ca?: string
+  /** Sent with every request. */
+  headers?: Record<string, string>
+}
+
 export class Phone {
-  readonly #server: { url: string; ca?: string }
+  readonly #server: Server
   readonly #credential: Credential
 
-  constructor(server: { url: string; ca?: string }, credential: Credential) {
+  constructor(server: Server, credential: Credential) {
     this.#server = server
     this.#credential = credential
   }
@@ -82,7 +89,13 @@ export class Phone {
   #open(url: string, headers: Record<string, string>, method = 'GET'): Promise<IncomingMessage> {
     const request = url.startsWith('https:') ? httpsRequest : httpRequest
     return new Promise((resolve, reject) =>
-      request(url, { method, headers, ca: this.#server.ca, agent: false }, resolve).on('error', reject).end(),
+      request(
+        url,
+        { method, headers: { ...this.#server.headers, ...headers }, ca: this.#server.ca, agent: false },
+        resolve,
+      )
+        .on('error', reject)
+        .end(),
     )
   }
 
@@ -122,7 +135,10 @@ export class Phone {
 
   async socket(since = 'none'): Promise<EventLog> {
     const url = `${this.#server.url}/${this.#credential.topic}/ws?since=${since}`
-    const socket = new WebSocket(url, { headers: this.#headers, ca: this.#server.ca })
+    const socket = new WebSocket(url, {
+      headers: { ...this.#server.headers, ...this.#headers },
+      ca: this.#server.ca,
+    })
     const log = new EventLog()
     socket.on('message', (data) => log.events.push(JSON.parse(String(data))))
     socket.once('close', () => {

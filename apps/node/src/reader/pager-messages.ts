@@ -6,14 +6,14 @@ import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { messageKey } from '../state/keys.ts'
 import { type EntryRow, entryColumns, storedEntryText } from './pages.ts'
-import type { PagerMessagesQuestion } from './protocol.ts'
+import type { PagerMessage, PagerMessagesQuestion } from './protocol.ts'
 
 /** The newest entries that are examined in each channel. */
 const scannedEntries = 50_000
 /** The same with `until`: in all channels together, and at least in each. */
 const scannedEarlier = { total: 10_000, perChannel: 200 } as const
-/** A pager shows less than this, even after Markdown is removed. */
-const bodyLength = 8192
+/** Of each class, the newest texts are whole up to `total` characters, which is more than a pager lists. The rest are shortened. */
+const textLength = { total: 512 * 1024, shortened: 4096 } as const
 
 const urgent = priorities.indexOf('urgent')
 
@@ -45,12 +45,13 @@ export class PagerMessages {
     )
   }
 
-  /** @returns JSON texts, oldest first: the newest `limit` of each class, so that chat cannot displace urgent messages */
-  read({ user, channels, from, until, limit }: PagerMessagesQuestion): string[] {
+  /** @returns oldest first: the newest `limit` of each class, so that chat cannot displace urgent messages */
+  read({ user, channels, from, until, limit }: PagerMessagesQuestion): PagerMessage[] {
     const scan =
       until === undefined
         ? scannedEntries
         : Math.max(scannedEarlier.perChannel, Math.floor(scannedEarlier.total / channels.length))
+    const totals = counters()
     const found = channels.flatMap(({ id, channelNo, after, isDirect }) => {
       const own: { id: string; key: number; at: number; type: PageClass }[] = []
       const low = messageKey(channelNo, after)
@@ -59,29 +60,43 @@ export class PagerMessages {
       const high =
         until === undefined || head.at <= until ? head.key : this.#lastBefore(low, head.key, until + 1)
       const start = this.#lastBefore(Math.max(low, high - scan), high, from)
+      const unscanned = until === undefined && high - scan > low && this.#newestUpTo.get(low, high - scan)
+      if (unscanned && unscanned.at >= from) own.push({ id, ...unscanned, type: 'scanLimit' })
       const hasRoom = quota(limit)
       for (const row of this.#candidates.iterate(start, high, Number(isDirect))) {
         const type = classOf(row, user, isDirect)
-        if (type !== null && hasRoom(type)) own.push({ id, key: row.key, at: row.at, type })
+        if (type === null) continue
+        totals[type] += 1
+        if (hasRoom(type)) own.push({ id, key: row.key, at: row.at, type })
       }
       return own
     })
     const hasRoom = quota(limit)
     const newest = found.sort((a, b) => b.at - a.at || b.key - a.key).filter(({ type }) => hasRoom(type))
-    const length = until === undefined ? bodyLength : 1
-    return newest.reverse().flatMap(({ id, key, type }) => {
+    const [counts, lengths] = [counters(), counters()]
+    const messages = newest.flatMap(({ id, key, type }): PagerMessage[] => {
+      const isLast = ++counts[type] === limit
       const row = this.#entry.get(key)
       if (row === undefined) return []
-      return storedEntryText(
+      const shorten = (body: string) => {
+        if (until !== undefined) return body.slice(0, 1)
+        lengths[type] += body.length
+        const isWhole = lengths[type] <= textLength.total || body.length <= textLength.shortened
+        return isWhole ? body : `${body.slice(0, textLength.shortened)}…`
+      }
+      const text = storedEntryText(
         {
           ...row,
           priority: type === 'urgent' ? urgent : row.priority,
-          body: row.body.slice(0, length),
-          targetBody: row.targetBody?.slice(0, length) ?? null,
+          body: shorten(row.body),
+          targetBody: row.targetBody && shorten(row.targetBody),
         },
         id,
       )
+      if (type === 'scanLimit') return [{ text, isScanLimit: true }]
+      return [{ text, ...(isLast && totals[type] > limit && { omitted: totals[type] - limit }) }]
     })
+    return messages.reverse()
   }
 
   /** The key in [`low`, `high`] after which the entries from a time on begin. Times have no index, but never decrease within a channel. */
@@ -97,7 +112,15 @@ export class PagerMessages {
   }
 }
 
-type PageClass = 'alarm' | 'urgent' | 'allClear' | 'chat'
+type PageClass = 'alarm' | 'urgent' | 'allClear' | 'chat' | 'scanLimit'
+
+const counters = (): Record<PageClass, number> => ({
+  alarm: 0,
+  urgent: 0,
+  allClear: 0,
+  chat: 0,
+  scanLimit: 0,
+})
 
 function classOf(row: Candidate, user: PagerMessagesQuestion['user'], isDirect: boolean): PageClass | null {
   const data = row.data === null ? undefined : JSON.parse(row.data)
@@ -111,6 +134,6 @@ function classOf(row: Candidate, user: PagerMessagesQuestion['user'], isDirect: 
 }
 
 function quota(limit: number): (type: PageClass) => boolean {
-  const counts = { alarm: 0, urgent: 0, allClear: 0, chat: 0 }
+  const counts = counters()
   return (type) => ++counts[type] <= limit
 }

@@ -75,6 +75,14 @@ export interface PagerMessagesQuestion extends MentionsQuestion {
   /** Inclusive. Asks for messages that were already delivered: the scan is shorter, and the texts are cut to 1 character. */
   until?: number
 }
+export interface PagerMessage {
+  /** The entry as JSON. */
+  text: string
+  /** The number of earlier messages of its class that exceed the limit. */
+  omitted?: number
+  /** It stands for the entries of its channel, up to this one, that were not scanned. */
+  isScanLimit?: true
+}
 export interface StatsAnswer {
   messages: number
   files: { count: number; bytes: number }
@@ -88,7 +96,7 @@ export type ReaderCalls = {
   /** `ms`: how long it took. */
   search: { question: SearchQuestion; answer: SearchAnswer & { ms: number } }
   mentions: { question: MentionsQuestion; answer: MentionsAnswer }
-  pagerMessages: { question: PagerMessagesQuestion; answer: string[] }
+  pagerMessages: { question: PagerMessagesQuestion; answer: PagerMessage[] }
   alarmStatistics: {
     question: AlarmStatisticsQuestion
     answer: { statistics: AlarmStatistics | null; ms: number }

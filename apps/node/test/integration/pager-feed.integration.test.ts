@@ -105,6 +105,18 @@ test('each button in a storm covers exactly its texts, and the next alarms follo
   const { node, person, channel, phone } = await setUp()
   const client = node.sdk(node.owner)
   await Promise.all(Array.from({ length: 100 }, (_, n) => client.send(channel, `Sensor ${n}`, { ack: slow })))
+  const polled = await phone.poll()
+  expect(polled.at(-1)).toMatchObject({
+    title: 'More open alarms: 20',
+    click: `${node.url}/messages?view=alarms`,
+  })
+  expect(
+    new Set(
+      texts(polled)
+        .join()
+        .match(/Sensor \d+/g),
+    ).size,
+  ).toBe(100)
   const live = await phone.stream()
   const pressed = new Set<NtfyEvent>()
   for (const seen: string[] = []; seen.length < 100; ) {

@@ -26,7 +26,7 @@ async function setUp() {
 }
 
 test('it rings, repeats, answers and catches up for an unreplicated channel, which stays off the disk', async () => {
-  const { api, edge, ann, bo, remote, pager, post, phone } = await setUp()
+  const { core, api, edge, ann, bo, remote, pager, post, phone } = await setUp()
   const stream = await phone.stream()
   const { seq } = await post('Ammonia leak', { ack: { ...ack, withinMs: 20_000 }, alarmKey: 'gas' })
   const first = await stream.until('Ammonia leak')
@@ -48,12 +48,31 @@ test('it rings, repeats, answers and catches up for an unreplicated channel, whi
     { acknowledged: false, reachable: null },
   ])
 
-  await post('Ammonia cleared')
-  const { id: cursor } = await stream.until('Ammonia cleared')
+  const cleared = `Ammonia cleared. ${'Air the hall. '.repeat(2000)}Use gate 5.`
+  await post(cleared)
+  const { id: cursor, title, click } = await stream.until(cleared)
+  expect([title, click]).toEqual([expect.stringMatching(/^Tap to read all/), undefined])
   stream.close()
-  await post('Ammonia delivery')
-  expect((await phone.poll(cursor)).map(({ message }) => message)).toEqual(['Ammonia delivery'])
-  await (await phone.stream(cursor)).until('Ammonia delivery')
+  const delivery = cleared.replace('cleared', 'delivery')
+  await post(delivery)
+  expect((await phone.poll(cursor)).map(({ message }) => message)).toEqual([delivery])
+  const resumed = await phone.stream(cursor)
+  const { id: last } = await resumed.until(delivery)
+  resumed.close()
+
+  const sender = core.sdk(core.owner)
+  const valves = Array.from({ length: 120 }, (_, n) => `Valve ${n}: ${'closed, '.repeat(150)}done`)
+  await Promise.all(valves.map((text) => sender.send(remote, text, { priority: 'urgent' })))
+  const missed = await eventually('the core answers', async () => {
+    const text = (await phone.poll(last)).map(({ message }) => message).join('\n')
+    return text.includes('Valve') ? text : null
+  })
+  const listed = missed.match(/Valve .*/g) ?? []
+  const omitted = Number(/at a core node for the first (\d+)/.exec(missed)?.[1])
+  expect(listed.length).toBeGreaterThan(50)
+  expect(listed).toEqual(valves.slice(-listed.length))
+  // A catch-up overlaps the cursor, so the count may include delivered messages.
+  expect(listed.length + omitted).toBeGreaterThanOrEqual(valves.length)
   for (const file of readdirSync(edge.node.dataDir, { recursive: true, withFileTypes: true }))
     for (const secret of file.isFile() ? ['Ammonia', pager.password] : [])
       expect(readFileSync(join(file.parentPath, file.name)).includes(secret), file.name).toBe(false)

@@ -184,13 +184,27 @@ test('a node without Raft releases its pagers, tells those that return once, and
   }
   const seq = await raise('hf2', 'Smoke')
   await expect.poll(reachable).toBe('pager')
-  await blockRaft(isolated)
+  const heal = await blockRaft(isolated)
   await raise('hf2', 'Fire')
   for (const each of [phone, socket]) await each.until(({ title }) => title === noticeTitle)
   expect([(await get('hf1', '/readyz')).status, (await get('hf1', '/readyz/writable')).status]).toEqual([
     200, 503,
   ])
   await expect.poll(reachable).toBeNull()
+
+  // The app tries the next address of a name only if it gets no response.
+  const headers = { host: 'localhost', 'user-agent': 'ntfy/1.25.0 (fdroid; Android 14; SDK 34)' }
+  const appAt = (door: string) => new Phone({ url: urlOf(door), ca, headers }, pager)
+  const [app, smoke] = [appAt('hf1'), await phone.until(({ message }) => message === 'Smoke')]
+  const welcome = await phone.until(({ title }) => title === 'Holdfast')
+  for (const request of [
+    () => app.stream(smoke.id),
+    () => app.socket(welcome.id),
+    () => app.poll(smoke.id),
+    () => app.press(smoke),
+  ])
+    await expect(request()).rejects.toMatchObject({ code: 'ECONNRESET' })
+  expect(await appAt('hf2').poll(smoke.id)).toContainEqual(expect.objectContaining({ message: 'Fire' }))
 
   // The peer link still works, so an alarm that only the isolated node has received rings elsewhere.
   const elsewhere = await chatAt('hf2', 'ana')
@@ -203,11 +217,21 @@ test('a node without Raft releases its pagers, tells those that return once, and
     await eventually('a second release', async () => each.streams[2]?.events.length)
     expect(each.events().filter(({ title }) => title === noticeTitle)).toHaveLength(1)
   }
+  const returned = await eventually('an app without another node is accepted', () =>
+    app.stream(smoke.id).catch(() => null),
+  )
+  await returned.until(({ title }) => title === noticeTitle)
   const earlier = phone.events()
   const moved = await phoneAt('hf2', pager).stream(earlier.at(-1)?.id)
   await moved.until('Fire')
-  const titles = visibleAfter([...earlier, ...moved.events]).map(({ title }) => title)
-  expect(titles.filter((title) => title === noticeTitle || title?.startsWith('Not yet stored'))).toEqual([])
+  const titles = () =>
+    visibleAfter([...earlier, ...moved.events])
+      .map(({ title }) => title)
+      .join()
+  expect(titles()).not.toContain(noticeTitle)
+  // Unstored alarms stay on the phone while their node is unreachable.
+  await heal()
+  await eventually('the unstored alarm is cleared', async () => !titles().includes('Not yet stored'))
 })
 
 const faults = {

@@ -101,6 +101,10 @@ export class PagerStreams {
     this.#timer ??= setInterval(() => this.#sweep(), streamLimits.sweepMs).unref()
   }
 
+  has({ deviceId }: Pager): boolean {
+    return this.#byDevice.has(deviceId)
+  }
+
   closeAll(): void {
     if (this.#timer !== null) clearInterval(this.#timer)
     this.#timer = null

@@ -7,6 +7,7 @@ import { DeadPeers } from '../../platform/dead-peers.ts'
 import { guardSocket } from '../../platform/socket-guard.ts'
 import { verifyAckToken } from '../../services/alarms/pagers/feed/ack-token.ts'
 import type { PagerFeed } from '../../services/alarms/pagers/feed/pager-feed.ts'
+import { isSilenceRequest } from '../../services/alarms/pagers/feed/unstored-tray.ts'
 import type { Pager } from '../../services/alarms/pagers/pager-registry.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 import { keptOut } from '../errors.ts'
@@ -14,6 +15,7 @@ import { httpBounds } from '../limits/bounds.ts'
 import { countForPerson } from '../limits/open-connections.ts'
 import { originOf, pathOf } from '../request.ts'
 import { answer, answerJson, answerRaw, methodAllowed, sayWhen, whenOver } from '../server/answers.ts'
+import { AddressFailover, triesNextAddress } from './address-failover.ts'
 import { PagerStreams, type StreamRequest } from './pager-streams.ts'
 import { SubscribeError } from './subscribe-errors.ts'
 import { basicCredentials, pagerRoute, publicOrigin, subscribeParameters } from './subscribe-request.ts'
@@ -30,6 +32,7 @@ export class NtfySubscribe {
   readonly #feed: PagerFeed
   readonly #o: Options
   readonly #streams: PagerStreams
+  readonly #failover: AddressFailover
   readonly #sockets = new WebSocketServer({
     noServer: true,
     clientTracking: false,
@@ -43,6 +46,7 @@ export class NtfySubscribe {
     this.#feed = feed
     this.#o = options
     this.#streams = new PagerStreams(feed, options)
+    this.#failover = new AddressFailover(options.clock)
   }
 
   serves(path: string): boolean {
@@ -70,6 +74,7 @@ export class NtfySubscribe {
       if (error instanceof HoldfastError) sayWhen(response, error)
       const refusal = error instanceof HoldfastError ? SubscribeError.of(error) : error
       if (!(refusal instanceof SubscribeError)) throw error
+      if (this.#failsOver(request, refusal)) return void request.socket.destroy()
       answerJson(response, refusal.body, refusal.status)
     }
   }
@@ -102,6 +107,7 @@ export class NtfySubscribe {
       })
     } catch (error) {
       const refusal = error instanceof HoldfastError ? SubscribeError.of(error) : error
+      if (refusal instanceof SubscribeError && this.#failsOver(request, refusal)) return void socket.destroy()
       if (refusal instanceof SubscribeError)
         return answerRaw(socket, refusal.status, JSON.stringify(refusal.body), 'application/json')
       this.#o.logger.error({ err: error }, 'a WebSocket upgrade failed')
@@ -116,6 +122,12 @@ export class NtfySubscribe {
   stop(): void {
     this.#isStopping = true
     this.closeStreams()
+  }
+
+  /** Whether a refusal closes the connection without a response. An isolated node's 401 or 403 may be outdated too. */
+  #failsOver(request: IncomingMessage, refusal?: SubscribeError): boolean {
+    const isUnavailable = this.#feed.outage.isIsolated || refusal?.status === 503
+    return isUnavailable && this.#feed.hasOtherNodes && triesNextAddress(request)
   }
 
   /** As on an ntfy server that denies anonymous access: 403 without credentials or for another topic, 401 for wrong ones. */
@@ -146,6 +158,8 @@ export class NtfySubscribe {
 
   #streamRequest(request: IncomingMessage, pager: Pager): StreamRequest & { isPoll: boolean } {
     const parameters = subscribeParameters(request, this.#o.clock.now())
+    if (this.#failsOver(request) && !this.#failover.hasTriedOthers(pager.deviceId, parameters))
+      throw isolated()
     return { ...parameters, pager, origin: publicOrigin(request), client: originOf(request) }
   }
 
@@ -184,9 +198,14 @@ export class NtfySubscribe {
     if (claim === null || topics.join() !== claim.pager.topic)
       throw new SubscribeError('unauthorized', 'The token is invalid, or its pager was revoked.')
     this.#admit(request, claim.pager)
+    // Only the node with the phone's stream can silence it.
+    const isLocal = claim.answers.every(isSilenceRequest) && this.#streams.has(claim.pager)
+    if (!isLocal && this.#failsOver(request)) throw isolated()
     const { duplicate } = await this.#feed.acknowledge(claim.pager, claim.answers)
     return { success: true, duplicate }
   }
 }
+
+const isolated = () => new SubscribeError(50301, 'The node has no quorum or is read-only.')
 
 function ignore(): void {}

@@ -10,6 +10,7 @@ import {
   testAlarm,
 } from './notifications.ts'
 import type { EventHead } from './ntfy-events.ts'
+import { overflowNotification, overflowSlot } from './overflow.ts'
 import type { PagerAlarms } from './pager-alarms.ts'
 import { RingBudget } from './ring-budget.ts'
 
@@ -46,6 +47,10 @@ export class AlarmTray {
   readonly #freeSlots = [...slots]
   /** False: all queues are empty, so a fan-out need not read them. */
   #mayHaveQueued = false
+  readonly #overflowBudget = new RingBudget(1)
+  #overflow: Notification | null = null
+  /** The queues have changed since the overflow notification was built. */
+  #isOverflowStale = false
 
   constructor(writer: EventWriter, alarms: Pick<PagerAlarms, 'item' | 'notifies'>, personNo: number) {
     this.#writer = writer
@@ -57,7 +62,9 @@ export class AlarmTray {
   get isPending(): boolean {
     return (
       this.#mayHaveQueued &&
-      (this.#allLanes.some(({ due }) => due.size > 0) || (this.#backlogSize > 0 && this.#room > 0))
+      (this.#isOverflowStale ||
+        this.#allLanes.some(({ due }) => due.size > 0) ||
+        (this.#backlogSize > 0 && this.#room > 0))
     )
   }
 
@@ -71,7 +78,7 @@ export class AlarmTray {
 
   /** Clears the alarms of earlier connections, whichever node sent them. */
   clearAll(): void {
-    for (const slot of slots) this.#writer.clear(slot)
+    for (const slot of [...slots, overflowSlot]) this.#writer.clear(slot)
   }
 
   isDue(id: string): boolean {
@@ -102,7 +109,8 @@ export class AlarmTray {
 
   /** @returns whether the alarm was on the phone, or on its way there */
   end(id: string): boolean {
-    const wasQueued = this.isDue(id) || this.#backlog.urgent.byId.has(id)
+    const deferred = this.#backlog.urgent.byId.get(id) ?? this.#backlog.other.byId.get(id)
+    const wasQueued = this.isDue(id) || (deferred !== undefined && !deferred.isSilenced)
     this.#dequeue(id)
     const card = this.#cardOf(id)
     if (card === undefined) return wasQueued
@@ -126,6 +134,7 @@ export class AlarmTray {
       if (strictest && !this.isVisible(strictest.id)) this.#showGroups([strictest], 1)
     }
     if (this.#backlogSize > 0 && this.#room > 0 && this.#backlogBudget.take(now) > 0) this.fill()
+    if (this.#isOverflowStale) this.#updateOverflow(now)
     this.#mayHaveQueued = this.#backlogSize > 0 || this.isPending
   }
 
@@ -150,6 +159,38 @@ export class AlarmTray {
   test(): void {
     this.#makeRoom()
     this.#add([], testAlarm(this.#writer.say))
+  }
+
+  #updateOverflow(now: number): void {
+    const isEmpty = this.#backlogSize === 0 && this.#allLanes.every(({ due }) => due.size === 0)
+    if (!isEmpty && this.#overflowBudget.take(now) === 0) return
+    this.#isOverflowStale = false
+    const items = isEmpty ? [] : this.#waiting()
+    const next = items.length === 0 ? null : overflowNotification(this.#writer.say, items)
+    if (next?.message === this.#overflow?.message) return
+    this.#overflow = next
+    if (next === null) this.#writer.clear(overflowSlot)
+    else this.#writer.show(overflowSlot, next)
+  }
+
+  /** The current texts of the alarms that should ring, but have no notification. */
+  #waiting(): Item[] {
+    const items: Item[] = []
+    for (const level of levels)
+      for (const { id, isSilenced } of this.#backlog[level].byId.values()) {
+        const item = isSilenced ? null : this.#alarms.item(id, this.#personNo)
+        if (item) items.push(item)
+      }
+    for (const { due } of this.#allLanes)
+      for (const id of due.keys()) {
+        const item = this.#alarms.item(id, this.#personNo)
+        if (item && !this.isVisible(id) && this.#rings(id, item)) items.push(item)
+      }
+    return items
+  }
+
+  #rings(id: string, { priority }: Item): boolean {
+    return priority === 5 || this.#alarms.notifies(id, this.#personNo)
   }
 
   #ringAgain({ alarms }: Card): boolean {
@@ -183,7 +224,8 @@ export class AlarmTray {
     for (const alarm of next) {
       const isUnseen =
         alarm.cause !== 'reminder' && this.#backlog[levelOf(alarm.item)].byId.get(alarm.id) === alarm
-      if (!isUnseen || subjects.has(subjectOf(alarm)) || due.size === carriedOver) continue
+      if (!isUnseen || alarm.isSilenced || subjects.has(subjectOf(alarm)) || due.size === carriedOver)
+        continue
       subjects.add(subjectOf(alarm))
       this.#dequeue(alarm.id)
       due.set(alarm.id, alarm)
@@ -207,24 +249,25 @@ export class AlarmTray {
     const listed: Listed[] = []
     for (const { id, cause, head } of asks) {
       const item = this.#alarms.item(id, this.#personNo)
-      if (item && (item.priority === 5 || this.#alarms.notifies(id, this.#personNo)))
-        listed.push({ id, cause, head, item })
-      else this.#defer({ id, cause: 'reminder' }, true)
+      if (item && this.#rings(id, item)) listed.push({ id, cause, head, item })
+      else this.#defer({ id, cause: 'reminder' })
     }
     return listed
   }
 
-  #defer({ id, cause }: Ask, isSilenced = false): Listed | null {
+  #defer({ id, cause }: Ask): Listed | null {
     this.#dequeue(id)
     this.#mayHaveQueued = true
     const item = this.#alarms.item(id, this.#personNo)
     if (item === null) return null
-    const alarm: Listed = { id, cause, item, ...(isSilenced && { isSilenced }) }
+    const alarm: Listed = { id, cause, item, ...(!this.#rings(id, item) && { isSilenced: true }) }
     this.#backlog[levelOf(item)].add(alarm)
     return alarm
   }
 
+  /** Every change of a queue begins here. */
   #dequeue(id: string): void {
+    this.#isOverflowStale = true
     for (const { due } of this.#allLanes) due.delete(id)
     for (const level of levels) this.#backlog[level].delete(id)
   }

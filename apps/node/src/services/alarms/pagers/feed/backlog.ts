@@ -13,7 +13,7 @@ export interface Ask {
 
 export interface Listed extends Ask {
   item: Item
-  /** The user's notification rules kept it off the phone when it last had its turn. */
+  /** The user's notification rules kept it off the phone when it joined the backlog. */
   isSilenced?: true
 }
 
@@ -31,6 +31,8 @@ function isStricter(a: Item, b: Item): boolean {
   if (a.isAboutPeople !== b.isAboutPeople) return a.isAboutPeople === true
   return (a.dueAt ?? Infinity) < (b.dueAt ?? Infinity)
 }
+
+export const byStrictness = (a: Item, b: Item): number => (isStricter(a, b) ? -1 : Number(isStricter(b, a)))
 
 /** The first of equally strict alarms wins. */
 export function strictestOf(...lists: Iterable<Listed>[]): Listed | undefined {

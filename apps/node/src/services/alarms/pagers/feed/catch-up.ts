@@ -7,8 +7,8 @@ import type { Directory } from '../../../../state/directory.ts'
 import type { Pager } from '../pager-registry.ts'
 import { positionOf, timeOf } from './event-ids.ts'
 import type { LatePages } from './late-pages.ts'
-import { recentPages } from './message-tray.ts'
-import { type Page, type PageRules, pageOf, queuedPages } from './pages.ts'
+import { laneOf, recentPages } from './message-tray.ts'
+import { keepNewest, type Page, type PageRules, pageOf, queuedPages, scanLimitPage } from './pages.ts'
 
 /** One request considers this many of the newest alarms, urgent messages, all-clears and other pages each. */
 const maxPages = 500
@@ -23,6 +23,8 @@ export interface CatchUpOptions {
   home: Pick<Home, 'pending' | 'state'> | null
   /** Null on a core node, where the times of entries never decrease. */
   late: LatePages | null
+  /** Limits the search to some of the user's channels. */
+  includes?: (channelId: string) => boolean
   /** At an edge node: reads the pages of the channels that it does not replicate. */
   readForwarded?: (from: number) => Promise<Page[]> | undefined
 }
@@ -72,17 +74,21 @@ async function pagesFrom(options: CatchUpOptions, pager: Pager, time: number): P
     ({ id, entry }) => entry.at >= time && !ids.has(id),
   )
   const rings = (page: Page) => rules.rings(page, pager)
-  const own = [...stored.filter(rings), ...queued.filter(rings).slice(-maxPages)]
+  const newestQueued = Object.values(Object.groupBy(queued.filter(rings), laneOf))
+    .flatMap((pages) => keepNewest(pages, maxPages))
+    .sort((a, b) => a.entry.at - b.entry.at)
+  const own = [...stored.filter(rings), ...newestQueued]
   return forwarded.length === 0 ? own : [...own, ...forwarded].sort((a, b) => a.entry.at - b.entry.at)
 }
 
 async function readPages(
-  { directory, reader, home }: CatchUpOptions,
+  { directory, reader, home, includes }: CatchUpOptions,
   { personId, personNo }: Pager,
   range: { from: number; until?: number; limit: number },
 ): Promise<Page[]> {
   const channels = [...directory.channelsOf(personNo)]
     .filter((channel) => channel.head > 0 && (home !== null || channel.lastAt >= range.from))
+    .filter(({ id }) => includes?.(id) ?? true)
     .map((channel) => ({
       id: channel.id,
       channelNo: channel.no,
@@ -91,8 +97,10 @@ async function readPages(
     }))
   if (channels.length === 0) return []
   const user = { id: personId, groups: directory.groupIdsOf(personId) }
-  const texts = await reader.askFor(personId, 'pagerMessages', { user, channels, ...range })
-  return texts
-    .map((text) => JSON.parse(text) as Entry)
-    .map((entry) => pageOf(entry, directory.channels.get(entry.channel)))
+  const messages = await reader.askFor(personId, 'pagerMessages', { user, channels, ...range })
+  return messages.map(({ text, omitted, isScanLimit }) => {
+    const entry = JSON.parse(text) as Entry
+    if (isScanLimit) return scanLimitPage(entry)
+    return { ...pageOf(entry, directory.channels.get(entry.channel)), ...(omitted && { omitted }) }
+  })
 }

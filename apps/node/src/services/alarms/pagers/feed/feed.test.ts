@@ -12,7 +12,7 @@ import { Items } from './items.ts'
 import { LatePages } from './late-pages.ts'
 import { MessageTray } from './message-tray.ts'
 import { type Item, notificationOf, truncate } from './notifications.ts'
-import { pageOf } from './pages.ts'
+import { keepNewest, pageOf } from './pages.ts'
 
 const page = (seq: number, priority: 'urgent' | 'normal') =>
   pageOf({
@@ -46,6 +46,7 @@ const alarm = (id: string): Item => ({
   title: 'Alarm',
   message: id,
   priority: 5,
+  path: '/messages',
   alarm: { channel: 'c', from: 'p', id, shown: id, isRollCall: false },
 })
 
@@ -97,7 +98,7 @@ test("5,000 alarms ring a few times without burying another sender's, and repeat
         .match(/fault\d+/g),
     ).size,
   ).toBe(5000)
-  expect(visibleAfter(events)).toHaveLength(8)
+  expect(visibleAfter(events)).toHaveLength(9)
 })
 
 test('each repeat rings the strictest alarm, and the others in turn', () => {
@@ -133,6 +134,7 @@ function stormPhone(fields: Record<string, Partial<Item>> = {}) {
   }
   const visible = () =>
     visibleAfter(events)
+      .filter(({ actions }) => actions)
       .map(({ message }) => message)
       .join()
   return { ring, repeat, visible, rings }
@@ -152,6 +154,64 @@ test('different texts that exceed a ring follow in the next rings', () => {
   const texts = modules(40).map((text, n) => `${text} ${'i'.repeat(n + 1)}.`)
   for (const ids of [texts, [], [], []]) ring(ids)
   expect(texts.filter((text) => !rings().join().includes(text))).toEqual([])
+})
+
+test.each([
+  ['/messages', 'https://node/messages?view=alarms'],
+  [undefined, undefined],
+])('alarms without a place are counted and listed, strictest first, until they end: %s', (path, click) => {
+  const all = modules(300)
+  const { events, alarms } = phone((id) => ({ ...alarm(id), path, dueAt: 1000 - all.indexOf(id) }))
+  const list = () => visibleAfter(events).find(({ sequence_id }) => sequence_id === 'overflow')
+  for (const id of all) alarms.ask({ id, cause: 'new' })
+  for (let now = 0; now < 60_000; now += 5000) {
+    alarms.flush(now)
+    const cards = JSON.stringify(visibleAfter(events).filter(({ actions }) => actions))
+    const waiting = all.filter((id) => !cards.includes(id)).reverse()
+    const listed = list()!.message!.match(/plc .*/g)!
+    expect([list()?.title, list()?.priority, list()?.click]).toEqual([
+      `More open alarms: ${waiting.length}`,
+      2,
+      click,
+    ])
+    expect(listed).toEqual(click ? waiting.slice(0, listed.length) : waiting)
+    if (click) expect(list()?.message).toContain(`Not listed here: ${waiting.length - listed.length}.`)
+    alarms.end(all.shift() as string)
+  }
+  for (const id of all) alarms.end(id)
+  alarms.flush(60_000)
+  expect([visibleAfter(events), alarms.isPending]).toEqual([[], false])
+})
+
+test.each([true, false])(
+  'a waiting alarm of high priority is listed and gets a notice only if it notifies: %s',
+  (notifies) => {
+    const { events, writer } = phone()
+    const tray = new AlarmTray(
+      writer,
+      { item: (id) => ({ ...alarm(id), priority: 4 }), notifies: () => notifies },
+      1,
+    )
+    for (const id of modules(200)) tray.ask({ id, cause: 'new' })
+    tray.flush(0)
+    expect(events.some(({ sequence_id }) => sequence_id === 'overflow')).toBe(notifies)
+    expect(new Set(modules(200).map((id) => tray.end(id)))).toEqual(new Set([notifies]))
+  },
+)
+
+test.each(['urgent', 'normal'] as const)('each of 900 all-clears is listed or counted: %s', (priority) => {
+  using machine = new TestMachine().setUp()
+  const { events, writer } = phone()
+  const tray = new MessageTray(writer, new Items(machine.machine.directory, () => 0), () => false)
+  const pages = modules(900).map((body, n) =>
+    pageOf({ ...page(n + 1, priority).entry, body, data: { allClear: true } }),
+  )
+  tray.resume([], keepNewest(keepNewest(pages, 600), 500))
+  const text = visibleAfter(events)
+    .map(({ message }) => message)
+    .join('\n')
+  expect(text).toContain('Open Holdfast for the first 400.')
+  expect(text.match(/plc .*/g)).toEqual(modules(500, 400))
 })
 
 test('in the backlog, subjects take turns and unseen alarms precede reminders', () => {
@@ -211,13 +271,18 @@ test('a flapping source’s all-clears are silent, and take only 1 place from ch
   const allClear = (seq: number) => pageOf({ ...page(seq, 'normal').entry, data: { allClear: true } })
   tray.resume([], [page(1, 'normal'), page(2, 'normal')])
   for (let seq = 3; seq <= 100; seq++) tray.add(allClear(seq), seq * 5000)
-  expect(visibleAfter(events).map(({ message }) => message)).toEqual(['text 1', 'text 2', 'text 100'])
+  expect(visibleAfter(events).map(({ message }) => message)).toEqual([
+    'text 1',
+    'text 2',
+    expect.stringContaining('replaced at least 97.'),
+    'text 100',
+  ])
   expect(rings()).toEqual(['text 1', 'text 2'])
   tray.resume(
     [],
     [101, 102, 103].flatMap((seq) => [page(seq, 'normal'), allClear(seq + 10)]),
   )
-  expect(visibleAfter(events)).toHaveLength(3)
+  expect(visibleAfter(events)).toHaveLength(4)
 })
 
 test('a late page rewinds only the cursors that preceded its arrival, also after a restart', () => {

@@ -70,7 +70,6 @@ export class Items {
       title: hasText ? say`Alarm from ${this.#source(alarm, say)}` : say`Alarm`,
       message: hasText ? alarm.text : withoutText(say),
       priority: 5,
-      isUncut: true,
       ...(!hasText && { isHidden: true }),
     }
   }
@@ -148,7 +147,16 @@ export class Items {
     }
   }
 
-  #message({ entry, isAlarm, isAllClear, outcomeIn }: Page, say: Say): Item {
+  #message({ entry, isAlarm, isAllClear, outcomeIn, isScanLimit }: Page, say: Say): Item {
+    if (isScanLimit) {
+      const name = this.#hasText() && this.#directory.channels.get(entry.channel)?.name
+      return {
+        title: name ? `#${name}` : 'Holdfast',
+        message: say`Too many messages arrived while this phone was disconnected. Open Holdfast to check the older ones.`,
+        priority: 3,
+        path: pathOf(entry.channel, entry.seq),
+      }
+    }
     const ended = outcomeIn?.(say)
     const outcome = isAllClear ? say`All clear` : ended
     const isSilent = isAllClear ? entry.priority !== 'urgent' : ended !== undefined

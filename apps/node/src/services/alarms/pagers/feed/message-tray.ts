@@ -5,8 +5,8 @@ import type { Say } from '../pager-languages.ts'
 import { groupId, timeOf } from './event-ids.ts'
 import type { EventWriter } from './event-writer.ts'
 import type { Items } from './items.ts'
-import { earlierUrgent, groupMessages, type Notification, notificationOf } from './notifications.ts'
-import type { Page } from './pages.ts'
+import { earlierMessages, groupMessages, type Notification, notificationOf } from './notifications.ts'
+import { countOf, type Page } from './pages.ts'
 import { RingBudget } from './ring-budget.ts'
 
 /** Urgent messages have their own limits, so that chat can neither delay nor replace them. All-clears share chat's places. */
@@ -21,7 +21,9 @@ const lanes = ['urgent', 'chat', 'allClear'] as const
 export const recentPages = 32
 /** More held pages are sent without waiting for the budget. */
 const maxHeld = 500
-/** The sequence ID of the welcome, the outage notice and the note on earlier urgent messages. */
+/** The app does not report dismissals, so the count of replaced messages restarts after this long without one. */
+const replacedResetMs = 3_600_000
+/** The sequence ID of the welcome and the note on earlier messages. */
 export const infoSlot = 'info'
 
 export const laneOf = ({ entry, outcome, isAllClear }: Page): Lane =>
@@ -52,15 +54,24 @@ export function messageDeliveries(
     const count = pages.filter((page) => sharesPlaces(laneOf(page), lane)).length
     const groups = isStorm || count > visible ? groupMessages(own, limit) : own.map((each) => [each])
     const omitted = own.slice(0, own.length - groups.flat().length)
-    return groups.map((group, n) => ({
-      pages: (n === 0 ? [...omitted, ...group] : group).map(({ page }) => page),
-      notification: notificationOf(
+    return groups.map((group, n) => {
+      const all = n === 0 ? [...omitted, ...group] : group
+      const covered = all.map(({ page }) => page)
+      const notification = notificationOf(
         say,
         group.map(({ item }) => item),
         'messages',
-        n === 0 ? omitted.length : 0,
-      ),
-    }))
+        countOf(covered) - group.length,
+        covered.some(({ forwarded }) => forwarded),
+      )
+      // The link leads to the first omitted message, if its conversation has all the others too.
+      const isOneChannel = new Set(covered.map(({ entry }) => entry.channel)).size === 1
+      const path = isOneChannel ? all[0]?.item.path : notification.path
+      return {
+        pages: covered,
+        notification: all.length > group.length ? { ...notification, path } : notification,
+      }
+    })
   })
 }
 
@@ -80,13 +91,21 @@ export interface MessageCard {
   lane: Lane
   /** Its newest message in each channel. */
   entries: Entry[]
+  /** The number of its pages. */
+  count: number
   /** The number of newer pages in its lane. */
   newer: number
 }
 
 function cardOf(delivery: Pick<Delivery, 'pages'>): MessageCard {
   const entries = [...new Map(delivery.pages.map(({ entry }) => [entry.channel, entry])).values()]
-  return { id: newestOf(delivery).id, lane: laneOf(newestOf(delivery)), entries, newer: 0 }
+  return {
+    id: newestOf(delivery).id,
+    lane: laneOf(newestOf(delivery)),
+    entries,
+    count: delivery.pages.length,
+    newer: 0,
+  }
 }
 
 export class MessageTray {
@@ -102,6 +121,7 @@ export class MessageTray {
   }
   readonly #heldLanes = new Set<Lane>()
   #held: Page[] = []
+  #replaced = { count: 0, at: 0 }
 
   constructor(writer: EventWriter, items: Pick<Items, 'of'>, isRead: (entry: Entry) => boolean) {
     this.#writer = writer
@@ -123,7 +143,9 @@ export class MessageTray {
       (a, b) => timeOf(a.id) - timeOf(b.id),
     )
     this.clearRead()
-    this.#trim([])
+    // Most of these left the phone long ago.
+    const unread = this.#trim([]).filter(({ entries }) => !entries.every(this.#isRead))
+    this.#announce(unread, this.cards)
     this.#send(
       missed.filter((page) => laneOf(page) !== 'chat' || !this.#isRead(page.entry)),
       false,
@@ -159,11 +181,18 @@ export class MessageTray {
     const added = deliveries.map(cardOf)
     this.cards = this.cards.filter(({ id }) => !added.some((card) => card.id === id))
     for (const page of pages) for (const card of this.cards) if (card.lane === laneOf(page)) card.newer += 1
-    const cleared = this.#trim(added)
-    if (cleared.some(({ lane, entries }) => lane === 'urgent' && !entries.every(this.#isRead)))
-      this.#writer.show(infoSlot, earlierUrgent(this.#writer.say))
+    this.#announce(this.#trim(added), added)
     this.cards.push(...added)
     deliver(this.#writer, deliveries, pages)
+  }
+
+  /** Replaced messages stay in the app's topic, which a tap on the note opens. */
+  #announce(replaced: readonly MessageCard[], by: readonly MessageCard[]): void {
+    if (replaced.length === 0) return
+    const at = Math.max(this.#replaced.at, ...by.map(({ id }) => timeOf(id)))
+    const earlier = at - this.#replaced.at < replacedResetMs ? this.#replaced.count : 0
+    this.#replaced = { count: replaced.reduce((sum, { count }) => sum + count, earlier), at }
+    this.#writer.show(infoSlot, earlierMessages(this.#writer.say, this.#replaced.count))
   }
 
   /**

@@ -1,6 +1,13 @@
 /** The silent notifications that replace ended alarms. Clearing alone would leave a looping sound and nothing to tap. */
 import type { EventWriter } from './event-writer.ts'
-import { alarmsPerGroup, type Item, notificationOf, soundHint } from './notifications.ts'
+import {
+  alarmsPerGroup,
+  fittingCount,
+  type Item,
+  listBytes,
+  notificationOf,
+  soundHint,
+} from './notifications.ts'
 import { RingBudget } from './ring-budget.ts'
 
 const noticeLimits = { visible: 2, burst: 5 } as const
@@ -60,7 +67,9 @@ export class NoticeTray {
     const listed = all.map((item, n) =>
       n < lastHint ? { ...item, message: item.message.replace(soundHint(say), '') } : item,
     )
+    const excess = listed.length - Math.max(1, fittingCount(listed.toReversed(), listBytes))
     if (items.size === 0) this.#writer.clear(`notice${slot}`)
-    else this.#writer.show(`notice${slot}`, notificationOf(say, listed, 'ended', omitted))
+    else
+      this.#writer.show(`notice${slot}`, notificationOf(say, listed.slice(excess), 'ended', omitted + excess))
   }
 }

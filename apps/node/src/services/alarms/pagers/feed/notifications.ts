@@ -4,8 +4,12 @@ import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
 import { english, Renderings, type Say } from '../pager-languages.ts'
 import { encodeClaim } from './ack-token.ts'
 
-/** ntfy's limit on a message. */
+/** The limit of ntfy's server on a message. The app has none. */
 export const messageBytes = 4096
+/** The limit on a text that only the app can show. It holds the longest message. */
+export const listBytes = 40 * 1024
+/** Room for the notes around a list. */
+const noteBytes = 192
 /** An estimate of an expanded notification, which cannot scroll. Android also drops all text after 1,024 characters. */
 const screen = { lines: 12, columns: 45 } as const
 export const alarmsPerGroup = 10
@@ -24,8 +28,6 @@ export interface Notification {
 
 /** A message or an alarm with its whole text. All pagers share the object. */
 export interface Item extends Omit<Notification, 'buttons'> {
-  /** No page has the rest of its text, so it may exceed the limit, which only ntfy's server enforces. */
-  isUncut?: true
   /** Of an alarm: its deadline in ms since 1970. An older core forwards neither this nor `isAboutPeople`. */
   dueAt?: number
   /** A roll call or a request for help. */
@@ -50,9 +52,9 @@ export const testAlarm = (say: Say): Notification => ({
   path: '/messages',
 })
 
-export const earlierUrgent = (say: Say): Notification => ({
-  title: say`Earlier urgent messages`,
-  message: say`Newer notifications have replaced them. Tap to read them.`,
+export const earlierMessages = (say: Say, count: number): Notification => ({
+  title: say`Earlier messages`,
+  message: say`Newer notifications have replaced at least ${count}. Tap to read them.`,
   priority: 2,
 })
 
@@ -73,22 +75,33 @@ function fitsScreen(text: string): boolean {
 }
 
 /** Repeats a title only where it changes. */
-const listOf = (items: readonly Item[]): string =>
+export const listOf = (items: readonly Item[]): string =>
   items
     .map(({ title, message }, n) => `${title === items[n - 1]?.title ? '' : `${title}:\n`}• ${message}`)
     .join('\n')
+
+/** The number of items, from the start, whose list fits a size. */
+export function fittingCount(items: readonly Item[], bytes: number): number {
+  let left = bytes - noteBytes
+  const count = items.findIndex(({ title, message }, n) => {
+    left -= Buffer.byteLength(`${title === items[n - 1]?.title ? '' : `${title}:\n`}• ${message}\n`)
+    return left < 0
+  })
+  return count === -1 ? items.length : count
+}
 
 function layOut(say: Say, title: string, text: string, items: readonly Item[]): Notification {
   const [first] = items
   const isWhole = fitsScreen(text)
   const alarms = items.flatMap(({ alarm }) => alarm ?? [])
-  // The app's topic screen shows the whole event with its buttons, and a pager's owner may not be signed in anywhere else.
-  const message = items.length === 1 && first?.isUncut ? text : truncate(text)
+  const isOneLink = items.every(({ title, path }) => title === first?.title && path !== undefined)
+  // A text is shortened only if its link opens the rest. Without a link, a tap opens the whole event in the app.
+  const message = items.length === 1 && isOneLink ? truncate(text) : text
   return {
     title: isWhole ? title : say`Tap to read all: ${title}`,
     message,
     priority: Math.max(...items.map(({ priority }) => priority)) as Notification['priority'],
-    path: items.every((item) => item.title === first?.title) ? first?.path : undefined,
+    path: isOneLink ? first?.path : undefined,
     ...(message === text && alarms.length > 0 && { buttons: buttonsFor(say, alarms) }),
   }
 }
@@ -123,16 +136,23 @@ const alarmTitles = {
   unstored: (say, title) => say`Not yet stored: ${title}`,
 } satisfies Titles<string>
 
-/** @param omitted the number of earlier items that the group only counts */
+/**
+ * @param omitted the number of earlier items that the group only counts
+ * @param isForwarded this site's browser UI lacks some of them
+ */
 export function notificationOf(
   say: Say,
   items: readonly Item[],
   kind: keyof typeof groupTitles,
   omitted = 0,
+  isForwarded = false,
 ): Notification {
   const [item] = items
   if (item === undefined || items.length + omitted > 1) {
-    const note = omitted === 0 ? '' : `${say`Open Holdfast for the first ${omitted}.`}\n`
+    const hint = isForwarded
+      ? say`Open Holdfast at a core node for the first ${omitted}.`
+      : say`Open Holdfast for the first ${omitted}.`
+    const note = omitted === 0 ? '' : `${hint}\n`
     return layOut(say, groupTitles[kind](say, items.length + omitted), note + listOf(items), items)
   }
   return singles.get(item, say, () => layOut(say, item.title, item.message, items))
@@ -167,22 +187,17 @@ export function groupAlarms<T extends { item: Item }>(alarms: readonly T[], limi
   return groups
 }
 
-/** Leaves room for the note on omitted messages. */
-const groupBytes = messageBytes - 64
-
-/** Fills up to `limit` groups that fit an event, from the end of the list. The app's topic screen shows such a group whole. */
+/** Fills up to `limit` groups from the end of the list. They exceed `messageBytes` only if messages would otherwise be omitted. */
 export function groupMessages<T extends { item: Item }>(messages: readonly T[], limit: number): T[][] {
-  const groups: T[][] = []
-  let bytes = 0
-  for (const message of messages.toReversed()) {
-    const size = Buffer.byteLength(listOf([message.item])) + 1
-    if (groups.length === 0 || bytes + size > groupBytes) {
-      if (groups.length === limit) break
-      groups.unshift([])
-      bytes = 0
+  const fill = (bytes: number) => {
+    const rest = [...messages]
+    const groups: T[][] = []
+    while (rest.length > 0 && groups.length < limit) {
+      const count = fittingCount(rest.map(({ item }) => item).reverse(), bytes)
+      groups.unshift(rest.splice(-Math.max(1, count)))
     }
-    groups[0]?.unshift(message)
-    bytes += size
+    return groups
   }
-  return groups
+  const groups = fill(messageBytes)
+  return groups.flat().length === messages.length ? groups : fill(listBytes)
 }

@@ -12,9 +12,9 @@ function setUp() {
   const events: string[] = []
   let cursor = eventId(0, '')
   const send = (text: string) => {
-    const { id, title = 'clear' } = JSON.parse(text)
+    const { id, sequence_id, title = 'clear' } = JSON.parse(text)
     cursor = id
-    events.push(title)
+    if (title !== 'clear' || sequence_id === 'outage') events.push(title)
   }
   const newWriter = () =>
     new EventWriter({ pager: { topic: 't' }, origin: '', send } as Subscriber, clock, eventId(0, ''))
@@ -33,7 +33,6 @@ function setUp() {
       writer = newWriter()
       node.resumed(writer, cursor)
       writer.control('keepalive')
-      events.pop()
     },
     poll(node: OutageNotice) {
       node.polled(newWriter(), cursor)
@@ -45,19 +44,16 @@ function setUp() {
 test.each([
   ['link', 'This site is disconnected', 60_000],
   ['quorum', quorumTitle, 10_000],
-] as const)(
-  'a pager is told once of each long outage, and the notice is cleared: %s',
-  (kind, title, afterMs) => {
-    const { node, pass } = setUp()
-    const notice = node(kind)
-    expect([...pass(notice, false, afterMs - 1), ...pass(notice, true, 1)]).toEqual([])
-    for (let n = 0; n < 2; n++) {
-      expect(pass(notice, false, afterMs)).toEqual([title])
-      expect(pass(notice, false, 600_000)).toEqual([])
-      expect(pass(notice, true, 1)).toEqual(['clear'])
-    }
-  },
-)
+] as const)('a pager is told once of each long outage, and of its end: %s', (kind, title, afterMs) => {
+  const { node, pass } = setUp()
+  const notice = node(kind)
+  expect([...pass(notice, false, afterMs - 1), ...pass(notice, true, 1)]).toEqual([])
+  for (let n = 0; n < 2; n++) {
+    expect(pass(notice, false, afterMs)).toEqual([title])
+    expect(pass(notice, false, 600_000)).toEqual([])
+    expect(pass(notice, true, 1)).toEqual(['clear', 'Connection restored'])
+  }
+})
 
 test('no node repeats the notice after a reconnection, and a healthy one clears it', () => {
   const { node, pass, reconnect } = setUp()
@@ -69,7 +65,7 @@ test('no node repeats the notice after a reconnection, and a healthy one clears 
     expect(pass(each, false, 30_000)).toEqual([])
   }
   reconnect(healthy)
-  expect(pass(healthy, true, 1)).toEqual(['clear'])
+  expect(pass(healthy, true, 1)).toEqual(['clear', 'Connection restored'])
   reconnect(first)
   expect(pass(first, false, 1)).toEqual([quorumTitle])
 })

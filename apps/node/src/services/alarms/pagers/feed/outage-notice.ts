@@ -6,6 +6,8 @@ import type { EventWriter } from './event-writer.ts'
 import type { Notification } from './notifications.ts'
 
 const outageSlot = 'outage'
+/** In the same slot, the next outage notice would be a silent update. */
+const recoverySlot = 'recovery'
 
 /** A stream that opens during an outage is kept for as long as the outage has lasted, within these limits. */
 const keepMs = { min: 15_000, max: 120_000 } as const
@@ -67,6 +69,7 @@ export class OutageNotice {
     if (this.#downSince === null) writer.clear(outageSlot)
     else this.#resumed.add(writer)
     this.#recognize(writer, cursor)
+    if (this.#downSince === null && followsOutageNotice(cursor)) tellRecovery(writer)
   }
 
   polled(writer: Writer, cursor: string | null): void {
@@ -77,15 +80,17 @@ export class OutageNotice {
   update(isUp: boolean, writers: () => readonly Writer[]): void {
     if (!isUp) {
       this.#downSince ??= this.#clock.monotonic()
-      for (const writer of writers()) this.#tell(writer)
+      for (const writer of writers()) if (this.#tell(writer)) writer.clear(recoverySlot)
       return
     }
     if (this.#downSince === null) return
     this.#downSince = null
     for (const writer of writers()) {
       if (!writer.hasOutageNotice && !this.#resumed.has(writer)) continue
+      const wasTold = writer.hasOutageNotice
       writer.hasOutageNotice = false
       writer.clear(outageSlot)
+      if (wasTold) tellRecovery(writer)
     }
     this.#resumed = new WeakSet()
   }
@@ -102,10 +107,22 @@ export class OutageNotice {
       sentAt(cursor) >= this.#clock.now() - this.#lastedMs
   }
 
-  #tell(writer: Writer): void {
+  /** @returns whether it has sent the notice */
+  #tell(writer: Writer): boolean {
     const notice = notices[this.#kind]
-    if (writer.hasOutageNotice || this.#lastedMs < notice.afterMs) return
+    if (writer.hasOutageNotice || this.#lastedMs < notice.afterMs) return false
     writer.hasOutageNotice = true
     writer.show(outageSlot, notice.render(writer.say))
+    return true
   }
+}
+
+/** A clear alone would not reach an owner who has dismissed the notice. */
+function tellRecovery(writer: Writer): void {
+  const { say } = writer
+  writer.show(recoverySlot, {
+    title: say`Connection restored`,
+    message: say`Alarms reach this phone again.`,
+    priority: 2,
+  })
 }

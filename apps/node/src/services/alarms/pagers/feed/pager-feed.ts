@@ -22,6 +22,7 @@ import { PagerLanguages, type PagerLanguagesOptions } from '../pager-languages.t
 import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
 import { AlarmDispatch } from './alarm-dispatch.ts'
 import { alarmTrayLimits } from './alarm-tray.ts'
+import { byStrictness } from './backlog.ts'
 import { type CatchUpOptions, earlierPages, missedPages, type Since } from './catch-up.ts'
 import { eventId, positionOf, sentAt, timeOf } from './event-ids.ts'
 import { EventWriter, type Subscriber } from './event-writer.ts'
@@ -30,8 +31,9 @@ import { LatePages } from './late-pages.ts'
 import { deliver, infoSlot, type MessageCard, messageDeliveries } from './message-tray.ts'
 import { alarmNotification, groupAlarms, welcome } from './notifications.ts'
 import { OutageNotice } from './outage-notice.ts'
+import { overflowNotification, overflowSlot } from './overflow.ts'
 import { PagerAlarms, type PagerAlarmsOptions } from './pager-alarms.ts'
-import { type Page, PageRules, queuedPages, storedPages } from './pages.ts'
+import { countOf, type Page, PageRules, queuedPages, storedPages } from './pages.ts'
 import { Subscription, type SubscriptionContext, splitMissed } from './subscription.ts'
 import { Subscriptions } from './subscriptions.ts'
 import { isSilenceRequest, UnstoredTrays } from './unstored-tray.ts'
@@ -44,7 +46,7 @@ export interface PagerFeedOptions
     PagerLanguagesOptions,
     Pick<StateView, 'reader' | 'clock' | 'values'> {
   home: Pick<Home, 'pending' | 'state'> | null
-  standing: Pick<Standing, 'isGateway' | 'readOnly' | 'voters'>
+  standing: Pick<Standing, 'mode' | 'isGateway' | 'readOnly' | 'voters'>
   presence: Pick<Presence, 'setIsolated'>
   unstored: UnstoredAlarms
   slices: TimeSlices
@@ -143,6 +145,12 @@ export class PagerFeed implements Part {
     })
   }
 
+  /** Whether a DNS name of this node may also lead to an equivalent one. */
+  get hasOtherNodes(): boolean {
+    const { standing, home } = this.#o
+    return standing.isGateway || (home === null && standing.mode === 'cluster')
+  }
+
   async start(): Promise<void> {
     const { home, directory, alarmFeed, liveAlarms } = this.#o
     const stopTests = this.registry.onTest((deviceId) => {
@@ -227,18 +235,26 @@ export class PagerFeed implements Part {
     const missed = await this.#missed(writer, pager, since, true)
     const { messages, open } = splitMissed(missed, this.#context.alarms, pager.personNo)
     const { visible } = alarmTrayLimits
-    const all = [...open.values()]
+    const all = [...open.values()].sort((a, b) => byStrictness(a.item, b.item))
     const groups = all.length > visible ? groupAlarms(all, visible) : all.map((each) => [each])
+    const shown = new Set(groups.flat().map(({ page }) => page))
+    // The catch-up has limits, so the board supplies the rest.
+    const overflow = (
+      shown.size < countOf(all.map(({ page }) => page)) ? this.#context.alarms.idsFor(pager.personNo) : []
+    )
+      .filter((id) => !shown.has(open.get(id)?.page as Page))
+      .flatMap((id) => this.#context.alarms.item(id, pager.personNo) ?? [])
     const alarms = groups.map((group) => ({
-      pages: group.map(({ page }) => page),
+      pages: missed.filter((page) => group.some((each) => each.page === page)),
       notification: alarmNotification(
         writer.say,
         group.map(({ item }) => item),
         'new',
-        all.length - groups.flat().length,
+        overflow.length,
       ),
     }))
     deliver(writer, [...messageDeliveries(writer.say, messages, this.#context.items), ...alarms], missed)
+    if (overflow.length > 0) writer.show(overflowSlot, overflowNotification(writer.say, overflow))
     const cursor = cursorOf(since)
     this.outage.polled(writer, cursor)
     this.#unstored.polled({ pager, writer }, cursor)

@@ -30,6 +30,10 @@ export interface Page {
   outcome?: string
   /** The same in a user's language. It is not forwarded. */
   outcomeIn?: (say: Say) => string
+  /** The number of earlier pages that a limit has dropped. Its notification counts them. */
+  omitted?: number
+  /** It only says that the catch-up has not scanned its channel up to this entry. */
+  isScanLimit?: true
   /** Of a channel that this edge node does not replicate: its text, and its alarm if that is open. */
   forwarded?: { item: Item; alarmId: string | undefined }
 }
@@ -44,6 +48,23 @@ export const pageOf = (entry: Entry, channel?: Pick<ChannelRecord, 'kind'>): Pag
     !entry.data.mentions &&
     channel?.kind !== 'direct' && { isAllClear: true }),
 })
+
+export function scanLimitPage({ channel, seq, at }: Entry): Page {
+  const entry: Entry = { channel, seq, at, id: channel, from: '', kind: 'text', body: '' }
+  return { ...pageOf(entry), isScanLimit: true }
+}
+
+/** Includes the dropped pages that they count. */
+export const countOf = (pages: readonly Page[]): number =>
+  pages.reduce((sum, { omitted = 0 }) => sum + 1 + omitted, 0)
+
+/** Keeps the last `limit` pages, at least 1. The first of them counts the dropped ones. */
+export function keepNewest(pages: Page[], limit: number): Page[] {
+  const start = pages.length - Math.max(1, limit)
+  if (start <= 0) return pages
+  const omitted = countOf(pages.slice(0, start + 1)) - 1
+  return pages.slice(start).with(0, { ...(pages[start] as Page), omitted })
+}
 
 /** Quotes within a message's text are escaped, so only the fields match. */
 const pageFields = /"priority":"urgent"|"mentions":|"ack":|"allClear":|"kind":"edit"/
@@ -119,14 +140,17 @@ export class PageRules {
     return priorities[this.#priority.get(messageKey(channelNo, seq))?.priority ?? 0] === 'urgent'
   }
 
-  rings({ entry, isAlarm, isAllClear }: Page, { personId, personNo, createdAt }: Pager): boolean {
+  rings(
+    { entry, isAlarm, isAllClear, isScanLimit }: Page,
+    { personId, personNo, createdAt }: Pager,
+  ): boolean {
     const channel = this.#directory.channels.get(entry.channel)
     if (channel === undefined || !mayRead(channel, personNo) || entry.from === personId) return false
     if (entry.seq > 0 && (entry.seq < firstReadable(channel, personNo) || entry.at < createdAt)) return false
     if (entry.kind === 'text' && (entry.data?.repeats || (entry.data?.silenced && !isAlarm))) return false
     if (entry.kind === 'edit' && entry.target && entry.target < firstReadable(channel, personNo)) return false
     // `notifies` says the same, but an alarm to thousands should not read their preferences.
-    if (entry.priority === 'urgent') return true
+    if (entry.priority === 'urgent' || isScanLimit) return true
     // It is silent, and an urgent alarm rings in a muted channel too.
     if (isAllClear) return true
     const groups = entry.data?.mentions?.groups && this.#directory.groupIdsOf(personId)

@@ -5,7 +5,7 @@ import { eventId, uniqueId } from './event-ids.ts'
 import type { Notification } from './notifications.ts'
 import { UnstoredTrays } from './unstored-tray.ts'
 
-function setUp() {
+function setUp(omitted = 0) {
   let now = 1_000_000
   let alarms: UnstoredAlarm[] = []
   const visible = new Map<string, Notification>()
@@ -13,7 +13,7 @@ function setUp() {
   const writer = {
     say: english,
     show(slot: string, notification: Notification) {
-      if (!visible.has(slot)) rung.push(notification.message)
+      if (!visible.has(slot) && notification.priority > 2) rung.push(notification.message)
       visible.set(slot, notification)
     },
     clear: (slot: string) => void visible.delete(slot),
@@ -23,12 +23,12 @@ function setUp() {
   const trays = new UnstoredTrays({
     hearsAll: () => cluster.isComplete,
     clock: { now: () => now, monotonic: () => now },
-    items: { unstored: ({ text }) => ({ title: 'Alarm', message: text, priority: 5, isUncut: true }) },
+    items: { unstored: ({ text }) => ({ title: 'Alarm', message: text, priority: 5 }) },
     unstored: {
       get isEmpty() {
         return alarms.length === 0
       },
-      readableBy: () => ({ alarms, omitted: 0 }),
+      readableBy: () => ({ alarms, omitted }),
       listedAt: (id) => alarms.find((alarm) => alarm.id === id)?.at,
     },
   })
@@ -80,12 +80,16 @@ test('silence covers only the shown alarms', () => {
 })
 
 test('in a storm, every alarm gets its turn in at most 3 notifications', () => {
-  const { spool, pass, visible } = setUp()
+  const { spool, pass, visible } = setUp(7)
   const texts = Array.from({ length: 100 }, (_, n) => `Pump ${n} stopped`)
   spool(...texts)
-  const rings = [0, 5000, 5000, 5000].map(pass).join()
+  const rings = [0, 5000, 5000, 5000, 5000].map(pass).join()
   expect(texts.filter((text) => !rings.includes(text))).toEqual([])
   expect([pass(5000), visible.size]).toEqual(['', 3])
+  expect(texts.filter((text) => !JSON.stringify([...visible.values()]).includes(text))).toEqual([])
+  expect([...visible.values()].at(-1)?.title).toBe('Not yet stored: More open alarms: 87')
+  spool()
+  expect([pass(1), visible.size]).toEqual(['', 0])
 })
 
 test('a poll gets an alarm once, and again as a reminder', () => {

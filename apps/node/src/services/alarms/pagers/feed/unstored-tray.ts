@@ -8,6 +8,7 @@ import { sentAt } from './event-ids.ts'
 import type { EventWriter } from './event-writer.ts'
 import type { Items } from './items.ts'
 import { alarmNotification, groupAlarms, type Notification } from './notifications.ts'
+import { overflowNotification } from './overflow.ts'
 
 const unstoredTrayLimits = {
   visible: 3,
@@ -20,6 +21,8 @@ const unstoredTrayLimits = {
 
 /** The app is silent when a visible notification is updated, so rings alternate between 2 sets of sequence IDs. */
 const slotOf = (set: number, n: number) => `unstored-${set}-${n}`
+/** If the alarms do not fit, the last place lists the rest. */
+const overflowPlace = unstoredTrayLimits.visible - 1
 
 type Writer = Pick<EventWriter, 'say' | 'show' | 'clear'>
 interface Stream {
@@ -32,6 +35,8 @@ interface Tray {
   set: number
   /** The alarms of each visible notification. */
   groups: UnstoredAlarm[][]
+  /** The alarms in the overflow notification. */
+  overflow: UnstoredAlarm[]
   /** By alarm ID. */
   rungAt: Map<string, number>
   ringFrom: number
@@ -86,7 +91,7 @@ export class UnstoredTrays {
     const isDue = clock.now() - lastAt >= unstoredTrayLimits.reminderMs
     const newestFirst = alarms.toSorted((a, b) => b.at - a.at)
     if (isDue || alarms.some(({ id }) => (unstored.listedAt(id) ?? 0) > lastAt))
-      this.#show(stream.writer, 0, this.#group(stream.writer, newestFirst), alarms.length)
+      this.#show(stream, 0, this.#group(stream.writer, newestFirst), alarms)
   }
 
   silence({ deviceId }: Stream['pager'], id: string): void {
@@ -110,17 +115,17 @@ export class UnstoredTrays {
   }
 
   #updateTray(stream: Stream): void {
-    const { writer } = stream
-    const tray = this.#trayOf(writer)
+    const tray = this.#trayOf(stream.writer)
     const alarms = this.#ringing(stream)
     const now = this.#o.clock.monotonic()
     const isDue = alarms.some(({ id }) => now >= tray.remindAt || !tray.rungAt.has(id))
-    if (isDue && now >= tray.ringFrom) this.#ring(writer, tray, alarms)
-    else this.#prune(writer, tray, alarms)
+    if (isDue && now >= tray.ringFrom) this.#ring(stream, tray, alarms)
+    else this.#prune(stream, tray, alarms)
   }
 
   /** Removes the alarms that were stored, cleared or silenced, without a sound. */
-  #prune(writer: Writer, tray: Tray, alarms: readonly UnstoredAlarm[]): void {
+  #prune(stream: Stream, tray: Tray, alarms: readonly UnstoredAlarm[]): void {
+    const { writer } = stream
     const ids = new Set(alarms.map(({ id }) => id))
     tray.groups = tray.groups.map((group, n) => {
       const rest = group.filter(({ id }) => ids.has(id))
@@ -129,19 +134,24 @@ export class UnstoredTrays {
       else writer.show(slotOf(tray.set, n), { ...this.#notification(writer, rest, 0), priority: 2 })
       return rest
     })
+    const overflow = tray.overflow.filter(({ id }) => ids.has(id))
+    if (overflow.length < tray.overflow.length) this.#showOverflow(stream, tray.set, overflow)
+    tray.overflow = overflow
   }
 
   /** Alarms that do not fit take turns, the unseen ones first. */
-  #ring(writer: Writer, tray: Tray, alarms: readonly UnstoredAlarm[]): void {
+  #ring(stream: Stream, tray: Tray, alarms: readonly UnstoredAlarm[]): void {
+    const { writer } = stream
     const now = this.#o.clock.monotonic()
     const rungAt = ({ id }: UnstoredAlarm) => tray.rungAt.get(id) ?? Number.MIN_SAFE_INTEGER
     for (const [n, group] of tray.groups.entries()) if (group.length > 0) writer.clear(slotOf(tray.set, n))
+    if (tray.overflow.length > 0) writer.clear(slotOf(tray.set, overflowPlace))
     tray.set = 1 - tray.set
     tray.groups = this.#group(
       writer,
       alarms.toSorted((a, b) => rungAt(a) - rungAt(b)),
     )
-    this.#show(writer, tray.set, tray.groups, alarms.length)
+    tray.overflow = this.#show(stream, tray.set, tray.groups, alarms)
     for (const id of tray.rungAt.keys())
       if (this.#o.unstored.listedAt(id) === undefined) tray.rungAt.delete(id)
     for (const { id } of tray.groups.flat()) tray.rungAt.set(id, now)
@@ -151,13 +161,39 @@ export class UnstoredTrays {
 
   #group({ say }: Writer, alarms: readonly UnstoredAlarm[]): UnstoredAlarm[][] {
     const withItems = alarms.map((alarm) => ({ alarm, item: this.#o.items.unstored(alarm, say) }))
-    return groupAlarms(withItems, unstoredTrayLimits.visible).map((group) => group.map(({ alarm }) => alarm))
+    const groups = groupAlarms(withItems, unstoredTrayLimits.visible).map((group) =>
+      group.map(({ alarm }) => alarm),
+    )
+    return groups.flat().length < alarms.length ? groups.slice(0, overflowPlace) : groups
   }
 
-  #show(writer: Writer, set: number, groups: readonly UnstoredAlarm[][], total: number): void {
-    const more = total - groups.flat().length
+  /** @returns the alarms that are in no group */
+  #show(
+    stream: Stream,
+    set: number,
+    groups: readonly UnstoredAlarm[][],
+    all: readonly UnstoredAlarm[],
+  ): UnstoredAlarm[] {
+    const { writer, pager } = stream
+    const { omitted } = this.#o.unstored.readableBy(pager.personNo)
+    const grouped = new Set(groups.flat())
+    const overflow = all.filter((alarm) => !grouped.has(alarm))
     for (const [n, group] of groups.entries())
-      writer.show(slotOf(set, n), this.#notification(writer, group, more))
+      writer.show(slotOf(set, n), this.#notification(writer, group, overflow.length + omitted))
+    if (overflow.length > 0) this.#showOverflow(stream, set, overflow)
+    return overflow
+  }
+
+  #showOverflow({ writer, pager }: Stream, set: number, alarms: readonly UnstoredAlarm[]): void {
+    const { say } = writer
+    const slot = slotOf(set, overflowPlace)
+    if (alarms.length === 0) return void writer.clear(slot)
+    const list = overflowNotification(
+      say,
+      alarms.map((alarm) => this.#o.items.unstored(alarm, say)),
+      this.#o.unstored.readableBy(pager.personNo).omitted,
+    )
+    writer.show(slot, { ...list, title: say`Not yet stored: ${list.title}` })
   }
 
   #notification({ say }: Writer, alarms: readonly UnstoredAlarm[], more: number): Notification {
@@ -180,7 +216,7 @@ export class UnstoredTrays {
 
   #trayOf(writer: Writer): Tray {
     const tray = this.#trays.get(writer) ?? {
-      ...{ set: 0, groups: [], rungAt: new Map() },
+      ...{ set: 0, groups: [], overflow: [], rungAt: new Map() },
       ...{ ringFrom: Number.NEGATIVE_INFINITY, remindAt: Number.POSITIVE_INFINITY },
     }
     this.#trays.set(writer, tray)

@@ -1,6 +1,6 @@
 /** The data that the core sends for the pagers at an edge node. Later versions may only add fields. */
 import type { Ask } from '../feed/backlog.ts'
-import { type Item, truncate } from '../feed/notifications.ts'
+import type { Item } from '../feed/notifications.ts'
 import type { Page } from '../feed/pages.ts'
 
 /** The kind of the `tell` frame, whose payload is an `Update[]`. The first of a link is empty, and invites subscriptions. */
@@ -26,11 +26,8 @@ export interface Missed {
   resumeFrom: number
 }
 
-/** The site's browser UI lacks the channel, so a tap opens the text in the app. A truncated text cannot be acknowledged. */
-export function forwardedItem({ path: _, alarm, ...item }: Item): Item {
-  const message = truncate(item.message)
-  return { ...item, message, ...(alarm && message === item.message && { alarm }) }
-}
+/** The site's browser UI lacks the channel, so a tap opens the whole text in the app. */
+export const forwardedItem = ({ path: _, ...item }: Item): Item => item
 
 /** Keeps only the fields that order a page, and the text of its notification. */
 export function forwardedPage({ outcomeIn: _, ...page }: Page, item: Item, alarmId?: string): Page {

@@ -1,16 +1,28 @@
 import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { RingCause } from '../../runtime/alarm-feed.ts'
-import type { Ask } from '../feed/backlog.ts'
+import { type Ask, byStrictness } from '../feed/backlog.ts'
 import { type CatchUpOptions, missedPages } from '../feed/catch-up.ts'
 import { type Lane, laneOf } from '../feed/message-tray.ts'
 import { messageBytes } from '../feed/notifications.ts'
-import type { Page } from '../feed/pages.ts'
+import { keepNewest, type Page } from '../feed/pages.ts'
 import { type SubscriptionContext, splitMissed } from '../feed/subscription.ts'
 import type { Pager } from '../pager-registry.ts'
 import { type AlarmUpdate, forwardedItem, forwardedPage, type Missed, type Update } from './updates.ts'
 
-/** Beyond `queued` pages of a lane, or `missed` in a catch-up, the oldest are dropped. Open alarms are not pages here. */
-const limits = { queued: 500, missed: 50, perUpdate: 10, notices: 20 } as const
+/** Beyond `queued` pages of a lane, or `missedBytes` of a lane in a catch-up, the oldest are only counted. */
+const limits = { queued: 500, missedBytes: 128 * 1024, perUpdate: 10, notices: 20 } as const
+
+/** An update ends after a long text, so that it does not block a slow link. */
+const isLong = (text = ''): boolean => Buffer.byteLength(text) > messageBytes
+
+function withinMissedBytes(pages: Page[]): Page[] {
+  let bytes = 0
+  const lastDropped = pages.findLastIndex((page) => {
+    bytes += Buffer.byteLength(JSON.stringify(page))
+    return bytes > limits.missedBytes
+  })
+  return keepNewest(pages, pages.length - lastDropped - 1)
+}
 
 export type PageClass = 'urgent' | 'text'
 
@@ -69,30 +81,30 @@ export class UserFeed {
 
   page(page: Page): void {
     const queue = this.#pages[laneOf(page)]
-    if (queue.push(page) > limits.queued) queue.shift()
+    if (queue.push(page) > limits.queued) queue.unshift(...keepNewest(queue.splice(0, 2), 1))
     this.#o.wake(laneOf(page) === 'chat' ? 'text' : 'urgent')
   }
 
   /** The next changes of a class; null: there are none. */
   take(kind: PageClass, pager: Pager): Update | null {
-    const { context, sources } = this.#o
+    const { sources } = this.#o
     const alarms: AlarmUpdate[] = []
     for (const [id, ask] of kind === 'urgent' ? this.#changed : []) {
       const update = this.#takeAlarm(id, ask)
-      const isLong = Buffer.byteLength(update.item?.message ?? '') > messageBytes
-      if (alarms.push(update) === limits.perUpdate || isLong) break
+      const item = update.item === null ? update.notice : update.item
+      if (alarms.push(update) === limits.perUpdate || isLong(item?.message)) break
     }
     const { urgent, chat, allClear } = this.#pages
-    const pages = (kind === 'text' ? chat : urgent.length > 0 ? urgent : allClear).splice(0, limits.perUpdate)
+    const queue = kind === 'text' ? chat : urgent.length > 0 ? urgent : allClear
+    const last = queue.findIndex(({ entry }, n) => n + 1 === limits.perUpdate || isLong(entry.body))
+    const pages = queue.splice(0, last + 1 || queue.length)
     const isRepeatDue = this.#isRepeatDue
     if (alarms.length + pages.length === 0 && !isRepeatDue) return null
     this.#isRepeatDue = false
     return {
       person: pager.personId,
       alarms,
-      pages: pages
-        .filter((page) => sources.rules.rings(page, pager))
-        .map((page) => forwardedPage(page, context.items.of(page, context.items.sayTo(pager.personNo)))),
+      pages: pages.filter((page) => sources.rules.rings(page, pager)).map((page) => this.#forwarded(page)),
       isRepeatDue,
       resumeFrom: this.#resumeFrom(),
     }
@@ -101,17 +113,22 @@ export class UserFeed {
   async missed(pager: Pager, from: number): Promise<Missed> {
     const { context, sources, isForwarded } = this.#o
     const resumeFrom = this.#resumeFrom()
-    const all = await missedPages(sources, pager, { from })
-    const own = all.filter(({ entry }) => isForwarded(entry.channel))
+    const own = await missedPages({ ...sources, includes: isForwarded }, pager, { from })
     const { messages, open } = splitMissed(own, context.alarms, pager.personNo)
     const { urgent = [], chat = [], allClear = [] } = Object.groupBy(messages, laneOf)
     const unread = chat.filter(({ entry }) => !context.isRead(entry, pager.personNo))
-    const pages = [urgent, unread, allClear]
-      .flatMap((list) => list.slice(-limits.missed))
-      .map((page) => forwardedPage(page, context.items.of(page, context.items.sayTo(pager.personNo))))
-    for (const [id, { page, item }] of [...open].slice(-limits.missed))
-      pages.push(forwardedPage(page, item, id))
+    const lanes = [urgent, unread, allClear].map((list) => list.map((page) => this.#forwarded(page)))
+    // A stream gets all open alarms as updates. A poll needs the strictest.
+    const alarms = [...open]
+      .sort(([, a], [, b]) => byStrictness(b.item, a.item))
+      .map(([id, { page, item }]) => forwardedPage(page, item, id))
+    const pages = [...lanes, alarms].flatMap(withinMissedBytes)
     return { pages: pages.sort((a, b) => a.entry.at - b.entry.at || a.entry.seq - b.entry.seq), resumeFrom }
+  }
+
+  #forwarded(page: Page): Page {
+    const { items } = this.#o.context
+    return forwardedPage(page, items.of(page, items.sayTo(this.#personNo)))
   }
 
   #change(id: string, ask: Ask | null): void {
@@ -132,7 +149,7 @@ export class UserFeed {
     const notifies = alarms.notifies(id, this.#personNo)
     this.#open.add(id)
     if (!notifies) this.#silenced.add(id)
-    return { id, item: { ...item, path: undefined, isUncut: true }, notifies, ask }
+    return { id, item: forwardedItem(item), notifies, ask }
   }
 
   #resumeFrom(): number {
