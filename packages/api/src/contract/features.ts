@@ -88,6 +88,8 @@ export const features = {
   edgeAlertReports: '0.4.0',
   /** A silent program raises an alarm. An older core closes an edge node's link at a report of beats. */
   heartbeats: '0.4.0',
+  /** Messages from equipment have `data.intake`, which limits an all-clear to the reports that its node knew. */
+  intakeData: '0.4.0',
   /** A repeated import updates the text of stored messages. */
   importEdits: '0.4.0',
   /** The allowed addresses of equipment can be changed. */

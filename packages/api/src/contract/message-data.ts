@@ -16,6 +16,14 @@ export interface MessageData {
   alarmKey?: string
   occurrence?: string
   allClear?: true
+  /** Lets cluster nodes recognize an alarm that equipment sent to several of them. Only a node sets it. */
+  intake?: {
+    receivedAt: number
+    /** A hash of the device's time of the event. */
+    stamp?: string
+    /** An all-clear does not close alarms that were reported after this time. */
+    clearsUntil?: number
+  }
   /** Sequence of the message whose alarm this one joined. Only the core sets it. */
   joins?: number
   /** An unchanged repeat of an alarm that someone has acknowledged. It notifies nobody. Only the core sets it. */

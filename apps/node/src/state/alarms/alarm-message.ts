@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import { alarmDataSchema } from '@holdfast/api/contract/operations'
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
@@ -32,6 +33,7 @@ export function alarmMessageOf(
     id: alarmId({ from: sender.id, id: clientId }),
     senderNo: personNo,
     isFromPerson: sender.kind === 'person',
+    clearsUntil: (data as MessageData).intake?.clearsUntil,
     isSilenced: data.silenced === true,
     digest: createHash('sha256')
       .update(JSON.stringify([body, occurrence, files]))

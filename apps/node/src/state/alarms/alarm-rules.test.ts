@@ -112,6 +112,13 @@ test('an all-clear covers subkeys, but neither other keys nor later reports', ()
   expect(sent.map((each) => stateOf(alarm(each)))).toEqual(['missed', 'missed', 'open', 'open'])
 })
 
+test('an all-clear that waited in the log leaves the reports open that its node did not know', () => {
+  const { send, alarm, clear } = facility()
+  const sent = ['k\nknown', 'k\nlater'].map((alarmKey) => send('Fault', { alarmKey }))
+  clear({ intake: { clearsUntil: sent[0].at } })
+  expect(sent.map((each) => stateOf(alarm(each)))).toEqual(['missed', 'open'])
+})
+
 test('in a storm, different faults stay separate, and the limit expires the least urgent', () => {
   const { send, alarm, rows, sql } = facility()
   const sent = Array.from({ length: 30 }, (_, n) =>

@@ -190,10 +190,10 @@ class AlarmRules implements Rules {
   }
 
   #clear(message: AlarmMessage): void {
-    const { alarmKey, at, senderNo } = message
+    const { alarmKey, at, senderNo, clearsUntil = at } = message
     for (const alarm of alarmKey === undefined ? [] : this.#store.unclearedWithKey(message, alarmKey)) {
-      // An all-clear that was queued at a site says nothing about a later report.
-      if (alarm.isMixed || at < (alarm.reportedAt ?? 0)) continue
+      // An all-clear that was queued at a site, or in an isolated node's log, says nothing about a later report.
+      if (alarm.isMixed || Math.min(at, clearsUntil) < (alarm.reportedAt ?? 0)) continue
       const closes = transitionsOf(alarm).allClear === 'close' && this.#endsAtAllClear(alarm)
       this.#store.update({ ...alarm, clearedAt: at }, closes ? 'changed' : 'cleared')
       if (closes) this.close(alarm.id, 'all-clear', at, senderNo)

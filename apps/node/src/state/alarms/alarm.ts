@@ -84,6 +84,7 @@ export interface AlarmMessage extends Origin, Pick<Alarm, 'id' | 'seq' | 'priori
   alarmKey?: string | undefined
   occurrence?: string | undefined
   allClear?: true | undefined
+  clearsUntil?: number | undefined
   /** `id` is that of the original alarm. */
   escalates?:
     | { id: string; step: number; revision: string; help: string | undefined; replaces?: number | undefined }

@@ -1,5 +1,6 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { MessagePost, MessagesApi, PostedView } from '@holdfast/api/contract/messages'
 import { findByName } from '@holdfast/api/contract/name-text'
 import type Database from 'better-sqlite3'
@@ -7,16 +8,18 @@ import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
 import type { FileUploads } from '../../files/upload/file-uploads.ts'
 import type { Enclosure, Received, SpooledAlarm } from './alarm.ts'
 import { type StoredAttachments, storeAttachments } from './alarm-files.ts'
-import { AlarmHistory, type History } from './alarm-history.ts'
 import { type RuleContext, ruleFields } from './alarm-rule.ts'
 import { messageText, utcTime } from './alarm-text.ts'
 import type { Drops } from './drops.ts'
-import { SiteHistory } from './site-history.ts'
+import { AlarmHistory } from './history/alarm-history.ts'
+import type { History, Lookup } from './history/entry.ts'
+import { SiteHistory } from './history/site-history.ts'
 import type { Journal } from './spool/journal.ts'
 
 const postLimits = {
@@ -24,6 +27,8 @@ const postLimits = {
   noteAfterMs: 10_000,
   /** Least time between 2 writes to the log that only verify a repeat. */
   verifyEveryMs: 100,
+  /** From its receipt, a possible copy waits this long for the device's next alarm. */
+  doubtMs: 500,
   /** Ids tried for one alarm while other nodes keep storing alarms from the same address. */
   attempts: 20,
 } as const
@@ -42,8 +47,8 @@ export interface AlarmPosterOptions extends RuleContext {
 
 export interface Delivery {
   alarm: Received
-  /** The alarm of the same device that waits behind it. */
-  next: () => SpooledAlarm | undefined
+  /** The alarm's current record, and those of its device that wait behind it. */
+  queue: () => SpooledAlarm[]
   enclosure: () => Promise<Enclosure | null>
   onStored: (channel: string) => void
 }
@@ -53,6 +58,8 @@ export const isTemporary = (error: unknown): boolean =>
   !(error instanceof HoldfastError) || errorStatus[error.code] === 429 || errorStatus[error.code] >= 500
 
 const deferred: StoredAttachments = { ids: [], notes: ['The attachments follow in a separate message.'] }
+
+const outdatedNote = 'This all-clear closes no alarm, because the fault may have returned after it.'
 
 /** Stores an alarm in its channels, unless it is a repeat. At an edge node, an alarm in the outbox counts as stored. */
 export class AlarmPoster {
@@ -64,6 +71,15 @@ export class AlarmPoster {
   constructor(options: AlarmPosterOptions) {
     this.#o = options
     this.#history = options.isEdge ? new SiteHistory(options.clock) : new AlarmHistory(options)
+  }
+
+  appliedSeqs(alarm: SpooledAlarm): Record<string, number> {
+    const program = this.#o.directory.people.get(alarm.programId)
+    if (program === undefined) return {}
+    const received = { ...alarm, program }
+    return Object.fromEntries(
+      this.channelsOf(received).map(({ id }) => [id, this.#history.appliedSeq?.(received, id) ?? 0]),
+    )
   }
 
   /** As far as this node knows now. */
@@ -129,24 +145,42 @@ export class AlarmPoster {
     return !this.#o.isEdge && this.#o.directory.nodes.size > 1
   }
 
-  #lookUp({ alarm, next }: Delivery, channel: string) {
-    return this.#history.lookUp(alarm, channel, this.#isCluster ? next() : undefined)
+  #lookUp({ alarm, queue }: Delivery, channel: string): Lookup {
+    return this.#history.lookUp(alarm, channel, queue())
+  }
+
+  /** The data by which other nodes recognize their copies of the alarm. */
+  #intakeData({ receivedAt, stamp, kind }: Received, checkedAt: number): Pick<MessageData, 'intake'> {
+    const { clock, directory } = this.#o
+    if (!this.#isCluster || !coreSupports(directory, 'intakeData')) return {}
+    return {
+      intake: {
+        receivedAt: Math.round(clock.now() - (clock.monotonic() - receivedAt)),
+        ...(stamp && { stamp }),
+        ...(kind === 'all-clear' && { clearsUntil: checkedAt }),
+      },
+    }
   }
 
   async #postTo(
-    { id: channel, no: channelNo }: ChannelRecord,
+    { id: channel, no: channelNo, lastAt }: ChannelRecord,
     delivery: Delivery,
     attachments: () => Promise<StoredAttachments>,
   ): Promise<'stored' | 'truncated' | 'repeat'> {
     const { alarm, onStored } = delivery
     const { clock, sleep, drops, isEdge } = this.#o
     for (let attempt = 0; attempt < postLimits.attempts; attempt++) {
-      const lookup = this.#lookUp(delivery, channel)
-      const { newId, repeats, isRelayed } = lookup
+      let lookup = this.#lookUp(delivery, channel)
+      const waitMs = alarm.receivedAt + postLimits.doubtMs - clock.monotonic()
+      if (lookup.isDoubtful && waitMs > 0) {
+        await sleep(waitMs)
+        lookup = this.#lookUp(delivery, channel)
+      }
+      const { newId, repeats, isRelayed, isOutdated, latestAt = 0 } = lookup
       const isRepeat = repeats !== null
       const isCurrent = !this.#isCluster || attempt > 0 || this.#currentAt > alarm.receivedAt
-      if (isRepeat && (isCurrent || !repeats.isLatest)) {
-        this.#history.advance(alarm, channel, repeats)
+      if (isRepeat && (isCurrent || repeats.isCopy)) {
+        if (repeats.isCopy) this.#history.advance(alarm, channel, repeats)
         onStored(channel)
         return 'repeat'
       }
@@ -159,7 +193,7 @@ export class AlarmPoster {
         const { text, isTruncated } = messageText({
           sender: senderOf(alarm, isRelayed),
           text: alarm.text,
-          notes: [...notes, ...more, ...delayNotes(alarm, clock)],
+          notes: [...notes, ...more, ...delayNotes(alarm, clock), ...(isOutdated ? [outdatedNote] : [])],
         })
         const message = {
           channel,
@@ -167,6 +201,7 @@ export class AlarmPoster {
           text,
           priority: alarm.priority,
           ...ruled,
+          ...this.#intakeData(alarm, Math.max(lastAt, latestAt)),
           ...(files.length > 0 && { files }),
         }
         return { ...(await this.#store(message, alarm)), isTruncated }

@@ -5,7 +5,7 @@ import type { AlarmSource } from '../../../state/alarms/alarm.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { alarmKeyOf, hashOf, type Received } from './alarm.ts'
-import type { Lookup } from './alarm-history.ts'
+import type { Lookup } from './history/entry.ts'
 
 /** A fault is flapping once this many messages have joined its open alarm. */
 const flappingMessages = 5

@@ -37,6 +37,8 @@ export interface Alarm {
   condition?: Condition
   /** Not shown. Alarms that differ in it are not repeats. */
   id?: string | undefined
+  /** The device's precise time of the event, which is equal in its copies for several nodes. */
+  stamp?: string | undefined
   /** Where this is set, even to none, a truncated text is also attached in full. */
   files?: readonly Attachment[]
   /** The device waits for a confirmation, so a full spool refuses the alarm instead of dropping an older one. */
@@ -81,6 +83,12 @@ export const spooledAlarmSchema = z.object({
   subject: z.string(),
   /** Whether it continues a run of identical input: directly, or `periodic` among other input. Every run `begins` again after a start. */
   run: z.enum(['begins', 'continues', 'periodic']),
+  /** A hash of `Alarm.stamp`. */
+  stamp: z.string().optional(),
+  /** The time of the latest repeat that arrived while it waited. */
+  repeatedAt: z.number().optional(),
+  /** Of an all-clear: by channel ID, the sender's latest message that this node had applied at the receipt. */
+  appliedSeqs: z.record(z.string(), z.number()).optional(),
   /** Size of its `Enclosure` on disk; 0: that did not fit. */
   attachmentBytes: z.number().optional(),
   /** IDs of the channels that have it already. */
@@ -94,6 +102,8 @@ export interface Received extends SpooledAlarm {
   /** Monotonic time, ms. */
   receivedAt: number
   isRetry: boolean
+  /** It has outlasted a restart, so `receivedAt` rests on the wall clock. */
+  isRestored?: boolean | undefined
 }
 
 export const hashOf = (parts: readonly unknown[]): string =>
@@ -145,6 +155,7 @@ export function receive(
     fingerprint: hashOf([context.protocol, device, text, priority, id, contents]),
     subject: hashOf([key, priority, kept.replaceAll(/\d+/g, '')]).slice(0, 11),
     run: observe(scope, content, kind),
+    ...(alarm.stamp && { stamp: hashOf([alarm.stamp]).slice(0, 11) }),
   }
   const isEnclosed = files && (files.length > 0 || Buffer.byteLength(kept) > limits.bodyBytes / 2)
   return { spooled, enclosure: isEnclosed ? { text, files } : null }

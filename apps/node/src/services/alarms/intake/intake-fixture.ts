@@ -23,11 +23,12 @@ export const tokenLifeMs = 365 * 86_400_000
 /** One program in the given channels, and a log that stores each message id once. */
 export class TestFacility {
   readonly clock = new TestClock()
-  readonly log: (MessagePost & { key: number; at: number })[] = []
+  readonly log: (MessagePost & { key: number; at: number; aheadMs: number })[] = []
   readonly channels
   readonly nodes = new Map<number, { version: string }>()
   /** Throws to refuse a message. */
   check: (message: MessagePost) => void = () => {}
+  onSleep: (ms: number) => void = () => {}
   /** Numbers of the nodes that have no quorum. */
   readonly isolated = new Set<number>()
   /** Until it resolves, requests to the log get no answer. */
@@ -43,7 +44,14 @@ export class TestFacility {
     onTestFinished(() => rmSync(this.folder, { recursive: true, force: true }))
     this.program = { id: 'p_1', name: 'ups', no: 1, status: 'active', can: ['post', 'device'], networks }
     this.channels = channels.map((name) => {
-      return { id: name, name, kind: 'group', archivedAt: null as number | null, members: new Map([[1, {}]]) }
+      return {
+        id: name,
+        name,
+        kind: 'group',
+        lastAt: 0,
+        archivedAt: null as number | null,
+        members: new Map([[1, {}]]),
+      }
     })
   }
 
@@ -56,12 +64,18 @@ export class TestFacility {
     no = 1,
     uploads = null,
     isEdge = false,
+    aheadMs = 0,
+    sleepsTakeTime = true,
   }: {
     no?: number
     isEdge?: boolean
+    /** The error of its clock. Like the facility's time, it is never behind an applied message. */
+    aheadMs?: number
+    sleepsTakeTime?: boolean
     uploads?: IntakeOptions['uploads']
   } = {}) {
-    const { clock, log } = this
+    const { log } = this
+    const clock = { now: () => this.clock.now() + aheadMs, monotonic: () => this.clock.monotonic() }
     this.nodes.set(no, { version: this.version })
     const db = new Database(':memory:')
     db.exec(
@@ -70,11 +84,13 @@ export class TestFacility {
     const insert = db.prepare('INSERT OR IGNORE INTO message VALUES (?, 1, ?, ?, ?)')
     let applied = 0
     const catchUp = () => {
-      for (const { key, id, at, text: _, ...data } of log.slice(applied))
+      for (const { key, id, at, text: _, ...data } of log.slice(applied)) {
         insert.run(key, id, at, JSON.stringify(data))
+        aheadMs = Math.max(aheadMs, data.aheadMs)
+      }
       applied = log.length
     }
-    catchUp()
+    if (!this.isolated.has(no)) catchUp()
     const reachQuorum = async () => {
       await (this.stall ?? nextTurn())
       if (this.isolated.has(no)) throw new HoldfastError('no-quorum', 'There is no quorum.')
@@ -85,7 +101,7 @@ export class TestFacility {
       const earlier = log.find(({ id }) => id === message.id)
       const channelNo = this.channels.findIndex(({ id }) => id === message.channel) + 1
       const key = earlier?.key ?? messageKey(channelNo, this.texts(message.channel).length + 1)
-      if (earlier === undefined) log.push({ ...message, key, at: clock.now() })
+      if (earlier === undefined) log.push({ ...message, key, at: clock.now(), aheadMs })
       catchUp()
       return { seq: seqOf(key), ...(earlier && { duplicate: true }) }
     }
@@ -122,7 +138,11 @@ export class TestFacility {
         settings: { get: (key: string) => (key === 'alarms.rule.p_1' ? this.rule : null) },
       },
       use: { used: ({ id }: { id: string }) => used.push(id) },
-      sleep: (ms: number) => (ms >= 1000 ? sleep(5) : nextTurn()).then(() => clock.advance(ms)),
+      sleep: async (ms: number) => {
+        this.onSleep(ms)
+        await (ms >= 1000 ? sleep(5) : nextTurn())
+        if (sleepsTakeTime) this.clock.advance(ms)
+      },
     } as unknown as IntakeOptions)
     const send = (text: string, more: Partial<Alarm> & { from?: string; protocol?: ProtocolName } = {}) => {
       const { from = address, protocol = 'syslog', ...alarm } = more

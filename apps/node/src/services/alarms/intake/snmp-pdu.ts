@@ -13,22 +13,19 @@ export interface Notification {
   oid: string
   /** The originator's address, which differs from the sender's behind a relay. */
   agent?: string
+  /** sysUpTime, in hundredths of a second. */
+  uptime?: number
   varbinds: readonly Varbind[]
 }
 
 const oids = {
+  uptime: '1.3.6.1.2.1.1.3',
   standardTraps: '1.3.6.1.6.3.1.1.5',
   trapOid: '1.3.6.1.6.3.1.1.4.1',
   trapAddress: '1.3.6.1.6.3.18.1.3',
 }
 /** These describe the transport: sysUpTime, snmpTrapOID, snmpTrapEnterprise, snmpTrapAddress, and snmpTrapCommunity, a secret. */
-const envelope = [
-  '1.3.6.1.2.1.1.3',
-  oids.trapOid,
-  '1.3.6.1.6.3.1.1.4.3',
-  oids.trapAddress,
-  '1.3.6.1.6.3.18.1.4',
-]
+const envelope = [oids.uptime, oids.trapOid, '1.3.6.1.6.3.1.1.4.3', oids.trapAddress, '1.3.6.1.6.3.18.1.4']
 const enterpriseSpecific = 6
 
 export const isNotification = ({ tag }: Element): boolean =>
@@ -50,7 +47,8 @@ export function readNotification({ tag, content }: Element): Notification {
   const oid = v1?.oid ?? (trapOid ? new BerReader(encode(trapOid.tag, trapOid.content)).oid() : '')
   const agent = addressOf(named(oids.trapAddress)?.content) ?? addressOf(v1?.agent)
   const varbinds = all.filter((varbind) => !envelope.some((object) => isScalar(varbind.oid, object)))
-  return { oid, varbinds, ...(agent !== undefined && { agent }) }
+  const uptime = (v1?.uptime ?? named(oids.uptime)?.content)?.reduce((sum, byte) => sum * 256 + byte, 0) ?? 0
+  return { oid, varbinds, uptime, ...(agent !== undefined && { agent }) }
 }
 
 /** Some agents omit the instance `.0`. */
@@ -60,15 +58,14 @@ const addressOf = (bytes: Buffer | undefined): string | undefined =>
   bytes?.length === 4 && bytes.some((byte) => byte !== 0) ? bytes.join('.') : undefined
 
 /** Derives the trap's OID as in RFC 3584, section 3.1. */
-function readV1Header(reader: BerReader): { oid: string; agent: Buffer } {
+function readV1Header(reader: BerReader): { oid: string; agent: Buffer; uptime: Buffer } {
   const enterprise = reader.oid()
   const agent = reader.next().content
   const [generic, specific] = [reader.integer(), reader.integer()]
-  // The uptime.
-  reader.next()
+  const uptime = reader.next().content
   const oid =
     generic === enterpriseSpecific ? `${enterprise}.0.${specific}` : `${oids.standardTraps}.${generic + 1}`
-  return { oid, agent }
+  return { oid, agent, uptime }
 }
 
 export const requestIdOf = ({ content }: Element): number => new BerReader(content).integer()

@@ -31,9 +31,13 @@ const list = (variables: Variables) =>
   encode(tags.sequence, ...variables.map(([oid, each]) => encode(tags.sequence, encodeOid(oid), each)))
 const integers = (...values: number[]) => values.map((each) => encodeInteger(each))
 
-function v2c(oid: string, variables: Variables = [], { tag = pduTags.trap as number, id = 1 } = {}): Buffer {
+function v2c(
+  oid: string,
+  variables: Variables = [],
+  { tag = pduTags.trap as number, id = 1, uptime = '07' } = {},
+): Buffer {
   const all = list([
-    ['1.3.6.1.2.1.1.3.0', value(0x43, '07')],
+    ['1.3.6.1.2.1.1.3.0', value(0x43, uptime)],
     ['1.3.6.1.6.3.1.1.4.1.0', encodeOid(oid)],
     ...variables,
   ])
@@ -68,6 +72,11 @@ async function alarmOf(datagram: Buffer): Promise<Alarm | undefined> {
   expect(await receive(datagram)).toBeNull()
   return alarms.map(({ condition: _, ...alarm }) => alarm)[0]
 }
+
+test('the uptime identifies an event, except during start-up', async () => {
+  const stampAt = async (uptime: string) => (await alarmOf(v2c(`${maker}.1`, [], { uptime })))?.stamp
+  expect([await stampAt('0fff'), await stampAt('010000')]).toEqual([undefined, '65536'])
+})
 
 test('link up clears the link down of the same interface, in any SNMP version', async () => {
   const { receive, alarms } = receiving()

@@ -12,6 +12,9 @@ import { alarmOfTrap } from './snmp-text.ts'
 /** Retransmissions are recognised for this many informs, and for this long: request ids repeat after a reboot. */
 const remembered = { informs: 1000, ms: 120_000 } as const
 
+/** 10 minutes. A fault during start-up can have the same uptime after each boot. */
+const minStampTicks = 60_000
+
 type Sender = Pick<RemoteInfo, 'address' | 'port'>
 
 /** Traps and informs of SNMP versions 1, 2c and 3. The community is ignored. */
@@ -83,7 +86,8 @@ export class SnmpReceiver {
 
   #store(pdu: Element, address: string): Promise<boolean> {
     const trap = readNotification(pdu)
-    const alarm = { ...alarmOfTrap(trap), condition: conditionOfTrap(trap) }
+    const stamp = (trap.uptime ?? 0) >= minStampTicks ? String(trap.uptime) : undefined
+    const alarm = { ...alarmOfTrap(trap), stamp, condition: conditionOfTrap(trap) }
     return this.#intake.take(
       pdu.tag === pduTags.inform ? { ...alarm, awaitsConfirmation: true } : alarm,
       address,

@@ -100,6 +100,10 @@ function readRfc3164(line: string): Content {
   return { text: `${host} ${withoutCiscoHeader(text.slice(host.length + 1))}`, host }
 }
 
+/** The header's timestamp, if it has microseconds. A device without a clock can repeat a coarser one after each boot. */
+export const preciseStampOf = (line: string): string | undefined =>
+  /^(?:1 )?([\d-]{10}T[\d:]{8}\.\d{3}(?!000)\d{3})/.exec(line.replace(priorityMark, ''))?.[1]
+
 /** How loud a message is; null: it stays in the device's own log. */
 export function priorityOf(severity: number): Priority | null {
   if (severity <= 2) return 'urgent'

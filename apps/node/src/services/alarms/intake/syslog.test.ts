@@ -34,6 +34,13 @@ test('alarms name their device, and everything else is reported as dropped', () 
   expect(drops).toEqual(['10.0.1.7 severity', '10.0.1.7 malformed'])
 })
 
+test('only a timestamp with microseconds identifies an event', () => {
+  const { send, alarms } = connection()
+  for (const fraction of ['.123456', '.123000', ''])
+    send(`<11>1 2026-12-26T10:00:00${fraction}Z ups - - - - hot\0`, 0)
+  expect(alarms.map(({ stamp }) => stamp)).toEqual(['2026-12-26T10:00:00.123456', undefined, undefined])
+})
+
 test('the rest of a message keeps its severity after a stall', () => {
   const { send, alarms } = connection()
   send('<10>Fire in', 2000)

@@ -4,7 +4,7 @@ import { bindUdp } from './bind-udp.ts'
 import { hearDevices } from './device-server.ts'
 import { decodeLegacyText } from './legacy-text.ts'
 import type { Protocol, ProtocolOptions } from './protocol.ts'
-import { priorityOf, readSyslog } from './syslog-format.ts'
+import { preciseStampOf, priorityOf, readSyslog } from './syslog-format.ts'
 import { type SyslogFrame, SyslogFramer } from './syslog-framer.ts'
 
 /** The longest wait of a complete, unframed message while its sender keeps sending. */
@@ -40,7 +40,8 @@ export const takeSyslog: Protocol = async (options) => {
 export function frameReceiver(intake: Sink, address: string): (frame: SyslogFrame) => void {
   let lastSeverity = noSeverity
   return ({ bytes, isTruncated }) => {
-    const { text, severity, host } = readSyslog(decodeLegacyText(bytes).replaceAll('\0', ' '), lastSeverity)
+    const line = decodeLegacyText(bytes).replaceAll('\0', ' ')
+    const { text, severity, host } = readSyslog(line, lastSeverity)
     lastSeverity = severity
     const priority = priorityOf(severity)
     if (priority === null && text !== '') intake.endRun(address, host)
@@ -55,7 +56,15 @@ export function frameReceiver(intake: Sink, address: string): (frame: SyslogFram
     else if (text === '') intake.drop(address, 'malformed', 'the syslog message has no text')
     else {
       const device = host !== undefined && { device: host }
-      void intake.take({ text: isTruncated ? text + truncationMark : text, priority, ...device }, address)
+      void intake.take(
+        {
+          text: isTruncated ? text + truncationMark : text,
+          priority,
+          stamp: preciseStampOf(line),
+          ...device,
+        },
+        address,
+      )
     }
   }
 }

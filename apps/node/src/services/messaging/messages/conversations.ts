@@ -45,6 +45,7 @@ import {
 } from '../../../state/duty/admit.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../../../state/keys.ts'
+import { deviceSession } from '../../../state/newest-token.ts'
 import {
   featureFor,
   messageDataOf,
@@ -84,6 +85,8 @@ export interface Participant {
 export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear'> {
   /** Only for the alarm program. */
   escalates?: MessageData['escalates']
+  /** Ignored unless the message comes from a device port. */
+  intake?: MessageData['intake']
   channel: string
   /** The sender's own id for it, under which it is stored once. */
   id: string
@@ -187,7 +190,8 @@ export class Conversations {
 
   send(by: Participant, message: OutgoingMessage, settled: Settled): void {
     const { directory, metrics, clock } = this.options
-    const { channel, id, body, reply, queued, files, writtenAt } = message
+    const { channel, id, body, reply, queued, files, writtenAt, intake } = message
+    const data = messageDataOf(message)
     const priority = message.priority ?? (message.ack === undefined ? undefined : 'urgent')
     const operation: Operation = {
       name: 'send',
@@ -199,7 +203,7 @@ export class Conversations {
       body,
       priority: priority === undefined ? 0 : priorities.indexOf(priority),
       files,
-      data: messageDataOf(message),
+      data: intake && by.sessionId === deviceSession ? { ...data, intake } : data,
       writtenAt,
       edge: by.edge,
     }

@@ -20,7 +20,7 @@ const dispatchLimits = {
 
 export interface DispatcherOptions {
   spool: Spool
-  poster: Pick<AlarmPoster, 'channelsOf' | 'isRepeat' | 'post'>
+  poster: Pick<AlarmPoster, 'appliedSeqs' | 'channelsOf' | 'isRepeat' | 'post'>
   directory: Pick<Directory, 'people'>
   hasToken: (programId: string) => boolean
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
@@ -56,13 +56,15 @@ export class Dispatcher {
 
   /** @returns whether the alarm is stored, or is delayed and on disk */
   async add(alarm: SpooledAlarm, enclosure: Enclosure | null, canRefuse = false): Promise<boolean> {
-    const { spool, drops } = this.#o
+    const { spool, drops, poster } = this.#o
     const last = spool.laneFor(alarm)?.waiting.at(-1)
     if (last && alarm.run === 'continues' && isIdentical(last.alarm, alarm)) {
       drops.add(alarm, 'repeat', alarm.device)
+      spool.save(Object.assign(last.alarm, { repeatedAt: alarm.at }))
       return await (this.#unconfirmed.get(last)?.promise ?? this.#isOnDisk(last))
     }
-    const entry = spool.add(alarm, enclosure)
+    const position = alarm.kind === 'all-clear' && { appliedSeqs: poster.appliedSeqs(alarm) }
+    const entry = spool.add({ ...alarm, ...position }, enclosure)
     const confirmation = Promise.withResolvers<boolean>()
     this.#unconfirmed.set(entry, confirmation)
     for (let full = spool.overfullLane(entry.lane); full; full = spool.overfullLane(entry.lane)) {
@@ -173,10 +175,10 @@ export class Dispatcher {
 
   #deliveryOf(entry: Waiting, program: PersonRecord): Delivery {
     const { spool } = this.#o
-    const { alarm, lane, receivedAt, isRetry } = entry
+    const { alarm, lane, receivedAt, isRetry, isRestored } = entry
     return {
-      alarm: { ...alarm, program, receivedAt, isRetry },
-      next: () => lane.waiting[lane.waiting.indexOf(entry) + 1]?.alarm,
+      alarm: { ...alarm, program, receivedAt, isRetry, isRestored },
+      queue: () => lane.waiting.slice(lane.waiting.indexOf(entry)).map((each) => each.alarm),
       enclosure: () => spool.enclosureOf(entry),
       onStored: (channel) => {
         alarm.storedIn.push(channel)

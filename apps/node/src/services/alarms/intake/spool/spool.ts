@@ -24,6 +24,7 @@ export interface Waiting {
   readonly receivedAt: number
   /** It has outlasted a restart or a failed attempt, so it may be stored already. */
   isRetry: boolean
+  readonly isRestored?: true
   /** Resolves when its attachments are on disk, or could not be written. */
   readonly written: Promise<unknown>
 }
@@ -71,7 +72,7 @@ export class Spool {
     const damaged = await this.journal.load()
     for (const alarm of this.alarms()) {
       const receivedAt = this.#clock.monotonic() - Math.max(0, this.#clock.now() - alarm.at)
-      this.#enqueue({ alarm, receivedAt, isRetry: true, written: Promise.resolve() })
+      this.#enqueue({ alarm, receivedAt, isRetry: true, isRestored: true, written: Promise.resolve() })
       this.#lastNo = alarm.no
     }
     for (const name of await readdir(this.#folder).catch(() => []))

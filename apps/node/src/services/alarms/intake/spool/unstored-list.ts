@@ -2,7 +2,7 @@
 import type { ChannelRecord } from '../../../../state/directory.ts'
 import { type ListedAlarm, type UnstoredList, unstoredLimits } from '../../runtime/unstored-alarms.ts'
 import { hashOf, type SpooledAlarm } from '../alarm.ts'
-import { historyLimits, originOf, streamOf } from '../alarm-history.ts'
+import { historyLimits, originOf, streamOf } from '../history/entry.ts'
 
 export interface UnstoredRules {
   /** None if the alarm could not be posted on a writable node either. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { TestFacility } from './intake-fixture.ts'
+import { TestFacility } from '../intake-fixture.ts'
 
 test("a device's latest alarm is a repeat for 1 minute from its posting, whatever other devices send", async () => {
   const facility = new TestFacility()

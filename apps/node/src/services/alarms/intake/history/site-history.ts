@@ -1,5 +1,5 @@
-import type { Clock } from '../../../platform/clock.ts'
-import { followsGap, hashOf, type Received } from './alarm.ts'
+import type { Clock } from '../../../../platform/clock.ts'
+import { followsGap, hashOf, type Received } from '../alarm.ts'
 import {
   type Entry,
   type History,
@@ -10,7 +10,7 @@ import {
   previousOf,
   type Stored,
   streamOf,
-} from './alarm-history.ts'
+} from './entry.ts'
 
 /** `at` is monotonic. */
 type Posted = Omit<Entry, 'isRecent'>
@@ -41,7 +41,7 @@ export class SiteHistory implements History {
     return {
       newId: `${alarm.id}.${hashOf([channel]).slice(0, 11)}`,
       previous: previousOf(alarm, posted),
-      repeats: isRepeat ? { id: latest.id, seq: latest.seq, isLatest: true } : null,
+      repeats: isRepeat ? { id: latest.id, seq: latest.seq, isCopy: false } : null,
       isRelayed: posted.some(isOther),
     }
   }
@@ -49,8 +49,6 @@ export class SiteHistory implements History {
   advance(alarm: Received, channel: string, { id, seq, alarmKey, occurrence }: Stored): void {
     const stream = streamOf(alarm, channel)
     const posted = this.#streams.get(stream) ?? []
-    // A dropped repeat does not extend the period.
-    if (posted.some((each) => each.id === id)) return
     const latest = { ...originOf(alarm), id, seq, alarmKey, occurrence, at: this.#clock.monotonic() }
     this.#streams.delete(stream)
     this.#streams.set(stream, [...posted, latest].slice(-historyLimits.messages))
