@@ -80,8 +80,6 @@ export class AlarmHistory implements History {
     }
     // A single node stores its alarms in order, and finds a copy only after an attempt with an unknown outcome.
     const mayBeCopy = directory.nodes.size > 1 || alarm.isRetry
-    const found = mayBeCopy ? findCopy(comparison, this.#identical(comparison, range)) : undefined
-    const copy = found === 'doubtful' ? undefined : found
     const effect =
       mayBeCopy && alarm.kind === 'all-clear' && directory.settings.get(`alarms.rule.${alarm.programId}`)
         ? effectOfAllClear(
@@ -90,6 +88,10 @@ export class AlarmHistory implements History {
             alarm.appliedSeqs?.[channel] ?? 0,
           )
         : 'none'
+    const found = mayBeCopy
+      ? findCopy(comparison, this.#identical(comparison, range), effect === 'outdated')
+      : undefined
+    const copy = found === 'doubtful' ? undefined : found
     const { protocol, device, fingerprint } = originOf(alarm)
     const isOther = isOtherDevice(alarm)
     const latest = recent.findLast((entry) => !isOther(entry))

@@ -23,6 +23,8 @@ async function stored(steps: string, { aheadMs = 0, version = '' } = {}): Promis
       if (action === '-') facility.isolated.add(no)
       else if (action === '+') {
         facility.isolated.delete(no)
+        // Until its next attempt.
+        facility.clock.advance(1000)
         await nodes[no].drained()
       } else if (action === '!') {
         await nodes[no].intake.stop()
@@ -45,7 +47,7 @@ test.each([
   ['a missed return', 'F12 -2 30 C12 30 F1 600 +2', 'FCF'],
   ['a restart', '-2 F12 30 C12 600 !2 +2', 'FC'],
   ["the device's retries", 'F1:a 30 C1:b 30 F1:c 600 F2:a C2:b F2:c', 'FCF'],
-  ['a slower node', 'F1 C1 F1 F2 C2 F2', 'FCFc'],
+  ['a slower node', 'F1 C1 F1 F2 C2 F2', 'FCF'],
 ])('a copy changes no alarm after %s', async (_name, steps, expected) => {
   expect(await stored(steps)).toBe(expected)
 })

@@ -34,10 +34,14 @@ export interface Comparison {
   isClaimed(entry: Entry): boolean
 }
 
-/** @param identical the messages with the alarm's fingerprint, oldest first */
+/**
+ * @param identical the messages with the alarm's fingerprint, oldest first
+ * @param isOutdated it is an all-clear that could close nothing, so its order needs no evidence
+ */
 export function findCopy(
   comparison: Comparison,
   identical: readonly Entry[],
+  isOutdated: boolean,
 ): Entry | 'doubtful' | undefined {
   const { alarm, waitedMs, isClaimed } = comparison
   const unclaimed = identical.filter((entry) => !isClaimed(entry))
@@ -50,7 +54,7 @@ export function findCopy(
     return successor ? precedes(comparison, successor) : withoutSuccessor
   }
   // Claiming a later match would let a delayed all-clear close it.
-  if (matches.some((entry) => isCurrent(entry, true))) return matches[0]
+  if (matches.some((entry) => isOutdated || isCurrent(entry, true))) return matches[0]
   // The other node stores no message for a repeat.
   const repeated = identical.findLast((entry) => isRepeatOf(comparison, entry))
   if (repeated && isCurrent(repeated, waitedMs > historyLimits.skewMs)) return repeated
