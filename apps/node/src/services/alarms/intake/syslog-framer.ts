@@ -2,15 +2,28 @@
  * Splits a TCP stream into syslog messages (RFC 6587). The framing is detected per message:
  * 1. A length before the header announces octet counting.
  * 2. Otherwise the message ends at a NUL, or at a line break before the next header. Lines without a header continue it.
- * 3. Bytes that no delimiter ends are split at their headers when the sender pauses or closes, or the buffer is full.
+ * 3. Without a delimiter, the text is emitted when the sender pauses or closes, or the buffer is full. It is split at its headers
+ *    (syslog-unframed.ts) only if the sender has used no framing.
+ * 4. A message that continues after it was emitted is emitted again, whole.
  *
  * The framer has no timer, and its output does not depend on how the stream is divided into chunks.
  */
+import {
+  headerAt,
+  headersIn,
+  isCertain,
+  maxJoinedBytes,
+  pri,
+  splitUnframed,
+  strongHeader,
+} from './syslog-unframed.ts'
 
 export interface SyslogFrame {
   bytes: Buffer
   /** The rest exceeded the size limit or never arrived. */
   isTruncated: boolean
+  /** If it may hold several messages, the highest of their severities. */
+  severity?: number | undefined
 }
 
 export const maxFrameBytes = 64 * 1024
@@ -19,15 +32,10 @@ export const silenceMs = { afterLine: 100, unframed: 1000, framed: 5000 } as con
 
 /** No pattern below looks further ahead. */
 const lookaheadBytes = 32
-/** A full buffer with this many weak headers holds unframed messages rather than one long line. */
-const weakHeadersOfBurst = 8
+/** Undelimited text with more headers is a burst of unframed messages rather than one line. */
+const headersOfLine = 8
 
-const pri = String.raw`<(?:1[0-8]\d|19[01]|0?\d?\d)>`
 const delimiter = String.raw`\0|[\r\n] ?(?=${pri}|[1-9]\d{0,8} <\d)`
-/** A priority before a version, a sequence number, a timestamp or a Cisco mnemonic. */
-const strongHeader = String.raw`${pri} ?(?:1 (?:\d{4}-|- )|\d{1,10}: |[*.]?[A-Z][a-z]{2} [ \d]?\d |\d{4}-\d\d-|%[A-Z])`
-/** A priority between two words, as senders without timestamps produce it. */
-const weakHeader = String.raw`(?<![\s"'=(])${pri}[A-Za-z]`
 
 const patterns = {
   padding: /^[\0\r\n ]+/,
@@ -35,12 +43,10 @@ const patterns = {
   partialCount: /^[1-9]\d{0,8} ?$/,
   partialHeader: /(?:^|\n)<\d{0,3}>?$/,
   startsWithPri: new RegExp(`^${pri}`),
-  startsStrong: new RegExp(`^${strongHeader}`),
+  startsMessage: new RegExp(String.raw`^ ?(?:[1-9]\d{0,8} )?${pri}`),
   messageEnd: new RegExp(delimiter, 'g'),
   lineEnd: new RegExp(String.raw`\n|${delimiter}`, 'g'),
   anyEnd: new RegExp(`${delimiter}|(?=${strongHeader})`, 'g'),
-  beforeStrong: new RegExp(`(?=${strongHeader})`),
-  beforeAny: new RegExp(`(?=${strongHeader}|${weakHeader})`),
 }
 
 type State =
@@ -57,6 +63,8 @@ export class SyslogFramer {
   #pending = ''
   #state: State = { at: 'start' }
   #lastFraming: 'none' | 'counted' | 'delimited' = 'none'
+  /** Offsets in `#pending`: the end of the emitted text, the start of its last message, and the sender's last pause. */
+  #emitted = { end: 0, lastStart: 0, pause: 0 }
 
   constructor(emit: (frame: SyslogFrame) => void, maxBytes = maxFrameBytes) {
     this.#emit = emit
@@ -76,26 +84,55 @@ export class SyslogFramer {
     return this.#lastFraming === 'none' ? silenceMs.unframed : silenceMs.framed
   }
 
-  /** The sender has paused: the buffered message is complete. */
+  /** The sender has paused, so the buffered message is probably complete. */
   flush(): void {
-    const next = patterns.partialHeader.exec(this.#pending.slice(-lookaheadBytes))?.[0] ?? ''
+    const fresh = this.#pending.slice(this.#emitted.pause)
+    const next = patterns.partialHeader.exec(fresh.slice(-lookaheadBytes))?.[0] ?? ''
     // A header that follows the pause ends the skipped line.
     if (this.#state.at === 'skip-line') this.#pending = next || '\n'
-    if (this.#state.at !== 'delimited' || next === this.#pending) return
-    this.#emitRest(this.#pending.slice(0, this.#pending.length - next.length) + next.slice(0, 1))
-    this.#restart(next.slice(1))
+    if (this.#state.at !== 'delimited' || next === fresh) return
+    if (next !== '' || endsLine(fresh)) {
+      this.#emitLine(this.#pending.length - next.length)
+      this.#restart(next.slice(1))
+      return
+    }
+    // A second message without a delimiter shows that the sender has stopped framing.
+    if (this.#emitted.pause > 0 && patterns.startsWithPri.test(fresh)) {
+      this.#lastFraming = 'none'
+      this.#restart(fresh)
+    }
+    this.#emitUndelimited(this.#isFramed())
+    if (patterns.startsWithPri.test(this.#pending)) this.#emitted.pause = this.#pending.length
+    else this.#restart('')
   }
 
-  /** Emits the unframed messages that a later header has completed, for a sender that never pauses. */
+  /** Emits the messages that a later header may have completed, for a sender that never pauses. */
   release(): void {
-    if (this.#state.at === 'delimited') this.#emitAllButLast(splitUnframed(this.#pending))
+    if (this.#state.at !== 'delimited' || endsLine(this.#pending)) return
+    const { lastStart } = this.#emitted
+    const text = this.#pending.slice(lastStart)
+    const lastHeader = headersIn(text).at(-1)?.at ?? 0
+    if (lastHeader === 0) return
+    const parts = splitUnframed(text)
+    if (this.#isFramed()) this.#emitUndelimited(true)
+    else if (parts.length > 1) {
+      this.#emitParts(parts.slice(0, -1))
+      this.#emitted.lastStart = this.#pending.length - (parts.at(-1)?.length ?? 0)
+    } else {
+      this.#emitParts(parts)
+      this.#emitted.lastStart = lastStart + lastHeader
+    }
+    if (this.#emitted.lastStart > maxJoinedBytes) this.#discardEmitted()
   }
 
   /** The connection has closed. */
   end(): void {
     const { at } = this.#state
     if (at === 'counted') this.#frame(this.#pending, true)
-    else if (at === 'start' || at === 'delimited') this.#emitRest(this.#pending)
+    else if (at === 'start' || at === 'delimited') {
+      if (endsLine(this.#pending)) this.#emitLine(this.#pending.length)
+      else this.#emitUndelimited(false)
+    }
     this.#restart('')
   }
 
@@ -141,6 +178,10 @@ export class SyslogFramer {
   }
 
   #readDelimited(scanned: number): boolean {
+    if (this.#beginsAfterPause()) {
+      this.#restart(this.#pending.slice(this.#emitted.pause))
+      return true
+    }
     const fullBytes = this.#maxBytes + lookaheadBytes
     const window = this.#pending.slice(0, fullBytes)
     const end = find(
@@ -149,8 +190,7 @@ export class SyslogFramer {
       scanned,
     )
     if (end !== -1 && end <= this.#maxBytes) {
-      this.#frame(window.slice(0, end), false)
-      this.#lastFraming = 'delimited'
+      this.#emitLine(end)
       this.#restart(this.#pending.slice(end))
       return true
     }
@@ -159,13 +199,17 @@ export class SyslogFramer {
       return false
     }
     const kept = window.slice(0, this.#maxBytes)
-    if (this.#lastFraming === 'none') {
-      const parts = splitUnframed(kept)
-      if (this.#emitAllButLast(parts.length > weakHeadersOfBurst ? parts : kept.split(patterns.beforeStrong)))
-        return true
+    if (this.#emitted.lastStart === 0 && this.#lastFraming === 'none' && isBurst(kept)) {
+      const parts = splitUnframed(kept).slice(0, -1)
+      this.#emitParts(parts)
+      this.#emitted.lastStart = parts.join('').length
     }
-    this.#frame(kept, true)
-    this.#pending = this.#pending.slice(kept.length)
+    if (this.#emitted.lastStart > 0) {
+      this.#discardEmitted()
+      return true
+    }
+    this.#frame(kept, true, true)
+    this.#restart(this.#pending.slice(kept.length))
     this.#state = { at: 'skip-line' }
     return true
   }
@@ -177,38 +221,77 @@ export class SyslogFramer {
     return end !== -1
   }
 
-  #emitRest(text: string): void {
-    const isDelimited = text.endsWith('\n') || text.endsWith('\r')
-    if (isDelimited) this.#lastFraming = 'delimited'
-    for (const part of isDelimited ? [text] : splitUnframed(text)) this.#frame(part, false)
+  /** Whether a new message follows the pause. From a sender that frames, only its own complete header proves that. */
+  #beginsAfterPause(): boolean {
+    const { pause } = this.#emitted
+    if (pause === 0 || !patterns.startsMessage.test(this.#pending.slice(pause, pause + lookaheadBytes)))
+      return false
+    if (this.#lastFraming === 'none') return true
+    return isCertain(headerAt(this.#pending, 0), headerAt(this.#pending, pause))
   }
 
-  /** @returns whether there was more than one part */
-  #emitAllButLast(parts: readonly string[]): boolean {
-    for (const part of parts.slice(0, -1)) {
-      this.#frame(part, false)
-      this.#restart(this.#pending.slice(part.length))
+  /** An unframed sender can end a text with a line break, so a burst revises that judgement. */
+  #isFramed(): boolean {
+    if (headersIn(this.#pending).length > headersOfLine) this.#lastFraming = 'none'
+    return this.#lastFraming !== 'none'
+  }
+
+  #emitLine(length: number): void {
+    const { end, lastStart } = this.#emitted
+    const isNew = lastStart > 0 || /[^\0\r\n]/.test(this.#pending.slice(end, length))
+    if (isNew) this.#frame(this.#pending.slice(0, length), false, end > 0)
+    this.#lastFraming = 'delimited'
+  }
+
+  #emitUndelimited(isTruncated: boolean): void {
+    const text = this.#pending.slice(this.#emitted.lastStart)
+    this.#emitParts(this.#isFramed() ? [text] : splitUnframed(text), isTruncated)
+  }
+
+  /** @param parts consecutive messages from `lastStart` on; those that were emitted whole are skipped */
+  #emitParts(parts: readonly string[], isTruncated = false): void {
+    const emitted = this.#emitted
+    let end = emitted.lastStart
+    for (const part of parts) {
+      emitted.lastStart = end
+      end += part.length
+      if (end > emitted.end) this.#frame(part, isTruncated, true)
     }
-    return parts.length > 1
+    emitted.end = Math.max(end, emitted.end)
+  }
+
+  #discardEmitted(): void {
+    const { end, lastStart } = this.#emitted
+    this.#restart(this.#pending.slice(lastStart))
+    this.#emitted.end = Math.max(0, end - lastStart)
   }
 
   #restart(pending: string): void {
     this.#pending = pending
+    this.#emitted = { end: 0, lastStart: 0, pause: 0 }
     this.#state = pending.startsWith('<') ? { at: 'delimited', scanned: 0 } : { at: 'start' }
   }
 
-  #frame(text: string, isTruncated: boolean): void {
+  #frame(text: string, isTruncated: boolean, mayBeSeveral = false): void {
     let length = text.length
     while (length > 0 && '\0\r\n'.includes(text.charAt(length - 1))) length -= 1
     if (length === 0) return
     const bytes = Buffer.from(text.slice(0, Math.min(length, this.#maxBytes)), 'latin1')
-    this.#emit({ bytes, isTruncated: isTruncated || length > this.#maxBytes })
+    const [severity] = mayBeSeveral
+      ? headersIn(text)
+          .map((header) => header.severity)
+          .sort()
+      : []
+    this.#emit({ bytes, severity, isTruncated: isTruncated || length > this.#maxBytes })
   }
 }
 
-/** A sender whose first header is strong writes all of them so, and a weak one is then part of a text. */
-const splitUnframed = (text: string): string[] =>
-  text.split(patterns.startsStrong.test(text) ? patterns.beforeStrong : patterns.beforeAny)
+const endsLine = (text: string): boolean => text.endsWith('\n') || text.endsWith('\r')
+
+function isBurst(text: string): boolean {
+  const [first, ...others] = headersIn(text)
+  return others.length >= headersOfLine || others.some((next) => first && isCertain(first, next))
+}
 
 function find(pattern: RegExp, text: string, from: number): number {
   pattern.lastIndex = from

@@ -39,9 +39,10 @@ export const takeSyslog: Protocol = async (options) => {
 /** Posts the frames of one connection. A frame without a priority continues the previous one, and inherits its severity. */
 export function frameReceiver(intake: Sink, address: string): (frame: SyslogFrame) => void {
   let lastSeverity = noSeverity
-  return ({ bytes, isTruncated }) => {
+  return ({ bytes, isTruncated, severity: highest = noSeverity }) => {
     const line = decodeLegacyText(bytes).replaceAll('\0', ' ')
-    const { text, severity, host } = readSyslog(line, lastSeverity)
+    const { text, severity: own, host } = readSyslog(line, lastSeverity)
+    const severity = Math.min(own, highest)
     lastSeverity = severity
     const priority = priorityOf(severity)
     if (priority === null && text !== '') intake.endRun(address, host)
