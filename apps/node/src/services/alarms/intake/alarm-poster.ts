@@ -64,13 +64,13 @@ const outdatedNote = 'This all-clear closes no alarm, because the fault may have
 /** Stores an alarm in its channels, unless it is a repeat. At an edge node, an alarm in the outbox counts as stored. */
 export class AlarmPoster {
   readonly #o: AlarmPosterOptions
-  readonly #history: History
+  readonly history: History
   /** This node has applied everything that the cluster committed before this monotonic time. */
   #currentAt = Number.NEGATIVE_INFINITY
 
   constructor(options: AlarmPosterOptions) {
     this.#o = options
-    this.#history = options.isEdge ? new SiteHistory(options.clock) : new AlarmHistory(options)
+    this.history = options.isEdge ? new SiteHistory(options) : new AlarmHistory(options)
   }
 
   appliedSeqs(alarm: SpooledAlarm): Record<string, number> {
@@ -78,7 +78,7 @@ export class AlarmPoster {
     if (program === undefined) return {}
     const received = { ...alarm, program }
     return Object.fromEntries(
-      this.channelsOf(received).map(({ id }) => [id, this.#history.appliedSeq?.(received, id) ?? 0]),
+      this.channelsOf(received).map(({ id }) => [id, this.history.appliedSeq?.(received, id) ?? 0]),
     )
   }
 
@@ -146,7 +146,7 @@ export class AlarmPoster {
   }
 
   #lookUp({ alarm, queue }: Delivery, channel: string): Lookup {
-    return this.#history.lookUp(alarm, channel, queue())
+    return this.history.lookUp(alarm, channel, queue())
   }
 
   /** The data by which other nodes recognize their copies of the alarm. */
@@ -180,7 +180,7 @@ export class AlarmPoster {
       const isRepeat = repeats !== null
       const isCurrent = !this.#isCluster || attempt > 0 || this.#currentAt > alarm.receivedAt
       if (isRepeat && (isCurrent || repeats.isCopy)) {
-        if (repeats.isCopy) this.#history.advance(alarm, channel, repeats)
+        if (repeats.isCopy) this.history.advance(alarm, channel, repeats)
         onStored(channel)
         return 'repeat'
       }
@@ -215,7 +215,7 @@ export class AlarmPoster {
       })
       // A duplicate does not show that the alarm is still the device's latest one.
       if (duplicate && !isEdge) continue
-      this.#history.advance(alarm, channel, { id, seq, ...ruled })
+      this.history.advance(alarm, channel, { id, seq, ...ruled })
       onStored(channel)
       return isTruncated ? 'truncated' : 'stored'
     }

@@ -100,6 +100,32 @@ test.each([
   }
 })
 
+test.each([
+  ['is dropped within 1 minute', [[leak], 20, [leak], 'restart', 20, [leak]], [0]],
+  ['keeps its occurrence', [[leak], 90, [leak], 'restart', 90, [leak], 90, [leak]], [0, 0, 0, 0]],
+  [
+    'keeps it among other faults',
+    [cycle, 30, cycle, 30, cycle, 'restart', 30, cycle],
+    [0, 1, 2, 3, 2, 3, 2, 3],
+  ],
+  ['rings out of turn', [[leak], 20, [leak], 'restart', 30, [leak]], [0, 1]],
+  ['rings after a recovery', [[leak], 20, [leak, running], 'restart', 20, [leak]], [0, 1]],
+])('after a restart, a repeat %s', async (_name, steps, expected) => {
+  for (const isEdge of [false, true]) {
+    const { facility, groups } = withRule()
+    let node = facility.start({ isEdge })
+    for (const step of steps)
+      if (Array.isArray(step)) await syslog(node, ...step)
+      else if (step !== 'restart') facility.clock.advance(step * 1000)
+      else {
+        await node.intake.stop()
+        node = facility.start({ isEdge })
+        await node.intake.start()
+      }
+    expect(groups('occurrence')).toEqual(expected)
+  }
+})
+
 test('2 nodes agree on occurrences', async () => {
   const { facility, groups } = withRule()
   const nodes = [facility.start({ no: 1 }), facility.start({ no: 2 })]

@@ -81,7 +81,7 @@ export const spooledAlarmSchema = z.object({
   kind: z.enum(['fault', 'condition', 'all-clear', 'attachments']),
   /** Equal for alarms that differ only in numbers, as those of a flood do. */
   subject: z.string(),
-  /** Whether it continues a run of identical input: directly, or `periodic` among other input. Every run `begins` again after a start. */
+  /** Whether it continues a run of identical input: directly, or `periodic` among other input. */
   run: z.enum(['begins', 'continues', 'periodic']),
   /** A hash of `Alarm.stamp`. */
   stamp: z.string().optional(),
@@ -127,7 +127,7 @@ export const laneOf = ({ programId, address, protocol, device, kind }: SpooledAl
 export const hasOwnState = ({ protocol, kind }: Pick<SpooledAlarm, 'protocol' | 'kind'>): boolean =>
   protocol === 'mqtt' || kind !== 'fault'
 
-/** Whether other input, a silence or a restart preceded it, so that it is posted even if the latest message is identical. */
+/** Whether a recovery may have preceded it, so that it is posted even if the latest message is identical. */
 export const followsGap = ({ run }: SpooledAlarm): boolean => run !== 'continues'
 
 export function receive(

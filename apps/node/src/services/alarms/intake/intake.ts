@@ -99,6 +99,7 @@ export class Intake implements Part {
   readonly #drops: Drops
   readonly #alerts: InputAlerts
   readonly #runs: Runs
+  readonly #poster: AlarmPoster
   readonly #dispatcher: Dispatcher
   readonly #announcer: SpoolAnnouncer
   readonly #udpDrops = new UdpDrops()
@@ -111,7 +112,7 @@ export class Intake implements Part {
     this.activity = new Activity(options.clock)
     const spool = new Spool(join(options.folder.path, 'spool'), options.clock)
     this.spool = spool
-    this.#runs = new Runs(options.clock)
+    this.#runs = new Runs(options.clock, spool.journal)
     const hasProgram = (address: string) => this.#entryAt(address) !== undefined
     this.#alerts = new InputAlerts({ ...options, spool, hasProgram })
     this.#drops = new Drops(options, this.activity, this.#alerts)
@@ -136,6 +137,7 @@ export class Intake implements Part {
     })
     const shared = { sleep: (ms: number) => sleep(ms), isEdge: false, ...options, drops: this.#drops }
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
+    this.#poster = poster
     const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
     this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
     this.#announcer = new SpoolAnnouncer({ ...options, spool, poster, hasToken })
@@ -145,6 +147,7 @@ export class Intake implements Part {
   async start(): Promise<void> {
     const damaged = await this.spool.load()
     if (damaged > 0) this.#alerts.dropped(null, 'alert', 'The spool file is damaged.', damaged)
+    this.#poster.history.restore?.()
     await this.ports.start()
     this.#dispatcher.start()
   }
@@ -153,6 +156,8 @@ export class Intake implements Part {
     this.ports.stop()
     await this.#dispatcher.stop(sleep(drainMs, null, { ref: false }))
     this.#drops.flush()
+    this.#runs.save()
+    this.#poster.history.save?.()
     await this.spool.journal
       .flush()
       .catch((err) => this.#o.logger.error({ err }, 'the alarm spool could not be written'))

@@ -57,6 +57,9 @@ export interface History {
   appliedSeq?(alarm: SpooledAlarm & Pick<Received, 'program'>, channel: string): number
   /** Records that this node has received the alarm of a message. */
   advance(alarm: Received, channel: string, message: Stored): void
+  /** A history in memory is saved before a shutdown, and restored after the journal is loaded. */
+  save?(): void
+  restore?(): void
 }
 
 export function previousOf(alarm: Received, entries: readonly Entry[]): Lookup['previous'] {
