@@ -160,7 +160,7 @@ export interface HttpDependencies {
   isGeneratedMetricsToken?: (token: string) => boolean
   /** Hears whether each request for /metrics was served. */
   scrapes?: Pick<ScrapeAlert, 'served' | 'refused'>
-  refusedPosts?: Pick<RefusedPosts, 'accepted' | 'refused'>
+  refusedPosts?: Pick<RefusedPosts, 'accepted' | 'refused' | 'unavailable'>
   /** The facility's domain; null: it has none. */
   domain: () => string | null
   /** What /.well-known/holdfast answers: facility, node, protocol versions, CA fingerprint, paths. */

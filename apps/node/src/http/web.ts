@@ -93,7 +93,11 @@ export class Web implements Part {
     this.#o = options
     this.#routes = routes
     this.#scrapes = new ScrapeAlert(options.core.alerts, options.config.metricsTokenFile !== null)
-    this.#refusedPosts = new RefusedPosts({ ...options.core, values: options.values })
+    this.#refusedPosts = new RefusedPosts({
+      ...options.core,
+      values: options.values,
+      isEdge: Boolean(routes.home),
+    })
     this.committed = {
       ...revalidationListeners(options.core.directory, (isAffected) => this.#revalidate(isAffected)),
       setting: (keys) => {

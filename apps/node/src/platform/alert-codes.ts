@@ -424,6 +424,12 @@ export const alertCodes = [
     action: 'Repair the webhook. Clears after 24 hours.',
   },
   {
+    codes: ['webhook-outage', 'webhook-outage:NAME'],
+    cause:
+      'An edge node could neither queue nor forward a post, as during an [outage](../operating/edge-outages.md). Without a name (warning), it could not verify the token.',
+    action: 'Check the sender for lost alarms, and replicate its channel at the site. Clears after 7 days.',
+  },
+  {
     codes: ['webhook-refused:NAME'],
     cause: "This node refused a program's [webhook or ntfy post](../operating/incoming-webhooks.md).",
     action:

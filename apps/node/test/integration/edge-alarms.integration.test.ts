@@ -218,6 +218,28 @@ test('a courier carries alarms; those of a revoked token are rejected, logged an
   expect(await hook(revoked, { text: 'later' })).toMatchObject({ status: 503 })
 })
 
+test('posts that an outage refuses raise alerts, also if their sender gives up first', async () => {
+  const token = await newProgram('lost', { channels: [alarms, office] })
+  await replicated()
+  const post = { channel: office, text: 'Fire' }
+  edge.line.pull()
+  const url = `${edge.node.url}/hooks/${office}/${token}`
+  const impatient = run('curl', ['--noproxy', '*', '--cacert', ca, '--max-time', '3', '-d', 'Fire', url])
+  await expect(impatient).rejects.toMatchObject({ code: 28 })
+  edge.line.cut()
+  for (const each of [token, `${token.slice(0, -6)}AAAAAA`]) {
+    expect(await hook(each, post, office)).toMatchObject({ status: 503 })
+    expect(await curl('/api/v1/messages.post', each, post)).toMatchObject({ status: 503 })
+    expect(await curl('/trpc/messages.post', each, post)).toMatchObject({ status: 503 })
+  }
+  edge.line.repair()
+  const messageOf = async (wanted: string) =>
+    (await core.owner.api.alerts.list.query()).alerts.find(({ code }) => code === wanted)?.message
+  await eventually('the core shows the alerts', () => messageOf('webhook-outage:lost'))
+  expect(await messageOf('webhook-outage:lost')).toContain('to the core: 4.')
+  expect(await messageOf('webhook-outage')).toContain(here)
+})
+
 test('a relay logs that it does not open an input', async () => {
   await using relay = await startEdge(core, { name: 'gate', isRelay: true, flags: ['--mqtt-port', mqttPort] })
   expect(relay.node.log).toContain('a relay has no inputs')

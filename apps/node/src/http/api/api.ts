@@ -18,7 +18,7 @@ import { methodAllowed } from '../server/answers.ts'
 import { isForeign } from '../server/other-pages.ts'
 import { sdkPrefix, serveSdk } from '../static/sdk-files.ts'
 import { answerCall, fieldsOf, textOf } from './plain-call.ts'
-import { channelsOfInput, localPosts, postProcedure } from './site-posts.ts'
+import { channelsOfInput, localPosts, postProcedure, reportUnavailable } from './site-posts.ts'
 import { type Called, findCaller, requestContext } from './trpc-context.ts'
 
 export const apiPrefix = '/api/v1/'
@@ -45,6 +45,7 @@ export async function handleApi(
     onward,
     isLocal: channelsIn ? localPosts(dependencies, channelsIn) : undefined,
     tooLarge,
+    refused: (_, error) => name === postProcedure && reportUnavailable(dependencies, request, error),
     maxBytes: limits.httpBodyBytes,
     caller: async () => {
       const closed = dependencies.closed()

@@ -18,7 +18,7 @@ import type { Onward } from '../proxy/upstream.ts'
 import { decodePath, readBody } from '../request.ts'
 import { answer, answerJson, sayWhen } from '../server/answers.ts'
 import { isForeign } from '../server/other-pages.ts'
-import { channelsOfInput, localPosts, postProcedure } from './site-posts.ts'
+import { channelsOfInput, localPosts, postProcedure, reportUnavailable } from './site-posts.ts'
 import { type Called, findCaller, requestContext, turnOf } from './trpc-context.ts'
 import { answerQuery, plainQueryOf } from './trpc-query.ts'
 
@@ -95,8 +95,10 @@ export async function handleTrpc(
       (await handOn(onward, { request, response, body }, caller))
     )
       return
+    if (isLocal && called.refusal) reportUnavailable(dependencies, request, called.refusal)
   } catch (error) {
     if (error instanceof HoldfastError) {
+      if (names.includes(postProcedure)) reportUnavailable(dependencies, request, error)
       sayWhen(response, error)
       const isAnswered = await admission.holdBack(request, response, { caller: called.caller, error })
       if (!isAnswered || response.closed) return

@@ -32,6 +32,8 @@ const reasons: Partial<Record<RefusalCode, string>> = {
   'too-large': 'the body is too large',
 }
 
+const isUnavailable = (code: RefusalCode): boolean => code !== 'bad-method' && errorStatus[code] >= 500
+
 const codePrefix = 'webhook-refused:'
 const expiredKey = 'tokens.expired'
 const expiredSchema = z.array(z.tuple([z.string(), z.string()])).catch([])
@@ -41,6 +43,7 @@ interface Options {
   incidents: Pick<Incidents, 'report' | 'shorten' | 'clear'>
   clock: Pick<Clock, 'now'>
   values: Pick<NodeValues, 'read' | 'note'>
+  isEdge?: boolean
 }
 
 export class RefusedPosts {
@@ -62,12 +65,12 @@ export class RefusedPosts {
   }
 
   refused(token: string, code: RefusalCode, address: string): void {
-    // Senders retry these, and their causes have alerts of their own.
-    if (code !== 'bad-method' && errorStatus[code] >= 500) return
-    const { directory, clock, incidents } = this.#o
-    const hash = hashToken(token)
-    // An edge node may have only the verifier in place of the hash.
-    const program = directory.people.get(this.#ownerOf(hash) ?? this.#ownerOf(verifierOf(hash)) ?? '')
+    if (isUnavailable(code)) {
+      this.unavailable(token, code, address)
+      return
+    }
+    const { clock, incidents } = this.#o
+    const program = this.#programOf(token)
     if (program === undefined && looksLikeProgramToken(token)) this.#reportUnknownToken(address)
     if (!program?.can) return
     const reason = program.status === 'active' ? (reasons[code] ?? code) : 'the program is suspended'
@@ -78,6 +81,32 @@ export class RefusedPosts {
         `Posts of the program ${program.name} were refused: ${count}. The latest, at ${utc(clock.now())}: ${reason}. Check the sender for lost alarms; the node's log has the details.`,
       keepMs: keptFor.day,
     })
+  }
+
+  /**
+   * Reports a 5xx answer of an edge node, whose outage can outlast a sender's retries. On a core node, the causes have alerts of their own.
+   * A later post does not clear the alert, because the core may not have seen it yet.
+   */
+  unavailable(token: string, code: RefusalCode, address: string): void {
+    const { clock, incidents, isEdge } = this.#o
+    if (!isEdge || !isUnavailable(code) || code === 'shutting-down') return
+    const program = this.#programOf(token)
+    if (program?.can)
+      incidents.report({
+        level: 'alert',
+        code: `webhook-outage:${program.name}`,
+        message: (count) =>
+          `Posts of the program ${program.name} could not be queued or forwarded to the core: ${count}. The latest came from ${address} at ${utc(clock.now())}. Check the sender for lost alarms.`,
+        keepMs: keptFor.week,
+      })
+    else if (looksLikeProgramToken(token))
+      incidents.report({
+        level: 'warning',
+        code: 'webhook-outage',
+        message: (count) =>
+          `Posts with a token that this site could not verify were refused: ${count}. The latest came from ${address} at ${utc(clock.now())}. Check the sender for lost alarms.`,
+        keepMs: keptFor.week,
+      })
   }
 
   accepted(programId: string): void {
@@ -96,6 +125,12 @@ export class RefusedPosts {
         `Posts with a revoked or unknown token were refused: ${count}. The latest came from ${address} at ${utc(clock.now())}. Give that sender a valid token, or stop it.`,
       keepMs: keptFor.day,
     })
+  }
+
+  #programOf(token: string) {
+    const hash = hashToken(token)
+    // An edge node may have only the verifier in place of the hash.
+    return this.#o.directory.people.get(this.#ownerOf(hash) ?? this.#ownerOf(verifierOf(hash)) ?? '')
   }
 
   #ownerOf(hash: string): string | undefined {
