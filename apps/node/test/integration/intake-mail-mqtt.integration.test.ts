@@ -141,6 +141,27 @@ test('a state returns whichever node receives it, and 2 devices stay apart', asy
   expect(await dropped('mqtt', 'empty')).toBe(1)
 })
 
+test('an all-clear closes the fault that another node received, and its retry leaves the next one open', async () => {
+  const { channel, publish, entries } = await deviceAt('127.0.0.24')
+  const { api } = node.owner
+  const rule = { ack: { withinMs: 600_000, from: 'any' }, minPriority: 'normal' } as const
+  await api.tokens.setAlarmRule.mutate({ program: 'device-127-0-0-24', alarmRule: rule })
+  for (const [nodeIndex, clear] of [
+    [0, false],
+    [1, true],
+    [1, false],
+    [0, true],
+  ] as const) {
+    await cluster.settled()
+    const text = clear ? 'cool' : `hot ${nodeIndex}`
+    await publish(nodeIndex, '-i', 'plc', '-t', 'pump', '-m', JSON.stringify({ text, key: 'p3', clear }))
+  }
+  const [fault, allClear] = await entries()
+  expect(allClear?.data?.intake).toEqual({ receivedAt: expect.any(Number), clearsUntil: fault?.at })
+  const { alarms } = await api.alarms.list.query({ channel, state: 'all' })
+  expect(alarms.map(({ closed }) => closed?.reason)).toEqual([undefined, 'all-clear'])
+})
+
 test('MQTT announces its size limit, posts the will after a protocol error, and counts a failed handshake', async () => {
   const localAddress = '127.0.0.16'
   const { texts } = await deviceAt(localAddress)

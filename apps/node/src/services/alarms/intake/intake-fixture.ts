@@ -43,9 +43,10 @@ export class TestFacility {
   constructor({ networks = [address], channels = ['pumps'] } = {}) {
     onTestFinished(() => rmSync(this.folder, { recursive: true, force: true }))
     this.program = { id: 'p_1', name: 'ups', no: 1, status: 'active', can: ['post', 'device'], networks }
-    this.channels = channels.map((name) => {
+    this.channels = channels.map((name, index) => {
       return {
         id: name,
+        no: index + 1,
         name,
         kind: 'group',
         lastAt: 0,

@@ -28,6 +28,7 @@ import { keyOf, type ProtocolName, receive } from './alarm.ts'
 import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
 import { asksForAck } from './alarm-rule.ts'
 import { Drops } from './drops.ts'
+import { DroppedRepeats } from './history/dropped-repeats.ts'
 import { InputAlerts } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
@@ -139,7 +140,8 @@ export class Intake implements Part {
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
     this.#poster = poster
     const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
-    this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
+    const repeats = options.isEdge ? null : new DroppedRepeats(options)
+    this.#dispatcher = new Dispatcher({ ...shared, repeats, spool, poster, hasToken })
     this.#announcer = new SpoolAnnouncer({ ...options, spool, poster, hasToken })
     this.jobs.push(this.#announcer.job)
   }
@@ -174,6 +176,7 @@ export class Intake implements Part {
   /** Confirms delayed alarms to their senders, and updates the alerts. @throws if the spool cannot be written */
   async checkSpool(): Promise<void> {
     this.#dispatcher.confirmOverdue()
+    this.#dispatcher.repostClosedFaults()
     this.#alerts.update()
     await this.spool.journal.flush()
   }

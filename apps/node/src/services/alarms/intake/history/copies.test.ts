@@ -35,6 +35,11 @@ async function stored(steps: string, { aheadMs = 0, version = '' } = {}): Promis
         await nodes[no].send(action, { protocol: 'snmp', condition, stamp })
       }
   }
+  for (const { catchUp, intake, drained } of Object.values(nodes)) {
+    catchUp()
+    await intake.checkSpool()
+    await drained()
+  }
   return facility.log.map(({ text, allClear }) => (text[0] === 'F' ? 'F' : allClear ? 'C' : 'c')).join('')
 }
 
@@ -45,6 +50,8 @@ test.each([
   ['a repeat that the other node dropped', 'F12 -2 20 F12 10 C12 600 +2', 'FC'],
   ['a missed all-clear', '-2 F12 30 C1 600 +2', 'FC'],
   ['a missed return', 'F12 -2 30 C12 30 F1 600 +2', 'FCF'],
+  ['a repeated all-clear', 'C12 2 -2 C12 2 F12 2 C12 300 +2', 'CFC'],
+  ['a repeat before the all-clear', 'F12 10 F12 -2 10 C2 600 +2', 'FC'],
   ['a restart', '-2 F12 30 C12 600 !2 +2', 'FC'],
   ["the device's retries", 'F1:a 30 C1:b 30 F1:c 600 F2:a C2:b F2:c', 'FCF'],
   ['a slower node', 'F1 C1 F1 F2 C2 F2', 'FCF'],
@@ -73,7 +80,9 @@ test.each([
   '-2 F12:a 10 C1:b 10 F2:c 600 +2',
   'F1:frozen 30 C1:frozen 30 F2:frozen',
   'F1 C1 F2',
-])('the newest fault stays open, whatever the clock: %s', async (steps) => {
+  'F12 -2 10 C2 10 F1 600 +2',
+  'F12 10 -12 F2 30 C1 10 F2 300 +2 +1',
+])('the newest fault ends open, whatever the clock: %s', async (steps) => {
   for (const aheadMs of [0, -20_000, 20_000, -240_000, 240_000])
     expect(await stored(steps, { aheadMs }), `${aheadMs} ms ahead`).toMatch(/Fc*$/)
 })

@@ -53,12 +53,15 @@ export function findCopy(
     const successor = successorOf(comparison, entry)
     return successor ? precedes(comparison, successor) : withoutSuccessor
   }
-  // Claiming a later match would let a delayed all-clear close it.
-  if (matches.some((entry) => isOutdated || isCurrent(entry, true))) return matches[0]
   // The other node stores no message for a repeat.
   const repeated = identical.findLast((entry) => isRepeatOf(comparison, entry))
+  // Claiming a later match would let a delayed all-clear close it.
+  const match = matches.some((entry) => isOutdated || isCurrent(entry, true)) ? matches[0] : undefined
+  const successorSeq = (repeated && successorOf(comparison, repeated))?.seq ?? Infinity
+  if (match && match.seq < successorSeq) return match
   if (repeated && isCurrent(repeated, waitedMs > historyLimits.skewMs)) return repeated
-  return matches.length > 0 || (repeated && successorOf(comparison, repeated)) ? 'doubtful' : undefined
+  if (match) return match
+  return matches.length > 0 || successorSeq < Infinity ? 'doubtful' : undefined
 }
 
 /**

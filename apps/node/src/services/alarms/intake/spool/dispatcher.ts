@@ -6,6 +6,7 @@ import type { Enclosure, SpooledAlarm } from '../alarm.ts'
 import { attachmentsLater } from '../alarm-files.ts'
 import { type AlarmPoster, type Delivery, isTemporary } from '../alarm-poster.ts'
 import type { Drops } from '../drops.ts'
+import type { DroppedRepeats } from '../history/dropped-repeats.ts'
 import { expendable, type Lane, type Spool, type Waiting } from './spool.ts'
 
 const dispatchLimits = {
@@ -20,6 +21,8 @@ const dispatchLimits = {
 
 export interface DispatcherOptions {
   spool: Spool
+  /** Null at an edge node. */
+  repeats: DroppedRepeats | null
   poster: Pick<AlarmPoster, 'appliedSeqs' | 'channelsOf' | 'isRepeat' | 'post'>
   directory: Pick<Directory, 'people'>
   hasToken: (programId: string) => boolean
@@ -79,6 +82,12 @@ export class Dispatcher {
     return await confirmation.promise
   }
 
+  repostClosedFaults(): void {
+    const { repeats, spool } = this.#o
+    for (const alarm of repeats?.takeClosed((each) => spool.laneFor(each) !== undefined) ?? [])
+      void this.add(alarm, null)
+  }
+
   confirmOverdue(): void {
     const before = this.#o.clock.monotonic() - dispatchLimits.confirmAfterMs
     for (const entry of this.#unconfirmed.keys()) if (entry.receivedAt <= before) this.#confirm(entry)
@@ -125,6 +134,7 @@ export class Dispatcher {
       lane.posting = entry
       if (this.#rateWaitMs(lane) > 0 && !poster.isRepeat(delivery)) return this.#throttle(entry)
       const { hasPosted, hasDeferredFiles } = await poster.post(delivery)
+      this.#o.repeats?.handled(alarm, entry.receivedAt, poster.channelsOf(delivery.alarm))
       if (hasPosted) this.#spend(entry)
       if (lane.round !== null) this.#skipCopies(entry)
       const enclosure = hasDeferredFiles ? await delivery.enclosure() : null
