@@ -27,6 +27,7 @@ import { keyOf, type ProtocolName, receive } from './alarm.ts'
 import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
 import { asksForAck } from './alarm-rule.ts'
 import { Drops } from './drops.ts'
+import { DroppedRepeats } from './history/dropped-repeats.ts'
 import { InputAlerts } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
@@ -98,6 +99,7 @@ export class Intake implements Part {
   readonly #drops: Drops
   readonly #alerts: InputAlerts
   readonly #runs: Runs
+  readonly #poster: AlarmPoster
   readonly #dispatcher: Dispatcher
   readonly #announcer: SpoolAnnouncer
   readonly #checkRestored: (ports: number[]) => void
@@ -112,7 +114,7 @@ export class Intake implements Part {
     this.activity = new Activity(options.clock)
     const spool = new Spool(join(options.folder.path, 'spool'), options.clock)
     this.spool = spool
-    this.#runs = new Runs(options.clock)
+    this.#runs = new Runs(options.clock, spool.journal)
     const hasProgram = (address: string) => this.#entryAt(address) !== undefined
     this.#alerts = new InputAlerts({ ...options, spool, hasProgram })
     this.#drops = new Drops(options, this.activity, this.#alerts)
@@ -137,8 +139,10 @@ export class Intake implements Part {
     })
     const shared = { sleep: (ms: number) => sleep(ms), isEdge: false, ...options, drops: this.#drops }
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
+    this.#poster = poster
     const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
-    this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
+    const repeats = options.isEdge ? null : new DroppedRepeats(options)
+    this.#dispatcher = new Dispatcher({ ...shared, repeats, spool, poster, hasToken })
     this.#announcer = new SpoolAnnouncer({ ...options, spool, poster, hasToken })
     this.jobs.push(this.#announcer.job)
   }
@@ -146,6 +150,7 @@ export class Intake implements Part {
   async start(): Promise<void> {
     const damaged = await this.spool.load()
     if (damaged > 0) this.#alerts.dropped(null, 'alert', 'The spool file is damaged.', damaged)
+    this.#poster.history.restore?.()
     await this.ports.start()
     this.#dispatcher.start()
   }
@@ -154,6 +159,8 @@ export class Intake implements Part {
     this.ports.stop()
     await this.#dispatcher.stop(sleep(drainMs, null, { ref: false }))
     this.#drops.flush()
+    this.#runs.save()
+    this.#poster.history.save?.()
     await this.spool.journal
       .flush()
       .catch((err) => this.#o.logger.error({ err }, 'the alarm spool could not be written'))
@@ -170,6 +177,7 @@ export class Intake implements Part {
   /** Confirms delayed alarms to their senders, and updates the alerts. @throws if the spool cannot be written */
   async checkSpool(): Promise<void> {
     this.#dispatcher.confirmOverdue()
+    this.#dispatcher.repostClosedFaults()
     this.#alerts.update()
     this.#checkRestored(Object.values(this.status().inputPorts))
     await this.spool.journal.flush()

@@ -6,6 +6,7 @@ import type { Enclosure, SpooledAlarm } from '../alarm.ts'
 import { attachmentsLater } from '../alarm-files.ts'
 import { type AlarmPoster, type Delivery, isTemporary } from '../alarm-poster.ts'
 import type { Drops } from '../drops.ts'
+import type { DroppedRepeats } from '../history/dropped-repeats.ts'
 import { expendable, type Lane, type Spool, type Waiting } from './spool.ts'
 
 const dispatchLimits = {
@@ -20,7 +21,9 @@ const dispatchLimits = {
 
 export interface DispatcherOptions {
   spool: Spool
-  poster: Pick<AlarmPoster, 'channelsOf' | 'isRepeat' | 'post'>
+  /** Null at an edge node. */
+  repeats: DroppedRepeats | null
+  poster: Pick<AlarmPoster, 'appliedSeqs' | 'channelsOf' | 'isRepeat' | 'post'>
   directory: Pick<Directory, 'people'>
   hasToken: (programId: string) => boolean
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
@@ -56,13 +59,15 @@ export class Dispatcher {
 
   /** @returns whether the alarm is stored, or is delayed and on disk */
   async add(alarm: SpooledAlarm, enclosure: Enclosure | null, canRefuse = false): Promise<boolean> {
-    const { spool, drops } = this.#o
+    const { spool, drops, poster } = this.#o
     const last = spool.laneFor(alarm)?.waiting.at(-1)
     if (last && alarm.run === 'continues' && isIdentical(last.alarm, alarm)) {
       drops.add(alarm, 'repeat', alarm.device)
+      spool.save(Object.assign(last.alarm, { repeatedAt: alarm.at }))
       return await (this.#unconfirmed.get(last)?.promise ?? this.#isOnDisk(last))
     }
-    const entry = spool.add(alarm, enclosure)
+    const position = alarm.kind === 'all-clear' && { appliedSeqs: poster.appliedSeqs(alarm) }
+    const entry = spool.add({ ...alarm, ...position }, enclosure)
     const confirmation = Promise.withResolvers<boolean>()
     this.#unconfirmed.set(entry, confirmation)
     for (let full = spool.overfullLane(entry.lane); full; full = spool.overfullLane(entry.lane)) {
@@ -75,6 +80,12 @@ export class Dispatcher {
     if (entry.isRetry) this.#confirm(entry)
     this.#wake(entry.lane.source)
     return await confirmation.promise
+  }
+
+  repostClosedFaults(): void {
+    const { repeats, spool } = this.#o
+    for (const alarm of repeats?.takeClosed((each) => spool.laneFor(each) !== undefined) ?? [])
+      void this.add(alarm, null)
   }
 
   confirmOverdue(): void {
@@ -123,6 +134,7 @@ export class Dispatcher {
       lane.posting = entry
       if (this.#rateWaitMs(lane) > 0 && !poster.isRepeat(delivery)) return this.#throttle(entry)
       const { hasPosted, hasDeferredFiles } = await poster.post(delivery)
+      this.#o.repeats?.handled(alarm, entry.receivedAt, poster.channelsOf(delivery.alarm))
       if (hasPosted) this.#spend(entry)
       if (lane.round !== null) this.#skipCopies(entry)
       const enclosure = hasDeferredFiles ? await delivery.enclosure() : null
@@ -180,10 +192,10 @@ export class Dispatcher {
 
   #deliveryOf(entry: Waiting, program: PersonRecord): Delivery {
     const { spool } = this.#o
-    const { alarm, lane, receivedAt, isRetry } = entry
+    const { alarm, lane, receivedAt, isRetry, isRestored } = entry
     return {
-      alarm: { ...alarm, program, receivedAt, isRetry },
-      next: () => lane.waiting[lane.waiting.indexOf(entry) + 1]?.alarm,
+      alarm: { ...alarm, program, receivedAt, isRetry, isRestored },
+      queue: () => lane.waiting.slice(lane.waiting.indexOf(entry)).map((each) => each.alarm),
       enclosure: () => spool.enclosureOf(entry),
       onStored: (channel) => {
         alarm.storedIn.push(channel)
