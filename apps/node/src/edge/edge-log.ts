@@ -13,12 +13,18 @@ import type { Effect, PendingEffect } from '../state/effects.ts'
 import { parseCommand } from '../state/parse-command.ts'
 import { CourierFrames } from './courier/courier-frames.ts'
 import type { EdgeThreadCalls } from './edge-thread-calls.ts'
-import { CoreLink, type CoreLinkOptions } from './link/core-link.ts'
+import { CoreLink, type CoreLinkOptions, type ReadOnlyLink } from './link/core-link.ts'
 import { CoreRequests } from './link/core-requests.ts'
 import { type LinkState, LinkStatus } from './link/link-status.ts'
 import type { LinkStream } from './link/link-stream.ts'
 import type { Meter, StreamAbout } from './link/link-streams.ts'
-import { isRefusal, type SessionProof, type StateFrame } from './link/protocol.ts'
+import {
+  isRefusal,
+  type SessionProof,
+  type StateFrame,
+  type TellFrame,
+  unstoredKind,
+} from './link/protocol.ts'
 import { localCommands } from './local-commands.ts'
 import type { Attachments } from './outbox/attachments.ts'
 import type { Signed } from './outbox/outbox.ts'
@@ -82,6 +88,8 @@ export class EdgeLog implements Log {
   readonly #new: WriteRouter
   /** Frames of a state that is not whole yet. */
   #parts: StateFrame[] = []
+  /** Whether the link's latest complete state could be applied. */
+  #applied = Promise.resolve(true)
   readonly jobs = [
     walPurgeJob(() => this.#store.ask('purge', null)),
     new Job({ name: 'offline-lease', everyMs: watchMs, run: () => this.offline.checkLease() }),
@@ -105,8 +113,11 @@ export class EdgeLog implements Log {
     this.#line = new CoreLink({
       ...options,
       place: () => this.#store.ask('place', null),
-      onState: (frame) => void this.#receive(frame),
-      onTold: ({ kind, payload }) => this.peers.heard(kind, payload),
+      onState: (frame) => {
+        const applied = this.#receive(frame)
+        if (frame.index !== undefined) this.#applied = applied
+      },
+      onTold: (frame) => this.#hear(frame),
       onCut: () => this.#cut(),
       onRefused: (reason) => this.#refuse(reason),
     })
@@ -164,6 +175,10 @@ export class EdgeLog implements Log {
       refused,
       signInUntil,
     }
+  }
+
+  get readOnlyLink(): ReadOnlyLink | null {
+    return this.#line.readOnly
   }
 
   /** The link's hourly text cap; null: it has none. */
@@ -290,11 +305,19 @@ export class EdgeLog implements Log {
     void this.#waiting.sign(signed)
   }
 
-  async #receive(frame: StateFrame): Promise<void> {
+  /** Unstored alarms wait for the state that preceded them, which may contain a revocation. */
+  #hear({ kind, payload }: TellFrame): void {
+    const isConnected = this.#status.watchConnection()
+    if (kind !== unstoredKind) this.peers.heard(kind, payload)
+    else void this.#applied.then((isApplied) => isApplied && isConnected() && this.peers.heard(kind, payload))
+  }
+
+  /** @returns whether the frame has completed a state that is now applied */
+  async #receive(frame: StateFrame): Promise<boolean> {
     const { clock } = this.#o
     const isConnected = this.#status.watchConnection()
     this.#parts.push(frame)
-    if (frame.index === undefined) return
+    if (frame.index === undefined) return false
     const frames = this.#parts
     this.#parts = []
     try {
@@ -303,10 +326,12 @@ export class EdgeLog implements Log {
       // The entries are here, whatever has become of the line.
       if (isConnected()) this.requests.settle(frame.answers ?? [])
       if (this.#isServing) this.#tell(effects, frame.at, frame.answers?.length)
-      if (frame.live && isConnected()) this.#becameLive()
+      if (frame.live && isConnected() && this.readOnlyLink === null) this.#becameLive()
+      return true
     } catch (error) {
       this.#o.onFailure(...failureOf(error))
       this.#line.cut()
+      return false
     }
   }
 
@@ -365,6 +390,8 @@ export class EdgeLog implements Log {
     this.#waiting.cut()
     this.#parts = []
     this.requests.linkClosed()
+    this.#applied = Promise.resolve(true)
+    if (this.readOnlyLink !== null && !this.#isStopping) this.peers.cut()
     if (!wasLive || this.#isStopping) return
     this.offline.renewLease()
     this.#o.logger.warn({ home: this.#line.url }, 'the link to the core is down')

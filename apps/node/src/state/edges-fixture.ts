@@ -35,6 +35,7 @@ export const edgePayloads = {
     id: edgeId,
     node: fc.constantFrom('n_1', 'n_2'),
     isOpen: fc.boolean(),
+    closedAt: fc.constantFrom(undefined, 0, 9e15, 'x'),
     version: fc.constant('0.2.0'),
     remote: fc.constantFrom('', '10.0.0.7'),
   }),

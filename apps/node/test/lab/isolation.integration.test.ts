@@ -23,7 +23,7 @@ let cluster: LabCluster
 let ca: string
 let token: string
 let channel: string
-const users = { ana: { id: '', token: '' }, outsider: { id: '', token: '' } }
+const users = { ana: { id: '', token: '' }, outsider: { id: '', token: '' }, ben: { id: '', token: '' } }
 /** By host or by the name of a program in the hub. */
 const doors = new Map<string, number>()
 const daemons = new Map<string, Daemon>()
@@ -34,6 +34,8 @@ const apiAt = (door: string, as = token): Api =>
     ...{ urls: [urlOf(door)], fetch: createNodeFetch({ ca }), ...(as && { token: as }) },
     prove: async () => ({ kind: 'password', password: cluster.admin.password }),
   })
+const signIn = (name: string) =>
+  apiAt('hf1', '').auth.login.mutate({ name, password: cluster.admin.password })
 const phoneAt = (door: string, pager: Credential) => new Phone({ url: urlOf(door), ca }, pager)
 const get = (door: string, path: string) => phoneAt(door, { topic: '', user: '', password: '' }).get(path, {})
 const othersThan = (node: LabNode) => cluster.nodes.filter((each) => each !== node).map(({ host }) => host)
@@ -116,11 +118,22 @@ async function startInHub(name: 'relay' | 'gateway' | 'edge'): Promise<void> {
     env.HOLDFAST_GATEWAY_CODE_FILE = join(lab.folder, 'gateway-code')
     writeFileSync(env.HOLDFAST_GATEWAY_CODE_FILE, code, { mode: 0o600 })
   } else {
-    const { code } = await api.edges.invite.mutate({ name, channels: null, isRelay: name === 'relay' })
+    const { code } = await api.edges.invite.mutate({
+      name,
+      channels: name === 'edge' ? [channel] : null,
+      isRelay: name === 'relay',
+    })
     const joined = await holdfast(['edge', 'join', code, '--data', dataDir, '--node', name], { within })
     expect(joined.code, joined.stderr).toBe(0)
   }
-  const daemon = new Daemon(dataDir, ['--port', String(hubPorts[name])], { within, env })
+  await startDaemon(name, env)
+}
+
+async function startDaemon(name: keyof typeof hubPorts, env: Record<string, string> = {}): Promise<void> {
+  const daemon = new Daemon(join(lab.folder, name), ['--port', String(hubPorts[name])], {
+    within: lab.within(hub),
+    env,
+  })
   daemons.set(name, daemon)
   await daemon.started()
 }
@@ -146,17 +159,26 @@ beforeAll(async () => {
   for (const host of lab.nodes) doors.set(host, await openDoor(lab, lab.address(host), 7443))
   for (const [name, port] of Object.entries(hubPorts)) doors.set(name, await openDoor(lab, '127.0.0.1', port))
   const { password } = cluster.admin
-  const signIn = (name: string) => apiAt('hf1', '').auth.login.mutate({ name, password })
   token = (await signIn(cluster.admin.name)).token ?? ''
   const api = apiAt('hf1')
-  for (const name of ['ana', 'outsider'] as const) {
+  for (const name of ['ana', 'outsider', 'ben'] as const) {
     await api.people.add.mutate({ name, role: 'member', kind: 'person', password })
     const session = await signIn(name)
     users[name] = { id: session.person.id, token: session.token ?? '' }
   }
   channel = (await api.channels.create.mutate({ name: 'ops', kind: 'group', members: [users.ana.id] })).id
+  const unreplicated = await api.channels.create.mutate({
+    name: 'plant',
+    kind: 'group',
+    members: [users.ben.id],
+  })
   await api.tokens.create.mutate({
-    ...{ name: 'ups', channels: [channel], can: ['post', 'device'], networks: [lab.address(hub)] },
+    ...{
+      name: 'ups',
+      channels: [channel, unreplicated.id],
+      can: ['post', 'device'],
+      networks: [lab.address(hub)],
+    },
   })
   await Promise.all((['relay', 'gateway', 'edge'] as const).map(startInHub))
   startHaproxy()
@@ -256,8 +278,11 @@ test('without any quorum, a spooled alarm rings the readers of its channel until
   const phones = [await follow(phoneAt('gateway', await addPager('ana')))]
   const outsiderPhone = await follow(phoneAt('hf1', outsiderPager))
   const [chat, outsider] = [await chatAt('hf1', 'ana'), await chatAt('hf1', 'outsider')]
-  // A gateway needs a quorum to learn of a session.
-  await chatAt('gateway', 'ana')
+  const [siteChat, siteOutsider] = [await chatAt('edge', 'ana'), await chatAt('edge', 'outsider')]
+  const sitePhone = await follow(phoneAt('edge', await addPager('ana')))
+  const forwardedPhone = await follow(phoneAt('edge', await addPager('ben')))
+  const outsiderSitePhone = await follow(phoneAt('edge', outsiderPager))
+  const newAtGateway = await addPager('ana')
   const heal = await blockRaft(...cluster.nodes)
   const notice = await chat.next('notice', ({ code, level }) => code === 'quorum' && level === 'alert')
   expect(notice.message).toContain('New alarms may not reach you')
@@ -277,6 +302,8 @@ test('without any quorum, a spooled alarm rings the readers of its channel until
 
   for (const door of ['hf2', 'hf3', 'relay', 'gateway'])
     expect((await (await chatAt(door, 'ana')).next('unstored')).alarms).toEqual(alarms)
+  expect((await siteChat.next('unstored')).alarms).toEqual(alarms)
+  phones.push(await follow(phoneAt('gateway', newAtGateway)))
   const late = phoneAt('haproxy', latePager)
   phones.push(await follow(late))
   const isUnstored = ({ title }: NtfyEvent) => title === 'Not yet stored: Alarm from ups in #ops'
@@ -287,15 +314,19 @@ test('without any quorum, a spooled alarm rings the readers of its channel until
       message: expect.stringContaining('Ammonia >5 mg'),
     })
   }
+  await sitePhone.until(isUnstored)
+  await forwardedPhone.until(({ title }) => title === 'Not yet stored: Alarm from ups in #plant')
   const direct = phoneAt('hf1', latePager)
   const polled = (await direct.poll()).find(isUnstored) as NtfyEvent
   expect(await direct.press(polled)).toMatchObject({ status: 200 })
   expect((await direct.poll()).filter(isUnstored)).toEqual([])
 
   await heal()
-  await chat.next('entry', ({ body }) => body.includes('Ammonia'))
-  await chat.next('unstored', (frame) => frame.alarms.length === 0)
-  for (const phone of phones)
+  for (const each of [chat, siteChat]) {
+    await each.next('entry', ({ body }) => body.includes('Ammonia'))
+    await each.next('unstored', (frame) => frame.alarms.length === 0)
+  }
+  for (const phone of [...phones, sitePhone, forwardedPhone])
     await expect
       .poll(() =>
         phone.visible().filter((event) => event.title === noticeTitle || event.message?.includes('Ammonia')),
@@ -303,5 +334,50 @@ test('without any quorum, a spooled alarm rings the readers of its channel until
       .toMatchObject([
         { title: expect.not.stringMatching(/^Not yet stored/), message: expect.stringContaining('Ammonia') },
       ])
-  expect(JSON.stringify([outsider.frames, outsiderPhone.events()])).not.toContain('Ammonia')
+  expect(
+    JSON.stringify([
+      outsider.frames,
+      outsiderPhone.events(),
+      siteOutsider.frames,
+      outsiderSitePhone.events(),
+    ]),
+  ).not.toContain('Ammonia')
+
+  // The core records afterwards that the gateway has seen these credentials.
+  const gateway = (await apiAt('hf1').edges.list.query()).find(({ isGateway }) => isGateway)
+  await apiAt('hf1').edges.remove.mutate({ id: gateway?.id ?? '', isLost: true })
+  await expect
+    .poll(() => apiAt('hf1', users.ana.token).auth.me.query().catch(String))
+    .toMatch('session has ended')
+  users.ana.token = (await signIn('ana')).token ?? ''
+})
+
+test('a site learns of a revocation before an unstored alarm, and leaves a read-only node for a writable one', {
+  tags: 'full',
+}, async () => {
+  const membership = { id: channel, members: [users.outsider.id] }
+  await apiAt('hf1').channels.addMembers.mutate(membership)
+  for (const user of ['ana', 'outsider'] as const)
+    await eventually('the site has the session and the membership', async () => {
+      const client = await chatAt('edge', user).catch(() => null)
+      return client?.all('ready')[0]?.channels.some(({ id }) => id === channel)
+    })
+  await daemons.get('edge')?.end('SIGKILL')
+  await apiAt('hf1').channels.removeMembers.mutate(membership)
+  await cluster.settled()
+  // The site must pass 2 silent nodes to find the third.
+  await blockRaft(cluster.nodes[2] as LabNode)
+  for (const host of ['hf1', 'hf2']) await lab.cut(host, [hub])
+  await syslog(lab.address('hf3'), syslogPort, 'Chlorine')
+  await (await chatAt('hf3', 'ana')).next('unstored')
+  await startDaemon('edge')
+  const [removed, chat] = [await chatAt('edge', 'outsider'), await chatAt('edge', 'ana')]
+  await chat.next('unstored', ({ alarms }) => alarms.length === 1)
+  await removed.ping()
+  expect(JSON.stringify(removed.frames)).not.toContain('Chlorine')
+
+  await lab.healAll()
+  await eventually('the site follows a writable node', () => coreNodeOf('edge'))
+  await syslog(lab.address('hf3'), syslogPort, 'Methane')
+  await chat.next('unstored', ({ alarms }) => alarms.length === 2)
 })

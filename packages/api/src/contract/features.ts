@@ -103,6 +103,8 @@ export const features = {
   failedUpdateOutcomes: '0.4.0',
   /** The card settings `backups`, `searchDomains` and `clientId`. */
   networkBonds: '0.4.0',
+  /** Without a quorum, a site gets unstored alarms and a gateway gets sessions. The log records their use and closed links afterwards. */
+  readOnlyLinks: '0.4.0',
   /** A relay reports its alerts, and accepts power and boot loader requests. */
   relayCalls: '0.4.0',
   restoreDrills: '0.4.0',

@@ -14,6 +14,7 @@ import type { LinkStream } from './link-stream.ts'
 import { LinkStreams, type Meter, type StreamAbout } from './link-streams.ts'
 import { LinkUsage } from './link-usage.ts'
 import { PacedLink } from './paced-link.ts'
+import type { PagerRequest } from './pager-requests.ts'
 import { type CoreFrame, edgePath, type Place, type StateFrame, type TellFrame } from './protocol.ts'
 import { SendQueue } from './send-queue.ts'
 import { TlsResumption } from './tls-resumption.ts'
@@ -27,6 +28,8 @@ export const lineBounds = {
   probeAfterMs: 2_000,
   /** The pause after health checks that blamed the link rather than the node. Their handshakes would congest a slow link. */
   probePauseMs: 60_000,
+  /** Between the health checks of the other core nodes, while the connected one is read-only. */
+  seekWritableMs: 3_000,
   /** Between two tries: the first, doubled up to the longest. */
   backoff: { firstMs: 250, maxMs: 10_000 },
   /** An edge that was removed asks again so often: it may have been a mistake at home. */
@@ -51,6 +54,12 @@ export interface CoreLinkOptions {
   onRefused: (reason: string) => void
   clock: Clock
   logger: Logger
+}
+
+/** A connection to a cluster member that cannot write. */
+export interface ReadOnlyLink {
+  forwardsPages: boolean
+  send(request: Extract<PagerRequest, { type: 'subscribe' }>): void
 }
 
 /** The edge's end of the line: it dials until a node at home answers, again and again. */
@@ -86,6 +95,8 @@ export class CoreLink {
 
   /** Address of the node that it is connected to, or dials. */
   url = ''
+  /** Set until `onCut` has returned. */
+  readOnly: ReadOnlyLink | null = null
 
   start(): void {
     this.#pinger = setInterval(() => this.#ping(), lineBounds.pingMs)
@@ -182,6 +193,7 @@ export class CoreLink {
       if (isRefused) this.#o.onRefused(String(reason))
       this.#o.logger.debug({ url: this.url, code, problem }, 'no link to the core')
       this.#o.onCut()
+      this.readOnly = null
       const waitMs = isRefused ? lineBounds.refusedWaitMs : backoffMs(lineBounds.backoff, this.#tries + 1)
       // Who is sent away goes on at the next node.
       if (code === closeCodes.shuttingDown && this.#tries === 0) this.#first = urls.indexOf(url)
@@ -197,9 +209,34 @@ export class CoreLink {
     else if (frame.t === 'known') this.#tellPlace(socket).catch(cut)
     else if (frame.t === 'tell') this.#o.onTold(frame)
     else if (frame.t === 'line') this.#settings = frame.settings
-    else {
-      this.#o.onState(frame)
+    else if (frame.t === 'read-only') {
+      this.readOnly = {
+        forwardsPages: frame.forwardsPages,
+        send: (request) => this.said.ask({ t: 'pager', n: 0, request }),
+      }
+      this.#o.logger.info({ home: this.url }, 'receiving unstored alarms from a read-only core node')
+      this.isGood()
+      this.#seekWritable(socket)
+    } else this.#o.onState(frame)
+  }
+
+  /** Leaves a read-only node as soon as another one can write. The timeout is that of a connection attempt, so a slow link passes too. */
+  #seekWritable(socket: WebSocket): void {
+    const probe = new CoreProbe(this.#o.authorities, lineBounds.connectMs)
+    const asking = new Set([this.url])
+    const ask = async (url: string) => {
+      asking.add(url)
+      const health = await probe.ask(url)
+      asking.delete(url)
+      if (health?.state === 'writable' && socket.readyState === WebSocket.OPEN) this.failOver(url)
     }
+    const timer = setInterval(() => {
+      for (const url of this.#o.urls()) if (!asking.has(url)) void ask(url)
+    }, lineBounds.seekWritableMs)
+    socket.once('close', () => {
+      clearInterval(timer)
+      probe.close()
+    })
   }
 
   async #follow(socket: WebSocket, nonce: string, atMs: number): Promise<void> {
@@ -240,7 +277,7 @@ export class CoreLink {
     setTimeout(() => void check(), lineBounds.probeAfterMs).unref()
   }
 
-  /** @returns a writable node, if the current one does not answer */
+  /** @returns another node, preferably a writable one, if the current one does not answer */
   async #findReplacement(): Promise<string | undefined> {
     const { clock, urls, authorities } = this.#o
     if (clock.monotonic() < this.#probeFrom) return undefined
@@ -254,6 +291,7 @@ export class CoreLink {
     const answering = nodes.filter(({ state }) => state !== 'down')
     if (answering.length === 0 || answering.some(({ url }) => url === current)) return undefined
     this.#probeFrom = Number.NEGATIVE_INFINITY
-    return answering.find(({ state }) => state === 'writable')?.url
+    const first = (wanted: string) => answering.find(({ state }) => state === wanted)?.url
+    return first('writable') ?? first('read-only')
   }
 }

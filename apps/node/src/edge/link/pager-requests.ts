@@ -39,5 +39,7 @@ export interface PagerLinkOptions {
 export interface PagerLink extends LinkSource {
   /** @throws HoldfastError */
   handle(request: unknown): Promise<unknown>
+  /** The numbers of the users with a subscribed pager that is still valid. */
+  subscribers(): number[]
   close(): void
 }

@@ -10,6 +10,8 @@
  * 5. The edge shows who has signed in there (`show`), and says what they write (`say`) and how far they have read (`marks`).
  * 6. Home answers in `state` frames, never before the entries that an answer is about.
  *
+ * A cluster member that cannot write answers a site's `place` with `read-only`. That link never becomes live, and omits steps 5 and 6.
+ *
  * Binary frames are connections within the line (line-streams.ts), and both ends send the most urgent first (paced-line.ts).
  */
 
@@ -86,12 +88,19 @@ export interface TellFrame {
   kind: string
   payload: unknown
 }
+/** The kind of the message with a node's unstored alarms, on edge links and peer links. */
+export const unstoredKind = 'unstored-alarms'
 /** What an administrator says of the line, for the edge's end of it. */
 export interface LineFrame {
   t: 'line'
   settings: LineSettings
 }
-export type CoreFrame = HelloFrame | { t: 'known' } | LineFrame | StateFrame | TellFrame
+/** The link carries unstored alarms and any newer state. The site may only subscribe pagers, and gets no answers. */
+export interface ReadOnlyFrame {
+  t: 'read-only'
+  forwardsPages: boolean
+}
+export type CoreFrame = HelloFrame | ReadOnlyFrame | { t: 'known' } | LineFrame | StateFrame | TellFrame
 
 /** Edge nodes before 0.4.0 do not state their version; `anyKind` tells those 2 releases apart. */
 export const edgeVersionOf = ({ edgeVersion, anyKind }: Place): string =>
@@ -132,12 +141,19 @@ export interface Place {
   left?: number[] | undefined
   /** Keys of messages that it needs again: home has lost an edit or deletion of them. */
   stale?: number[] | undefined
+  /** The token hashes of a gateway's sessions with `unrecordedMark`. */
+  unrecorded?: string[] | undefined
   /** The entry that was stored last: a home that was set back while it ran has the same branch, and perhaps as many entries. */
   newest?: [channelNo: number, seq: number, name: string] | undefined
 }
 
 /** What the entry with a key is, whatever sequence it has: a home that is set back gives those again. */
 export const entryNameSql = "SELECT sender || ' ' || clientId AS name FROM message WHERE key = ?"
+
+/** In a gateway's copy of `shownOn`: the log has not yet recorded the session's use there. */
+export const unrecordedMark = 'unrecorded'
+/** Token hashes in 1 `place`. */
+export const maxUnrecorded = 100_000
 
 /** Keys in one `stale`. */
 export const mostStale = 1000

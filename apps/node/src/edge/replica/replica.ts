@@ -15,7 +15,15 @@ import { profilesPlace } from '../../state/profiles.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import type { SettingKey } from '../../state/settings/table.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
-import type { Place, StateFrame, WireBranches, WireEntries, WireRecord } from '../link/protocol.ts'
+import {
+  maxUnrecorded,
+  type Place,
+  type StateFrame,
+  unrecordedMark,
+  type WireBranches,
+  type WireEntries,
+  type WireRecord,
+} from '../link/protocol.ts'
 import {
   columnsOf,
   encodedTables,
@@ -84,8 +92,14 @@ export class Replica implements RowReader {
     const left = this.all<{ no: number }>(
       'SELECT no FROM channel WHERE NOT EXISTS (SELECT 1 FROM channel_member WHERE channelId = channel.id)',
     ).map(({ no }) => no)
+    const unrecorded = this.all<{ tokenHash: string }>(
+      'SELECT tokenHash FROM session WHERE instr(shownOn, ?) > 0 LIMIT ?',
+      ` ${unrecordedMark} `,
+      maxUnrecorded,
+    ).map(({ tokenHash }) => tokenHash)
     return {
       ...this.#stale.place,
+      ...(unrecorded.length > 0 && { unrecorded }),
       ...(left.length > 0 && { left }),
       ...newestOf(this),
       edgeVersion: version,

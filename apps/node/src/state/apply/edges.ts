@@ -2,6 +2,7 @@
 import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { EdgeRecord } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import type { Setting } from '../settings/table.ts'
 import { deleteSetting, storeSetting } from '../store-setting.ts'
 import { grantOf } from './grant-of.ts'
@@ -106,21 +107,30 @@ const join: Handler<{ hash: string; key: string; version: string; names?: string
   return edge.id
 }
 
+interface MetPayload {
+  id: string
+  node: string
+  isOpen: boolean
+  version: string
+  remote: string
+  /** When the link closed, if that could not be recorded at once. */
+  closedAt?: number | undefined
+}
+
 /** Its line to a node was opened or cut; told by that node, and not worth an event. */
-const met: Handler<{ id: string; node: string; isOpen: boolean; version: string; remote: string }> = (
-  applying,
-  p,
-) => {
+const met: Handler<MetPayload> = (applying, p) => {
   const edge = edgeOf(applying, p.id)
   // It may have come to another node before this one noticed that it had gone.
   if (!p.isOpen && edge.node !== p.node) return
+  const isLate =
+    !p.isOpen && Number.isSafeInteger(p.closedAt) && coreSupports(applying.directory, 'readOnlyLinks')
   const wasAway = p.isOpen && edge.node === null && edge.metAt !== null && applying.at - edge.metAt >= awayMs
   applying.run(
     'UPDATE edge SET node = ?, version = ?, remote = ?, metAt = ?, awayAt = ? WHERE id = ?',
     p.isOpen ? p.node : null,
     p.version,
     p.remote,
-    applying.at,
+    isLate ? Math.min(applying.at, Math.max(p.closedAt ?? 0, edge.metAt ?? 0)) : applying.at,
     wasAway ? edge.metAt : edge.awayAt,
     p.id,
   )
@@ -128,9 +138,12 @@ const met: Handler<{ id: string; node: string; isOpen: boolean; version: string;
 }
 
 /** Somebody signed in through the edge node: it gets what it needs to serve this session, and can speak for it. */
-const shown: Handler<{ edge: string; session: string }> = (applying, p) => {
-  edgeOf(applying, p.edge)
+const shown: Handler<{ edge: string; session: string }> = (applying, p, actor) => {
+  // A use without a quorum is recorded late, perhaps after the gateway's removal.
+  const former = coreSupports(applying.directory, 'readOnlyLinks') ? formerEdge(applying, p.edge) : undefined
+  if (former === undefined) edgeOf(applying, p.edge)
   noteShownAtEdge(applying, p.session, p.edge)
+  if (former?.lostAt != null) endSessionsThrough(applying, former, actor)
 }
 
 export function noteShownAtEdge(applying: Applying, sessionId: string, edgeId: string): void {

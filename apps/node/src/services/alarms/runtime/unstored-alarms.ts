@@ -1,6 +1,6 @@
 /**
  * The equipment alarms that wait in a spool while their node cannot write: 1. intake lists this node's alarms · 2. cluster members
- * exchange their lists · 3. each node merges them, without the alarms that it has a stored copy of · 4. gateways get the merged list.
+ * exchange their lists · 3. each node merges them, without the alarms that it has a stored copy of · 4. edge nodes get their part of it.
  */
 import type { UnstoredAlarm, UnstoredFrame } from '@holdfast/api/contract/alarm-state'
 import { limits } from '@holdfast/api/contract/limits'
@@ -8,6 +8,7 @@ import type Database from 'better-sqlite3'
 import * as z from 'zod'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
+import { unstoredKind } from '../../../edge/link/protocol.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { mayRead } from '../../../state/conversation.ts'
@@ -16,13 +17,13 @@ import type { Directory } from '../../../state/directory.ts'
 /** A node that has been unable to write for this long has an outage, not an election. */
 export const outageAfterMs = 5000
 
-export const unstoredKind = 'unstored-alarms'
-
 export const unstoredLimits = {
   /** Of one node's list, which must fit a frame of the peer link. */
   alarms: 100,
   bytes: 192 * 1024,
   channels: 500,
+  /** Of a channel whose alarms are forwarded to an edge node's pagers. */
+  readers: 100_000,
   /** A merged list holds those of this many nodes. */
   nodes: 7,
   /** The list of a node that has disconnected is kept this long. */
@@ -47,11 +48,22 @@ const listSchema = z.object({
     .max(unstoredLimits.alarms * unstoredLimits.nodes),
   /** By channel ID, the number of alarms that exceed the limits. */
   omitted: z.array(z.tuple([name, z.int().min(0)])).max(unstoredLimits.channels * unstoredLimits.nodes),
+  /** For an edge node: the listed channels that it does not replicate, with the numbers of the users whose pagers they ring. */
+  forwarded: z
+    .array(
+      z.object({ id: name, name: name.nullable(), readers: z.array(z.int()).max(unstoredLimits.readers) }),
+    )
+    .max((unstoredLimits.alarms + unstoredLimits.channels) * unstoredLimits.nodes)
+    .optional(),
 })
 export type UnstoredList = z.infer<typeof listSchema>
 export type ListedAlarm = UnstoredList['alarms'][number]
 
 export const emptyList: UnstoredList = { alarms: [], omitted: [] }
+
+export const channelsOf = ({ alarms, omitted }: UnstoredList): string[] => [
+  ...new Set([...alarms.map(({ channel }) => channel), ...omitted.map(([channel]) => channel)]),
+]
 
 export interface UnstoredAlarmsOptions {
   directory: Pick<Directory, 'channels' | 'people'>
@@ -74,7 +86,7 @@ export class UnstoredAlarms implements Part {
   #merged = emptyList
   /** By alarm ID. `head` is the channel's at the latest search for a copy. */
   #known = new Map<string, { listedAt: number; head: number; isStored: boolean }>()
-  readonly #gateways = new Map<string, (list: UnstoredList) => void>()
+  readonly #followers = new Set<(list: UnstoredList) => void>()
   readonly #listeners: (() => void)[] = []
 
   constructor(options: UnstoredAlarmsOptions) {
@@ -111,14 +123,11 @@ export class UnstoredAlarms implements Part {
     this.#members?.send(unstoredKind, list)
   }
 
-  /** Sends a gateway the merged list, now and after each change. */
-  follow(gatewayId: string, tell: (list: UnstoredList) => void): void {
-    this.#gateways.set(gatewayId, tell)
+  /** Passes the merged list to an edge link, now and with each update, because access can change too. @returns the function that ends this */
+  follow(tell: (list: UnstoredList) => void): () => void {
+    this.#followers.add(tell)
     tell(this.#merged)
-  }
-
-  unfollow(gatewayId: string): void {
-    this.#gateways.delete(gatewayId)
+    return () => this.#followers.delete(tell)
   }
 
   /** The listener is called after each update while there are alarms, and once more afterwards. */
@@ -133,23 +142,34 @@ export class UnstoredAlarms implements Part {
 
   /** The IDs of the channels that have unstored alarms. */
   channels(): string[] {
-    const { alarms, omitted } = this.#merged
-    return [...new Set([...alarms.map(({ channel }) => channel), ...omitted.map(([channel]) => channel)])]
+    return channelsOf(this.#merged)
   }
 
   readableBy(personNo: number): Omit<UnstoredFrame, 't'> {
-    const { channels, people } = this.#o.directory
+    const { channels } = this.#o.directory
     const isReadable = (channel: string) => mayRead(channels.get(channel), personNo)
     const alarms = this.#merged.alarms
       .filter(({ channel }) => isReadable(channel))
-      .map(
-        ({ copy: _, ...alarm }): UnstoredAlarm => ({
-          ...alarm,
-          sender: people.get(alarm.from)?.displayName ?? '',
-        }),
-      )
+      .map((alarm) => this.#view(alarm))
     const omitted = this.#merged.omitted.reduce((sum, [channel, n]) => sum + (isReadable(channel) ? n : 0), 0)
     return { alarms, omitted }
+  }
+
+  /** At an edge node, this includes the forwarded alarms of unreplicated channels. */
+  forPagersOf(personNo: number): (UnstoredAlarm & { channelName?: string | null })[] {
+    const { alarms, forwarded = [] } = this.#merged
+    const names = new Map(
+      forwarded.filter(({ readers }) => readers.includes(personNo)).map(({ id, name }) => [id, name]),
+    )
+    return alarms.flatMap((alarm) => {
+      if (mayRead(this.#o.directory.channels.get(alarm.channel), personNo)) return this.#view(alarm)
+      const channelName = names.get(alarm.channel)
+      return channelName === undefined ? [] : { ...this.#view(alarm), channelName }
+    })
+  }
+
+  #view({ copy: _, ...alarm }: ListedAlarm): UnstoredAlarm {
+    return { ...alarm, sender: this.#o.directory.people.get(alarm.from)?.displayName ?? '' }
   }
 
   update(): void {
@@ -160,12 +180,16 @@ export class UnstoredAlarms implements Part {
     const lists = [this.#own, ...[...this.#heard.values()].map(({ list }) => list)]
     const alarms = this.#withoutStored(withoutCopies(lists.flatMap((list) => list.alarms)))
     const merged =
-      alarms.length === 0 ? emptyList : { alarms, omitted: lists.flatMap(({ omitted }) => omitted) }
-    if (signatureOf(merged) !== signatureOf(this.#merged)) {
-      this.#merged = merged
-      this.version += 1
-      for (const tell of this.#gateways.values()) tell(merged)
-    }
+      alarms.length === 0
+        ? emptyList
+        : {
+            alarms,
+            omitted: lists.flatMap(({ omitted }) => omitted),
+            forwarded: lists.flatMap(({ forwarded = [] }) => forwarded),
+          }
+    if (signatureOf(merged) !== signatureOf(this.#merged)) this.version += 1
+    this.#merged = merged
+    for (const tell of this.#followers) tell(merged)
     for (const listener of this.#listeners) listener()
   }
 

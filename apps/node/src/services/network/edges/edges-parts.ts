@@ -3,7 +3,7 @@ import { Topology, type TopologyOptions } from '../topology/topology.ts'
 import { EdgeLinks, type EdgeLinksOptions } from './link/edge-links.ts'
 
 interface Options
-  extends Omit<EdgeLinksOptions, 'topology' | 'readOnly'>,
+  extends Omit<EdgeLinksOptions, 'topology' | 'readOnly' | 'isReadOnlyMember'>,
     Omit<TopologyOptions, 'view' | 'edges'> {
   core: Authority
 }
@@ -18,6 +18,12 @@ export function edgesParts(o: Options): { edges: EdgeLinks; topology: Topology }
     cluster,
     edges: () => edges.registry.list(),
   })
-  const edges = new EdgeLinks({ ...o, topology, readOnly: () => standing.unfit() ?? standing.readOnly() })
+  const edges = new EdgeLinks({
+    ...o,
+    topology,
+    readOnly: () => standing.unfit() ?? standing.readOnly(),
+    isReadOnlyMember: () =>
+      standing.mode === 'cluster' && standing.unfit() === null && standing.readOnly() !== null,
+  })
   return { edges, topology }
 }

@@ -64,7 +64,7 @@ export class Items {
     return translated === text || Buffer.byteLength(translated) > messageBytes ? text : translated
   }
 
-  unstored(alarm: UnstoredAlarm, say: Say): Item {
+  unstored(alarm: UnstoredAlarm & { channelName?: string | null }, say: Say): Item {
     const hasText = this.#hasText()
     return {
       title: hasText ? say`Alarm from ${this.#source(alarm, say)}` : say`Alarm`,
@@ -118,9 +118,12 @@ export class Items {
     return this.#directory.peopleByNo.get(personNo)?.displayName ?? say`Unknown user`
   }
 
-  #source({ from, channel }: { from: string; channel: string }, say: Say): string {
+  #source(
+    { from, channel, channelName }: { from: string; channel: string; channelName?: string | null },
+    say: Say,
+  ): string {
     const { people, channels } = this.#directory
-    const name = channels.get(channel)?.name
+    const name = channelName ?? channels.get(channel)?.name
     const sender = people.get(from)?.displayName ?? say`Unknown sender`
     return name ? say`${sender} in #${name}` : sender
   }

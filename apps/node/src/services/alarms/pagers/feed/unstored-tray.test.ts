@@ -28,7 +28,7 @@ function setUp() {
       get isEmpty() {
         return alarms.length === 0
       },
-      readableBy: () => ({ alarms, omitted: 0 }),
+      forPagersOf: () => alarms,
       listedAt: (id) => alarms.find((alarm) => alarm.id === id)?.at,
     },
   })

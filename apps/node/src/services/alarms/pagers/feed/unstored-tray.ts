@@ -39,7 +39,7 @@ interface Tray {
 }
 
 export interface UnstoredTraysOptions {
-  unstored: Pick<UnstoredAlarms, 'isEmpty' | 'readableBy' | 'listedAt'>
+  unstored: Pick<UnstoredAlarms, 'isEmpty' | 'forPagersOf' | 'listedAt'>
   items: Pick<Items, 'unstored'>
   clock: Pick<Clock, 'now' | 'monotonic'>
   /** No cluster member is unreachable. */
@@ -173,9 +173,7 @@ export class UnstoredTrays {
 
   #ringing({ pager }: Stream): UnstoredAlarm[] {
     const silenced = this.#silenced.get(pager.deviceId)
-    return this.#o.unstored
-      .readableBy(pager.personNo)
-      .alarms.filter(({ id, rings }) => rings && !silenced?.has(id))
+    return this.#o.unstored.forPagersOf(pager.personNo).filter(({ id, rings }) => rings && !silenced?.has(id))
   }
 
   #trayOf(writer: Writer): Tray {

@@ -24,7 +24,7 @@ const limits = {
 } as const
 
 export interface CoreAccess {
-  log: Pick<EdgeLog, 'peers' | 'requests' | 'state'>
+  log: Pick<EdgeLog, 'peers' | 'readOnlyLink' | 'requests' | 'state'>
   quota: Pick<LinkQuota, 'refusal' | 'charge'>
 }
 
@@ -38,6 +38,8 @@ interface Device {
   pager: Pager
   /** On the current link. */
   isSubscribed: boolean
+  /** The read-only link on which it last subscribed, for unstored alarms. */
+  readOnlyLink?: object
   /** Requests for missed pages without an answer. */
   fetching: number
   /** Monotonic. */
@@ -135,6 +137,11 @@ export class ForwardedPages {
 
   #subscribe(device: Device): void {
     const { deviceId, personNo, login } = device.pager
+    const { readOnlyLink } = this.#o.log
+    if (readOnlyLink?.forwardsPages && device.readOnlyLink !== readOnlyLink && login !== undefined) {
+      device.readOnlyLink = readOnlyLink
+      readOnlyLink.send({ type: 'subscribe', device: deviceId, login, known: [] })
+    }
     if (device.isSubscribed || !this.#isReady || login === undefined) return
     device.isSubscribed = true
     const ids = [...(this.alarmsOf(personNo)?.open.keys() ?? [])]

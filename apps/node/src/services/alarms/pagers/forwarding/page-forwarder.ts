@@ -24,6 +24,7 @@ export class PageForwarder {
     return {
       next: (kind, room) => (this.#links.has(link) ? link.next(kind, room) : null),
       handle: (request) => link.handle(request),
+      subscribers: () => link.subscribers(),
       close: () => this.#links.delete(link),
     }
   }

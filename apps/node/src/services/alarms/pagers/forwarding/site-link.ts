@@ -51,6 +51,10 @@ export class SiteLink {
     return user.devices.delete(pager.deviceId)
   }
 
+  subscribers(): number[] {
+    return [...this.users.keys()].filter((personNo) => this.#pagerOf(personNo) !== undefined)
+  }
+
   /** @param pages of 1 channel */
   sendMessages(pages: readonly Page[]): void {
     if (!this.#isForwarded(pages[0]?.entry.channel ?? '')) return

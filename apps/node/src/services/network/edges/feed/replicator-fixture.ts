@@ -76,6 +76,10 @@ export class TestEdge implements Disposable {
     this.#follower?.rescope()
   }
 
+  addUnrecorded(sessionId: string): void {
+    this.#follower?.addUnrecorded(sessionId)
+  }
+
   cut(): void {
     this.#follower = null
     this.#parts = []

@@ -9,11 +9,9 @@ import {
   type WireEntries,
   type WireRecord,
 } from '../../../../edge/link/protocol.ts'
-import { columnsOf, replicated } from '../../../../edge/link/replicated-tables.ts'
+import { replicated } from '../../../../edge/link/replicated-tables.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
-import { wasShownOn } from '../../../../state/apply/places.ts'
-import { isDirectGroup, peopleIn } from '../../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../../state/directory.ts'
 import { isInScope } from '../../../../state/edge-scope.ts'
 import type { MovedMark } from '../../../../state/effects.ts'
@@ -27,7 +25,9 @@ import { SitePrograms, type SiteProgramsOptions } from '../../../messaging/token
 import { AlarmRecords, isAlarmKind } from './alarm-records.ts'
 import { ChannelCursors } from './channel-cursors.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
+import { LinkSessions } from './link-sessions.ts'
 import { MemberDeltas } from './member-deltas.ts'
+import { forVersion, nameGroup } from './older-records.ts'
 import { ProfileFeed } from './profile-feed.ts'
 
 /** In one frame: reading them stops everybody else at this node. */
@@ -65,6 +65,7 @@ export interface ReplicatorOptions {
 export class Replicator {
   /** The edge node's heads when the link opened, by channel number. */
   firstHeads: ReadonlyMap<number, number> = new Map()
+  readonly sessions: LinkSessions
   readonly #o: ReplicatorOptions
   /** The site's users, who have a session there or can sign in during an outage; and the people whose devices it has. */
   readonly #people = new Set<string>()
@@ -103,6 +104,7 @@ export class Replicator {
 
   constructor(options: ReplicatorOptions) {
     this.#o = options
+    this.sessions = new LinkSessions(options.edgeId)
     const serves = (channel: ChannelRecord) => !this.edge?.isGateway && this.#isInScope(channel)
     this.#programs = new SitePrograms({ ...options, serves })
     this.#entries = new ChannelCursors(options)
@@ -134,8 +136,9 @@ export class Replicator {
     this.#due = isKnown ? feed.due(since, log.index) : feed.everything()
     this.#marksAfter = { index: since + 1, row: 0 }
     const due = new Set(this.#due.map(({ id }) => id))
+    this.sessions.begin(place, directory)
     for (const session of directory.sessions.values()) {
-      if (!wasShownOn(session, edgeId)) continue
+      if (!this.sessions.has(session)) continue
       this.#people.add(session.personId)
       if (!due.has(session.id)) this.#met.add(session.personId)
     }
@@ -159,6 +162,12 @@ export class Replicator {
     for (const key of place.stale ?? [])
       if (feed.revisionOf(key) <= (this.firstHeads.get(channelNoOf(key)) ?? 0))
         this.#again.push(`${key}-${key}`)
+  }
+
+  /** Replicates a session whose use at this gateway the log cannot record now. */
+  addUnrecorded(id: string): void {
+    if (!this.sessions.unrecorded.has(id)) this.#due.push({ kind: 'session', id })
+    this.sessions.unrecorded.add(id)
   }
 
   /** Channels may have come into the scope, or left it, although they have not changed. */
@@ -250,7 +259,7 @@ export class Replicator {
       const { kind, id } = this.#due[taken] as Change
       const found = kind === 'messages' ? [] : this.#records(kind, id)
       if (kind === 'messages') this.#again.push(id)
-      records.push(...found.map((record) => this.#forVersion(record)))
+      records.push(...found.map((record) => forVersion(record, this.#edgeVersion)))
       left -= found.reduce((sum, record) => sum + sizeOf(record), 0)
     }
     this.#due.splice(0, taken)
@@ -280,7 +289,7 @@ export class Replicator {
     return {
       t: 'state',
       at: this.#o.clock.now(),
-      records: [this.#forVersion(record)],
+      records: [forVersion(record, this.#edgeVersion)],
       index: this.#wholeIndex(),
     }
   }
@@ -326,15 +335,8 @@ export class Replicator {
     return ready.map(({ answer }) => answer)
   }
 
-  /** An edge node fails on a record with more columns than its version has. */
-  #forVersion(record: WireRecord): WireRecord {
-    if (record[0] !== 'gone' && record[0] !== 'left' && record[0] !== 'members')
-      record[1].length = columnsOf(record[0], this.#edgeVersion).length
-    return record
-  }
-
   #records(kind: Exclude<Change['kind'], 'messages'>, id: string): WireRecord[] {
-    const { feed, directory, edgeId } = this.#o
+    const { feed, directory } = this.#o
     const { since, scope } = replicated[kind]
     if (!supports(this.#edgeVersion, since)) return []
     if (kind === 'profile' || kind === 'picture') return this.#profiles.records(kind, id)
@@ -357,7 +359,7 @@ export class Replicator {
         return device.status === 'revoked' ? [['gone', kind, id]] : []
     } else if (kind === 'session') {
       const session = directory.sessions.get(id)
-      if (session !== undefined && !wasShownOn(session, edgeId)) return this.#programs.token(session)
+      if (session !== undefined && !this.sessions.has(session)) return this.#programs.token(session)
       if (session !== undefined && !this.#met.has(session.personId)) this.#meet(session.personId)
     }
     if ((kind === 'channel' || kind === 'group') && supports(this.#edgeVersion, 'memberDeltas')) {
@@ -369,19 +371,9 @@ export class Replicator {
     const owners = scope === 'signedIn' ? this.#met : scope === 'siteUsers' ? this.#people : null
     const isOthers = owners?.has(keyOf(kind, id)[0] ?? '') === false
     if (record[0] === 'channel' && !supports(this.#edgeVersion, 'groupConversations'))
-      this.#nameGroup(id, record[1])
+      nameGroup(directory, id, record[1])
+    if (record[0] === 'session') this.sessions.mark(id, record[1])
     return isOthers && record[0] !== 'gone' ? [] : [record]
-  }
-
-  /** An edge node before 0.3.0 knows only pairs. It shows a group conversation by this name, and lists it by this key. */
-  #nameGroup(id: string, values: unknown[]): void {
-    const { directory } = this.#o
-    const channel = directory.channels.get(id)
-    if (channel === undefined || !isDirectGroup(channel)) return
-    const name = peopleIn(directory, channel)
-      .map((person) => person.name)
-      .join(',')
-    for (const column of ['name', 'directKey'] as const) values[columnsOf('channel').indexOf(column)] = name
   }
 
   /**

@@ -10,7 +10,7 @@ import type { EdgeRecord } from '../../../../state/directory.ts'
 import { messageKey } from '../../../../state/keys.ts'
 import type { Budgets } from '../../../messaging/budgets/budgets.ts'
 import { openDirect } from '../../../messaging/channels/direct-channels.ts'
-import { ForwardedWrites, type ForwardedWritesOptions } from './forwarded-writes.ts'
+import { ForwardedWrites, type ForwardedWritesOptions, isForNow } from './forwarded-writes.ts'
 
 interface Home
   extends Pick<ForwardedWritesOptions, 'directory' | 'log' | 'clock' | 'sessions' | 'conversations'> {
@@ -26,10 +26,13 @@ export function forwardedWritesFor(
   {
     remote,
     has = () => false,
+    onUnrecorded,
     ...more
-  }: { remote: string } & Partial<
-    Pick<ForwardedWritesOptions, 'has' | 'firstHead' | 'isRemoved' | 'isGateway'>
-  >,
+  }: {
+    remote: string
+    /** Takes a valid session whose use the log cannot record now. Without it, such a session is refused. */
+    onUnrecorded?: ((sessionId: string) => void) | undefined
+  } & Partial<Pick<ForwardedWritesOptions, 'has' | 'firstHead' | 'isRemoved' | 'isGateway'>>,
 ): ForwardedWrites {
   const known = db.prepare('SELECT 1 FROM edge_person WHERE edgeId = ? AND personId = ?')
   const before = db.prepare(wasSetAsideSql)
@@ -52,7 +55,12 @@ export function forwardedWritesFor(
     noteShown: async (id) => {
       const session = directory.sessions.get(id)
       if (session !== undefined && directory.edges.has(edge.id) && !wasShownOn(session, edge.id))
-        await proposer.propose('edge.shown', systemActor, { edge: edge.id, session: id })
+        await proposer
+          .propose('edge.shown', systemActor, { edge: edge.id, session: id })
+          .catch((error: HoldfastError) => {
+            if (onUnrecorded === undefined || !isForNow(error)) throw error
+            onUnrecorded(id)
+          })
     },
     endSession: async ({ id, personId }) => {
       await proposer.propose('session.end', actorOf(personId), { id, reason: 'signed out' })

@@ -10,7 +10,7 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import type { LinkStreams } from '../../../../edge/link/link-streams.ts'
 import type { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import { type LineSocket, PacedLink } from '../../../../edge/link/paced-link.ts'
-import type { PagerLink } from '../../../../edge/link/pager-requests.ts'
+import { type PagerLink, pagerRequestSchema } from '../../../../edge/link/pager-requests.ts'
 import type { Answer, CoreFrame, EdgeFrame, Place, TellFrame } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
@@ -18,6 +18,7 @@ import type { Logger } from '../../../../platform/logger.ts'
 import type { Settled } from '../../../messaging/messages/conversations.ts'
 import type { About, Replicator } from '../feed/replicator.ts'
 import type { ForwardedWrites } from '../inbound/forwarded-writes.ts'
+import type { UnstoredFeed } from './unstored-feed.ts'
 
 /** Frames of the edge that wait, before nothing more is read from its socket. */
 const mostIncoming = 100
@@ -44,7 +45,8 @@ export interface EdgeLinkOptions {
   speakers: ForwardedWrites
   /** Absent if the edge node gets no forwarded pages. */
   pagers?: PagerLink | undefined
-  log: Pick<Log, 'readIndex'>
+  unstored?: Pick<UnstoredFeed, 'take'>
+  log: Pick<Log, 'index' | 'readIndex'>
   certify: (request: EdgeCertify) => Promise<EdgeCertificate>
   logger: Logger
 }
@@ -61,6 +63,10 @@ export class EdgeLink {
   readonly #incoming: EdgeFrame[] = []
   #isTaking = false
   #isOpen = true
+  #isReadOnly = false
+  #replicates = true
+  /** The log index up to which all records have been sent. */
+  #recordsIndex = -1
 
   constructor(options: EdgeLinkOptions) {
     this.#o = options
@@ -68,8 +74,18 @@ export class EdgeLink {
     this.speakers = options.speakers
     const own = { next: (kind: LineClass) => text(this.#next(kind)) }
     const state = { next: (kind: LineClass, room: number) => text(this.#nextState(kind, room)) }
-    const pages = { next: (kind: LineClass, room: number) => options.pagers?.next(kind, room) ?? null }
-    this.#paced = new PacedLink({ ...options, sources: [own, state, pages, options.streams] })
+    const pages = {
+      next: (kind: LineClass, room: number) =>
+        this.#isReadOnly ? null : (options.pagers?.next(kind, room) ?? null),
+    }
+    // Also in the text class, which carries the records that a list may be waiting for.
+    const unstored = {
+      next: (kind: LineClass) =>
+        kind === 'urgent' || kind === 'text'
+          ? text(options.unstored?.take(this.#recordsIndex) ?? null)
+          : null,
+    }
+    this.#paced = new PacedLink({ ...options, sources: [own, state, pages, unstored, options.streams] })
     options.socket.once('close', () => {
       this.#isOpen = false
       options.streams.cut()
@@ -80,6 +96,20 @@ export class EdgeLink {
   begin(place: Place): void {
     this.follower.begin(place)
     this.wake()
+  }
+
+  /** @param place null: the site's state is at least as new as this node's */
+  beginReadOnly(place: Place | null): void {
+    this.#isReadOnly = true
+    this.#replicates = place !== null
+    if (place === null) this.#recordsIndex = this.#o.log.index
+    else this.begin(place)
+  }
+
+  /** On a read-only link. A pager that fails to authenticate gets no alarms. */
+  subscribePager(request: unknown): void {
+    if (pagerRequestSchema.safeParse(request).data?.type === 'subscribe')
+      this.#o.pagers?.handle(request).catch(() => {})
   }
 
   /** Something may have changed: it leaves when there is room. */
@@ -104,8 +134,13 @@ export class EdgeLink {
 
   /** A line may outlast the database of a node that stops. */
   #nextState(kind: LineClass, room: number): CoreFrame | null {
+    if (!this.#isOpen || !this.#replicates) return null
     try {
-      return this.#isOpen ? this.follower.next(kind, room) : null
+      const frame = this.follower.next(kind, room)
+      const isComplete =
+        frame === null ? kind === 'text' : frame.index !== undefined && (kind === 'text' || kind === 'urgent')
+      if (isComplete) this.#recordsIndex = this.#o.log.index
+      return frame
     } catch (error) {
       this.#fail(error, 'data to replicate to an edge node could not be read')
       return null

@@ -15,12 +15,11 @@ import type { Logger } from '../../../../platform/logger.ts'
 import { throughEdge } from '../../../../platform/networks.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
-import { isServedAt } from '../../../../state/edge-scope.ts'
 import { supports } from '../../../../state/feature-gates.ts'
 import type { DpopVerifier } from '../../../../trust/dpop.ts'
 import type { Heartbeats } from '../../../alarms/heartbeats/heartbeats.ts'
 import { heartbeatsKind } from '../../../alarms/heartbeats/watch-exchange.ts'
-import { type UnstoredAlarms, unstoredKind } from '../../../alarms/runtime/unstored-alarms.ts'
+import type { UnstoredAlarms } from '../../../alarms/runtime/unstored-alarms.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import { presenceKind, typingSchema } from '../../../devices/presence/presence-peers.ts'
@@ -52,8 +51,11 @@ import {
   type Wire,
 } from './link-handshake.ts'
 import { leaveReadOnly, watchLink } from './link-watch.ts'
+import { serveReadOnly } from './read-only-link.ts'
 import { RelayLinks } from './relay-links.ts'
 import type { TypingPeers } from './typing-peers.ts'
+import { UnrecordedSessions } from './unrecorded-sessions.ts'
+import { UnstoredFeed } from './unstored-feed.ts'
 
 /** Within the JSON of an entry; quotation marks of its text are escaped. */
 const urgentSign = /"priority":"urgent"|"ack":|"allClear":/
@@ -67,7 +69,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   budgets: Pick<Budgets, 'hold' | 'note'>
   presence: Presence
   typing: TypingPeers
-  unstored: Pick<UnstoredAlarms, 'follow' | 'unfollow'>
+  unstored: Pick<UnstoredAlarms, 'follow'>
   loads: Loads
   edgeCalls: EdgeCalls
   heartbeats: Pick<Heartbeats, 'exchange' | 'interrupted'>
@@ -78,6 +80,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   version: string
   /** Why this node takes no changes; null: it does. */
   readOnly: () => string | null
+  isReadOnlyMember: () => boolean
   /** Null in a cluster. */
   lost: Pick<LostEntries, 'heardOfEdge'> | null
   /** Answers what somebody at an edge node asks over its line. */
@@ -101,6 +104,7 @@ export class EdgeLinks implements Part {
   readonly #usage = new Map<string, LinkUsage>()
   readonly #copies = new CloneWatch()
   readonly #relays: RelayLinks
+  readonly #unrecorded: UnrecordedSessions
   /** By edge node: when its link closed, until the state has recorded that. */
   readonly #closedAt = new Map<string, number>()
   readonly jobs = [
@@ -108,7 +112,10 @@ export class EdgeLinks implements Part {
       name: 'closed-links',
       everyMs: closedLinksMs,
       runsAtStart: true,
-      run: () => this.#recordClosed(),
+      run: async () => {
+        await this.#recordClosed()
+        await this.#unrecorded.record()
+      },
     }),
   ]
   /** Takes over an upgraded WebSocket, which has to show whose it is. */
@@ -116,6 +123,7 @@ export class EdgeLinks implements Part {
 
   constructor(options: EdgeLinksOptions) {
     this.#o = options
+    this.#unrecorded = new UnrecordedSessions(options)
     this.#feed = new Feed(options.db, options.directory)
     this.registry = new EdgeRegistry(options, this.#feed, (edge) => this.#view(edge))
     this.api = { edges: this.registry }
@@ -170,7 +178,14 @@ export class EdgeLinks implements Part {
       if (directory.edges.get(id)?.node !== node) this.#closedAt.delete(id)
     for (const { id, node: followed, version, remote } of directory.edges.values())
       if (followed === node && !this.#links.has(id) && !this.#relays.has(id))
-        await proposer.propose('edge.met', systemActor, { id, node, isOpen: false, version, remote })
+        await proposer.propose('edge.met', systemActor, {
+          id,
+          node,
+          isOpen: false,
+          version,
+          remote,
+          closedAt: this.#closedAt.get(id),
+        })
   }
 
   stop(): void {
@@ -225,9 +240,15 @@ export class EdgeLinks implements Part {
 
   async #follow({ socket, edge, version, remote, wire, place }: AuthenticatedLink): Promise<void> {
     const { directory, log, logger, clock, alerts, folder, presence, typing, topology } = this.#o
-    // Through these, people read what a node has also while it takes no changes.
-    if (!edge.isRelay && !edge.isGateway) await this.#catchUp()
-    else if (place.index > log.index) await log.readIndex()
+    const isSite = !edge.isRelay && !edge.isGateway
+    const isReadOnly =
+      isSite &&
+      this.#o.isReadOnlyMember() &&
+      supports(version, 'readOnlyLinks') &&
+      this.#feed.sharedWith(place.branch) === null
+    // Relays and gateways serve reads from a read-only node too.
+    if (isSite && !isReadOnly) await this.#catchUp()
+    else if (!isSite && place.index > log.index) await log.readIndex()
     if (socket.readyState !== socket.OPEN) return
     // It may have been removed since it showed its key: a removal finds only the lines that are open.
     if (!directory.edges.has(edge.id)) throw notKnown()
@@ -244,7 +265,15 @@ export class EdgeLinks implements Part {
     }
     const hasScope = edge.channels !== null || edge.groups !== null
     const forwardsPages = hasScope && supports(version, 'forwardedPages')
-    const { line, streams } = this.#open(socket, edge, { remote, wire, usage, forwardsPages })
+    const { line, streams } = this.#open(socket, edge, { remote, wire, usage, forwardsPages, version })
+    if (isReadOnly) {
+      // Under its own key, because the site does not count as connected.
+      const key = `read-only ${edge.id}`
+      this.#links.get(key)?.socket.terminate()
+      this.#links.set(key, { line, socket })
+      socket.once('close', () => this.#links.get(key)?.socket === socket && this.#links.delete(key))
+      return serveReadOnly(this.#o, { socket, line, place, forwardsPages })
+    }
     const older = this.#links.get(edge.id)
     this.#links.set(edge.id, { line, socket })
     older?.socket.terminate()
@@ -273,12 +302,12 @@ export class EdgeLinks implements Part {
       typing.edges.delete(edge.id)
       this.#o.heartbeats.exchange.unfollow(edge.id)
       if (edge.isGateway) this.#o.heartbeats.interrupted()
-      this.#o.unstored.unfollow(edge.id)
       topology.unfollow(edge.id)
       if (directory.edges.has(edge.id)) void met(false)
     })
     logger.info({ edge: edge.name, remote, index: place.index }, 'edge node connected')
     line.begin(place)
+    for (const id of line.follower.sessions.unrecorded) this.#unrecorded.add(edge.id, id)
     this.#o.edgeCalls.attach(edge.id, { version, line, socket })
     presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))
     this.#o.heartbeats.exchange.follow(edge.id, (payload) => line.tell(heartbeatsKind, payload))
@@ -286,17 +315,6 @@ export class EdgeLinks implements Part {
       const channel = directory.channels.get(typingSchema.safeParse(payload).data?.channel ?? '')
       if (channel !== undefined && line.follower.has(channel.no)) line.tell(kind, payload)
     })
-    if (edge.isGateway)
-      this.#o.unstored.follow(edge.id, ({ alarms, omitted }) => {
-        const isServed = (id: string) => {
-          const channel = directory.channels.get(id)
-          return channel !== undefined && isServedAt(directory, edge, channel)
-        }
-        line.tell(unstoredKind, {
-          alarms: alarms.filter(({ channel }) => isServed(channel)),
-          omitted: omitted.filter(([channel]) => isServed(channel)),
-        })
-      })
     topology.follow(edge.id, {
       tell: (payload) => line.tell(topologyKind, payload),
       delayMs,
@@ -328,9 +346,18 @@ export class EdgeLinks implements Part {
       wire,
       usage,
       forwardsPages,
-    }: { remote: string; wire: Wire; usage: LinkUsage; forwardsPages?: boolean },
+      version,
+    }: {
+      remote: string
+      wire: Wire
+      usage: LinkUsage
+      forwardsPages?: boolean
+      /** Absent for a courier. */
+      version?: string
+    },
   ): { line: EdgeLink; streams: LinkStreams } {
-    const { log, clock, logger, serve, files, bundles } = this.#o
+    const { directory, log, clock, logger, serve, files, bundles } = this.#o
+    const worksReadOnly = version !== undefined && supports(version, 'readOnlyLinks')
     const isTextUsedUp = () => usage.isUsedUp('text')
     const follower = new Replicator({
       ...this.#o,
@@ -352,11 +379,25 @@ export class EdgeLinks implements Part {
         else serve(stream, throughEdge(from, { remote, name: edge.name }))
       },
     })
+    const onUnrecorded = (sessionId: string) => {
+      this.#unrecorded.add(edge.id, sessionId)
+      follower.addUnrecorded(sessionId)
+    }
     const speakers = forwardedWritesFor(this.#o, edge, {
       remote,
       isGateway: edge.isGateway,
+      ...(edge.isGateway && worksReadOnly && { onUnrecorded }),
       has: (no) => follower.has(no),
       firstHead: (no) => follower.firstHeads.get(no),
+    })
+    const pagers = forwardsPages
+      ? this.#o.forwardPages({ edgeId: edge.id, wake: () => line.wake(), isTextUsedUp })
+      : undefined
+    const unstored = new UnstoredFeed({
+      directory,
+      log,
+      edgeId: edge.id,
+      subscribers: () => pagers?.subscribers() ?? [],
     })
     const line: EdgeLink = new EdgeLink({
       socket,
@@ -367,13 +408,17 @@ export class EdgeLinks implements Part {
       settings: () => this.#settings(edge.id),
       follower,
       speakers,
-      pagers: forwardsPages
-        ? this.#o.forwardPages({ edgeId: edge.id, wake: () => line.wake(), isTextUsedUp })
-        : undefined,
+      pagers,
+      unstored,
       log,
       logger,
       certify: (value) => this.registry.renew(value, edge.id),
     })
+    if (worksReadOnly)
+      socket.once(
+        'close',
+        this.#o.unstored.follow((list) => unstored.update(list) && line.wake()),
+      )
     return { line, streams }
   }
 

@@ -4,7 +4,13 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { WebSocket } from 'ws'
 import * as z from 'zod'
-import { type CoreFrame, edgePath, mostStale, type Place } from '../../../../edge/link/protocol.ts'
+import {
+  type CoreFrame,
+  edgePath,
+  maxUnrecorded,
+  mostStale,
+  type Place,
+} from '../../../../edge/link/protocol.ts'
 import { nodeBehind } from '../../../../log/read-barrier.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { Logger } from '../../../../platform/logger.ts'
@@ -52,6 +58,7 @@ export const placeSchema = z.object({
     hasGroups: z.boolean().optional(),
     left: z.array(z.int().min(0)).optional(),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),
+    unrecorded: z.array(z.string().length(64)).max(maxUnrecorded).optional(),
     newest: z.tuple([z.int().min(0), z.int().min(0), z.string().max(100)]).optional(),
   }),
 })
@@ -164,7 +171,8 @@ export class LinkHandshake {
 async function answerTo(socket: WebSocket, frame: CoreFrame): Promise<unknown> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   socket.once('message', (data) => resolve(String(data)))
-  socket.once('close', () => reject(new Error('the link was closed')))
+  const onClose = () => reject(new Error('the link was closed'))
+  socket.once('close', onClose)
   socket.send(JSON.stringify(frame))
-  return JSON.parse(await promise)
+  return JSON.parse(await promise.finally(() => socket.off('close', onClose)))
 }

@@ -39,7 +39,7 @@ export function watchLink(socket: WebSocket, clock: Pick<Clock, 'monotonic'>): (
 export const readOnlyMs = { edge: 3000, gateway: 20_000 }
 const lookMs = 1000
 
-/** Ends a line to a node that takes no changes: it knows nothing new either, and the edge node finds another one, or goes on by itself. */
+/** Closes a link to a read-only node: the edge node finds another one, or returns with a read-only link. */
 export function leaveReadOnly(
   socket: Pick<WebSocket, 'close' | 'once'>,
   { isGateway }: { isGateway: boolean },

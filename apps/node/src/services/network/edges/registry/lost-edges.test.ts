@@ -181,3 +181,32 @@ test('regression: a sign-in that was on its way when its edge node was removed o
   home.control('edge.remove', { id: edge, isLost: true })
   expect(home.has(home.signIn(51, 'pier'))).toBe(false)
 })
+
+test.each([true, false])(
+  'a session whose use is recorded after the removal ends if the node is lost: %s',
+  (isLost) => {
+    using core = new Facility()
+    const session = core.signIn(50)
+    core.control('edge.remove', { id: edge, isLost })
+    core.at(1000, [4, 'edge.shown', systemActor, { edge, session }])
+    expect(core.has(session)).toBe(!isLost)
+    core.control('edge.remove', { id: edge, isLost: true })
+    expect(core.has(session)).toBe(false)
+  },
+)
+
+test.each([
+  [5000, 5000],
+  [-5000, 0],
+  [2 * minuteMs, minuteMs],
+])(
+  'a link that is reported late as closed after %i ms is dated %i ms after it opened',
+  (reportedMs, storedMs) => {
+    using core = new Facility()
+    core.line(0, true)
+    const openedAt = core.now
+    const link = { id: edge, node: 'n_1', isOpen: false, version: '0.2.0', remote: '' }
+    core.at(minuteMs, [4, 'edge.met', systemActor, { ...link, closedAt: openedAt + reportedMs }])
+    expect(core.machine.directory.edges.get(edge)?.metAt).toBe(openedAt + storedMs)
+  },
+)

@@ -1,0 +1,51 @@
+/** The link between a site and a cluster member that cannot write; see "Without a quorum" in ../DESIGN.md. */
+import { closeCodes } from '@holdfast/api/contract/frames'
+import type { WebSocket } from 'ws'
+import type { CoreFrame, Place } from '../../../../edge/link/protocol.ts'
+import type { Log } from '../../../../log/log.ts'
+import type { Clock } from '../../../../platform/clock.ts'
+import type { Directory } from '../../../../state/directory.ts'
+import { parseEdgeFrame } from './edge-frames.ts'
+import type { EdgeLink } from './edge-link.ts'
+import { watchLink } from './link-watch.ts'
+
+const checkMs = 500
+
+interface Core {
+  directory: Pick<Directory, 'channelsByNo'>
+  log: Pick<Log, 'index'>
+  clock: Pick<Clock, 'monotonic'>
+  /** Whether this node is a cluster member that serves reads but no writes. */
+  isReadOnlyMember: () => boolean
+}
+
+/** Whether this node's state is newer than a site's on the same timeline. Replicating an older one would roll the site back. */
+export const isNewerThan = (place: Place, { log, directory }: Pick<Core, 'log' | 'directory'>): boolean =>
+  place.index < log.index &&
+  place.heads.every(([no, head]) => head <= (directory.channelsByNo.get(no)?.head ?? -1))
+
+export function serveReadOnly(
+  core: Core,
+  {
+    socket,
+    line,
+    place,
+    forwardsPages,
+  }: { socket: WebSocket; line: EdgeLink; place: Place; forwardsPages: boolean },
+): void {
+  const replicates = isNewerThan(place, core)
+  const { index } = core.log
+  socket.send(JSON.stringify({ t: 'read-only', forwardsPages } satisfies CoreFrame))
+  line.beginReadOnly(replicates ? place : null)
+  watchLink(socket, core.clock)
+  socket.on('message', (data) => {
+    const frame = parseEdgeFrame(String(data))
+    if (frame?.t === 'pager') line.subscribePager(frame.request)
+    else socket.terminate()
+  })
+  const timer = setInterval(() => {
+    if (!core.isReadOnlyMember() || (!replicates && core.log.index > index))
+      socket.close(closeCodes.shuttingDown)
+  }, checkMs)
+  socket.once('close', () => clearInterval(timer))
+}
