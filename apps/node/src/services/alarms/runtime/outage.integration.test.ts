@@ -91,3 +91,43 @@ test('alarms are raised, escalated and answered wholly during an outage, across 
   ])
   for (const person of [ben, chief]) await expect.poll(() => openAt(edge, person)).toEqual([])
 })
+
+test('an alarm rings again at the site if the author of its queued acknowledgement has lost access', async () => {
+  await using core = await startNode()
+  const [suspended, removed, other] = [await core.newPerson(), await core.newPerson(), await core.newPerson()]
+  const channel = await core.newChannel([suspended, removed, other])
+  await using edge = await startEdge(core)
+  const [atOther, { api }] = [await edge.node.connect(other), core.owner]
+  const takers = []
+  for (const person of [suspended, removed]) {
+    const client = await edge.node.connect(person)
+    await api.messages.post.mutate({
+      channel,
+      text: person.id,
+      priority: 'urgent',
+      ack: { withinMs: 25_000, from: 'any' },
+    })
+    takers.push({ client, alarm: await nextAlarm(client, ({ text }) => text === person.id) })
+  }
+  edge.line.cut()
+  await atOther.next('notice', ({ code }) => code === 'home')
+  for (const { client, alarm } of takers) perform(client, 'acknowledge', alarm)
+  await expect.poll(() => openAt(edge, other)).toEqual([])
+  await api.people.suspend.mutate({ id: suspended.id })
+  await api.channels.removeMembers.mutate({ id: channel, members: [removed.id] })
+
+  // A new connection has no rings from before the acknowledgements.
+  const watcher = await edge.node.connect(other)
+  edge.line.repair()
+  for (const { alarm } of takers) {
+    await watcher.next('alarm', (frame) => frame.ring === true && frame.alarm.id === alarm.id)
+    perform(watcher, 'acknowledge', alarm)
+  }
+  await expect
+    .poll(async () =>
+      (await other.api.alarms.list.query({ channel, state: 'all' })).alarms.map(
+        ({ takenBy }) => takenBy?.person,
+      ),
+    )
+    .toEqual([other.id, other.id])
+})
