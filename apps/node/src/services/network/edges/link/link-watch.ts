@@ -46,9 +46,16 @@ export function leaveReadOnly(
   readOnly: () => string | null,
 ): void {
   let forMs = 0
-  const timer = setInterval(() => {
+  closeWhen(socket, () => {
     forMs = readOnly() === null ? 0 : forMs + lookMs
-    if (forMs >= readOnlyMs[isGateway ? 'gateway' : 'edge']) socket.close(closeCodes.shuttingDown)
+    return forMs >= readOnlyMs[isGateway ? 'gateway' : 'edge']
+  })
+}
+
+/** Checks every second whether the edge node should reconnect. */
+export function closeWhen(socket: Pick<WebSocket, 'close' | 'once'>, isDue: () => boolean): void {
+  const timer = setInterval(() => {
+    if (isDue()) socket.close(closeCodes.shuttingDown)
   }, lookMs)
   socket.once('close', () => clearInterval(timer))
 }

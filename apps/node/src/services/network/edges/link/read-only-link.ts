@@ -1,5 +1,4 @@
 /** The link between a site and a cluster member that cannot write; see "Without a quorum" in ../DESIGN.md. */
-import { closeCodes } from '@holdfast/api/contract/frames'
 import type { WebSocket } from 'ws'
 import type { CoreFrame, Place } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
@@ -7,9 +6,7 @@ import type { Clock } from '../../../../platform/clock.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { parseEdgeFrame } from './edge-frames.ts'
 import type { EdgeLink } from './edge-link.ts'
-import { watchLink } from './link-watch.ts'
-
-const checkMs = 500
+import { closeWhen, watchLink } from './link-watch.ts'
 
 interface Core {
   directory: Pick<Directory, 'channelsByNo'>
@@ -43,9 +40,5 @@ export function serveReadOnly(
     if (frame?.t === 'pager') line.subscribePager(frame.request)
     else socket.terminate()
   })
-  const timer = setInterval(() => {
-    if (!core.isReadOnlyMember() || (!replicates && core.log.index > index))
-      socket.close(closeCodes.shuttingDown)
-  }, checkMs)
-  socket.once('close', () => clearInterval(timer))
+  closeWhen(socket, () => !core.isReadOnlyMember() || (!replicates && core.log.index > index))
 }
