@@ -28,7 +28,8 @@ function setUp(omitted = 0) {
       get isEmpty() {
         return alarms.length === 0
       },
-      readableBy: () => ({ alarms, omitted }),
+      forPagersOf: () => alarms,
+      omittedForPagersOf: () => omitted,
       listedAt: (id) => alarms.find((alarm) => alarm.id === id)?.at,
     },
   })

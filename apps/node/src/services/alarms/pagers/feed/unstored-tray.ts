@@ -44,7 +44,7 @@ interface Tray {
 }
 
 export interface UnstoredTraysOptions {
-  unstored: Pick<UnstoredAlarms, 'isEmpty' | 'readableBy' | 'listedAt'>
+  unstored: Pick<UnstoredAlarms, 'isEmpty' | 'forPagersOf' | 'omittedForPagersOf' | 'listedAt'>
   items: Pick<Items, 'unstored'>
   clock: Pick<Clock, 'now' | 'monotonic'>
   /** No cluster member is unreachable. */
@@ -175,7 +175,7 @@ export class UnstoredTrays {
     all: readonly UnstoredAlarm[],
   ): UnstoredAlarm[] {
     const { writer, pager } = stream
-    const { omitted } = this.#o.unstored.readableBy(pager.personNo)
+    const omitted = this.#o.unstored.omittedForPagersOf(pager.personNo)
     const grouped = new Set(groups.flat())
     const overflow = all.filter((alarm) => !grouped.has(alarm))
     for (const [n, group] of groups.entries())
@@ -191,7 +191,7 @@ export class UnstoredTrays {
     const list = overflowNotification(
       say,
       alarms.map((alarm) => this.#o.items.unstored(alarm, say)),
-      this.#o.unstored.readableBy(pager.personNo).omitted,
+      this.#o.unstored.omittedForPagersOf(pager.personNo),
     )
     writer.show(slot, { ...list, title: say`Not yet stored: ${list.title}` })
   }
@@ -209,9 +209,7 @@ export class UnstoredTrays {
 
   #ringing({ pager }: Stream): UnstoredAlarm[] {
     const silenced = this.#silenced.get(pager.deviceId)
-    return this.#o.unstored
-      .readableBy(pager.personNo)
-      .alarms.filter(({ id, rings }) => rings && !silenced?.has(id))
+    return this.#o.unstored.forPagersOf(pager.personNo).filter(({ id, rings }) => rings && !silenced?.has(id))
   }
 
   #trayOf(writer: Writer): Tray {

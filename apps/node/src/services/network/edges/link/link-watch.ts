@@ -39,16 +39,23 @@ export function watchLink(socket: WebSocket, clock: Pick<Clock, 'monotonic'>): (
 export const readOnlyMs = { edge: 3000, gateway: 20_000 }
 const lookMs = 1000
 
-/** Ends a line to a node that takes no changes: it knows nothing new either, and the edge node finds another one, or goes on by itself. */
+/** Closes a link to a read-only node: the edge node finds another one, or returns with a read-only link. */
 export function leaveReadOnly(
   socket: Pick<WebSocket, 'close' | 'once'>,
   { isGateway }: { isGateway: boolean },
   readOnly: () => string | null,
 ): void {
   let forMs = 0
-  const timer = setInterval(() => {
+  closeWhen(socket, () => {
     forMs = readOnly() === null ? 0 : forMs + lookMs
-    if (forMs >= readOnlyMs[isGateway ? 'gateway' : 'edge']) socket.close(closeCodes.shuttingDown)
+    return forMs >= readOnlyMs[isGateway ? 'gateway' : 'edge']
+  })
+}
+
+/** Checks every second whether the edge node should reconnect. */
+export function closeWhen(socket: Pick<WebSocket, 'close' | 'once'>, isDue: () => boolean): void {
+  const timer = setInterval(() => {
+    if (isDue()) socket.close(closeCodes.shuttingDown)
   }, lookMs)
   socket.once('close', () => clearInterval(timer))
 }
