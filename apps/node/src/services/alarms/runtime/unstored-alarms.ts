@@ -91,11 +91,15 @@ export class UnstoredAlarms implements Part {
 
   constructor(options: UnstoredAlarmsOptions) {
     this.#o = options
+    // A message that was cleared before this alarm arrived is an earlier occurrence, not a copy.
     this.#findCopy = options.db.prepare(
-      `SELECT 1 FROM (SELECT clientId, at FROM message
+      `WITH latest AS (SELECT key, clientId, at, data FROM message
                        WHERE sender = :sender AND clientId > :prefix || '.' AND clientId < :prefix || '/'
                        ORDER BY clientId DESC LIMIT ${unstoredLimits.searchedMessages})
-        WHERE at >= :since AND substr(clientId, -length(:suffix)) = :suffix`,
+       SELECT 1 FROM latest AS copy
+        WHERE at >= :since AND substr(clientId, -length(:suffix)) = :suffix
+          AND NOT EXISTS (SELECT 1 FROM latest WHERE key > copy.key AND at < :at AND data ->> 'allClear'
+                             AND instr(copy.data ->> 'alarmKey', data ->> 'alarmKey') = 1)`,
     )
     const { mode, home, peers } = options.standing
     this.#members = mode === 'cluster' && home === null ? peers : null
@@ -206,11 +210,11 @@ export class UnstoredAlarms implements Part {
     const { directory, clock } = this.#o
     const before = this.#known
     this.#known = new Map()
-    return alarms.filter(({ id, channel, from, copy }) => {
+    return alarms.filter(({ id, channel, from, at, copy }) => {
       const known = before.get(id) ?? { listedAt: clock.now(), head: -1, isStored: false }
       const head = directory.channels.get(channel)?.head ?? 0
       const sender = directory.people.get(from)?.no ?? 0
-      if (head !== known.head) known.isStored ||= this.#findCopy.get({ ...copy, sender }) !== undefined
+      if (head !== known.head) known.isStored ||= this.#findCopy.get({ ...copy, sender, at }) !== undefined
       this.#known.set(id, { ...known, head })
       return !known.isStored
     })
