@@ -19,6 +19,7 @@ import { type LinkState, LinkStatus } from './link/link-status.ts'
 import type { LinkStream } from './link/link-stream.ts'
 import type { Meter, StreamAbout } from './link/link-streams.ts'
 import {
+  heartbeatsKind,
   isRefusal,
   type SessionProof,
   type StateFrame,
@@ -69,7 +70,8 @@ export class EdgeLog implements Log {
   readonly chain = ''
   readonly stages = new StageTimes()
   readonly peers = new LinkPeers((kind, payload) => {
-    if (this.#status.isLive()) this.#line.said.tell({ t: 'tell', kind, payload })
+    if (this.#status.isLive())
+      this.#line.said.tell({ t: 'tell', kind, payload }, { isUrgent: kind === heartbeatsKind })
   })
   readonly carried: CourierFrames
   readonly offline: OfflineSessions

@@ -90,6 +90,8 @@ export interface TellFrame {
 }
 /** The kind of the message with a node's unstored alarms, on edge links and peer links. */
 export const unstoredKind = 'unstored-alarms'
+/** The kind of heartbeat reports. They decide on alarms, so no quota delays them. */
+export const heartbeatsKind = 'heartbeats'
 /** What an administrator says of the line, for the edge's end of it. */
 export interface LineFrame {
   t: 'line'

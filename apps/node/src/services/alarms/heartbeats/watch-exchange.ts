@@ -6,13 +6,12 @@
  */
 import * as z from 'zod'
 import type { Standing } from '../../../data/standing.ts'
+import { heartbeatsKind } from '../../../edge/link/protocol.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
 import { merge, noSilence, toleratedMs, type Watch, watchSchema } from './watch.ts'
 import type { WatchTable, WatchTableOptions } from './watch-table.ts'
-
-export const heartbeatsKind = 'heartbeats'
 
 const exchangeLimits = {
   itemsPerFrame: 200,

@@ -7,6 +7,7 @@ import { type BundleSource, LinkStreams, type SiteLink } from '../../../../edge/
 import { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import type { PagerLink, PagerLinkOptions } from '../../../../edge/link/pager-requests.ts'
 import type { EdgeFrame, StateFrame } from '../../../../edge/link/protocol.ts'
+import { heartbeatsKind } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import { noChanges } from '../../../../log/settle.ts'
 import type { Alerts } from '../../../../platform/alerts.ts'
@@ -18,7 +19,6 @@ import type { EdgeRecord } from '../../../../state/directory.ts'
 import { supports } from '../../../../state/feature-gates.ts'
 import type { DpopVerifier } from '../../../../trust/dpop.ts'
 import type { Heartbeats } from '../../../alarms/heartbeats/heartbeats.ts'
-import { heartbeatsKind } from '../../../alarms/heartbeats/watch-exchange.ts'
 import type { UnstoredAlarms } from '../../../alarms/runtime/unstored-alarms.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
@@ -309,7 +309,9 @@ export class EdgeLinks implements Part {
     for (const id of line.follower.sessions.unrecorded) this.#unrecorded.add(edge.id, id)
     this.#o.edgeCalls.attach(edge.id, { version, line, socket })
     presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))
-    this.#o.heartbeats.exchange.follow(edge.id, (payload) => line.tell(heartbeatsKind, payload))
+    this.#o.heartbeats.exchange.follow(edge.id, (payload) =>
+      line.tell(heartbeatsKind, payload, { isUrgent: true }),
+    )
     typing.edges.set(edge.id, (kind, payload) => {
       const channel = directory.channels.get(typingSchema.safeParse(payload).data?.channel ?? '')
       if (channel !== undefined && line.follower.has(channel.no)) line.tell(kind, payload)

@@ -1,7 +1,7 @@
 import type { TellFrame } from '../../../../edge/link/protocol.ts'
+import { heartbeatsKind } from '../../../../edge/link/protocol.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
 import type { Heartbeats } from '../../../alarms/heartbeats/heartbeats.ts'
-import { heartbeatsKind } from '../../../alarms/heartbeats/watch-exchange.ts'
 import { callKind } from '../../../cluster/nodes/call-protocol.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
