@@ -43,6 +43,7 @@ test('only these files pass on a text from elsewhere; add the origin of a new on
     'services/cluster/processes/process-link.ts',
     'services/cluster/time/timekeeper.ts',
     'services/devices/registry/offline-alerts.ts',
+    'services/operations/alerts/site-notifier.ts',
     'services/operations/backup/protection-alerts.ts',
     'services/operations/node-logs/read-log.ts',
     'services/operations/overview/pace.ts',
