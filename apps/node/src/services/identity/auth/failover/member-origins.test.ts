@@ -48,7 +48,7 @@ test('the addresses, the domain and the shared address are origins of the cluste
   expect([...own, ...foreign].filter((host) => origins.has(`https://${host}`))).toEqual(own)
 })
 
-test('a page skips an older member, and reaches an IPv6 member by name if it has one', () => {
+test('a page skips an older member, and reaches an IPv6 member without DNS', () => {
   const nodes: [string, string][] = [
     ['10.0.0.1', '0.4.0'],
     ['10.0.0.2', '0.3.0'],
@@ -60,10 +60,7 @@ test('a page skips an older member, and reaches an IPv6 member by name if it has
       .targets('n_0')
       .map(({ url }) => url)
   expect(urls()).toEqual(['https://[fd00::3]:7443', 'https://10.0.0.4:7443'])
-  expect(urls({ domain: 'kaldvik.internal' })).toEqual([
-    'https://node2.kaldvik.internal:7443',
-    'https://10.0.0.4:7443',
-  ])
+  expect(urls({ domain: 'kaldvik.internal' })).toEqual(['https://[fd00::3]:7443', 'https://10.0.0.4:7443'])
 })
 
 test('a page at a site name fails over to site names, except one that is a cluster address', () => {

@@ -1,5 +1,4 @@
 import { X509Certificate } from 'node:crypto'
-import { isIPv6 } from 'node:net'
 import { hostOf } from '@holdfast/api/contract/domain'
 import type { FailoverNode } from '@holdfast/api/contract/failover'
 import { httpsUrl } from '../../../../platform/addresses.ts'
@@ -39,14 +38,11 @@ export class MemberOrigins {
 
   /** The members to which a page can fail over. A page at a site name gets site names, because its browser may not trust the facility's CA. */
   targets(exceptId?: string, isSiteName = false): FailoverNode[] {
-    const { nodes, settings } = this.#o.directory
-    const domain = settings.get('domain')
+    const { nodes } = this.#o.directory
     return [...nodes.values()].flatMap(({ id, name, address, httpsPort, version, addedAt }) => {
       if (id === exceptId || address === null || httpsPort === null) return []
       const siteName = isSiteName ? ownSiteName(this.#o.directory, { id, name }) : undefined
-      // A content security policy can allow an IPv6 address only with a wildcard, so a name is preferred.
-      const host = siteName ?? (isIPv6(address) && domain ? hostOf(name, domain) : address)
-      const url = originOf(host, httpsPort)
+      const url = originOf(siteName ?? address, httpsPort)
       const isValid = url && /^https:\/\/([a-z\d.-]+|\[[a-f\d:]+\])(:\d+)?$/.test(url)
       return isValid && supports(version, 'browserFailover') ? [{ name, url, addedAt }] : []
     })
