@@ -47,11 +47,6 @@ export function FirewallCard({ view: { passages, nftables, paths } }: { view: To
           rowKey={({ from, to, ports }) => [places(from), places(to), ports].join()}
           empty={{ title: t`No rules needed`, body: t`The facility has only 1 node.` }}
         />
-        {paths.some(({ port }) => port === 'raft') && (
-          <div className={css.faults}>
-            <Content component="p">{t`A shared address also needs VRRP (IP protocol 112) between the core nodes, and HTTPS from them to that address.`}</Content>
-          </div>
-        )}
         {nftables.length > 0 && (
           <div className={css.faults}>
             <Content component="p">
@@ -69,6 +64,11 @@ export function FirewallCard({ view: { passages, nftables, paths } }: { view: To
             >
               {nftables.join('\n')}
             </ClipboardCopy>
+          </div>
+        )}
+        {paths.some(({ port }) => port === 'raft') && (
+          <div className={css.faults}>
+            <Content component="p">{t`A shared address also needs VRRP (IP protocol 112) between the core nodes, and HTTPS from them to that address.`}</Content>
           </div>
         )}
       </CardBody>

@@ -263,7 +263,7 @@ export const alertCodes = [
   {
     codes: ['inputs-off'],
     cause:
-      'The facility has equipment, but all inputs of this restored node are off. If there are other nodes, it ends 7 days after the restore.',
+      'In the 7 days after a restore, an input is off through which stored alarms arrived, or the facility has equipment and all inputs are off.',
     action: 'Turn on the [inputs](../operating/node-settings.md#inputs) that the previous node had.',
   },
   {

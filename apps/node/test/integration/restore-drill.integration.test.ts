@@ -1,7 +1,7 @@
 /** A restored node has the live facility's destinations: an SFTP server, and 3 ports that count connections. */
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { defaultDiscoverySettings } from '@holdfast/api/contract/discovery'
 import { expect, onTestFinished, test } from 'vitest'
@@ -68,6 +68,12 @@ test('a drill contacts nothing until it is ended, and an ordinary restore is not
     channels: [channel],
     networks: ['127.0.0.1'],
   })
+  const syslogPort = await freePort()
+  await api.nodeConfig.set.mutate({ key: 'syslogPort', value: String(syslogPort) })
+  connect(syslogPort, '127.0.0.1').end('<11>On battery\n')
+  await expect
+    .poll(async () => JSON.stringify(await api.messages.page.query({ channel })))
+    .toContain('On battery')
   const { file } = await backUp(live)
   await expect.poll(() => readdirSync(place)).toEqual([file])
   await live.stop()
@@ -121,7 +127,11 @@ test('a drill contacts nothing until it is ended, and an ordinary restore is not
   const restored = (await real.signIn(ownerName)).api
   expect((await restored.backups.status.query()).isDrill).toBe(false)
   await expect.poll(() => log.connections).toBeGreaterThan(0)
-  await expect.poll(() => alertsAt(restored)).toContain('inputs-off')
   await restored.nodeConfig.set.mutate({ key: 'smtpPort', value: String(await freePort()) })
+  await real.restart()
+  await expect
+    .poll(async () => JSON.stringify((await restored.alerts.list.query()).alerts))
+    .toContain('no input ports (syslogPort).')
+  await restored.nodeConfig.set.mutate({ key: 'syslogPort', value: String(await freePort()) })
   await expect.poll(() => alertsAt(restored)).not.toContain('inputs-off')
 })

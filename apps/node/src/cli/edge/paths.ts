@@ -35,6 +35,10 @@ async function paths(flags: RemoteFlags): Promise<void> {
       `\n${from.map((id) => names.get(id)).join(', ')} to ${names.get(to)}, port ${closed.join(', ')}:\n  ${problem}`,
     )
   if (view.passages.length === 0) return
+  if (view.paths.some(({ port }) => port === 'raft'))
+    print(
+      '\nA shared address also needs VRRP (IP protocol 112) between the core nodes, and HTTPS from them to that address.',
+    )
   print('\nRequired firewall rules (TCP):\n')
   for (const line of table(view.passages, [
     { title: 'from', value: ({ from }) => placesText(from) },
@@ -42,10 +46,6 @@ async function paths(flags: RemoteFlags): Promise<void> {
     { title: 'ports', value: (row) => row.ports.join(', ') },
   ]))
     print(line)
-  if (view.paths.some(({ port }) => port === 'raft'))
-    print(
-      '\nA shared address also needs VRRP (IP protocol 112) between the core nodes, and HTTPS from them to that address.',
-    )
   if (view.nftables.length === 0) return
   print(`\nThe same rules for the nftables ${bold('forward')} chain:\n`)
   for (const rule of view.nftables) print(rule)

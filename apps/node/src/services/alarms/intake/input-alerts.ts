@@ -18,6 +18,9 @@ export const alertLimits = {
   unknownSenders: 20,
 } as const
 
+/** A read-only node's error ends with advice for chat users, which is wrong in an alert that outlasts the outage. */
+const chatAdvice = / For now you can read.*/
+
 const incidentSchema = z.object({
   level: z.enum(['alert', 'warning']),
   message: z.string(),
@@ -116,7 +119,7 @@ export class InputAlerts {
       const code: AlertCode = `input-delayed:${name}`
       const count = own.reduce((sum, { lane }) => sum + lane.waiting.length, 0)
       const { alarm, lane } = own.reduce((a, b) => (b.alarm.no < a.alarm.no ? b : a))
-      const cause = sentence(lane.obstacle ?? 'The node cannot store messages.')
+      const cause = sentence(lane.obstacle?.replace(chatAdvice, '') ?? 'The node cannot store messages.')
       delays.set(
         code,
         `Alarms from ${name} are waiting in the spool (${count}, the oldest from ${alarm.address} since ${utcTime(alarm.at)}). ${cause}`,

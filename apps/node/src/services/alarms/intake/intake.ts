@@ -102,7 +102,7 @@ export class Intake implements Part {
   readonly #poster: AlarmPoster
   readonly #dispatcher: Dispatcher
   readonly #announcer: SpoolAnnouncer
-  readonly #checkRestored: (ports: number[]) => void
+  readonly #checkRestored: (ports: Record<string, number>) => void
   readonly #udpDrops = new UdpDrops()
   readonly #sharedAddress = existsSync(appliancePaths(readEnvironment().machineRoot).sharedAddress)
     ? new EventEmitter<{ acquired: [] }>()
@@ -179,7 +179,7 @@ export class Intake implements Part {
     this.#dispatcher.confirmOverdue()
     this.#dispatcher.repostClosedFaults()
     this.#alerts.update()
-    this.#checkRestored(Object.values(this.status().inputPorts))
+    this.#checkRestored(this.status().inputPorts)
     await this.spool.journal.flush()
   }
 

@@ -1,15 +1,21 @@
+import { inputKeys, inputKinds } from '@holdfast/api/contract/node-config'
+import type Database from 'better-sqlite3'
 import { readRestoredNote } from '../../../data/install-restored.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
+import { protocolNames } from './alarm.ts'
 
-/** If the facility has other nodes, its equipment may use only those, so the alert ends after this time. */
+/** Equipment may have moved to another protocol or node, so the alert ends after this time. */
 const reminderMs = 7 * 24 * 3_600_000
+/** The messages of each program that are searched for its protocols. */
+const searchedMessages = 500
 
 interface Options {
   folder: { readonly path: string }
-  directory: Pick<Directory, 'settings' | 'nodes' | 'edges' | 'programs'>
+  db: Database.Database
+  directory: Pick<Directory, 'settings' | 'programs'>
   alerts: Pick<Alerts, 'raise' | 'clear'>
   clock: Pick<Clock, 'now'>
 }
@@ -17,23 +23,44 @@ interface Options {
 /** A backup has the facility's equipment, but not the node's input ports. @returns the periodic check */
 export function restoredInputsCheck({
   folder,
+  db,
   directory,
   alerts,
   clock,
-}: Options): (ports: number[]) => void {
+}: Options): (ports: Record<string, number>) => void {
   const restored = readRestoredNote(folder.path)
   if (restored === null) return () => {}
-  const needsInputs = () =>
-    !isRestoreDrill(directory) &&
-    (directory.nodes.size + directory.edges.size === 1 || clock.now() - restored.at < reminderMs) &&
-    directory.programs().some(({ can, status }) => status === 'active' && can?.includes('device'))
+  let used: Set<string | undefined> | undefined
+  const missing = (ports: Record<string, number>): string[] => {
+    if (isRestoreDrill(directory) || clock.now() - restored.at > reminderMs) return []
+    const devices = directory
+      .programs()
+      .filter(({ can, status }) => status === 'active' && can?.includes('device'))
+    if (devices.length === 0) return []
+    used ??= new Set(devices.flatMap(({ no }) => protocolsOf(db, no)))
+    const off = inputKeys.filter((key) => !ports[key])
+    const needed = off.filter((key) => used?.has(inputKinds[key].protocol))
+    return needed.length === 0 && off.length === inputKeys.length ? off : needed
+  }
   return (ports) => {
-    if (ports.some((port) => port !== 0) || !needsInputs()) alerts.clear('inputs-off')
+    const settings = missing(ports).join(', ')
+    if (settings === '') alerts.clear('inputs-off')
     else
       alerts.raise(
         'alert',
         'inputs-off',
-        'This restored node receives no alarms from equipment, because a backup contains no input ports. Turn on every input that the previous node had.',
+        `This restored node misses alarms from equipment, because a backup contains no input ports (${settings}). Turn on every input that the previous node had.`,
       )
   }
+}
+
+/** The ID of a message that a core node has received names its protocol (history/alarm-history.ts). */
+function protocolsOf(db: Database.Database, programNo: number): (string | undefined)[] {
+  return db
+    .prepare<[number], string>(
+      `SELECT clientId FROM message WHERE sender = ? AND clientId > 'in.' AND clientId < 'in/' ORDER BY clientId DESC LIMIT ${searchedMessages}`,
+    )
+    .pluck()
+    .all(programNo)
+    .map((id) => protocolNames[Number(id.split('.')[3])])
 }

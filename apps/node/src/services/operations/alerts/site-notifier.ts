@@ -151,7 +151,7 @@ export class SiteNotifier {
     const { isLive, since } = link()
     const node = this.#node
     if (unchangedMs < rule.delaySeconds * 1000 + (isLive ? 0 : collectorLimits.graceMs)) return
-    const message = disconnectedText(node)
+    const message = `${disconnectedText(node)} Check the link, and that the core is running and has a quorum.`
     const alert: OpenAlert = {
       level: 'alert',
       code: 'site-disconnected',
