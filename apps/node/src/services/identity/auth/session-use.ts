@@ -75,7 +75,10 @@ export class SessionUse implements Part {
     const before = clock.now() - exactToMs
     const ids = [...this.#used].filter((id) => {
       const session = directory.sessions.get(id)
-      return session !== undefined && Math.max(session.createdAt, session.usedAt) < before
+      if (session === undefined) return false
+      // A token's first use is still unrecorded if there was no quorum.
+      const isFirstUse = session.usedAt === 0 && isToken(directory, session)
+      return isFirstUse || Math.max(session.createdAt, session.usedAt) < before
     })
     this.#used = new Set(ids)
     this.#told.clear()

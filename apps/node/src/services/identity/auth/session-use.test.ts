@@ -1,0 +1,18 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { expect, test, vi } from 'vitest'
+import { TestLog } from '../../../log/log-fixture.ts'
+import { idOf } from '../../../state/machine-fixture.ts'
+import { SessionUse } from './session-use.ts'
+
+test("a token's first use without a quorum is recorded afterwards", async () => {
+  await using log = await TestLog.start({ isSetUp: true })
+  const { directory, proposer, clock, logger } = log
+  const token = { id: idOf('t', 1), hash: 'ab', lifeMs: null }
+  const program = { id: idOf('p', 9), name: 'ups', displayName: 'UPS', can: ['post' as const], networks: [] }
+  await log.control('token.create', { ...program, channels: [], token })
+  const use = new SessionUse({ directory, proposer, clock, logger, open: () => [], untracked: null })
+  vi.spyOn(proposer, 'propose').mockRejectedValueOnce(new HoldfastError('no-quorum', 'There is no quorum.'))
+  use.used(directory.sessions.get(token.id)!)
+  await use.write()
+  expect(directory.sessions.get(token.id)?.usedAt).toBeGreaterThan(0)
+})
