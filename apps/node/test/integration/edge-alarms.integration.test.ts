@@ -248,6 +248,56 @@ test('posts that an outage refuses raise alerts, also if their sender gives up f
   expect(await messageOf('webhook-outage')).toContain(here)
 })
 
+test("a device's input for an unreplicated channel raises an alert, and goes to no other channel", async () => {
+  const { api } = core.owner
+  const from = '127.0.0.3'
+  const hq = await core.newChannel([ann])
+  await newProgram('panel', { can: ['post', 'device'], networks: [from], channels: [alarms, hq] })
+  await replicated()
+  await api.channels.update.mutate({ id: hq, name: 'hq' })
+  await replicated()
+  const { name } = await api.channels.get.query({ id: alarms })
+  const before = (await stored(core)).length
+  const mail = (to: string, text: string) =>
+    run('swaks', [
+      '--server',
+      `${here}:${smtpPort}`,
+      '-li',
+      from,
+      '--from',
+      'panel@site',
+      '--to',
+      to,
+      '--body',
+      text,
+    ])
+  const refusal = { stdout: expect.stringContaining('** 451') }
+
+  await expect(mail('HQ@site', 'refused')).rejects.toMatchObject(refusal)
+  await mail('any@site', 'unnamed')
+  await mail(`${name}@site,hq@site`, 'both')
+  await mail(`${name}@site`, 'replicated')
+  await api.channels.archive.mutate({ id: hq })
+  await replicated()
+  await mail('any@site', 'archived')
+  await expect(mail('hq@site', 'refused')).rejects.toMatchObject(refusal)
+  await api.channels.unarchive.mutate({ id: hq })
+  await api.channels.removeMembers.mutate({ id: hq, members: ['panel'] })
+  await replicated()
+  await mail('hq@site', 'unassigned')
+
+  const texts = (await stored(core)).slice(before).filter((text) => text !== 'sync')
+  expect(texts).toEqual(containing(['unnamed', 'both', 'replicated', 'archived', 'unassigned']))
+  expect(await edge.node.metrics(core.owner)).toContain('{protocol="smtp",reason="not-stored"} 4\n')
+  const alert = await eventually('the core shows the alert', async () =>
+    (await api.alerts.list.query()).alerts.find(({ code }) => code === 'input-dropped:panel'),
+  )
+  expect(alert).toMatchObject({
+    level: 'alert',
+    message: expect.stringMatching(/in hq, .*core node/),
+  })
+})
+
 test('a relay logs that it does not open an input', async () => {
   await using relay = await startEdge(core, { name: 'gate', isRelay: true, flags: ['--mqtt-port', mqttPort] })
   expect(relay.node.log).toContain('a relay has no inputs')

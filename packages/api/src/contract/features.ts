@@ -117,6 +117,8 @@ export const features = {
   sharedAddress: '0.4.0',
   /** An edge node receives the ringing rules of its channels, and posts its own alerts. */
   siteAlertRules: '0.4.0',
+  /** An edge node receives the names of its devices' assigned channels. */
+  deviceRoutes: '0.4.0',
   siteCertificates: '0.4.0',
   /** The core sends update bundles to edge nodes and relays. */
   siteUpdates: '0.4.0',

@@ -227,6 +227,12 @@ export const settingsByPrefix = {
   'heartbeat.': optional(z.object({ everyMs: z.number(), setAt: time }), 'program'),
   /** By device or outgoing webhook: its assigned channels. */
   'program.channels.': optional(ids, 'program'),
+  /** By device: its assigned channels, including those that the edge node does not replicate. */
+  'program.routes.': setting(
+    z.array(z.object({ id: text, name: text.nullable(), maySend: z.boolean() })),
+    [],
+    'derived',
+  ),
   /** By program. The core stores the user with its passwords in `sealed`; edge nodes receive only derived keys. */
   'snmp.user.': optional(z.union([z.object({ view: snmpUserView, sealed }), snmpCredentials]), 'program'),
   /** By notification rule, then by `alertKey`. */

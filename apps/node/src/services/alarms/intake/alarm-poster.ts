@@ -125,11 +125,29 @@ export class AlarmPoster {
     })
   }
 
-  /** The program's assigned channels that the device names, or else all in which it may post. */
-  channelsOf({ program, to }: Pick<Received, 'program' | 'to'>): ChannelRecord[] {
-    const all = assignedChannels(this.#o.directory, program)
-    const named = [...new Set(to.flatMap((name) => findByName(all, name) ?? []))]
-    return named.length > 0 ? named : all.filter((channel) => may('send', channel, program))
+  /** The alarm's channels that this node has. */
+  channelsOf(alarm: Pick<Received, 'program' | 'to'>): ChannelRecord[] {
+    return this.routeOf(alarm).channels
+  }
+
+  /** The program's assigned channels that the device names, or else all in which it may post. An edge node may know some only by name. */
+  routeOf({ program, to }: Pick<Received, 'program' | 'to'>): {
+    channels: ChannelRecord[]
+    unreplicated: string[]
+  } {
+    const { directory } = this.#o
+    const local = assignedChannels(directory, program)
+    const remote = directory.settings
+      .get(`program.routes.${program.id}`)
+      .filter(({ id }) => !local.some((channel) => channel.id === id))
+    const named = new Set(to.flatMap((name) => findByName([...local, ...remote], name)?.id ?? []))
+    const isTarget = (id: string, maySend: boolean) => (named.size > 0 ? named.has(id) : maySend)
+    return {
+      channels: local.filter((channel) => isTarget(channel.id, may('send', channel, program))),
+      unreplicated: remote
+        .filter(({ id, maySend }) => isTarget(id, maySend))
+        .map(({ id, name }) => name ?? id),
+    }
   }
 
   get #isCluster(): boolean {

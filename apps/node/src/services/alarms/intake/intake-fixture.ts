@@ -136,7 +136,9 @@ export class TestFacility {
         ...{ sessions, nodes: this.nodes, people: new Map([['p_1', this.program]]) },
         programs: () => [this.program],
         channelsOf: () => this.channels,
-        settings: { get: (key: string) => (key === 'alarms.rule.p_1' ? this.rule : null) },
+        settings: {
+          get: (key: string) => ({ 'alarms.rule.p_1': this.rule, 'program.routes.p_1': [] })[key] ?? null,
+        },
       },
       use: { used: ({ id }: { id: string }) => used.push(id) },
       sleep: async (ms: number) => {

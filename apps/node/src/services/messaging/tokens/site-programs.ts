@@ -2,8 +2,10 @@
 
 import type { WireRecord } from '../../../edge/link/protocol.ts'
 import { columnsOf } from '../../../edge/link/replicated-tables.ts'
+import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
 import { supports } from '../../../state/feature-gates.ts'
+import { assignedChannels } from '../../../state/program-channels.ts'
 import { type SettingKey, scopeOf } from '../../../state/settings/table.ts'
 import { hasRingingRule, siteAlertRules } from '../../../state/site-alert-rules.ts'
 import { snmpUserOf } from '../../../state/snmp-user.ts'
@@ -29,6 +31,8 @@ export class SitePrograms {
   readonly #sent = new Set<string>()
   /** The value of `alerts.site` that this link has carried, as JSON. */
   #sentAlertRules = ''
+  /** By program ID: the value of `program.routes.` that this link has carried, as JSON. */
+  readonly #sentRoutes = new Map<string, string>()
 
   constructor(options: SiteProgramsOptions) {
     this.#o = options
@@ -55,6 +59,14 @@ export class SitePrograms {
     ]
   }
 
+  /** The routes that a channel's change has outdated, whether or not the site replicates that channel. */
+  routesWith(channel: ChannelRecord): WireRecord[] {
+    return this.#o.directory
+      .programs()
+      .filter(({ no }) => channel.members.has(no))
+      .flatMap(({ id }) => this.#routes(id))
+  }
+
   /** A token that was never presented at the site, with a verifier in place of its hash. */
   token(session: SessionRecord): WireRecord[] {
     if (!this.#postsAtSite(session.personId)) return []
@@ -74,7 +86,28 @@ export class SitePrograms {
       (key === `snmp.user.${program}`
         ? snmpUsers?.forEdge(program)
         : directory.settings.get(key as SettingKey))
-    return [settingRecord(key, value)]
+    return [
+      settingRecord(key, value),
+      ...(key === `program.channels.${program}` ? this.#routes(program) : []),
+    ]
+  }
+
+  /** Without the list of assigned channels, no change would report a device's removal from an unreplicated channel. */
+  #routes(id: string): WireRecord[] {
+    const { directory, edgeVersion } = this.#o
+    const program = directory.people.get(id)
+    if (!program?.can?.includes('device') || !supports(edgeVersion(), 'deviceRoutes')) return []
+    const value =
+      directory.settings.has(`program.channels.${id}`) &&
+      this.#postsAtSite(id) &&
+      assignedChannels(directory, program).map((channel) => ({
+        id: channel.id,
+        name: channel.name,
+        maySend: may('send', channel, program),
+      }))
+    if (JSON.stringify(value) === this.#sentRoutes.get(id)) return []
+    this.#sentRoutes.set(id, JSON.stringify(value))
+    return [settingRecord(`program.routes.${id}`, value)]
   }
 
   #alertRules(): WireRecord[] {

@@ -17,13 +17,15 @@ const dispatchLimits = {
   shortLane: 50,
   /** A program's rate limit is that of this many devices, because a sender can invent host names. */
   devicesPerProgram: 10,
+  /** More channel names could push the remedy out of an alert. */
+  namesPerAlert: 2,
 } as const
 
 export interface DispatcherOptions {
   spool: Spool
   /** Null at an edge node. */
   repeats: DroppedRepeats | null
-  poster: Pick<AlarmPoster, 'appliedSeqs' | 'channelsOf' | 'isRepeat' | 'post'>
+  poster: Pick<AlarmPoster, 'appliedSeqs' | 'channelsOf' | 'isRepeat' | 'post' | 'routeOf'>
   directory: Pick<Directory, 'people'>
   hasToken: (programId: string) => boolean
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
@@ -127,8 +129,13 @@ export class Dispatcher {
     const program = directory.people.get(alarm.programId)
     if (program?.status !== 'active') return this.#drop(entry, 'The program is suspended.')
     const delivery = this.#deliveryOf(entry, program)
-    if (poster.channelsOf(delivery.alarm).length === 0)
-      return this.#drop(entry, 'The program has no assigned channel at this node, or only archived ones.')
+    const { channels, unreplicated } = poster.routeOf(delivery.alarm)
+    const skipped = unreplicatedCause(unreplicated)
+    if (channels.length === 0)
+      return this.#drop(
+        entry,
+        skipped ?? 'The program has no assigned channel at this node, or only archived ones.',
+      )
     if (!hasToken(program.id)) return this.#hold(entry, 'The program has no valid token. Rotate its token.')
     try {
       lane.posting = entry
@@ -136,6 +143,8 @@ export class Dispatcher {
       const { hasPosted, hasDeferredFiles } = await poster.post(delivery)
       this.#o.repeats?.handled(alarm, entry.receivedAt, poster.channelsOf(delivery.alarm))
       if (hasPosted) this.#spend(entry)
+      // The sender still gets its confirmation: its retries would ring the other channels again, and block its later alarms.
+      if (skipped !== null && alarm.kind !== 'attachments') this.#o.drops.add(alarm, 'not-stored', skipped)
       if (lane.round !== null) this.#skipCopies(entry)
       const enclosure = hasDeferredFiles ? await delivery.enclosure() : null
       if (this.#state === 'stopped') return
@@ -233,6 +242,13 @@ export class Dispatcher {
     await written
     return await this.#o.spool.journal.isOnDisk()
   }
+}
+
+function unreplicatedCause(channels: readonly string[]): string | null {
+  if (channels.length === 0) return null
+  const names = channels.slice(0, dispatchLimits.namesPerAlert)
+  if (names.length < channels.length) names.push('…')
+  return `It was not posted in ${names.join(', ')}, which this edge node does not replicate. Point the device at a core node, or assign only replicated channels to its program.`
 }
 
 const headOf = (lane: Lane) => lane.waiting[0] as Waiting

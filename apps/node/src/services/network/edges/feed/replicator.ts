@@ -259,6 +259,8 @@ export class Replicator {
       const { kind, id } = this.#due[taken] as Change
       const found = kind === 'messages' ? [] : this.#records(kind, id)
       if (kind === 'messages') this.#again.push(id)
+      const channel = kind === 'channel' && this.#o.directory.channels.get(id)
+      if (channel) found.push(...this.#programs.routesWith(channel))
       records.push(...found.map((record) => forVersion(record, this.#edgeVersion)))
       left -= found.reduce((sum, record) => sum + sizeOf(record), 0)
     }
