@@ -103,6 +103,8 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'alarm-flood': 'concepts/alarms#repeats-and-all-clears',
   'job-failing': 'operating/node-logs#background-jobs',
   line: 'reference/edge-queue#what-works-during-an-outage',
+  'link-file-quota': 'operating/slow-links#limit-bandwidth',
+  'link-quota': 'operating/slow-links#limit-bandwidth',
   'node-unreachable': 'operating/cluster#check-the-status',
   'peer-key': 'operating/cluster#replace-a-node',
   'program-unassigned': 'operating/integrations#assigned-channels',

@@ -60,6 +60,8 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'inputs-off':
       return { label: t`Open node`, path: paths.nodes(node, 'inputs') }
     case 'edge-copy':
+    case 'link-file-quota':
+    case 'link-quota':
     case 'site-disconnected':
       return { label: t`Open nodes`, path: paths.nodes() }
     case 'site-update-failed':

@@ -17,7 +17,7 @@ import { CoreLink, type CoreLinkOptions, type ReadOnlyLink } from './link/core-l
 import { CoreRequests } from './link/core-requests.ts'
 import { type LinkState, LinkStatus } from './link/link-status.ts'
 import type { LinkStream } from './link/link-stream.ts'
-import type { Meter, StreamAbout } from './link/link-streams.ts'
+import { classOf, type Meter, type StreamAbout } from './link/link-streams.ts'
 import {
   heartbeatsKind,
   isRefusal,
@@ -184,6 +184,10 @@ export class EdgeLog implements Log {
     return this.#line.readOnly
   }
 
+  get usage(): CoreLink['usage'] {
+    return this.#line.usage
+  }
+
   /** The link's hourly text cap; null: it has none. */
   get textCapBytes(): number | null {
     return this.#line.usage.allowedBytes('text')
@@ -265,7 +269,7 @@ export class EdgeLog implements Log {
    * @throws HoldfastError `busy` when the line has carried what it may in an hour
    */
   stream(about: StreamAbout, meter?: Meter): LinkStream | null {
-    if (this.#line.usage.isUsedUp(about.isFile ? 'files' : 'text')) throw usedUp()
+    if (this.#line.usage.isUsedUp(classOf(about))) throw usedUp()
     return this.#status.isLive() ? this.#line.stream(about, meter) : null
   }
 

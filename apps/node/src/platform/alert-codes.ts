@@ -291,6 +291,13 @@ export const alertCodes = [
     action: 'Check the network. The site [keeps working](edge-queue.md#what-works-during-an-outage).',
   },
   {
+    codes: ['link-file-quota', 'link-file-quota:NAME', 'link-quota', 'link-quota:NAME'],
+    cause:
+      "A link's hourly file quota (warning) or text quota is exhausted: towards the named edge node, or otherwise towards the core.",
+    action:
+      '[Raise the quota](../operating/slow-links.md#limit-bandwidth), which clears it. Also clears after 10 minutes below the quota.',
+  },
+  {
     codes: ['metrics-refused'],
     cause: "A scraper on the node's machine was refused at `/metrics`.",
     action:
@@ -443,9 +450,10 @@ export const alertCodes = [
   },
   {
     codes: ['webhook-refused:NAME'],
-    cause: "This node refused a program's [webhook or ntfy post](../operating/incoming-webhooks.md).",
+    cause:
+      "This node refused a program's [webhook or ntfy post](../operating/incoming-webhooks.md), or its API post because of a full disk.",
     action:
-      'Fix the cause, and check the sender for lost alarms. Clears 5 minutes after the last refusal if a post has succeeded since, otherwise after 24 hours.',
+      'Fix the cause, and check the sender for lost alarms. Clears 5 minutes after the last refusal if a webhook or ntfy post has succeeded since, otherwise after 24 hours.',
   },
   {
     codes: ['webhook-skipped'],

@@ -4,6 +4,7 @@ import type { HomePlace } from '../data/home-place.ts'
 import { edgeStanding, gatewayStanding } from '../data/standing.ts'
 import { edgeCourier } from '../edge/courier/edge-courier.ts'
 import { EdgeLog } from '../edge/edge-log.ts'
+import { quotaAlertsJob } from '../edge/link/quota-alerts.ts'
 import { accessPart } from '../gateway/access-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { linePart } from '../gateway/node-notices.ts'
@@ -185,6 +186,7 @@ export async function edge(
     line,
     isGateway && coreNodes,
     edgeAlertsPart(shared, log),
+    { name: 'link-quotas', jobs: [quotaAlertsJob(shared, () => [{ site: null, usage: log.usage }])] },
     updater,
     edgeCallsPart(shared, log),
     shared.trial,

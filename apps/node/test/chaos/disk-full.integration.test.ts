@@ -66,6 +66,11 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
   const file = await upload(node, anna, Buffer.from('plan'), { name: 'plan.txt' })
   const ballast = join(volume.dataDir, 'ballast')
   expect(existsSync(ballast)).toBe(true)
+  const { token } = await node.owner.api.tokens.create.mutate({
+    name: 'ups',
+    channels: [channel],
+    can: ['post'],
+  })
   volume.fill(leftMib * mib)
 
   // 1. Messages fill what is left; then they are refused, and an alert stands.
@@ -100,12 +105,20 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
     await new Promise((resolve) => setTimeout(resolve, 1000))
   }
   expect((await node.http().call('/healthz')).status).toBe(200)
+  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
+  const post = { method: 'POST', headers, body: JSON.stringify({ channel, text: 'Fire' }) }
+  for (const path of [`/hooks/${channel}?ack=60m`, '/api/v1/messages.post', '/trpc/messages.post'])
+    expect((await node.http().call(path, post)).body).toContain('disk-full')
+  const refused = (await node.status()).alerts.find(({ code }) => code === 'webhook-refused:ups')
+  expect(refused?.message).toMatch(/refused: 3\..*the disk is full/)
 
   // 4. With room, messages are taken again by themselves, and the alert is gone.
   const refusedUntilNow = acknowledged.length
   volume.clear()
   await eventually('messages are taken again', async () => (await send()) === null)
   expect(acknowledged.length).toBe(refusedUntilNow + 1)
+  // The alert about refused posts outlasts its cause, but not the token.
+  await node.owner.api.tokens.revoke.mutate({ program: 'ups' })
   await eventually(
     'the alert is gone',
     async () => !(await node.status()).alerts.some((a) => a.level === 'alert'),

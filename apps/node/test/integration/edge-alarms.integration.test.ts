@@ -223,7 +223,10 @@ test('a courier carries alarms; those of a revoked token are rejected, logged an
   expect((await stored(core)).slice(before)).toEqual(containing(['carried', 'carried too']))
   await eventually('the log names it', () => edge.node.log.includes("rejected a program's queued message"))
   expect(JSON.stringify(await core.owner.api.audit.search.query({}))).toContain('message.set-aside')
-  expect(await hook(revoked, { text: 'later' })).toMatchObject({ status: 503 })
+  expect(await hook(revoked, { text: 'later' })).toMatchObject({
+    status: 503,
+    message: expect.stringContaining('cannot verify the token. Try again'),
+  })
 })
 
 test('posts that an outage refuses raise alerts, also if their sender gives up first', async () => {

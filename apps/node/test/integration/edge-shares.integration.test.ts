@@ -225,3 +225,34 @@ test('regression: many short edits do not each come back with the text of a long
   await hers.next('ack', ({ id }) => id === 'long')
   await site.expectOthersGoOn(null)
 })
+
+test("an exhausted quota raises alerts, and a program's alarms for an unreplicated channel pass it", async () => {
+  await using site = await startSite()
+  const { home, ben, annas, call, bound } = site
+  const { tokens, alerts } = home.owner.api
+  const channel = await home.newChannel([ben])
+  const { token } = await tokens.create.mutate({ name: 'ups', channels: [channel], can: ['post'] })
+  const quotaAlerts = async () =>
+    (await alerts.list.query()).alerts.flatMap(({ code }) => (code.startsWith('link-') ? code : [])).sort()
+  await annas.say(site.channel, noise(30_000))
+  await site.bens.say(site.channel, noise(30_000))
+  await bound(20)
+  await expect.poll(quotaAlerts).toEqual(['link-quota', 'link-quota:pier'])
+
+  const hook = `/hooks/${channel}`
+  const ack = { withinMs: 600_000, from: 'any' }
+  const urgent: [string, object][] = [
+    [`${hook}?ack=60m`, { text: `larger than the program's quota ${noise(10_000)}` }],
+    ['/', { topic: channel, message: 'ntfy', priority: 5 }],
+    ['/api/v1/messages.post', { channel, text: 'alarm', ack, alarmKey: 'mains' }],
+    ['/trpc/messages.post', { channel, text: 'all-clear', allClear: true, alarmKey: 'mains' }],
+  ]
+  for (const [path, input] of urgent) expect(await call(path, input, token), path).toBe(200)
+  expect(await call(hook, { text: 'routine' }, token)).toBe(503)
+  expect(await call(`${hook}?ack=60m`, { text: 'large', padding: noise(300_000) }, token)).toBe(413)
+  expect(await call(`${hook}?ack=60m`, { text: 'no token' }, null)).toBe(401)
+  expect(await bodiesAt(home, ben, channel)).toHaveLength(urgent.length)
+
+  await bound(null)
+  await expect.poll(quotaAlerts).toEqual([])
+})

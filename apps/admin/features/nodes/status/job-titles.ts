@@ -54,6 +54,7 @@ const titles: Record<string, string> = {
   'input-udp-drops': t`UDP loss check`,
   'job-report': t`Worker job report`,
   'last-seen': t`Recording last-seen times`,
+  'link-quotas': t`Link quota check`,
   'link-reports': t`Link reports`,
   'load-report': t`Load report`,
   'load-samples': t`Load sampling`,

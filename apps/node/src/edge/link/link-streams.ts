@@ -4,7 +4,7 @@
  *
  * A binary frame is a type, the number of a stream (4 bytes), and what belongs to it:
  *
- * - `open`: as JSON, the client's address, and whether it carries a file
+ * - `open`: as JSON, the client's address, and whether it carries a file or an urgent post
  * - `data`: the next bytes
  * - `end`: no more comes
  * - `close`: nobody reads any more
@@ -22,7 +22,7 @@ import type { LinkSource } from './paced-link.ts'
 const types = { open: 0, data: 1, end: 2, close: 3, taken: 4 } as const
 const headBytes = 5
 /** In one frame: what is more urgent comes between two of them. */
-const mostPiece = { text: 16 * 1024, files: 64 * 1024 }
+const mostPiece = { urgent: 16 * 1024, text: 16 * 1024, files: 64 * 1024 }
 /** What a frame takes on the line beside its content, with those of WebSocket and TLS around it. */
 const frameBytes = 40
 /** As many as an edge node has clients at most. */
@@ -35,6 +35,8 @@ export interface StreamAbout {
   /** Address of the client at the edge; empty: not known. */
   from: string
   isFile: boolean
+  /** Sent in the urgent class. A core before 0.4.0 ignores this and answers in the text class, also above the quota. */
+  isUrgent?: boolean
   /** A file transfer of the edge node itself (services/files/site/link-calls.ts), not HTTP. */
   isOwn?: boolean
   /** The stream carries this update bundle to the site. */
@@ -62,8 +64,9 @@ export interface SiteLink {
   authorOf: (write: unknown) => Promise<number>
 }
 
-type StreamClass = 'text' | 'files'
-const classOf = ({ isFile }: StreamAbout): StreamClass => (isFile ? 'files' : 'text')
+type StreamClass = Exclude<LineClass, 'marks'>
+export const classOf = ({ isFile, isUrgent }: StreamAbout): StreamClass =>
+  isFile ? 'files' : isUrgent ? 'urgent' : 'text'
 
 export interface LinkStreamsOptions {
   /** There is something to send. */
@@ -78,9 +81,9 @@ export class LinkStreams implements LinkSource {
   readonly #streams = new Map<number, LinkStream>()
   readonly #meters = new WeakMap<LinkStream, Meter>()
   /** Short frames, which go before the data of their class. */
-  readonly #said: Record<StreamClass, Buffer[]> = { text: [], files: [] }
+  readonly #said: Record<StreamClass, Buffer[]> = { urgent: [], text: [], files: [] }
   /** Numbers of the streams with data, those that waited longest first. */
-  readonly #ready = { text: new Set<number>(), files: new Set<number>() }
+  readonly #ready = { urgent: new Set<number>(), text: new Set<number>(), files: new Set<number>() }
   #last = 0
 
   constructor(options: LinkStreamsOptions) {
@@ -94,7 +97,7 @@ export class LinkStreams implements LinkSource {
   }
 
   next(kind: LineClass, room: number): Buffer | null {
-    if (kind !== 'text' && kind !== 'files') return null
+    if (kind === 'marks') return null
     const said = this.#said[kind].shift()
     if (said !== undefined) return said
     const ready = this.#ready[kind]
@@ -129,8 +132,9 @@ export class LinkStreams implements LinkSource {
 
   #receive(data: Buffer): void {
     if (data.length < headBytes) throw new Error('a stream frame is too short')
-    const { text, files } = this.#said
-    if (text.length + files.length > mostSaid) throw new Error('too many stream frames are queued')
+    const { urgent, text, files } = this.#said
+    if (urgent.length + text.length + files.length > mostSaid)
+      throw new Error('too many stream frames are queued')
     const [type, no, payload] = [data.readUInt8(0), data.readUInt32BE(1), data.subarray(headBytes)]
     // It may have been closed here meanwhile.
     const stream = this.#streams.get(no)
@@ -160,11 +164,12 @@ export class LinkStreams implements LinkSource {
       this.#say('text', frame(types.close, no))
       return
     }
-    const { from, isFile, isOwn, bundle } = JSON.parse(payload.toString()) as Partial<StreamAbout>
+    const { from, isFile, isUrgent, isOwn, bundle } = JSON.parse(payload.toString()) as Partial<StreamAbout>
     // It goes into headers, logs and audit events.
     const about = {
       from: isIP(from ?? '') === 0 ? '' : String(from),
       isFile: isFile === true || bundle !== undefined,
+      ...(isUrgent === true && { isUrgent }),
       ...(isOwn === true && { isOwn }),
       ...(bundle !== undefined && { bundle: bundleRequest.parse(bundle) }),
     }

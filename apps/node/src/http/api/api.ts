@@ -18,7 +18,14 @@ import { methodAllowed } from '../server/answers.ts'
 import { isForeign } from '../server/other-pages.ts'
 import { sdkPrefix, serveSdk } from '../static/sdk-files.ts'
 import { answerCall, fieldsOf, textOf } from './plain-call.ts'
-import { channelsOfInput, localPosts, postProcedure, reportUnavailable } from './site-posts.ts'
+import {
+  channelsOfInput,
+  localPosts,
+  postProcedure,
+  postsOfInput,
+  reportUnavailable,
+  urgentPosts,
+} from './site-posts.ts'
 import { type Called, findCaller, requestContext } from './trpc-context.ts'
 
 export const apiPrefix = '/api/v1/'
@@ -44,6 +51,7 @@ export async function handleApi(
     response,
     onward,
     isLocal: channelsIn ? localPosts(dependencies, channelsIn) : undefined,
+    isUrgent: name === postProcedure ? urgentPosts(dependencies, postsOfInput) : undefined,
     tooLarge,
     refused: (_, error) => name === postProcedure && reportUnavailable(dependencies, request, error),
     maxBytes: limits.httpBodyBytes,

@@ -24,7 +24,7 @@ import { type HookAddress, hookAddressOf } from './hook-address.ts'
 import type { HookRefusals } from './hook-refusals.ts'
 import type { HookRetries } from './hook-retries.ts'
 import { answerCall, type PlainCall } from './plain-call.ts'
-import { localPosts } from './site-posts.ts'
+import { localPosts, urgentPosts } from './site-posts.ts'
 
 export const hooksPrefix = '/hooks/'
 
@@ -49,6 +49,7 @@ export async function handleHook(
     response,
     onward,
     isLocal: localPosts(dependencies, () => [channel]),
+    isUrgent: urgentPosts(dependencies, async (bytes) => [(await messageOf(request, address, bytes)).post]),
     ...bodyLimit(request),
     caller: () => postingProgram(dependencies, request, token),
     refused: (caller, error) => refusals.log(request, caller, error, token),

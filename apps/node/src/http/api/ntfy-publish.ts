@@ -16,7 +16,7 @@ import { gotifyKeyHeader } from './hook-address.ts'
 import type { HookRefusals } from './hook-refusals.ts'
 import { bodyLimit, hooksPrefix, postAs, postingProgram } from './hooks.ts'
 import { answerCall } from './plain-call.ts'
-import { localPosts } from './site-posts.ts'
+import { localPosts, urgentPosts } from './site-posts.ts'
 
 /** The default limit of an ntfy server. */
 const maxFileBytes = 15 * 1024 * 1024
@@ -65,6 +65,7 @@ export async function handlePublish(
     response,
     onward,
     isLocal: localPosts(dependencies, (body) => [topic ?? topicIn(body)]),
+    isUrgent: urgentPosts(dependencies, (bytes) => [ntfyPublication({ topic, bytes, ...parameters }).post]),
     ...bodyLimit(request),
     caller: async () => {
       token = tokenOf(dependencies, request)

@@ -12,7 +12,7 @@ import { handOn } from '../proxy/onward.ts'
 import type { Onward } from '../proxy/upstream.ts'
 import { discardedBody, readBody } from '../request.ts'
 import { answerJson, sayWhen } from '../server/answers.ts'
-import type { IsLocal } from './site-posts.ts'
+import type { IsLocal, IsUrgent } from './site-posts.ts'
 
 export interface PlainCall {
   request: IncomingMessage
@@ -20,6 +20,7 @@ export interface PlainCall {
   /** Who does the work, if not this process. */
   onward: Onward | null
   isLocal: IsLocal | undefined
+  isUrgent?: IsUrgent | undefined
   maxBytes: number
   /** The refusal of a body that is over it. */
   tooLarge: () => HoldfastError
@@ -57,9 +58,12 @@ export async function answerCall(admission: Admission, call: PlainCall): Promise
       return answerJson(response, await call.work(caller, body))
     }
     if (isTooLarge) throw call.tooLarge()
-    const body = call.isLocal && caller?.can ? await readBody(request, call) : undefined
+    const body = (call.isLocal || call.isUrgent) && caller?.can ? await readBody(request, call) : undefined
     const isLocal = caller && body && call.isLocal?.(caller, body)
-    if (onward && !isLocal && (await handOn(onward, { request, response, body }, caller))) return
+    if (onward && !isLocal) {
+      const isUrgent = body && (await call.isUrgent?.(body))
+      if (await handOn(onward, { request, response, body, isUrgent }, caller)) return
+    }
     if (isRefused) throw found
     answerJson(response, await call.work(found, body ?? (await readBody(request, call))))
   } catch (thrown) {

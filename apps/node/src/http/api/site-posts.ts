@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage } from 'node:http'
 import type { Caller } from '@holdfast/api/contract/calls'
-import type { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { parseJson } from '../../platform/parse-json.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 import { headerToken, originOf } from '../request.ts'
@@ -27,7 +27,34 @@ export function localPosts(
     channelsIn(body).every((channel) => typeof channel === 'string' && isSiteMember(personId, channel))
 }
 
-/** Raises the alert about an API post that an edge node could neither queue nor forward. */
+/** Other messages wait while an urgent body crosses the link: 33 s for this size at 64 kbit/s. */
+const maxUrgentBodyBytes = 256 * 1024
+
+type PostFields = Partial<Record<'channel' | 'priority' | 'ack' | 'allClear', unknown>>
+
+/** Whether a program's request has an urgent post, an alarm or an all-clear. */
+export type IsUrgent = (body: Buffer) => Promise<boolean>
+
+/** @returns undefined on a core node */
+export function urgentPosts(
+  { home }: Pick<HttpDependencies, 'home'>,
+  postsIn: (body: Buffer) => PostFields[] | Promise<PostFields[]>,
+): IsUrgent | undefined {
+  if (home === undefined) return undefined
+  return async (body) => {
+    if (body.length > maxUrgentBodyBytes) return false
+    try {
+      const posts = await postsIn(body)
+      return posts.some(({ priority, ack, allClear }) => priority === 'urgent' || ack || allClear)
+    } catch (error) {
+      // The core refuses and reports an invalid post.
+      if (error instanceof HoldfastError) return false
+      throw error
+    }
+  }
+}
+
+/** Raises the alert about an API post that this node could not store, queue or forward. */
 export function reportUnavailable(
   { refusedPosts }: Pick<HttpDependencies, 'refusedPosts'>,
   request: IncomingMessage,
@@ -37,9 +64,11 @@ export function reportUnavailable(
   if (token !== null) refusedPosts?.unavailable(token, code, originOf(request).remote)
 }
 
-/** The channels in the JSON input of `messages.post`. A tRPC batch has one input per call. */
-export function channelsOfInput(body: Buffer, isBatch = false): unknown[] {
+/** The unvalidated JSON input of `messages.post`. A tRPC batch has one input per call. */
+export function postsOfInput(body: Buffer, isBatch = false): PostFields[] {
   const value = parseJson(new TextDecoder().decode(body)) ?? {}
-  const inputs: unknown[] = isBatch ? Object.values(value) : [value]
-  return inputs.map((input) => (input as { channel?: unknown } | null)?.channel)
+  return (isBatch ? Object.values(value) : [value]).map((input) => input ?? {})
 }
+
+export const channelsOfInput = (body: Buffer, isBatch = false): unknown[] =>
+  postsOfInput(body, isBatch).map(({ channel }) => channel)

@@ -18,7 +18,14 @@ import type { Onward } from '../proxy/upstream.ts'
 import { decodePath, readBody } from '../request.ts'
 import { answer, answerJson, sayWhen } from '../server/answers.ts'
 import { isForeign } from '../server/other-pages.ts'
-import { channelsOfInput, localPosts, postProcedure, reportUnavailable } from './site-posts.ts'
+import {
+  channelsOfInput,
+  localPosts,
+  postProcedure,
+  postsOfInput,
+  reportUnavailable,
+  urgentPosts,
+} from './site-posts.ts'
 import { type Called, findCaller, requestContext, turnOf } from './trpc-context.ts'
 import { answerQuery, plainQueryOf } from './trpc-query.ts'
 
@@ -59,7 +66,10 @@ export async function handleTrpc(
     answer(response, { status: 426, body: 'Subscribe over the WebSocket /trpc.\n' })
     return
   }
-  const isLocal = names.every((name) => name === postProcedure)
+  const isPost = names.every((name) => name === postProcedure)
+  const isUrgent =
+    isPost && routed ? urgentPosts(dependencies, (body) => postsOfInput(body, isBatch(request))) : undefined
+  const isLocal = isPost
     ? localPosts(dependencies, (body) => channelsOfInput(body, isBatch(request)))
     : undefined
   // During an outage too, only the caller and the body tell whether a post needs the core.
@@ -84,7 +94,7 @@ export async function handleTrpc(
     if (isTooLarge) throw called.refusal ?? tooLarge(maxBytes)
     const { caller } = called
     const body =
-      isLocal && caller?.can
+      (isLocal || isUrgent) && caller?.can
         ? await readBody(request, { maxBytes, tooLarge: () => tooLarge(maxBytes) })
         : undefined
     // tRPC takes a body that was read from this property.
@@ -92,7 +102,7 @@ export async function handleTrpc(
     else if (
       onward &&
       goesOn(onward, names, called) &&
-      (await handOn(onward, { request, response, body }, caller))
+      (await handOn(onward, { request, response, body, isUrgent: body && (await isUrgent?.(body)) }, caller))
     )
       return
     if (isLocal && called.refusal) reportUnavailable(dependencies, request, called.refusal)
@@ -113,6 +123,12 @@ export async function handleTrpc(
     if (!request.complete) dropBody(request.removeAllListeners('data'), called.caller !== null)
   })
   const onError = ({ error, path: procedure }: { error: TRPCError; path?: string | undefined }) => {
+    if (
+      procedure === postProcedure &&
+      error.cause instanceof HoldfastError &&
+      error.cause.code === 'disk-full'
+    )
+      reportUnavailable(dependencies, request, error.cause)
     if (error.code !== 'INTERNAL_SERVER_ERROR' || error.cause instanceof HoldfastError) return
     dependencies.logger.error({ err: error.cause ?? error, procedure }, 'a call failed')
   }

@@ -103,12 +103,12 @@ export class CoreRequests implements CoreProxy {
 
   /** Resolves when the answer begins. @throws HoldfastError why home does not answer */
   async #send(
-    { request, response, openBody, body, personId, tap }: Admitted,
+    { request, response, openBody, body, personId, tap, isUrgent }: Admitted,
     isKnownHere: boolean,
   ): Promise<Sent> {
     const path = pathOf(request)
     const use = isKnownHere ? 'replicated' : path === signOutPath ? 'signOut' : 'call'
-    const asked = this.#ask(request, personId, use)
+    const asked = this.#ask(request, personId, isUrgent ? 'urgent' : use)
     const question = path === signInPath ? (openBody ? () => String(openBody) : gather(request)) : null
     const endWithClient = () =>
       whenOver(response, () => {
@@ -130,7 +130,7 @@ export class CoreRequests implements CoreProxy {
     endWait?.()
     this.#uploading.delete(socket)
     if (answer !== null) return { answer, question }
-    throw (!isFile(path) && this.#o.quota.refusal(personId)) || cutOff()
+    throw (!isFile(path) && !isUrgent && this.#o.quota.refusal(personId)) || cutOff()
   }
 
   async #answer({ response, tap }: Admitted, { answer, question }: Sent): Promise<void> {
@@ -176,7 +176,7 @@ export class CoreRequests implements CoreProxy {
   }
 
   /** @throws HoldfastError why it does not go home */
-  #ask(request: IncomingMessage, personId: string | null, use: StreamPurpose): ClientRequest {
+  #ask(request: IncomingMessage, personId: string | null, use: StreamPurpose | 'urgent'): ClientRequest {
     const { method = 'GET', url: path = '/' } = request
     const line = this.#connect(request, personId, use)
     if (line === null) throw cutOff()
@@ -188,11 +188,12 @@ export class CoreRequests implements CoreProxy {
     })
   }
 
-  #connect(request: IncomingMessage, personId: string | null, use: StreamPurpose): Duplex | null {
+  #connect(request: IncomingMessage, personId: string | null, use: StreamPurpose | 'urgent'): Duplex | null {
     const { connect, quota } = this.#o
     const { headers, socket } = request
     const about = { from: clientAddress(socket), isFile: isFile(pathOf(request)) }
     if (about.isFile) return connect(about)
+    if (use === 'urgent') return connect({ ...about, isUrgent: true })
     const minBytes = headBytes(request) + Number(headers['content-length'] ?? 0) + answerHeadBytes
     return connect(about, quota.admitStream(personId, use, minBytes))
   }

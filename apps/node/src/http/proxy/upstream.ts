@@ -8,6 +8,8 @@ export interface Exchange {
   response: ServerResponse
   /** The body of an authenticated request, if it was read already. */
   body?: Buffer | undefined
+  /** An authenticated program's urgent post, which an edge node forwards outside its link's quotas. */
+  isUrgent?: boolean | undefined
 }
 
 /** Observes the bodies of a forwarded request and of its answer. */

@@ -317,7 +317,17 @@ export class SessionGuard {
     const unknown = () =>
       looksLikeProgramToken(token) ? unknownToken() : unknownSession(this.restoredAt(), this.cutoffs())
     if (!isSessionToken(token)) throw unknown()
-    return await this.find(hashToken(token), unknown, remote)
+    try {
+      return await this.find(hashToken(token), unknown, remote)
+    } catch (error) {
+      const isOutage = this.home && error instanceof HoldfastError && error.code === 'no-quorum'
+      if (!isOutage || !looksLikeProgramToken(token)) throw error
+      throw new HoldfastError(
+        'no-quorum',
+        'The link to the core is down, so this site cannot verify the token. Try again when the link is restored.',
+        { retryAfterMs: 1000 },
+      )
+    }
   }
 
   /**

@@ -74,6 +74,12 @@ test('a post with a rotated-out token is an alert until the program posts again;
   expect(await alertsAfter(0)).toEqual([])
 })
 
+test('a post that a full disk refuses names its program', async () => {
+  const { posts, alertsAfter } = await facility()
+  posts.refused('token1', 'disk-full', '10.0.1.8')
+  expect(await alertsAfter(0)).toEqual(['alert webhook-refused:ups'])
+})
+
 test('built-in programs that an older version suspended alert, are resumed after the update, and stay active', async () => {
   using machine = new TestMachine().setUp().populate()
   const [channel, alertSender, alarmSender] = [idOf('c', 3), idOf('p', 8), idOf('p', 9)]

@@ -24,6 +24,7 @@ const reasons: Partial<Record<RefusalCode, string>> = {
   'bad-method': 'the method is not POST',
   'bad-request': 'the body or an option is invalid',
   'channel-archived': 'the channel is archived',
+  'disk-full': 'the disk is full',
   forbidden: 'the program may not post in the channel or from its address',
   'not-found': 'the channel does not exist',
   'not-member': 'the program is not in the channel',
@@ -65,10 +66,11 @@ export class RefusedPosts {
   }
 
   refused(token: string, code: RefusalCode, address: string): void {
-    if (isUnavailable(code)) {
-      this.unavailable(token, code, address)
-      return
-    }
+    if (isUnavailable(code)) this.unavailable(token, code, address)
+    else this.#reportRefusal(token, code, address)
+  }
+
+  #reportRefusal(token: string, code: RefusalCode, address: string): void {
     const { clock, incidents } = this.#o
     const program = this.#programOf(token)
     if (program === undefined && looksLikeProgramToken(token)) this.#reportUnknownToken(address)
@@ -84,11 +86,12 @@ export class RefusedPosts {
   }
 
   /**
-   * Reports a 5xx answer of an edge node, whose outage can outlast a sender's retries. On a core node, the causes have alerts of their own.
-   * A later post does not clear the alert, because the core may not have seen it yet.
+   * Reports a 5xx answer of an edge node, whose outage can outlast a sender's retries. A later post does not clear that alert, because
+   * the core may not have seen it yet. A core node reports only a full disk, which also outlasts retries.
    */
   unavailable(token: string, code: RefusalCode, address: string): void {
     const { clock, incidents, isEdge } = this.#o
+    if (!isEdge && code === 'disk-full') this.#reportRefusal(token, code, address)
     if (!isEdge || !isUnavailable(code) || code === 'shutting-down') return
     const program = this.#programOf(token)
     if (program?.can)

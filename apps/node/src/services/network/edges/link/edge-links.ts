@@ -8,6 +8,7 @@ import { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import type { PagerLink, PagerLinkOptions } from '../../../../edge/link/pager-requests.ts'
 import type { EdgeFrame, StateFrame } from '../../../../edge/link/protocol.ts'
 import { heartbeatsKind } from '../../../../edge/link/protocol.ts'
+import { type MeteredLink, quotaAlertsJob } from '../../../../edge/link/quota-alerts.ts'
 import type { Log } from '../../../../log/log.ts'
 import { noChanges } from '../../../../log/settle.ts'
 import type { Alerts } from '../../../../platform/alerts.ts'
@@ -122,6 +123,7 @@ export class EdgeLinks implements Part {
 
   constructor(options: EdgeLinksOptions) {
     this.#o = options
+    this.jobs.push(quotaAlertsJob(options, () => this.#metered()))
     this.#unrecorded = new UnrecordedSessions(options)
     this.#feed = new Feed(options.db, options.directory)
     this.registry = new EdgeRegistry(options, this.#feed, (edge) => this.#view(edge))
@@ -421,6 +423,13 @@ export class EdgeLinks implements Part {
         this.#o.unstored.follow((list) => unstored.update(list) && line.wake()),
       )
     return { line, streams }
+  }
+
+  #metered(): MeteredLink[] {
+    return [...this.#usage].flatMap(([id, usage]) => {
+      const edge = this.#o.directory.edges.get(id)
+      return edge ? [{ site: edge.name, usage, isClosed: !this.#links.has(id) }] : []
+    })
   }
 
   #settings(edgeId: string): LineSettings {
