@@ -225,7 +225,7 @@ test('a courier carries alarms; those of a revoked token are rejected, logged an
   expect(JSON.stringify(await core.owner.api.audit.search.query({}))).toContain('message.set-aside')
   expect(await hook(revoked, { text: 'later' })).toMatchObject({
     status: 503,
-    message: expect.stringContaining('cannot verify the token. Try again'),
+    message: expect.stringContaining('or token. Try again'),
   })
 })
 

@@ -317,17 +317,7 @@ export class SessionGuard {
     const unknown = () =>
       looksLikeProgramToken(token) ? unknownToken() : unknownSession(this.restoredAt(), this.cutoffs())
     if (!isSessionToken(token)) throw unknown()
-    try {
-      return await this.find(hashToken(token), unknown, remote)
-    } catch (error) {
-      const isOutage = this.home && error instanceof HoldfastError && error.code === 'no-quorum'
-      if (!isOutage || !looksLikeProgramToken(token)) throw error
-      throw new HoldfastError(
-        'no-quorum',
-        'The link to the core is down, so this site cannot verify the token. Try again when the link is restored.',
-        { retryAfterMs: 1000 },
-      )
-    }
+    return await this.find(hashToken(token), unknown, remote)
   }
 
   /**
@@ -356,7 +346,7 @@ export class SessionGuard {
         throw new HoldfastError(
           'no-quorum',
           this.home
-            ? 'The link to the core is down, so this site cannot verify your session or token. Sign in here again; a program must wait for the link.'
+            ? 'The link to the core is down, so this site cannot verify your session or token. Try again when the link is restored. A person can try signing in here instead.'
             : 'This node cannot reach the other nodes to verify your session. Try another node.',
           { retryAfterMs: 1000 },
         )
