@@ -346,7 +346,7 @@ export class SessionGuard {
         throw new HoldfastError(
           'no-quorum',
           this.home
-            ? 'The link to the core is down, so this site cannot verify your session or token. Sign in here again; a program must wait for the link.'
+            ? 'The link to the core is down, so this site cannot verify your session or token. Try again when the link is restored. A person can try signing in here instead.'
             : 'This node cannot reach the other nodes to verify your session. Try another node.',
           { retryAfterMs: 1000 },
         )
