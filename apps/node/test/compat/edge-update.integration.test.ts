@@ -140,7 +140,7 @@ describe('with a 0.2.0 core', () => {
     await client.next('notice', ({ code }) => code === 'home')
     expect(String((await ask(site.node, anna, `/files/${id}`))?.body)).toBe('plan')
     await expect(upload(site.node, anna, Buffer.from('x'), { name: 'x.txt' })).rejects.toThrow(
-      'needs version 0.3.0',
+      'Update every core node',
     )
   })
 })
