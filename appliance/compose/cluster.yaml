@@ -1,7 +1,7 @@
 # A 3-node cluster on one machine, for a trial or for updates without downtime. To survive a machine failure, run each
 # node on its own machine; see docs/operating/containers.md.
 x-node: &node
-  image: localhost/holdfast:${HOLDFAST_VERSION:-0.4.0}
+  image: localhost/holdfast:${HOLDFAST_VERSION:-0.5.0}
   pull_policy: never
   restart: always
   read_only: true
