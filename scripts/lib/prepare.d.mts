@@ -7,6 +7,8 @@ interface Target {
 }
 
 export const root: string
+export const pinnedNode: string
+export function toolEnv(): NodeJS.ProcessEnv
 export const manual: Target
 export const servedManual: string
 export function isUiFinished(): boolean

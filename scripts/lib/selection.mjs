@@ -4,13 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from './prepare.mjs'
 
-/**
- * Tests that run together. Groups run one after another.
- * @typedef {object} Group
- * @property {string} runner one of `runnerNames`
- * @property {string[]} [files] paths from the root; checks such as `lint` have none
- * @property {'quick' | 'ci'} [tier] runs only the tests of these files that the tier adds; by default all
- */
+/** @typedef {import('../tests/runners.ts').Group} Group */
 
 const checks = ['lint', 'typecheck', 'drift']
 /** The first suffix that matches decides. */
@@ -27,7 +21,7 @@ export const runnerNames = [...checks, ...fullRunners, 'packages', 'release']
 
 /**
  * The integration tests of the quick tier. Every other one is in the CI tier by default. A file in this list needs neither root
- * nor a large program, and `npm test` must stay within 8 minutes on two cores.
+ * nor a large program, and `npm test` must stay within 6 minutes on two cores.
  */
 const quickIntegration = [
   // One node.
@@ -88,21 +82,18 @@ const withTests = (groups) => groups.filter(({ files }) => files === undefined |
 export function quick() {
   return [
     ...checks.map((runner) => ({ runner })),
-    { runner: 'unit', tier: 'quick', files: filesOf('unit').filter((path) => !isBenchmark(path)) },
-    { runner: 'integration', tier: 'quick', files: quickIntegration },
-    { runner: 'e2e', tier: 'quick', files: filesOf('e2e').filter((path) => contains(path, '@quick')) },
+    { runner: 'unit', files: filesOf('unit').filter((path) => !isBenchmark(path)) },
+    { runner: 'integration', files: quickIntegration },
+    { runner: 'e2e', files: filesOf('e2e').filter((path) => contains(path, '@quick')) },
   ]
 }
 
-/** @returns {Group[]} the tests that the CI tier adds to the quick one */
-export function ci() {
-  const isAdded = (path) => !quickIntegration.includes(path) && !fullOnly.includes(path)
-  return [
-    { runner: 'unit', tier: 'ci', files: filesOf('unit').filter(isBenchmark).filter(isAdded) },
-    { runner: 'integration', tier: 'ci', files: filesOf('integration').filter(isAdded) },
-    { runner: 'e2e', tier: 'ci', files: filesOf('e2e').filter(isAdded) },
-  ]
-}
+/** @returns {Group[]} */
+export const ci = () =>
+  named([...checks, 'unit', 'integration', 'e2e']).map(({ runner, files }) => ({
+    runner,
+    files: files?.filter((path) => !fullOnly.includes(path)),
+  }))
 
 /** @returns {Group[]} */
 export const full = () => named([...checks, ...fullRunners])

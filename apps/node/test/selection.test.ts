@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { repoRoot, sourceFiles } from './source-files.ts'
 
 const selection = await import(join(repoRoot, 'scripts/lib/selection.mjs'))
-const { settle, vitestSums } = await import(join(repoRoot, 'scripts/lib/runners.mjs'))
+const { settle, vitestSums } = await import(join(repoRoot, 'scripts/tests/reports.ts'))
 
 const filesOf = (groups): string[] => groups.flatMap(({ files = [] }) => files)
 const paths = sourceFiles().map(({ path }) => path)
@@ -14,7 +14,8 @@ const paths = sourceFiles().map(({ path }) => path)
 test('the full tier has every test file but those of packages and releases, and CI omits only VMs and the listed files', () => {
   const all = paths.filter((path) => /(?<!\.packages|\.release)\.(test|spec)\.tsx?$/.test(path)).toSorted()
   expect(filesOf(selection.full()).toSorted()).toEqual(all)
-  const inCi = filesOf([...selection.quick(), ...selection.ci()])
+  const inCi = filesOf(selection.ci())
+  expect(inCi).toEqual(expect.arrayContaining(filesOf(selection.quick())))
   const omitted = all.filter((path) => !inCi.includes(path) && !path.endsWith('.vm.test.ts'))
   expect(omitted).toEqual(selection.fullOnly.toSorted())
 })
@@ -44,13 +45,13 @@ test('a test or file that did not run is reported, unless it belongs to a later 
   execFileSync(process.execPath, [vitest, ...args], { cwd: folder })
   const report = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8'))
   const files = [relative(repoRoot, join(folder, 'a.test.js')), 'absent.test.ts']
-  const sumOf = (tier?: string) => settle(0, report, files, () => vitestSums(report, tier))
-  expect(sumOf('ci')).toMatchObject({
+  const sumOf = (omitsFull: boolean) => settle(0, files, vitestSums(report, omitsFull))
+  expect(sumOf(true)).toMatchObject({
     passed: 1,
     skipped: 2,
     failures: [expect.stringMatching(/needs a program\nFAILED absent.test.ts\n +Did not run/)],
   })
-  expect(sumOf().skipped).toBe(3)
+  expect(sumOf(false).skipped).toBe(3)
 })
 
 test('the command lists the files that a name selects, and refuses an unknown flag', () => {

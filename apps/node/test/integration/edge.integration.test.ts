@@ -312,7 +312,7 @@ test('with the line cut at any byte and both sides killed meanwhile, nothing is 
     edge.node.sdk(await edge.node.signIn(third!.name)),
   ]
   let rounds = 0
-  const isOver = () => rounds >= cases(12)
+  const isOver = () => rounds >= cases(12, 12)
   const cutting = async () => {
     for (; !isOver(); rounds++) {
       // Within a handshake, or within what is said after it.

@@ -13,7 +13,7 @@ import { eventually, type Person, startNode, type TestNode } from '../harness.ts
 import { nextId, type RawClient } from '../raw-client.ts'
 import { frameCount, type Hostile, hostileMessage, write } from './hostile-frames.ts'
 
-const wantedFrames = cases(10_000)
+const wantedFrames = cases(10_000, 10_000)
 const messagesPerRun = 120
 /** Between two looks at the number of frames, of which a run has about 2,000. */
 const runsAtOnce = 3
