@@ -1,4 +1,5 @@
 import './scripts/lib/test-environment.ts'
+import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
@@ -25,7 +26,16 @@ const execArgv = ['--wasm-wrapper-tiering-budget=1000000000']
  * it comes first (Node 24.21).
  */
 const tlsFirst = '--import=node:tls'
-const setupFiles = ['apps/node/test/property-seed.ts']
+/** The files of a worker share its process, and so its loaded modules and its facility. */
+const sharedWorkers = {
+  pool: 'forks',
+  isolate: false,
+  unstubGlobals: true,
+  unstubEnvs: true,
+  restoreMocks: true,
+  execArgv: [...execArgv, tlsFirst],
+}
+const setupFiles = ['apps/node/test/queue/vitest-setup.ts', 'apps/node/test/property-seed.ts']
 const tags = [{ name: 'full', description: 'A slow variation, which only the full tier runs' }]
 const folders = ['packages', 'apps/node', 'apps/admin', 'bench', 'appliance']
 const files = (suffix: string) => folders.map((folder) => `${folder}/**/*.${suffix}`)
@@ -38,7 +48,7 @@ const machines = ['vm.test.ts', 'release.test.ts']
 
 /**
  * The longest begin first, so that none is left to run alone at the end: clusters, what else waits long, other nodes, then
- * what is tried with thousands of cases.
+ * what is tried with thousands of cases. The files that share a facility follow each other, so that it starts once per worker.
  */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -51,6 +61,7 @@ class LongestFirst extends BaseSequencer {
     ]
     const rank = ({ moduleId }: TestSpecification) => {
       const found = ranks.findIndex((each) => each.test(moduleId))
+      if (readFileSync(moduleId, 'utf8').includes('sharedFacility(')) return ranks.length
       return found === -1 ? ranks.length : found
     }
     return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b))
@@ -60,20 +71,23 @@ class LongestFirst extends BaseSequencer {
 const expandUiMacros = (source: string, path: string): string | null =>
   /\/apps\/admin\/.*\.tsx?$/.test(path) ? expandMacros(source, path) : null
 
+/** The full tier shuffles the files, to find tests that depend on their order. */
+const shuffleSeed = process.env.TEST_SHUFFLE
+
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongestFirst },
+    sequence: shuffleSeed
+      ? { shuffle: { files: true }, seed: Number(shuffleSeed) }
+      : { sequencer: LongestFirst },
     projects: [
       {
         test: {
           name: 'integration',
-          globalSetup: 'apps/node/test/run-folder.ts',
           tags,
-          setupFiles,
+          setupFiles: [...setupFiles, 'apps/node/test/integration-setup.ts'],
           include: integration.flatMap(files),
           exclude: ignored,
-          pool: 'forks',
-          execArgv,
+          ...sharedWorkers,
           maxWorkers: integrationWorkers,
           testTimeout: integrationTimeoutMs,
           hookTimeout: integrationTimeoutMs,
@@ -89,13 +103,7 @@ export default defineConfig({
           setupFiles,
           include: files('test.ts'),
           exclude: [...ignored, ...[...integration, ...packages, ...machines].flatMap(files)],
-          pool: 'forks',
-          // A process for each file would spend half of the time on loading the same modules again.
-          isolate: false,
-          unstubGlobals: true,
-          unstubEnvs: true,
-          restoreMocks: true,
-          execArgv: [...execArgv, tlsFirst],
+          ...sharedWorkers,
           maxWorkers,
           sequence: { groupOrder: 1 },
           testTimeout: unitTimeoutMs,

@@ -4,8 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
+import { keepLog } from '../../node/test/node-logs.ts'
 import type { Credentials } from './calls.ts'
-import { keepLog } from './node-logs.ts'
 
 const holdfast = resolve(import.meta.dirname, '../../../bin/holdfast')
 

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { type BrowserContext, test as base, type Page } from '@playwright/test'
 import type * as Axe from 'axe-core'
+import { forgetEnded, nodeLogs } from '../../node/test/node-logs.ts'
 import { skipAnimations } from './animations.ts'
 import { expect } from './expect.ts'
 import { clusterAddress, startNode, type TestNode } from './node.ts'
-import { forgetEnded, nodeLogs } from './node-logs.ts'
 
 export { expect }
 

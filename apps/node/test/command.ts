@@ -1,8 +1,7 @@
-/** The command as scripts use it: spawned. */
-import { spawn } from 'node:child_process'
-import { join } from 'node:path'
+/** The command as scripts use it. */
+import { holdfast, type RunOptions } from './node-process.ts'
 
-export const command = join(import.meta.dirname, '../../../bin/holdfast')
+export { command } from './node-process.ts'
 
 export interface Result {
   code: number | null
@@ -11,30 +10,7 @@ export interface Result {
 }
 
 /** Runs the command to its end. */
-export function runCommand(
-  args: readonly string[],
-  options: {
-    input?: string
-    env?: Record<string, string>
-    /** Told of each piece of what it says beside its result. */
-    onError?: (text: string) => void
-  } = {},
-): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, {
-      env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...options.env },
-    })
-    let out = ''
-    let err = ''
-    child.stdout.on('data', (chunk) => (out += chunk))
-    child.stderr.on('data', (chunk) => {
-      err += chunk
-      options.onError?.(String(chunk))
-    })
-    child.on('error', reject)
-    child.on('close', (code) => resolve({ code, out, err }))
-    // It may have ended without reading.
-    child.stdin.on('error', () => {})
-    child.stdin.end(options.input ?? '')
-  })
+export async function runCommand(args: readonly string[], options: RunOptions = {}): Promise<Result> {
+  const { code, stdout, stderr } = await holdfast(args, options)
+  return { code, out: stdout, err: stderr }
 }

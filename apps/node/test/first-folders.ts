@@ -2,19 +2,14 @@
  * Data folders as `holdfast init` leaves them. It costs as much as the start of a node, so a test gets a copy of the folder
  * that an earlier test of its worker began with. Nodes that are there at the same time never share one: each is a facility of its own.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { uptime } from 'node:os'
 import { join } from 'node:path'
-import { deserialize, serialize } from 'node:v8'
 
 /** Well below the age at which a node has something to catch up with, such as a checkpoint of its audit log. */
 const maxAgeMs = 180_000
 /** Large and empty; a node makes it when it starts. */
 const ballast = 'ballast'
-
-const { TEST_RUN_FOLDER: runFolder, VITEST_POOL_ID: worker } = process.env
-/** Vitest starts a process for each file. The files of 1 worker run in sequence, so each can inherit a folder. */
-const inherited = runFolder && worker ? join(runFolder, `first-folder-${worker}`) : null
 
 interface Kept {
   madeAt: number
@@ -31,7 +26,7 @@ export interface FirstFolder {
 
 export class FirstFolders {
   readonly #initialize: (dataDir: string) => Promise<string[]>
-  #free: Kept[] = inherited && existsSync(inherited) ? [deserialize(readFileSync(inherited))] : []
+  #free: Kept[] = []
 
   /** @param initialize runs `holdfast init`, and resolves with the recovery codes */
   constructor(initialize: (dataDir: string) => Promise<string[]>) {
@@ -44,7 +39,6 @@ export class FirstFolders {
     const free = this.#free.pop()
     if (free) write(free, dataDir)
     const kept = free ?? read(dataDir, await this.#initialize(dataDir))
-    if (!free && inherited) writeFileSync(inherited, serialize(kept))
     let isReleased = false
     return {
       recoveryCodes: [...kept.recoveryCodes],

@@ -1,7 +1,7 @@
 /**
- * Real nodes for tests: `await using node = await startNode()` runs `holdfast init` and `holdfast serve` as child
- * processes on a temporary data folder and a free port, and takes everything away again. The log of a node is shown when
- * its test fails.
+ * Real nodes for integration tests, browser tests and the drill: `await using node = await startNode()` runs `holdfast serve` as a
+ * child process on a temporary data folder and a free port, and removes both afterwards. Most tests need no node of their own:
+ * see shared-facility.ts.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,16 +16,19 @@ import type { LoginResult } from '@holdfast/api/contract/auth'
 import type { DiscoverySettings } from '@holdfast/api/contract/discovery'
 import type { StatusView } from '@holdfast/api/contract/overview'
 import type { Role } from '@holdfast/api/contract/policy'
-import { afterAll, afterEach, beforeAll, onTestFailed } from 'vitest'
 import { type FirstFolder, FirstFolders } from './first-folders.ts'
 import { freePort } from './free-ports.ts'
 import { type HttpsCaller, httpsCaller } from './https-caller.ts'
-import { Daemon, initialize, keepQuiet, type RunOptions } from './node-process.ts'
+import { Daemon, type Founding, initialize, keepQuiet, type RunOptions } from './node-process.ts'
 import { RawClient, type RawClientOptions } from './raw-client.ts'
 
 export interface NodeOptions {
   /** False: the node waits for its first set-up. Default: a facility with an owner. */
   setUp?: boolean
+  /** Other names than the usual ones. Pass a constant: its data folder is kept for later nodes. */
+  founding?: Founding
+  /** False: the owner gets no session. */
+  signInOwner?: boolean
   /** Settings of the facility that differ from the defaults. */
   policy?: Partial<{ deviceApproval: 'auto' | 'manual'; deviceRequired: boolean; lockoutAttempts: number }>
   /** An existing folder, which is not removed; by default a temporary one. */
@@ -56,19 +59,19 @@ export interface Person {
 
 export const ownerName = 'olga'
 export const testPassword = 'correct-horse-battery'
-const nodeName = 'node1'
 /** A hang guard, also for the update of a whole cluster on a machine that has other things to do. */
 const eventuallyGuardMs = 120_000
 /** Between two looks at a condition: a tenth of the time that it has taken already, within these bounds. */
 const pauseMs = { least: 10, most: 200 }
-const facility = 'Testbed'
+const testbed: Founding = { facility: 'Testbed', nodeName: 'node1', admin: ownerName, password: testPassword }
+const firstFolders = new Map<Founding, FirstFolders>()
 
-const setUpIn = (dataDir: string, program?: readonly string[]) =>
-  initialize(
-    { dataDir, facility, nodeName, admin: ownerName, password: testPassword },
-    program && { program },
-  )
-const firstFolders = new FirstFolders(setUpIn)
+function firstFoldersOf(founding: Founding): FirstFolders {
+  const folders =
+    firstFolders.get(founding) ?? new FirstFolders((dataDir) => initialize({ ...founding, dataDir }))
+  firstFolders.set(founding, folders)
+  return folders
+}
 
 export class TestNode implements AsyncDisposable {
   readonly dataDir: string
@@ -131,6 +134,12 @@ export class TestNode implements AsyncDisposable {
   }
   get setupCode(): string | null {
     return this.#daemon.setupCode
+  }
+  get caFingerprint(): string {
+    return this.#daemon.caFingerprint
+  }
+  get hasEnded(): boolean {
+    return this.#daemon.hasEnded
   }
   get owner(): Person {
     if (this.#owner === null) throw new Error('This node was started with setUp: false and has no owner.')
@@ -265,8 +274,14 @@ export class TestNode implements AsyncDisposable {
     if (code !== 0) throw new Error(`the node stopped with exit code ${code}:\n${this.log}`)
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  /** Closes the connections of `raw`, `connect` and `sdk`. */
+  closeClients(): void {
     for (const client of this.#clients) client.close()
+    this.#clients.clear()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.closeClients()
     for (const caller of this.#callers) caller.close()
     await this.kill('SIGKILL')
     if (this.#temporary) rmSync(this.dataDir, { recursive: true, force: true })
@@ -276,13 +291,21 @@ export class TestNode implements AsyncDisposable {
 
 /** A running node, taken away when the test's scope ends. */
 export async function startNode(options: NodeOptions = {}): Promise<TestNode> {
-  const { setUp = true, policy, flags = [], env = {}, program, setUpProgram } = options
+  const { setUp = true, founding = testbed, signInOwner = setUp } = options
+  const { policy, flags = [], env = {}, program, setUpProgram } = options
   const temporary = options.dataDir === undefined
   const dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), 'holdfast-test-'))
   let first: FirstFolder | null = null
-  if (setUp && !setUpProgram && (temporary || !existsSync(dataDir))) first = await firstFolders.fill(dataDir)
+  if (setUp && !setUpProgram && (temporary || !existsSync(dataDir)))
+    first = await firstFoldersOf(founding).fill(dataDir)
   // A folder that the test has made may be special, such as one on a small disk.
-  else if (setUp) first = { recoveryCodes: await setUpIn(dataDir, setUpProgram), release: () => {} }
+  else if (setUp) {
+    const recoveryCodes = await initialize(
+      { ...founding, dataDir },
+      setUpProgram && { program: setUpProgram },
+    )
+    first = { recoveryCodes, release: () => {} }
+  }
   keepQuiet(dataDir, options.discovery)
   const node = new TestNode({
     dataDir,
@@ -293,9 +316,8 @@ export async function startNode(options: NodeOptions = {}): Promise<TestNode> {
     program,
     first,
   })
-  showLogOnFailure(node)
   try {
-    await node.start({ signInOwner: setUp })
+    await node.start({ signInOwner })
     if (policy) {
       const { version } = await node.owner.api.settings.get.query()
       await node.owner.api.settings.update.mutate({ version, ...policy })
@@ -305,39 +327,6 @@ export async function startNode(options: NodeOptions = {}): Promise<TestNode> {
     await node[Symbol.asyncDispose]()
     throw error
   }
-}
-
-/** One node for all tests of a file. */
-export function sharedNode(options: NodeOptions = {}): { readonly node: TestNode } {
-  let node: TestNode | null = null
-  beforeAll(async () => {
-    node = await startNode(options)
-  })
-  afterEach(({ task }) => {
-    if (task.result?.state === 'fail' && node) console.error(`log of the node:\n${tail(node.log)}`)
-  })
-  afterAll(async () => {
-    await node?.[Symbol.asyncDispose]()
-  })
-  return {
-    get node() {
-      if (node === null) throw new Error('The node has not started.')
-      return node
-    },
-  }
-}
-
-function showLogOnFailure(node: TestNode): void {
-  try {
-    onTestFailed(() => console.error(`log of the node:\n${tail(node.log)}`))
-  } catch {
-    // Outside a test, in a hook: sharedNode shows the log there.
-  }
-}
-
-/** The end of a long log. */
-function tail(log: string): string {
-  return log.slice(-8000)
 }
 
 /** Polls until the value is there; for what the node promises to do soon, such as indexing. */

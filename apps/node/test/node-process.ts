@@ -5,8 +5,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { DiscoverySettings } from '@holdfast/api/contract/discovery'
 import { clusterMigrations, migrate, nodeMigrations, openDatabase } from '@holdfast/db'
+import { type Finished, runInHost } from './command-pool.ts'
+import { keepLog } from './node-logs.ts'
 import { repoRoot } from './source-files.ts'
 import { spawnApart } from './spawn-apart.ts'
+
+export type { Finished }
 
 export const command = join(repoRoot, 'bin', 'holdfast')
 /** The Node that the packages bring, for programs of the tests' own. */
@@ -27,7 +31,25 @@ export interface RunOptions {
   within?: readonly string[]
   /** Words that run another `holdfast` than that of this checkout. */
   program?: readonly string[]
+  /** Standard input of a command. */
+  input?: string
+  /** Receives standard error of a command as it arrives. */
+  onError?: (text: string) => void
 }
+
+/** A benchmark starts its nodes and commands like the programs that it compares them with. */
+const isTest = () =>
+  (process.env.VITEST ?? process.env.TEST_WORKER_INDEX ?? process.env.TEST_DRILL) !== undefined
+/** The program reads these variables for each command. Node or the C library may read any other at the start. */
+const perCommandVariable = /^(HOLDFAST_|XDG_|HOME$|NO_COLOR$|PATH$)/
+
+/** Each process would parse the machine's extra CAs, which no test needs. */
+const environment = ({ env }: RunOptions): NodeJS.ProcessEnv => ({
+  ...process.env,
+  NODE_EXTRA_CA_CERTS: undefined,
+  NODE_ENV: 'production',
+  ...env,
+})
 
 /**
  * Root without its capabilities (capabilities(7)), on a network of its own where ports below 1024 are privileged
@@ -42,31 +64,41 @@ const withoutRights = [
   '--ambient-caps=-all',
 ]
 
-export interface Finished {
-  code: number | null
-  signal: NodeJS.Signals | null
-  stdout: string
-  stderr: string
-}
-
 function spawnHoldfast(args: readonly string[], options: RunOptions = {}): ChildProcess {
   const before = options.unprivileged && process.getuid?.() === 0 ? withoutRights : []
   const own = options.program ?? [command]
   const [program = command, ...rest] = [...(options.within ?? []), ...before, ...own, ...args]
-  // Each process would parse the machine's extra CAs, which no test needs.
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined, NODE_ENV: 'production', ...options.env }
-  // A benchmark starts its nodes like the servers that it compares them with.
+  const env = environment(options)
   const child =
-    args[0] === 'serve' && (process.env.VITEST ?? process.env.TEST_DRILL) !== undefined
+    args[0] === 'serve' && isTest()
       ? spawnApart([program, ...rest], env)
-      : spawn(program, rest, { stdio: ['ignore', 'pipe', 'pipe'], env })
+      : spawn(program, rest, { stdio: 'pipe', env })
+  // It may end without reading.
+  child.stdin?.on('error', () => {}).end(options.input)
   running.add(child)
   child.once('exit', () => running.delete(child))
   return child
 }
 
-/** Runs one command to its end. */
+function needsOwnProcess(args: readonly string[], { env = {}, ...options }: RunOptions): boolean {
+  const isElsewhere = options.unprivileged || options.within || options.program
+  const isDaemon = args[0] === 'serve' || args[0] === 'demo'
+  return (
+    !isTest() ||
+    isDaemon ||
+    Boolean(isElsewhere) ||
+    !Object.keys(env).every((name) => perCommandVariable.test(name))
+  )
+}
+
+/** Runs one command to its end, in a process that is already loaded if the options allow it. */
 export function holdfast(args: readonly string[], options: RunOptions = {}): Promise<Finished> {
+  if (!needsOwnProcess(args, options))
+    return runInHost(
+      command,
+      { args, env: environment(options), input: options.input ?? '' },
+      options.onError,
+    )
   const child = spawnHoldfast(args, options)
   let stdout = ''
   let stderr = ''
@@ -75,6 +107,7 @@ export function holdfast(args: readonly string[], options: RunOptions = {}): Pro
   })
   child.stderr?.on('data', (chunk: Buffer) => {
     stderr += chunk.toString()
+    options.onError?.(chunk.toString())
   })
   return new Promise((resolve, reject) => {
     child.once('error', reject)
@@ -82,17 +115,27 @@ export function holdfast(args: readonly string[], options: RunOptions = {}): Pro
   })
 }
 
+/** The names of a new facility, its first node and its owner. */
+export interface Founding {
+  facility: string
+  nodeName: string
+  admin: string
+  displayName?: string
+  password: string
+}
+
 /** `holdfast init` with these names; resolves with the recovery codes. */
 export async function initialize(
-  options: { dataDir: string; facility: string; nodeName: string; admin: string; password: string },
+  options: Founding & { dataDir: string },
   running: RunOptions = {},
 ): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-test-'))
   try {
     const passwordFile = join(folder, 'password')
     writeFileSync(passwordFile, options.password, { mode: 0o600 })
-    const { dataDir, facility, nodeName, admin } = options
+    const { dataDir, facility, nodeName, admin, displayName } = options
     const names = ['--facility', facility, '--node', nodeName, '--admin', admin]
+    if (displayName !== undefined) names.push('--display-name', displayName)
     const file = ['--admin-password-file', passwordFile]
     const done = await holdfast(['init', '--data', dataDir, ...names, ...file, '--json'], running)
     if (done.code !== 0) throw new Error(`holdfast init ended with ${done.code}: ${done.stderr}`)
@@ -144,6 +187,7 @@ export class Daemon {
   constructor(dataDir: string, flags: readonly string[], options: RunOptions & { log?: string } = {}) {
     this.#log = options.log ?? ''
     this.#child = spawnHoldfast(['serve', '--data', dataDir, ...flags], options)
+    keepLog(`node in ${dataDir}`, this.#child)
     const take = (chunk: Buffer) => {
       this.#log += chunk.toString()
       this.#spoken += chunk.toString()
@@ -165,6 +209,9 @@ export class Daemon {
   }
   get setupCode(): string | null {
     return /Set-up code\s+(\S+)/.exec(this.#spoken)?.[1] ?? null
+  }
+  get caFingerprint(): string {
+    return /CA fingerprint\s+(\S+)/.exec(this.#spoken)?.[1] ?? ''
   }
   get hasEnded(): boolean {
     return this.#child.exitCode !== null || this.#child.signalCode !== null

@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest'
 import { startEdge } from '../edge-harness.ts'
 import { upload } from '../file-client.ts'
-import { eventually, sharedNode } from '../harness.ts'
+import { eventually } from '../harness.ts'
 import { Phone } from '../pager-client.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { terminal } from '../terminal.ts'
 
 const shared = sharedNode()

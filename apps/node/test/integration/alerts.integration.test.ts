@@ -14,7 +14,8 @@ import { createAuthority, createKeyPair, issueNodeCertificate } from '../../src/
 import { startCluster } from '../cluster-harness.ts'
 import { runCommand } from '../command.ts'
 import { startEdge } from '../edge-harness.ts'
-import { eventually, type Person, sharedNode, startNode, type TestNode, testPassword } from '../harness.ts'
+import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { terminal } from '../terminal.ts'
 
 const shared = sharedNode()

@@ -2,7 +2,7 @@
 import { procedureKinds } from '@holdfast/api/router/openapi'
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js'
 import { expect, test } from 'vitest'
-import { sharedNode } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 

@@ -4,8 +4,8 @@ import { rates, shares } from '@holdfast/api/contract/budgets'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
 import { bytesPerFrame } from '../../src/services/messaging/budgets/budgets.ts'
-import { sharedNode } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 

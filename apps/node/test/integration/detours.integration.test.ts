@@ -5,7 +5,8 @@ import { createNodeFetch } from '@holdfast/api/client/node'
 import { expect, test } from 'vitest'
 import { startEdge } from '../edge-harness.ts'
 import { ask, upload } from '../file-client.ts'
-import { eventually, type Person, sharedNode, testPassword } from '../harness.ts'
+import { eventually, type Person, testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const forbidden = expect.objectContaining({ code: 'forbidden' })

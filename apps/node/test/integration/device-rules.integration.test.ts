@@ -5,7 +5,8 @@ import { createNodeFetch } from '@holdfast/api/client/node'
 import { expect, test } from 'vitest'
 import { startEdge } from '../edge-harness.ts'
 import { freePorts } from '../free-ports.ts'
-import { eventually, sharedNode } from '../harness.ts'
+import { eventually } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { tempFolder, terminal } from '../terminal.ts'
 
 const run = promisify(execFile)

@@ -8,8 +8,9 @@ import type { MessagesExport } from '@holdfast/api/contract/messages'
 import Papa from 'papaparse'
 import { expect, onTestFinished, test } from 'vitest'
 import { startEdge } from '../edge-harness.ts'
-import { eventually, ownerName, type Person, sharedNode, testPassword } from '../harness.ts'
+import { eventually, ownerName, type Person, testPassword } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 

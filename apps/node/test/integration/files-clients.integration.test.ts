@@ -5,7 +5,8 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { runCommand } from '../command.ts'
 import { ask } from '../file-client.ts'
-import { eventually, ownerName, sharedNode, testPassword } from '../harness.ts'
+import { eventually, ownerName, testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { folder } from './backup-steps.ts'
 
 const shared = sharedNode()

@@ -20,7 +20,8 @@ import { expect, test } from 'vitest'
 import { bytesOf } from '../../src/platform/partial-file.ts'
 import { command, runCommand } from '../command.ts'
 import { announce, ask, begunDownload, patch, upload } from '../file-client.ts'
-import { eventually, ownerName, sharedNode, startNode, testPassword } from '../harness.ts'
+import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const content = randomBytes(700_000)

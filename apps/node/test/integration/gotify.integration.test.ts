@@ -1,7 +1,8 @@
 /** Gotify's requests at the core and at an edge node. They follow the source of proxmox-notify; Proxmox itself does not run here. */
 import { expect, test } from 'vitest'
 import { startEdge } from '../edge-harness.ts'
-import { eventually, sharedNode, type TestNode } from '../harness.ts'
+import { eventually, type TestNode } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const body = JSON.stringify({

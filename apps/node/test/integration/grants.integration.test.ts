@@ -6,7 +6,8 @@ import { createApi } from '@holdfast/api/client/api'
 import { expect, onTestFinished, test } from 'vitest'
 import { decodeGrantCode } from '../../src/cluster/join/join-code.ts'
 import { runCommand } from '../command.ts'
-import { sharedNode, testPassword } from '../harness.ts'
+import { testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 

@@ -7,7 +7,8 @@ import { join } from 'node:path'
 import { hookAddress } from '@holdfast/api/contract/tokens'
 import { expect, onTestFinished, test } from 'vitest'
 import { freePort } from '../free-ports.ts'
-import { eventually, sharedNode } from '../harness.ts'
+import { eventually } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 

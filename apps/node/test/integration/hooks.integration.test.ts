@@ -6,7 +6,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { hookAddress } from '@holdfast/api/contract/tokens'
 import { expect, onTestFinished, test } from 'vitest'
-import { eventually, sharedNode } from '../harness.ts'
+import { eventually } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { repoRoot } from '../source-files.ts'
 
 const shared = sharedNode()

@@ -10,7 +10,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
 import { ask } from '../file-client.ts'
-import { eventually, ownerName, type Person, sharedNode, startNode, testPassword } from '../harness.ts'
+import { eventually, ownerName, type Person, startNode, testPassword } from '../harness.ts'
 import { ExportBuilder, exportStartsAt, writeLargeExport } from '../import/export-builder.ts'
 import {
   exportFile,
@@ -20,6 +20,7 @@ import {
   reportLines,
   startImport,
 } from '../import/import-client.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-import-'))

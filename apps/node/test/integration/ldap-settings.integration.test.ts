@@ -3,9 +3,10 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startEdge } from '../edge-harness.ts'
-import { eventually, ownerName, sharedNode } from '../harness.ts'
+import { eventually, ownerName } from '../harness.ts'
 import { type Slapd, startSlapd } from '../identity/slapd.ts'
 import { connectDirectory, directoryUsers } from '../identity/test-directory.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { tempFolder, terminal } from '../terminal.ts'
 
 const shared = sharedNode({ env: { HOLDFAST_LOG_LEVEL: 'debug' } })

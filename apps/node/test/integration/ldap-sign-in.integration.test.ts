@@ -8,9 +8,10 @@ import { HOTP, Secret } from 'otpauth'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
 import { startEdge } from '../edge-harness.ts'
-import { eventually, ownerName, sharedNode, testPassword } from '../harness.ts'
+import { eventually, ownerName, testPassword } from '../harness.ts'
 import { type Slapd, startSlapd } from '../identity/slapd.ts'
 import { connectDirectory, directoryUsers } from '../identity/test-directory.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode({ policy: { deviceApproval: 'auto' } })
 const { kari, ase, olav } = directoryUsers

@@ -1,9 +1,10 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { describe, expect, test } from 'vitest'
-import { eventually, type Person, sharedNode } from '../harness.ts'
+import { eventually, type Person } from '../harness.ts'
 import { checkMemberPages } from '../member-pages.ts'
 import { nextId, type RawClient } from '../raw-client.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const bodies = (entries: readonly Entry[]) => entries.map((entry) => entry.body)

@@ -1,6 +1,7 @@
 /** People whose password was set by somebody else must choose their own before they can do anything. */
 import { expect, test } from 'vitest'
-import { sharedNode, testPassword } from '../harness.ts'
+import { testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const refused = expect.objectContaining({ code: 'must-change-password' })

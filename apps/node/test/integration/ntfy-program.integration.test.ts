@@ -2,8 +2,9 @@
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { freePort } from '../free-ports.ts'
-import { eventually, sharedNode } from '../harness.ts'
+import { eventually } from '../harness.ts'
 import { basic, type NtfyEvent, ntfyProgram, Phone, parseEvents } from '../pager-client.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { caFile, tempFolder } from '../terminal.ts'
 
 describe('the ntfy program', () => {

@@ -14,7 +14,8 @@ import {
   type KeyedCertificate,
 } from '../../src/trust/ca.ts'
 import { runCommand } from '../command.ts'
-import { eventually, sharedNode, testPassword } from '../harness.ts'
+import { eventually, testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'holdfast-outgoing-'))
 afterAll(() => rmSync(home, { recursive: true }))

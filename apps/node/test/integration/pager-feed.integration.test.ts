@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { startEdge } from '../edge-harness.ts'
-import { eventually, type Person, sharedNode, type TestNode } from '../harness.ts'
+import { eventually, type Person, type TestNode } from '../harness.ts'
 import { type NtfyEvent, Phone, visibleAfter } from '../pager-client.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const ack = { withinMs: 20_000, from: 'all' } as const

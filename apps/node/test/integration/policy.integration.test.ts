@@ -11,8 +11,9 @@ import { appRouter } from '@holdfast/api/router'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { appliancePaths } from '../../src/machine/paths.ts'
-import { type Person, sharedNode } from '../harness.ts'
+import type { Person } from '../harness.ts'
 import type { Answer, HttpsCaller } from '../https-caller.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const machineRoot = mkdtempSync(join(tmpdir(), 'holdfast-machine-'))
 const shared = sharedNode({ env: { HOLDFAST_MACHINE_ROOT: machineRoot } })

@@ -8,7 +8,8 @@ import { createInterface } from 'node:readline'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { connect, type Message } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
-import { eventually, type Person, sharedNode, startNode, testPassword } from '../harness.ts'
+import { eventually, type Person, startNode, testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { repoRoot } from '../source-files.ts'
 
 const shared = sharedNode()

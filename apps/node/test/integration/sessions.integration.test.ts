@@ -7,16 +7,9 @@ import { describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { runCommand } from '../command.ts'
 import { heldCall } from '../file-client.ts'
-import {
-  eventually,
-  ownerName,
-  type Person,
-  sharedNode,
-  startNode,
-  type TestNode,
-  testPassword,
-} from '../harness.ts'
+import { eventually, ownerName, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
 import type { Closed, RawClient } from '../raw-client.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const revoked = 4403
 

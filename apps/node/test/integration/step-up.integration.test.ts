@@ -5,8 +5,9 @@ import { join } from 'node:path'
 import { type ApiOptions, createApi } from '@holdfast/api/client/api'
 import { expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
-import { sharedNode, testPassword } from '../harness.ts'
+import { testPassword } from '../harness.ts'
 import { changeClusterDb } from '../node-process.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const needed = expect.objectContaining({ code: 'proof-needed' })

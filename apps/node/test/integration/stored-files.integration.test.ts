@@ -3,7 +3,7 @@ import { globalAgent } from 'node:https'
 import { download } from '@holdfast/api/client/node-files'
 import { expect, test } from 'vitest'
 import { announce, ask, patch, upload } from '../file-client.ts'
-import { sharedNode } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const content = randomBytes(100_000)

@@ -6,7 +6,8 @@ import type { NewToken } from '@holdfast/api/contract/tokens'
 import { expect, onTestFinished, test } from 'vitest'
 import { dateTime } from '../../src/cli/output.ts'
 import { runCommand } from '../command.ts'
-import { eventually, sharedNode, testPassword } from '../harness.ts'
+import { eventually, testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 let programs = 0

@@ -7,8 +7,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../../../test/command.ts'
-import { ownerName, sharedNode, testPassword } from '../../../test/harness.ts'
+import { ownerName, testPassword } from '../../../test/harness.ts'
 import { holdfast, initialize } from '../../../test/node-process.ts'
+import { sharedNode } from '../../../test/shared-facility.ts'
 import { Volume } from '../../../test/volume.ts'
 
 const shared = sharedNode()

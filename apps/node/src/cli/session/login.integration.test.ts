@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { command, type Result, runCommand } from '../../../test/command.ts'
-import { ownerName, sharedNode, testPassword } from '../../../test/harness.ts'
+import { ownerName, testPassword } from '../../../test/harness.ts'
+import { sharedNode } from '../../../test/shared-facility.ts'
 
 const shared = sharedNode()
 let home: string
