@@ -69,9 +69,10 @@ function select() {
 
 /** Downloads run beside the builds. */
 async function prepareAll() {
-  const needs = (...names) => groups.some(({ runner }) => names.includes(runner))
+  const runners = groups.map(({ runner }) => (runner === 'short-drill' ? 'drill' : runner))
+  const needs = (...names) => runners.some((runner) => names.includes(runner))
   const selects = (pattern) => groups.some(({ files = [] }) => files.some((path) => pattern.test(path)))
-  const programSets = tier === 'quick' ? ['quick'] : groups.map(({ runner }) => runner)
+  const programSets = tier === 'quick' ? ['quick'] : [...runners]
   if (needs('vm', 'release')) programSets.push('image', 'vm')
   if (selects(/browsers\/core-story/)) programSets.push('browsers')
   await allFinished([
@@ -82,7 +83,7 @@ async function prepareAll() {
       etcd: needs('integration', 'e2e', 'drill', 'vm'),
     }),
     selects(/sdk-package\.integration/) && installOlderNodes(root),
-    (needs('drill') || selects(/(tls-clients|ntfy-\w+|drill)\.integration/)) && installCondaPrograms(root),
+    (needs('drill') || selects(/(tls-clients|ntfy-\w+)\.integration/)) && installCondaPrograms(root),
   ])
 }
 

@@ -17,7 +17,7 @@ const suffixes = {
   unit: '.test.ts',
 }
 const fullRunners = ['unit', 'integration', 'e2e', 'drill', 'vm']
-export const runnerNames = [...checks, ...fullRunners, 'packages', 'release']
+export const runnerNames = [...checks, ...fullRunners, 'short-drill', 'packages', 'release']
 
 /**
  * The integration tests of the quick tier. Every other one is in the CI tier by default. A file in this list needs neither root
@@ -90,7 +90,7 @@ export function quick() {
 
 /** @returns {Group[]} */
 export const ci = () =>
-  named([...checks, 'unit', 'integration', 'e2e']).map(({ runner, files }) => ({
+  named([...checks, 'unit', 'integration', 'e2e', 'short-drill']).map(({ runner, files }) => ({
     runner,
     files: files?.filter((path) => !fullOnly.includes(path)),
   }))

@@ -15,7 +15,7 @@ import { type Group, type Plan, resultsFolder, runGroup, runsAlone } from './run
 /** Tests with real nodes wait for elections, leases and timers about half of the time. */
 const slotsPerCore = 2
 /** The checks and the longest files start first, and the short unit tests fill the end. */
-const order = [/^\w+$/, /\.integration\.test\.ts$/, /\.spec\.ts$/, /./]
+const order = [/^\w+$|run-drill\.ts$/, /\.integration\.test\.ts$/, /\.spec\.ts$/, /./]
 const listedFiles = 10
 /** A file that takes less gets no line of progress. */
 const reportedMs = 2000

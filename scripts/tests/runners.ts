@@ -40,10 +40,12 @@ export function runGroup({ runner, files = [] }: Group, { tier }: Plan, queue: Q
     // Whether the migrations and row types match the database schemas.
     case 'drift':
       return queue.run(runner, () =>
-        check(runner, [pinnedNode, 'scripts/prisma.mjs', 'drift'], join(root, 'packages/db')),
+        check(runner, [pinnedNode, 'scripts/prisma.mjs', 'drift'], { cwd: join(root, 'packages/db') }),
       )
+    case 'short-drill':
+      return check(runner, [...drill, '--short'], { env: queued })
     case 'drill':
-      return check(runner, [pinnedNode, 'scripts/drill.mjs'])
+      return check(runner, drill, { env: queued })
     case 'vm':
     case 'release':
       return vitest(
@@ -69,11 +71,16 @@ export function runGroup({ runner, files = [] }: Group, { tier }: Plan, queue: Q
   }
 }
 
+const drill = [pinnedNode, '--import=./scripts/lib/test-environment.ts', 'apps/node/test/drill/run-drill.ts']
 const vitestProject = (name: string): string[] => ['vitest', 'run', '--allowOnly=false', '--project', name]
 
 /** A check counts as 1 test. */
-async function check(name: string, [command = '', ...args]: string[], cwd = root): Promise<Sums> {
-  const { status } = await run(command, args, { cwd, env: toolEnv(), show: true })
+async function check(
+  name: string,
+  [command = '', ...args]: string[],
+  { cwd = root, env = toolEnv() } = {},
+): Promise<Sums> {
+  const { status } = await run(command, args, { cwd, env, show: true })
   const failures = status === 0 ? [] : [`${name}: its output is above`]
   return { passed: 1 - failures.length, failed: failures.length, skipped: 0, failures }
 }

@@ -7,23 +7,29 @@ import { parseArgs } from 'node:util'
 import { sumTallies } from '../guarantees/tally.ts'
 import { type FailoverEvent, failoverEvents } from '../lab/failover-cluster.ts'
 import { inOwnNetwork } from '../lab/lab.ts'
+import { takeSlot } from '../queue/slot.ts'
 import { repoRoot } from '../source-files.ts'
 import { type DrillOptions, type DrillResult, drill } from './drill.ts'
 import { launchBrowser } from './screen.ts'
 import { type SetupName, setups } from './setups.ts'
 
 const requiredCount = 1000
+/** The defaults of `--short`, which CI runs. */
+const short = { seed: '1', setup: ['edge'], count: '60' }
 /** Enough for a pass without the set-up that needs root, and for the long outages. */
 const defaultCount = Math.ceil(requiredCount / 3)
 const maxCount = 10_000
 const maxSeed = 99_999_999
 const printedFailures = 20
-const usage = `npm run test:drill -- [--seed N] [--setup NAME]… [--count N] [--event NAME]… [--logs FOLDER]
+const usage = `npm run test:drill -- [--short] [--seed N] [--setup NAME]… [--count N] [--event NAME]… [--logs FOLDER]
+--short  ${short.count} alarms in the set-up ${short.setup} with seed 1, unless other flags are given; any count passes
 --seed   1 to ${maxSeed}; default: random
 --setup  ${Object.keys(setups).join(', ')}; default: all. failover needs root.
 --count  alarms per set-up, 1 to ${maxCount}; default: ${defaultCount}
 --event  in the set-up failover: ${failoverEvents.join(', ')}; default: all
 --logs   default: test-results/drill`
+
+const isShort = process.argv.includes('--short')
 
 function integer(text: string, max: number): number {
   if (!/^[1-9]\d*$/.test(text) || Number(text) > max)
@@ -34,11 +40,15 @@ function integer(text: string, max: number): number {
 function readOptions() {
   const all = Object.keys(setups)
   try {
+    const defaults = isShort
+      ? short
+      : { seed: String(randomInt(1, maxSeed)), setup: all, count: String(defaultCount) }
     const { values } = parseArgs({
       options: {
-        seed: { type: 'string', default: String(randomInt(1, maxSeed)) },
-        setup: { type: 'string', multiple: true, default: all },
-        count: { type: 'string', default: String(defaultCount) },
+        short: { type: 'boolean' },
+        seed: { type: 'string', default: defaults.seed },
+        setup: { type: 'string', multiple: true, default: defaults.setup },
+        count: { type: 'string', default: defaults.count },
         event: { type: 'string', multiple: true, default: [...failoverEvents] },
         logs: { type: 'string', default: join(repoRoot, 'test-results/drill') },
       },
@@ -88,12 +98,14 @@ process.env.TEST_DRILL = '1'
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 
 const { names, ...options } = readOptions()
+const freeSlot = await takeSlot(import.meta.filename)
 console.log(`Seed ${options.seed}`)
 const browser = await launchBrowser()
 const results = await Promise.all(
   names.map((name) => (name === 'failover' ? drillInLab(options) : drill(name, browser, options))),
 )
 await browser.close()
+await freeSlot()
 
 for (const { name, failures } of results)
   for (const failure of failures.slice(0, printedFailures))
@@ -110,7 +122,7 @@ for (const { name, tally, failures } of [...results, total])
   printRow(name, [...Object.values(tally), failures.length])
 
 const isClean = total.failures.length === 0
-const isComplete = total.tally.sent >= requiredCount
+const isComplete = isShort || total.tally.sent >= requiredCount
 console.log(`Seed ${options.seed}, ${process.uptime().toFixed(0)} s. Ledgers and logs: ${options.logFolder}`)
 console.log(
   !isClean
