@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { hookAddress } from '@holdfast/api/contract/tokens'
 import { expect, onTestFinished, test } from 'vitest'
+import { hookMessage } from '../../src/http/hook-formats/message.ts'
 import { eventually, sharedNode } from '../harness.ts'
 import { repoRoot } from '../source-files.ts'
 
@@ -78,6 +79,22 @@ test.each([
   const { post, texts } = await hook()
   for (const text of ['Open', 'Open', 'Closed', 'Open', 'Open']) await post(bodyOf(text), { type })
   expect((await texts()).map(({ body }) => body.split('\n')[0])).toEqual(['Open', 'Closed', 'Open'])
+})
+
+test("a form's PIN is neither in the message nor derivable from its id, and a retry is stored once", async () => {
+  const { post, texts, channel } = await hook()
+  const body = 'text=Hi&id=7&pin=4711'
+  const { id } = await post(body)
+  expect(await post(body)).toMatchObject({ id, duplicate: true })
+  expect(await texts()).toMatchObject([{ body: 'Hi\nid: 7\npin: [redacted]' }])
+  const contentType = 'application/x-www-form-urlencoded'
+  const guess = await hookMessage({
+    channel,
+    query: new URLSearchParams(),
+    contentType,
+    bytes: Buffer.from(body),
+  })
+  expect(id).not.toBe(guess.post.id)
 })
 
 test("a monitor's long text is cut, and a refused post is logged with its sender", async () => {

@@ -5,12 +5,14 @@
  * 1. The token says whose budget this uses · 2. the body is read, within its bound · 3. the message is stored, or queued at an
  * edge node, and the answer says which.
  */
+import { createHmac } from 'node:crypto'
 import { type IncomingMessage, STATUS_CODES } from 'node:http'
 import { refusalOf } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessagePost, PostedView } from '@holdfast/api/contract/messages'
+import { redactionMark } from '../../platform/credentials/redact.ts'
 import { signatureHeader } from '../../services/messaging/tokens/webhook-client.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 import { keptOut } from '../errors.ts'
@@ -61,7 +63,12 @@ export async function handleHook(
       if (sourceId === undefined || post.id === undefined) return postMessage(dependencies, message, caller)
       return retries.post({
         source: JSON.stringify([caller.personId, channel, sourceId]),
-        digest: post.id,
+        // Readers see the message's id, and could try every PIN against a plain hash of the request.
+        digest: post.text.includes(redactionMark)
+          ? createHmac('sha256', token ?? '')
+              .update(post.id)
+              .digest('base64url')
+          : post.id,
         post: (id) => postMessage(dependencies, message, caller, id),
         storedAt: async (duplicate) =>
           (

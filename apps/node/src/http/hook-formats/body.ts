@@ -4,6 +4,8 @@ import { MIMEType } from 'node:util'
 import { decodeText } from '@holdfast/api/client/text-file'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import { secrecyOf } from '../../platform/credentials/field-names.ts'
+import { redactTrailingFields } from '../../platform/credentials/redact.ts'
 import { parseJson } from '../../platform/parse-json.ts'
 import { type Fields, isFields } from './notification.ts'
 
@@ -138,7 +140,9 @@ function urlEncodedForm(text: string, charset: string | undefined, isGotify: boo
   const isForm =
     /^(text|payload)=/.test(text) || (isGotify && /^(title|message|priority)=/.test(text)) || !/\s/.test(text)
   if (!isForm || matches.includes(null)) return null
-  const pairs = matches.map((match) => [literalValue(match?.[1] ?? ''), match?.[2] ?? ''] as const)
+  const pairs = matches.map(
+    (match) => [literalValue(match?.[1] ?? ''), redactTrailingFields(match?.[2] ?? '')] as const,
+  )
   const fields = pairs.map(([name, value]): Field => [name, formValue(value, charset)])
   const literal = pairs.map(([name, value]): Field => [name, literalValue(value)])
   const hasText = fields.some(([name]) => name === 'text' || (isGotify && name === 'message'))
@@ -173,7 +177,10 @@ async function multipartForm(bytes: Buffer, text: string, contentType: string): 
     if (parts.some(([, value]) => typeof value === 'string' && value.includes('\ufffd')))
       parts = await parse(text)
     const fields: Field[] = parts.filter(([, value]) => typeof value === 'string')
-    const files = parts.flatMap(([, value]) => (typeof value === 'string' ? [] : [value]))
+    // A file is shown under its own name, which would hide that its field is a credential.
+    const files = parts.flatMap(([name, value]) =>
+      typeof value === 'string' ? [] : [secrecyOf(name) === 'none' ? value : new File([value], name)],
+    )
     const form = jsonField('payload', fields) ?? jsonField('data', fields) ?? plainFields(fields)
     const shown = await fileFields(files, bytes.length <= limits.bodyBytes)
     const boundary = new MIMEType(contentType).params.get('boundary')

@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
+import { redactBody } from '../../platform/credentials/redact.ts'
 import { alarmFieldsOf, alarmOptionsIn, areValidAlarmOptions, foreignAlarmOptions } from './alarm-options.ts'
 import type { Field, LenientBody } from './body.ts'
 import {
@@ -108,5 +109,7 @@ const digestOf = (value: unknown): string =>
 /** The unparsed body replaces a rendering that is empty, or that is too long where the body is not. */
 function wholeText(text: string, unparsed: string): string {
   const fits = (each: string) => Buffer.byteLength(each) <= limits.bodyBytes
-  return text.replaceAll('\0', '') === '' || (!fits(text) && fits(unparsed)) ? unparsed : text
+  const isEmpty = text.replaceAll('\0', '') === ''
+  if (!isEmpty && (fits(text) || !fits(unparsed))) return text
+  return redactBody(unparsed)
 }

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { type MessagePost, messagePost } from '@holdfast/api/contract/messages'
+import { redactBody } from '../../platform/credentials/redact.ts'
 import { alarmFieldsOf, alarmOptionsIn, areValidAlarmOptions, foreignAlarmOptions } from './alarm-options.ts'
 import { type Body, decodeBody } from './body.ts'
 import { isGotifyPriority } from './gotify.ts'
@@ -77,7 +78,10 @@ function messageOf(
       ...optionsOf(inQuery),
       ...(alarm.allClear && { priority: undefined }),
     }
-    return { post: validated({ ...options, ...alarm, channel, text }), isTruncated: false }
+    // A form without the field `text` arrives here, as does JSON that is not declared as such.
+    const shown = body.text === '' ? text : redactBody(text)
+    const draft = { ...options, ...alarm, channel, text: shown }
+    return shown === text ? { post: validated(draft), isTruncated: false } : finished(draft)
   }
   const withUrlText = (json: unknown) =>
     isFields(json) && 'text' in inQuery ? { text: inQuery.text, ...json } : json

@@ -1,5 +1,7 @@
-/** JSON of no known format, as one `path: value` line per value. */
+/** JSON of no known format, as one `path: value` line per value, with credentials redacted. */
 import { limits } from '@holdfast/api/contract/limits'
+import { type Secrecy, secrecyOf } from '../../platform/credentials/field-names.ts'
+import { redactValue } from '../../platform/credentials/redact.ts'
 import {
   fieldsIn,
   highest,
@@ -13,7 +15,6 @@ import {
 
 /** Top-level fields that are shown first and without their names. */
 const headlines = ['title', 'subject', 'summary', 'text', 'message', 'msg', 'content', 'body']
-const secretName = /(password|passwd|secret|token|api[_-]?key|authorization)$/i
 const recovered = ['resolved', 'recovered', 'recovery', 'ok', 'up', 'cleared', 'closed']
 
 export function unknownJson(value: unknown): Notification {
@@ -52,17 +53,19 @@ function* itemLines(items: readonly unknown[]): Generator<string> {
   }
 }
 
-function* lines(path: string, value: unknown, depth: number): Generator<string> {
+function* lines(path: string, value: unknown, depth: number, secrecy: Secrecy = 'none'): Generator<string> {
+  const shown = (each: unknown) => redactValue(secrecy, String(each ?? ''))
   if (typeof value !== 'object' || value === null) {
-    if (textIn(value) !== '') yield labelled(path, textIn(value))
+    if (textIn(value) !== '') yield labelled(path, shown(textIn(value)))
   } else if (depth > maxDepth) yield labelled(path, '…')
   else if (!Array.isArray(value))
-    for (const [key, child] of Object.entries(value)) {
-      const shown = typeof child === 'string' && child !== '' && secretName.test(key) ? '[redacted]' : child
-      yield* lines(path === '' ? key : `${path}.${key}`, shown, depth + 1)
-    }
-  else if (value.every((each) => typeof each !== 'object')) yield* lines(path, value.join(', '), depth)
-  else for (const [index, child] of value.entries()) yield* lines(`${path}[${index}]`, child, depth + 1)
+    for (const [key, child] of Object.entries(value))
+      yield* lines(path === '' ? key : `${path}.${key}`, child, depth + 1, secrecyOf(key, secrecy))
+  else if (value.every((each) => typeof each !== 'object')) {
+    const list = value.map(shown).join(', ').trim()
+    if (list !== '') yield labelled(path, list)
+  } else
+    for (const [index, child] of value.entries()) yield* lines(`${path}[${index}]`, child, depth + 1, secrecy)
 }
 
 export function levelOf(item: unknown): Notification['level'] {

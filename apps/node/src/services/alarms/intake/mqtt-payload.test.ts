@@ -17,6 +17,14 @@ test.each<[string, Buffer, string]>([
 })
 
 test.each([
+  ['{"text":"Door","pin":4711,"login":{"pw":"hunter2"}}', 'Door (pin=[redacted], login={"pw":"[redacted]"})'],
+  ['{"door": 4.10, "password": "hunter2"}', '{"door": 4.10, "password": "[redacted]"}'],
+  ['{"text":"High","pin":17,"bypass":"open"}', 'High (pin=17, bypass=open)'],
+])('only the credentials in %s are redacted', (json, text) => {
+  expect(alarmOfMessage('t', Buffer.from(json)).text).toBe(`t: ${text}`)
+})
+
+test.each([
   ['{"text":"hot","priority":"urgent","id":"p-17"}', { text: 't: hot', priority: 'urgent', id: 'p-17' }],
   [
     '{"text":"hot","value":85.0,"unit":"°C","count":18446744073709551615,"more":{"on":true}}',

@@ -1,10 +1,11 @@
 import { isUtf8 } from 'node:buffer'
 import { priorities } from '@holdfast/api/contract/names'
+import { redactJson } from '../../../platform/credentials/redact.ts'
 import type { Alarm, Condition } from './alarm.ts'
 
 /** `TOPIC: TEXT`. The topic `pumps/3` is for the channel pumps. */
 export function alarmOfMessage(topic: string, payload: Buffer): Alarm {
-  const decoded = decodePayload(payload)
+  const decoded = redactJson(decodePayload(payload))
   const { text, ...fields } = fromJson(decoded, topic) ?? { text: decoded, priority: 'normal' }
   return { text: `${topic}: ${text.trim() || '(empty)'}`, ...fields, topic, to: topic.split('/', 1) }
 }
