@@ -8,7 +8,13 @@
  *
  * An invalid value refuses its row. A doubt about the structure rejects the file, because it may affect any row.
  */
-import { decodeHex, isActive } from './people-import/accounts.ts'
+import {
+  decodeHex,
+  isActive,
+  isMarkedDisabled,
+  type StatusColumn,
+  statusColumns,
+} from './people-import/accounts.ts'
 import { type ColumnChoice, type Field, mapColumns, readHeader } from './people-import/columns.ts'
 import { readCsv } from './people-import/csv.ts'
 import { groupHeadings, layOut, misplacedPerson, swallowsRows } from './people-import/layout.ts'
@@ -139,9 +145,12 @@ function readTable(table: Table, options: ReadOptions, chosen: readonly string[]
   const dropsDomain = choice.name !== undefined || kinds[columns.name ?? -1] === 'principalName'
   const format: RowFormat = { ...mapping, kinds, isOwnFormat, dropsDomain }
   if (rows.some((row) => sheetIdOf(row, kinds) !== undefined)) file.isSheet = true
-  file.columns = columns
+  const statuses = statusColumns(header, choice.status !== undefined)
+  // Holdfast's own format maps no status column, so that an unclear cell refuses nobody. The user still sees that it counts.
+  const status = statuses.find(({ kind }) => kind !== 'accountControl')?.column
+  file.columns = { ...(status !== undefined && { status }), ...columns }
   file.skipped = skipped
-  file.ignored = unusedTitles(header, format, file.isSheet === true)
+  file.ignored = unusedTitles(header, format, statuses, file.isSheet === true)
 
   const headings = groupHeadings(rows, header, mapping)
   const listed = rows.filter((row) => !headings.has(row))
@@ -158,15 +167,25 @@ function readTable(table: Table, options: ReadOptions, chosen: readonly string[]
   if (all.length > 0) return reject(file, all)
   for (const { line, cells } of areNotesPeople ? headings : [...notes, ...headings])
     file.refused.push({ line, why: `${excerpt(cells.join(' '))} looks like a note, not a person` })
-  readPeople(people, format, file)
+  readPeople(people, format, statuses, file)
   file.refused.sort(byLine)
   file.skipped.sort(byLine)
   return file
 }
 
-function unusedTitles(header: Row, { columns, fullName, kinds }: RowFormat, isSheet: boolean): string[] {
-  const used = [...Object.values(columns), fullName, isSheet ? kinds.indexOf('id') : undefined]
-  const filters = ['objectClass', 'objectCategory', 'objectType', 'groupType', 'accountControl', 'builtIn']
+function unusedTitles(
+  header: Row,
+  { columns, fullName, kinds }: RowFormat,
+  statuses: readonly StatusColumn[],
+  isSheet: boolean,
+): string[] {
+  const used = [
+    ...Object.values(columns),
+    ...statuses.map(({ column }) => column),
+    fullName,
+    isSheet ? kinds.indexOf('id') : undefined,
+  ]
+  const filters = ['objectClass', 'objectCategory', 'objectType', 'groupType', 'builtIn']
   return header.cells
     .filter((_, column) => !used.includes(column) && !filters.includes(kinds[column] ?? ''))
     .map((title) => title.trim())
@@ -191,7 +210,12 @@ function cellProblem(row: Row, header: Row, { separator }: Table, format: RowFor
   return undefined
 }
 
-function readPeople(rows: readonly Row[], format: RowFormat, file: PeopleFile): void {
+function readPeople(
+  rows: readonly Row[],
+  format: RowFormat,
+  statuses: readonly StatusColumn[],
+  file: PeopleFile,
+): void {
   const { name, status } = format.columns
   const hasStatus = rows.some((row) => cellOf(row, status) !== '')
   const statusKind = kindOf(cellOf(file.header, status))
@@ -199,7 +223,7 @@ function readPeople(rows: readonly Row[], format: RowFormat, file: PeopleFile): 
   for (const row of rows) {
     const { line } = row
     const state = cellOf(row, status)
-    const isWanted = hasStatus ? isActive(state, statusKind) : true
+    const isWanted = !isMarkedDisabled(row, statuses) && (!hasStatus || isActive(state, statusKind))
     if (isWanted === undefined) {
       file.refused.push({ line, why: `status: ${excerpt(state)} is neither yes nor no` })
       continue

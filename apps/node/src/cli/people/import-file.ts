@@ -100,6 +100,11 @@ export function noteMapping({ columns, header, ignored }: PeopleFile, flags: Rea
   if (flags.dryRun || used.some(({ field, title }) => keyOf(field) !== keyOf(title)))
     note(`holdfast: ${sources.join(', ')}`)
   if (ignored.length > 0) note(`holdfast: these columns are not used: ${ignored.join(', ')}`)
+  const passwords = header.cells.findIndex((title) => kindOf(title) === 'otherPassword')
+  if (passwords >= 0 && columns.password === undefined && flags.column?.password === undefined)
+    note(
+      `holdfast: passwords are generated; --column password=#${passwords + 1} sets those in ${excerpt(header.cells[passwords] ?? '')} instead`,
+    )
 }
 
 /** Names the options that resolve the problems of a rejected file. */

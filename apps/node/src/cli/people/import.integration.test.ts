@@ -158,6 +158,13 @@ test('a dry run changes nothing, and refuses the same lines as the import', asyn
   expect(JSON.parse((await importFile(file('dry.csv'), '--json')).out)).toMatchObject(expected)
 })
 
+test("beside Holdfast's own titles, a disabled person is skipped, and an unused password column is named", async () => {
+  const list = 'name,displayName,Passwort,Enabled\nkari,Kari Lund,,True\nleif,Leif Tveit,,False\n'
+  const { code, out, err } = await holdfast(['person', 'import', '-', '--json', '--no-passwords-file'], list)
+  expect([code, JSON.parse(out)]).toMatchObject([0, { added: [{ name: 'kari' }], skipped: [{ line: 3 }] }])
+  expect(err).toContain('--column password=#3')
+})
+
 test('a workbook without login names adds nobody until their source is chosen', async () => {
   const rows = [['Personal'], [], ['Name', 'Vorname', 'E-Mail'], ['Böhm', 'Xenia', 'x.boehm@site.example']]
   writeFileSync(file('staff.xlsx'), workbook({ Personal: rows }))

@@ -1,6 +1,6 @@
 /** Rows that are not active people, in staff lists and in exports of Active Directory (csvde, Get-ADUser, the console). */
 import { cellOf, type Row } from './table.ts'
-import { type Kind, keyOf } from './titles.ts'
+import { type Kind, keyOf, kindOf } from './titles.ts'
 
 /** The meaning of each column. */
 export type Kinds = readonly (Kind | undefined)[]
@@ -9,11 +9,14 @@ export type Kinds = readonly (Kind | undefined)[]
 const accountDisabled = 0x2
 const trustOrComputer = 0x800 | 0x1000 | 0x2000
 
-const yes = /^(true|yes|y|1|x|wahr|ja|j)$/
-const no = /^(false|no|n|0|falsch|nein)$/
+const yes = /^(true|t|yes|y|on|1|x|wahr|ja|j)$/
+const no = /^(false|f|no|n|off|0|falsch|nein)$/
+/** In a column "Status", these may be codes for something else. */
+const statusCode = /^(f|n|off|0)$/
+const date = /\d[-./]\d\d?[-./]\d/
 const active = /^(enabled|active|aktiv|aktiviert)$/
 const inactive =
-  /^(disabled|inactive|notactive|deactivated|suspended|blocked|terminated|left|leaver|former|retired|deleted|inaktiv|nichtaktiv|deaktiviert|gesperrt|ausgeschieden|ausgetreten|ehemalig|geloescht)$/
+  /^(account|user|konto|benutzer)?(disabled|inactive|notactive|notenabled|deactivated|suspended|blocked|locked|expired|terminated|left|leaver|former|retired|deleted|inaktiv|nichtaktiv|nichtaktiviert|deaktiviert|gesperrt|ausgeschieden|ausgetreten|ehemalig|geloescht)$/
 
 const objectTypes: readonly (readonly [RegExp, string])[] = [
   [/^computer$/, 'a computer'],
@@ -21,6 +24,9 @@ const objectTypes: readonly (readonly [RegExp, string])[] = [
   [/^(group|gruppe)$|^(security|distribution)group|^(sicherheits|verteiler)gruppe/, 'a group'],
   [/^(contact|kontakt)$/, 'a contact'],
 ]
+
+/** A spreadsheet may have added a thousands separator. */
+const controlBits = (cell: string): number => Number(cell.replace(/[.,'\s](?=\d{3}\b)/g, ''))
 
 export const isDirectoryExport = (kinds: Kinds): boolean =>
   (['distinguishedName', 'objectClass', 'samAccountName', 'accountControl'] as const).some((kind) =>
@@ -36,7 +42,7 @@ export function otherObject(row: Row, kinds: Kinds): string | undefined {
   const types = [...classes, keyOf(category), keyOf(value('objectType'))].filter((type) => type !== '')
   const known = objectTypes.find(([pattern]) => types.some((type) => pattern.test(type)))
   if (known !== undefined) return known[1]
-  const control = Number(value('accountControl'))
+  const control = controlBits(value('accountControl'))
   if (control & trustOrComputer || value('samAccountName').endsWith('$')) return 'a computer'
   if (/^OU=/i.test(value('distinguishedName'))) return 'an organisational unit'
   if (value('groupType') !== '') return 'a group'
@@ -56,10 +62,35 @@ export function isActive(cell: string, kind: Kind | undefined): boolean | undefi
   // Also with a remark: "Inactive (since May)".
   if (inactive.test(key) || inactive.test(keyOf(cell.split(/[^\p{L}]/u, 1)[0] ?? ''))) return false
   if (active.test(key)) return true
-  if (kind === 'disabled') return yes.test(key) ? false : no.test(key) || cell === '' ? true : undefined
-  if (kind === 'status') return !no.test(key) || key === '0' || key === 'n'
+  if (kind === 'disabled')
+    return yes.test(key) || date.test(cell) ? false : no.test(key) || cell === '' ? true : undefined
+  if (kind === 'status') return !no.test(key) || statusCode.test(key)
   return yes.test(key) ? true : no.test(key) ? false : undefined
 }
+
+export const statusKinds = ['enabled', 'disabled', 'status'] as const
+
+/** A column that can mark a person as disabled, also in Holdfast's own format. */
+export interface StatusColumn {
+  column: number
+  kind: Kind
+}
+
+/** @param isChosen the user has chosen the status column or none, so only userAccountControl counts beside it */
+export function statusColumns(header: Row, isChosen: boolean): StatusColumn[] {
+  const wanted: readonly Kind[] = isChosen ? ['accountControl'] : [...statusKinds, 'accountControl']
+  return header.cells.flatMap((title, column) => {
+    const kind = kindOf(title)
+    return kind !== undefined && wanted.includes(kind) ? [{ column, kind }] : []
+  })
+}
+
+export const isMarkedDisabled = (row: Row, columns: readonly StatusColumn[]): boolean =>
+  columns.some(({ column, kind }) =>
+    kind === 'accountControl'
+      ? (controlBits(cellOf(row, column)) & accountDisabled) !== 0
+      : isActive(cellOf(row, column), kind) === false,
+  )
 
 /** csvde writes a value with non-ASCII letters as `X'hex'`, in UTF-8. Invalid bytes become U+FFFD, which no name may have. */
 export function decodeHex(cell: string): string {

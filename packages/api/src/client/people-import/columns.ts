@@ -1,6 +1,6 @@
 /** Decides which column supplies which field. A login name is permanent, so any doubt about its column rejects the file. */
 import { roles } from '../../contract/policy.ts'
-import { decodeHex, isDirectoryExport, type Kinds } from './accounts.ts'
+import { decodeHex, isDirectoryExport, type Kinds, statusKinds } from './accounts.ts'
 import { isOwnFormat, isOwnTitle } from './own-format.ts'
 import { cellOf, excerpt, type Problem, type Row } from './table.ts'
 import { type Kind, keyOf, kindOf } from './titles.ts'
@@ -52,7 +52,7 @@ const preferred: Record<Exclude<Field, 'name'>, readonly Kind[]> = {
   lastName: ['lastName'],
   role: ['role', 'germanRole'],
   password: ['password', 'otherPassword'],
-  status: ['enabled', 'disabled', 'status'],
+  status: statusKinds,
 }
 
 const hasSpace = (value: string): boolean => /\s/.test(value)

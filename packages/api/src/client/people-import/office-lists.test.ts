@@ -45,7 +45,10 @@ test.each([
   ['name,displayName,firstName\nBerg,Anna Berg,Anna\nlie,,Jonas', 'berg=Anna Berg | lie='],
   ['name,displayName,role,password\nmeng,Mia Eng,member,\nGate house 2,,,', 'meng=Mia Eng | gate-house-2='],
   ['Name;Display Name;Team\na;A;\n\nNight watch;;\nSum;;', 'a=A | night-watch= | sum='],
-  ['name,displayName,status,type\na,A,left,\nb,B,,Contact', 'a=A | b=B'],
+  ['name,displayName,status,type\na,A,left,\nb,B,,Contact', 'b=B'],
+  ['name,displayName,Enabled\na,A,perhaps\nb,B,\nc,C,True', 'a=A | b=B | c=C'],
+  ['name,displayName,Status,Status\na,A,On leave,Trainee\nb,B,F,0', 'a=A | b=B'],
+  ['name,displayName,userAccountControl\na,A?,4096\nb,B,66.048', 'a=A? | b=B'],
   ['name,role,team\nNight watch,member,Gate', 'night-watch='],
   // Similar titles in a directory's export.
   ['Name,DisplayName,SamAccountName,Enabled\nPer Sand,Per,psand,True\nOld,Old,old,False', 'psand=Per'],
@@ -113,6 +116,37 @@ test.each([...',;\t|'])('a header with too many %j names the column limit', (sep
   ])
 })
 
+test.each([
+  ['Enabled', 'True', 'False'],
+  ['Active', '1', '0'],
+  ['enabled', 't', 'f'],
+  ['Disabled', '', 'x'],
+  ['Gesperrt', 'nein', '01.03.2026'],
+  ['Aktiv', 'WAHR', 'FALSCH'],
+  ['status', 'active', 'Account disabled'],
+  ['userAccountControl', '66048', '66050'],
+  ['Enabled,Status', 'True,Active', 'True,Terminated'],
+])('the column %s skips a disabled person beside any titles', (title, active, disabled) => {
+  for (const titles of ['name,displayName,role', 'Name,Display Name,Role', 'Login,Full name,role']) {
+    const text = `${titles},${title}\nkari,Kari Lund,member,${active}\nleif,Leif Tveit,operator,${disabled}`
+    expect(readPeopleFile(text), titles).toMatchObject({
+      people: [{ person: { name: 'kari', displayName: 'Kari Lund' } }],
+      skipped: [{ line: 3, why: '"leif" is a disabled account' }],
+      refused: [],
+      ignored: [],
+    })
+  }
+})
+
+test("beside Holdfast's own titles, the mapping shows the status column, and Passwort needs a choice", () => {
+  const text = 'name,displayName,Passwort,Enabled\nkari,Kari Lund,seven ships at anchor,True'
+  const file = readPeopleFile(text)
+  expect(file).toMatchObject({ people: [{ isMade: true }], ignored: ['Passwort'] })
+  expect(file.columns).toEqual({ name: 0, displayName: 1, status: 3 })
+  const [chosen] = readPeopleFile(text, { columns: { password: 'Passwort' } }).people
+  expect(chosen?.person.password).toBe('seven ships at anchor')
+})
+
 test('each unconfirmed staff role is named once', () => {
   expect(readPeopleFile('Login,Role\na,Operator\nb,Operator\nc,Owner').refused).toMatchObject([
     { line: 2, why: expect.stringContaining('"Operator"') },
@@ -156,6 +190,8 @@ test.each<[string, ReadOptions, string]>([
   ['a,A\nb,B', { headerLine: 0, columns: { name: '#1', displayName: '#2' } }, 'a=A | b=B'],
   ['name,displayName,Disabled\na,A,no\nb,B,yes', { columns: { status: 'Disabled' } }, 'a=A'],
   ['name,displayName,username\nJonas,Jonas Lie,u2', { columns: { name: 'username' } }, 'u2=Jonas Lie'],
+  ['name,displayName,Enabled\na,A,False', { columns: { status: '' } }, 'a=A'],
+  ['name,displayName,Aktiv,Status\na,A,ja,left', { columns: { status: 'Aktiv' } }, 'a=A'],
   ['name,role,status\na,Welder,left', { columns: { role: '', status: '' } }, 'a='],
 ])('%j with %j is read as %s', (text, options, expected) => {
   expect(namesOf(text, options)).toBe(expected)

@@ -1,6 +1,6 @@
 /**
  * Holdfast's own format: the titles name, displayName, role, password and id. Scripts write it, so its reading must not depend on
- * guesses: `name` is the login name, other columns are ignored, and a name alone is a person.
+ * guesses: `name` is the login name, and a name alone is a person. Other columns are ignored, unless they mark a person as disabled.
  */
 import type { Row } from './table.ts'
 import { keyOf, kindOf, nameKinds } from './titles.ts'
