@@ -56,6 +56,13 @@ export const isClearable = (alarm: Alarm): boolean =>
   alarm.escalates === null &&
   (alarm.closed === null ? isReopened(alarm) : stateOf(alarm) === 'taken')
 
+/**
+ * Whether the alarm is shown as uncleared, and may ring again. An alarm that legacy-rules.ts stored ends with its acknowledgement,
+ * because no later all-clear is recorded for it. The state machine must keep using `isClearable`, as 0.4.0 does.
+ */
+export const needsClearing = (alarm: Alarm): boolean =>
+  isClearable(alarm) && (alarm.closed === null || alarm.reportedAt !== null)
+
 export const transitionsOf = (alarm: Alarm): Transitions => lifecycle[stateOf(alarm)]
 
 /** The action for a message about the same condition as the alarm. */

@@ -2,11 +2,13 @@ import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
 import { QueuedAlarms } from '../../services/alarms/runtime/queued-alarms.ts'
+import { awaitsClearing } from '../../services/alarms/runtime/reopening/reopen-time.ts'
 import { idOf, TestMachine } from '../machine-fixture.ts'
 import { operationOf, operationText } from '../operations/codec.ts'
-import { helpId, timerOf } from './alarm.ts'
+import { helpId, reopenId, timerOf } from './alarm.ts'
 import { lifecycleLimits, stateOf } from './alarm-lifecycle.ts'
 import { AlarmRows } from './alarm-rows.ts'
+import { clearingFields } from './alarm-view.ts'
 
 // Channels 1 and 2 have all 4. Anna is the equipment, and cara the alarm program.
 const [olga, anna, ben, cara] = [1, 2, 3, 4]
@@ -246,6 +248,33 @@ test('an alarm that 0.3.0 grouped shows all its faults, and follows the new rule
   expect(text(sent)).toBe('Ammonia\n\nFilter')
   const next = send('Ammonia rising')
   expect([answer(ben, sent).code, answer(ben, next).code]).toEqual(['conflict', undefined])
+})
+
+test('an alarm that 0.3.0 closed has ended, also after a node of 0.4.0 has reopened it', () => {
+  const { send, alarm, answer, clear, sql, rows, machine } = facility()
+  const isUncleared = (sent) => [
+    awaitsClearing(rows, alarm(sent)),
+    clearingFields(machine.machine.directory, { alarm: alarm(sent) }, ben).canClear === true,
+  ]
+  sql("UPDATE node SET version = '0.3.0'")
+  const old = send('Pump 1')
+  answer(ben, old)
+  clear()
+  sql("UPDATE node SET version = '0.4.0'")
+  const current = send('Pump 2', { alarmKey: 'other' })
+  answer(ben, current)
+  expect([old, current].map(isUncleared)).toEqual([
+    [false, false],
+    [true, true],
+  ])
+
+  // Replicas of both versions must apply this command of a leader that runs 0.4.0.
+  const id = reopenId(alarm(old))
+  const frame = { t: 'reopenAlarm', channel: old.ref.channel, id, seq: old.seq }
+  machine.apply([JSON.parse(operationText(operationOf(frame, 1, cara)))], 2 * minute)
+  expect(stateOf(alarm(old))).toBe('open')
+  answer(ben, old, { shown: id })
+  expect([alarm(old).closed.reason, ...isUncleared(old)]).toEqual(['acknowledged', false, false])
 })
 
 test("a site's queue predicts the state machine", () => {

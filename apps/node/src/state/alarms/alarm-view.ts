@@ -8,7 +8,7 @@ import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { type Alarm, isReopened, queuedPositions, revisionOf } from './alarm.ts'
 import { canAnswer, canManageAlarm, isHeartbeatAlarm } from './alarm-access.ts'
-import { isClearable } from './alarm-lifecycle.ts'
+import { needsClearing } from './alarm-lifecycle.ts'
 
 /** The fields of a view that are the same for every user. */
 export type SharedAlarmView = Omit<AlarmView, 'mine' | 'canManage'>
@@ -63,7 +63,7 @@ export function clearingFields(
   personNo: number,
 ): Pick<AlarmView, 'reopensAt' | 'canClear'> {
   const isUseful = reopensAt !== undefined || alarm.alarmKey !== null || isReopened(alarm)
-  if (!isUseful || !isClearable(alarm) || !coreSupports(directory, 'dutyRoles')) return {}
+  if (!isUseful || !needsClearing(alarm) || !coreSupports(directory, 'dutyRoles')) return {}
   const canClear =
     !isHeartbeatAlarm(directory, alarm) &&
     (canAnswer(directory.peopleByNo.get(personNo)) || mayManage(directory, alarm, personNo))

@@ -17,6 +17,7 @@ test.each([
   ['a silence, but no key', { silences: [silence(1, 9)], fields: { alarmKey: null } }, undefined],
   ['both rules, but no key', { clearing, silences: [silence(1, 9)], fields: { alarmKey: null } }, 9],
   ['an all-clear', { clearing, fields: { clearedAt: 1 } }, undefined],
+  ['a silence, but stored by 0.3.0', { silences: [silence(8, 10)], fields: { reportedAt: null } }, undefined],
   ['a newer alarm of the same key', { clearing, latest: 'p b' }, undefined],
 ])(
   'an alarm that was taken at 02:00, with %s',
@@ -27,6 +28,7 @@ test.each([
     }
     const alarm = {
       ...newAlarm({ id: 'p a', channelNo: 1, alarmKey: 'pump' }, { from: 'any' }),
+      reportedAt: hourMs,
       closed: { reason: 'acknowledged', at: 2 * hourMs },
       ...fields,
     }

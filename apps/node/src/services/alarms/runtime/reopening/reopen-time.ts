@@ -1,5 +1,5 @@
 import { type Alarm, type AlarmSource, senderIdOf } from '../../../../state/alarms/alarm.ts'
-import { isClearable, lifecycleLimits } from '../../../../state/alarms/alarm-lifecycle.ts'
+import { lifecycleLimits, needsClearing } from '../../../../state/alarms/alarm-lifecycle.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { matches } from '../../../../state/duty/silences.ts'
 import type { Roster } from '../../duty/roster.ts'
@@ -12,7 +12,7 @@ export interface ReopenOptions {
 /** Whether an alarm is taken, not cleared, and not replaced by a newer one about the same condition. */
 export const awaitsClearing = (source: AlarmSource, alarm: Alarm): boolean =>
   alarm.closed !== null &&
-  isClearable(alarm) &&
+  needsClearing(alarm) &&
   (alarm.alarmKey === null || source.latestWithKey(alarm, alarm.alarmKey)?.id === alarm.id)
 
 /** The time at which a taken alarm rings again: after its channel's time to clear it, or at the end of its maintenance. */
