@@ -1,11 +1,21 @@
 /** Results of earlier releases that CHANGELOG.md announces as changed. */
-import type { Correction } from './compare.ts'
+import type { Correction, Evidence } from './compare.ts'
 
 type Changes = Record<string, Correction['now']>
 
 /** @param changes the new values by case name */
 const entry = (changelog: string, releases: string[], scenario: string, changes: Changes): Correction[] =>
   Object.entries(changes).map(([name, now]) => ({ changelog, releases, scenario, case: name, now }))
+
+/** An entry under "Corrections". */
+const corrected = (evidence: Evidence, changes: Correction[]): Correction[] =>
+  changes.map((change) => ({ ...change, evidence }))
+
+/** 0.3.0 refused these requests, which had worked in 0.2.0. */
+const compatibilityPromise = {
+  page: 'reference/compatibility.md',
+  says: 'A program written against a release keeps working in every later release',
+}
 
 /** The webhook request of this step is no longer refused. */
 const accepted = (step: number) => ({
@@ -27,9 +37,12 @@ export const corrections: Correction[] = [
   entry('A node certificate expires 460 days after its issue', ['0.1.0'], 'basics', {
     'status with a program': { '0.output.0.certificateExpiresAt': '<now+460d>' },
   }),
-  entry('A device certificate lasts the full 365 days', ['0.1.0'], 'basics', {
-    devices: { '3.output.0.expiresAt': '<now+365d>', '4.output.0.expiresAt': '<now+365d>' },
-  }),
+  corrected(
+    { page: 'concepts/devices.md', says: 'a certificate of the internal CA for the key, valid 365 days' },
+    entry('A device certificate lasts the full 365 days', ['0.1.0'], 'basics', {
+      devices: { '3.output.0.expiresAt': '<now+365d>', '4.output.0.expiresAt': '<now+365d>' },
+    }),
+  ),
 
   // Announced by 0.3.0.
   entry(
@@ -110,12 +123,15 @@ export const corrections: Correction[] = [
   entry('`search` also finds the literal text of a filter', ['0.3.0'], 'basics', {
     'search for text that looks like a filter': { '2.output': [{ seq: 102 }], '3.output': [{ seq: 102 }] },
   }),
-  entry('Date options accept a day beyond the end of the month', ['0.3.0'], 'programs', {
-    'export until February 31': {
-      '0.exit': 0,
-      '0.output.0': ['Pump 3 is hot', 'Pump 3 is hot', 'Gate 4 is open', 'Pump 3 is hot'],
-    },
-  }),
+  corrected(
+    compatibilityPromise,
+    entry('Date options accept a day beyond the end of the month', ['0.3.0'], 'programs', {
+      'export until February 31': {
+        '0.exit': 0,
+        '0.output.0': ['Pump 3 is hot', 'Pump 3 is hot', 'Gate 4 is open', 'Pump 3 is hot'],
+      },
+    }),
+  ),
   entry("An outgoing webhook's `Idempotency-Key` has a suffix", ['0.3.0'], 'chat', {
     'ntfy and outgoing webhooks': { '3.output.0.headers.idempotency-key': '<c_id>-4-<hex>' },
   }),
@@ -125,19 +141,31 @@ export const corrections: Correction[] = [
       '4.output.0.pushTo': 'https://pager.internal',
     },
   }),
-  entry('An invalid ntfy topic gets 400', ['0.3.0'], 'chat', {
-    'ntfy topic of 65 characters': { '0.output.0.status': 400 },
-  }),
-  entry('The SDK addresses of earlier releases answer again', ['0.3.0'], 'programs', {
-    'SDK addresses': { '0.output.0.status': 200, '1.output.0.status': 200, '2.exit': 0 },
-  }),
-  entry('finds attachments whose names are in a Windows code page', ['0.3.0'], 'operations', {
-    'ZIP names in code page 850': {
-      '0.output.0.counts.files.added': 2,
-      '0.output.0.reportCounts.skipped': 0,
-    },
-  }),
-  entry("ignores macOS's `._*` files", ['0.3.0'], 'operations', {
-    'ZIP with macOS metadata': { '0.exit': 0, '0.output.0.state': 'planned' },
-  }),
+  corrected(
+    { page: 'operating/integrations.md', says: "Answers and errors have ntfy's JSON format" },
+    entry('An invalid ntfy topic gets 400', ['0.3.0'], 'chat', {
+      'ntfy topic of 65 characters': { '0.output.0.status': 400 },
+    }),
+  ),
+  corrected(
+    compatibilityPromise,
+    entry('The SDK addresses of earlier releases answer again', ['0.3.0'], 'programs', {
+      'SDK addresses': { '0.output.0.status': 200, '1.output.0.status': 200, '2.exit': 0 },
+    }),
+  ),
+  corrected(
+    { lostAt: '0.output.0.counts.files.added' },
+    entry('finds attachments whose names are in a Windows code page', ['0.3.0'], 'operations', {
+      'ZIP names in code page 850': {
+        '0.output.0.counts.files.added': 2,
+        '0.output.0.reportCounts.skipped': 0,
+      },
+    }),
+  ),
+  corrected(
+    { page: 'reference/command-line.md', says: 'the JSONL file, or the ZIP archive with attachments' },
+    entry("ignores macOS's `._*` files", ['0.3.0'], 'operations', {
+      'ZIP with macOS metadata': { '0.exit': 0, '0.output.0.state': 'planned' },
+    }),
+  ),
 ].flat()

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { repoRoot } from '../../source-files.ts'
 import { releases } from '../release-build.ts'
-import { faults, isAnnounced } from './compare.ts'
+import { faults, forbiddenBreaks, objection } from './compare.ts'
 import { corrections } from './corrections.ts'
 import { coverageOf } from './coverage.ts'
 import { exclusions } from './exclusions.ts'
@@ -39,13 +39,23 @@ test('each exclusion applies to an example, and its test exists', () => {
   expect(exclusions.filter((each) => each.test && !existsSync(join(repoRoot, each.test)))).toEqual([])
 })
 
-test.each(corrections)('the correction of $case has a recording and a changelog entry', (correction) => {
-  const changelog = readFileSync(join(repoRoot, 'CHANGELOG.md'), 'utf8')
+const changelog = readFileSync(join(repoRoot, 'CHANGELOG.md'), 'utf8')
+
+test('no release after 0.4.0 has a breaking change', () => {
+  expect(forbiddenBreaks(changelog)).toEqual([])
+  const sections = ['0.10.0', '0.5.0 (unreleased)', '0.4.0'].map(
+    (each) => `## ${each}\n\n### Breaking\n\n- A\n`,
+  )
+  expect(forbiddenBreaks(sections.join('\n'))).toEqual(['0.10.0', '0.5.0'])
+})
+
+test.each(corrections)('the change of $case is an earlier break or a justified correction', (correction) => {
   expect(correction.releases).not.toEqual([])
   expect(correction.now).not.toEqual({})
   for (const version of correction.releases) {
-    expect(Object.keys(readResults(version, correction.scenario))).toContain(correction.case)
-    expect(isAnnounced(changelog, correction.changelog, version), `after ${version}`).toBe(true)
+    const results = readResults(version, correction.scenario)
+    expect(Object.keys(results)).toContain(correction.case)
+    expect(objection(changelog, correction, version, results[correction.case]), `after ${version}`).toBeNull()
   }
 })
 
@@ -64,19 +74,27 @@ describe('the comparison', () => {
     expect(faults({ a: 1 }, { a: 1 }, pinned)).toEqual(['a has a correction that no longer applies'])
   })
 
-  test('finds a quotation only under "Breaking" or "Corrections" of a later version', () => {
-    const found = (heading: string, release: string, quotation = 'The export has no byte order mark') =>
-      isAnnounced(
-        `## 0.4.0\n\n### ${heading}\n\n- **The export** has no\n  byte order mark.\n`,
-        quotation,
-        release,
-      )
-    expect(found('Breaking', '0.3.0')).toBe(true)
-    expect(found('Corrections', '0.2.0')).toBe(true)
-    expect(found('Fixed', '0.3.0')).toBe(false)
-    expect(found('Breaking', '0.4.0')).toBe(false)
-    expect(found('Breaking', '0.3.0', 'The')).toBe(false)
-  })
+  const unlisted = 'the changelog does not list it'
+  const passage = { page: 'export.md', says: 'An export has the whole text' }
+  test.each([
+    ['0.4.0', 'Breaking', '0.3.0', {}, null],
+    ['0.4.0', 'Breaking', '0.4.0', {}, unlisted],
+    ['0.4.0', 'Breaking', '0.3.0', { changelog: 'The' }, unlisted],
+    ['0.5.0', 'Breaking', '0.4.0', { evidence: passage }, unlisted],
+    ['0.5.0', 'Fixed', '0.4.0', { evidence: passage }, unlisted],
+    ['0.5.0', 'Corrections', '0.4.0', {}, 'a correction needs evidence that the earlier result was wrong'],
+    ['0.5.0', 'Corrections', '0.4.0', { evidence: passage }, null],
+    ['0.5.0', 'Corrections', '0.4.0', { evidence: { lostAt: '0.text' } }, null],
+    ['0.5.0', 'Corrections', '0.4.0', { evidence: { lostAt: '0.unit' } }, '0.unit shows no lost data'],
+  ])(
+    'judges an entry of %s under "%s" for a result of %s, with %j',
+    (version, heading, release, more, why) => {
+      const text = `## ${version}\n\n### ${heading}\n\n- **The export** keeps\n  every sign.\n`
+      const now = { '0.text': 'Dose >5 mg', '0.unit': 'grams' }
+      const change = { changelog: 'The export keeps every sign', now, ...more }
+      expect(objection(text, change, release, [{ text: 'Dose 5 mg', unit: 'mg' }])).toBe(why)
+    },
+  )
 
   test('ignores ids and secrets, and keeps texts and lifetimes', () => {
     const startMs = Date.UTC(2027, 0, 1)
