@@ -16,14 +16,17 @@ export interface Finished {
 
 const hostModule = pathToFileURL(`${repoRoot}/apps/node/test/command-host.ts`)
 const idle = new Set<ChildProcess>()
+/** The words that started each host, which include its network namespace. */
+const wordsOf = new WeakMap<ChildProcess, string>()
 
-function startHost(program: string): ChildProcess {
+function startHost(words: readonly string[]): ChildProcess {
   // Hosts are shared set-up, which does not count against the budget.
   const env = { ...process.env, TEST_STARTS: undefined, NODE_EXTRA_CA_CERTS: undefined }
-  const host = spawn('/usr/bin/setpriv', ['--pdeathsig', 'KILL', program], {
+  const host = spawn('/usr/bin/setpriv', ['--pdeathsig', 'KILL', ...words], {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     env: { ...env, NODE_OPTIONS: `--import=${hostModule}` },
   })
+  wordsOf.set(host, String(words))
   host.stdout?.setEncoding('utf8')
   host.stderr?.setEncoding('utf8')
   return host.once('exit', () => idle.delete(host))
@@ -34,7 +37,7 @@ export async function endHosts(): Promise<void> {
   await Promise.all(
     [...idle].map((host) => {
       setIdle(host, false)
-      host.disconnect()
+      if (host.connected) host.disconnect()
       return once(host, 'exit')
     }),
   )
@@ -69,11 +72,11 @@ function readOutput(output: Socket, marker: string, onText?: (text: string) => v
 }
 
 export async function runInHost(
-  program: string,
+  words: readonly string[],
   request: Omit<CommandRequest, 'marker'>,
   onError?: (text: string) => void,
 ): Promise<Finished> {
-  const [host = startHost(program)] = idle
+  const host = [...idle].find((each) => wordsOf.get(each) === String(words)) ?? startHost(words)
   setIdle(host, false)
   const marker = `\0${randomUUID()}`
   host.send({ ...request, marker })

@@ -81,7 +81,9 @@ function spawnHoldfast(args: readonly string[], options: RunOptions = {}): Child
 }
 
 function needsOwnProcess(args: readonly string[], { env = {}, ...options }: RunOptions): boolean {
-  const isElsewhere = options.unprivileged || options.within || options.program
+  // Entering a namespace gives the same result each time, unlike creating one.
+  const isElsewhere =
+    options.unprivileged || options.program || (options.within && options.within[0] !== 'nsenter')
   const isDaemon = args[0] === 'serve' || args[0] === 'demo'
   return (
     !isTest() ||
@@ -95,7 +97,7 @@ function needsOwnProcess(args: readonly string[], { env = {}, ...options }: RunO
 export function holdfast(args: readonly string[], options: RunOptions = {}): Promise<Finished> {
   if (!needsOwnProcess(args, options))
     return runInHost(
-      command,
+      [...(options.within ?? []), command],
       { args, env: environment(options), input: options.input ?? '' },
       options.onError,
     )

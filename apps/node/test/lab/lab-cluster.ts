@@ -1,16 +1,15 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { setTimeout as later } from 'node:timers/promises'
 import type { ClusterView } from '@holdfast/api/contract/cluster'
-import { command, holdfast } from '../node-process.ts'
+import { type Finished, holdfast } from '../node-process.ts'
 import type { Field } from './field.ts'
 import { hub, type Lab } from './lab.ts'
 import { LabNode, type LabNodeOptions } from './lab-node.ts'
 
 /** A hang guard. Late in a chaos run, a joining node copies a database of over 250 MB under load. */
 const stateGuardMs = 300_000
-const againMs = 200
+const againMs = 500
 
 /** A cluster in a lab, grown from one node by the command as an operator grows it. */
 export class LabCluster implements Field {
@@ -76,7 +75,7 @@ export class LabCluster implements Field {
 
   /** Runs `holdfast` in the hub, signed in as the owner. @throws Error with what it said when it fails */
   async command(...args: string[]): Promise<string> {
-    const done = await holdfast(args, { within: this.lab.within(hub), env: this.#env })
+    const done = await this.#run(args)
     if (done.code !== 0) throw new Error(`holdfast ${args.join(' ')} ended with ${done.code}: ${done.stderr}`)
     return done.stdout
   }
@@ -119,37 +118,20 @@ export class LabCluster implements Field {
   /** How the cluster is, as a node that answers sees it, as soon as it is so. */
   async until(what: string, isSo: (view: ClusterView) => boolean): Promise<ClusterView> {
     const deadline = AbortSignal.timeout(stateGuardMs)
-    let last: ClusterView | null = null
+    let last = ''
     while (!deadline.aborted) {
-      for await (const view of this.#views(deadline)) {
-        if (isSo(view)) return view
-        last = view
-      }
-      // None of the nodes answered the command when it began.
+      // The command prints nothing if no node answers, and exits with 1 while the cluster is read-only.
+      const { stdout } = await this.#run(['cluster', 'status', '--json'])
+      const view: ClusterView | null = JSON.parse(stdout || 'null')
+      if (view !== null && isSo(view)) return view
+      last = stdout || last
       await later(againMs)
     }
-    throw new Error(`${what}: not in ${stateGuardMs / 1000} s; the cluster says ${JSON.stringify(last)}`)
+    throw new Error(`${what}: not in ${stateGuardMs / 1000} s; the cluster says ${last}`)
   }
 
-  /** One command that goes on looking: to start one for each look would take half a core. */
-  async *#views(deadline: AbortSignal): AsyncGenerator<ClusterView> {
-    const words = [command, 'cluster', 'status', '--watch', '--json']
-    const child = this.lab.spawn(hub, words, {
-      env: { ...process.env, ...this.#env },
-      stdio: ['ignore', 'pipe', 'ignore'],
-      signal: deadline,
-    })
-    // Aborted at the deadline, which the caller tells.
-    child.on('error', () => {})
-    // events.once() would pass on that error, and end the process with it.
-    const ended = new Promise((resolve) => child.once('close', resolve))
-    try {
-      for await (const line of createInterface({ input: child.stdout! }))
-        yield JSON.parse(line) as ClusterView
-    } finally {
-      child.kill('SIGKILL')
-      await ended
-    }
+  #run(args: string[]): Promise<Finished> {
+    return holdfast(args, { within: this.lab.within(hub), env: this.#env })
   }
 
   /** Ends of the logs of all nodes, for a failure. */
