@@ -38,7 +38,9 @@ export async function buildClients(
   folder: string,
 ): Promise<Record<'go' | 'python' | 'curl' | 'java' | 'mbedtls', Verify>> {
   const [go, mbedtls] = [join(folder, 'go-client'), join(folder, 'mbedtls-client')]
-  await run(join(conda, 'bin/go'), ['build', '-o', go, join(here, 'client.go')], {
+  // Go compiles its standard library on first use, which takes less time without optimization.
+  const unoptimized = ['-gcflags=all=-N -l -dwarf=false', '-ldflags=-s -w']
+  await run(join(conda, 'bin/go'), ['build', ...unoptimized, '-o', go, join(here, 'client.go')], {
     env: { ...process.env, CGO_ENABLED: '0', GOCACHE: join(conda, 'go-cache'), GOTOOLCHAIN: 'local' },
   })
   const libraries = ['mbedtls', 'mbedx509', 'tfpsacrypto'].map((name) => join(conda, `lib/lib${name}.so`))
