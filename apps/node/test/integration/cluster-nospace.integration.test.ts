@@ -1,9 +1,9 @@
 /** A real cluster whose etcd has a quota of 3 MB instead of 2 GB. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { findEtcd } from '../../src/log/etcd/etcd-binary.ts'
+import { etcdWithFlags } from '../../src/log/etcd/member-fixture.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { eventually } from '../harness.ts'
 
@@ -14,10 +14,7 @@ test('regression: every member recovers from NOSPACE, and no message is lost or 
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-quota-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  const etcd = join(folder, 'etcd')
-  writeFileSync(etcd, `#!/bin/sh\nexec '${findEtcd(null).path}' "$@" --quota-backend-bytes=3000000\n`, {
-    mode: 0o755,
-  })
+  const etcd = etcdWithFlags(folder, '--quota-backend-bytes=3000000')
   await using cluster = await startCluster(3, () => ({ env: { HOLDFAST_ETCD_PATH: etcd } }))
   const { first, nodes } = cluster
   const { owner } = first

@@ -26,7 +26,7 @@ export function takeNewPlace(folder: DataFolder, places: RaftPlaces, place: NewP
   })()
 }
 
-/** A survivor whose Raft log is not whole continues alone in a new one, with the state that it has. */
+/** A survivor that is a learner, or whose Raft log is incomplete, continues alone in a new log, with the state that it has. */
 export function beginAgain(
   folder: DataFolder,
   places: RaftPlaces,

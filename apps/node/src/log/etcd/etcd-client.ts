@@ -297,8 +297,14 @@ export class EtcdClient {
     }
   }
 
-  /** Gives free space of the database file back; etcd answers nothing else meanwhile. */
+  /**
+   * Shrinks the database file; etcd answers nothing else meanwhile.
+   * @throws EtcdError when this member cannot catch up with the leader first
+   */
   async defragment(): Promise<void> {
+    // Before etcd 3.5.23, a defragmentation overwrites a snapshot from the leader that is installed at the same time. After a
+    // linearizable read this member needs no snapshot.
+    await this.members(true)
     await this.call('Maintenance', 'Defragment', {}, maintenanceMs)
   }
 

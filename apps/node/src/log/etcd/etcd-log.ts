@@ -8,6 +8,7 @@ import { Writer } from '../writer.ts'
 import type { AppliedBatch, FromWriter } from '../writer-protocol.ts'
 import { Arrivals, encodedEntry } from './arrivals.ts'
 import { ChainHistory } from './chain-history.ts'
+import { commitWholeLog } from './commit-whole-log.ts'
 import { EtcdClient, type EtcdStatus, type Watch } from './etcd-client.ts'
 import type { EtcdLogOptions, OwnState } from './etcd-log-options.ts'
 import { calmProbeMs, EtcdProbe } from './etcd-probe.ts'
@@ -229,6 +230,7 @@ export class EtcdLog implements Log {
     this.chains.extend(index, chain)
     this.position = position
     if (this.o.retired) return
+    if (this.o.process.forceNew) await commitWholeLog(this.o.process.folder)
     await this.takeOver()
     if (!this.o.waits) this.takePart()
   }

@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { commitWholeLog } from './commit-whole-log.ts'
 import { walFolder } from './etcd-process.ts'
 import { crc32c, RaftLogReader, sumOf } from './raft-log.ts'
 
@@ -115,6 +116,16 @@ test('regression: a record that is half written, by a power cut or now, does not
     const terms = isWhole ? [[41, 7], [43, 8]] : [[41, 7]] // biome-ignore format: one line
     expect(await readRaftLog(folder)).toMatchObject({ index: isWhole ? 43 : 42, terms })
   }
+})
+
+test('committing the whole log replaces a half-written record, and continues the term of the last entry', async () => {
+  const frames = framesOf([metadata, entry(7, 41), state(7, 40), entry(8, 42), entry(8, 43, 400)])
+  write(0, Buffer.concat(frames).subarray(0, -100))
+  await commitWholeLog(folder)
+  const [name = ''] = readdirSync(walFolder(folder))
+  expect(readFileSync(join(walFolder(folder), name))).toEqual(
+    Buffer.concat(framesOf([metadata, entry(7, 41), state(7, 40), entry(8, 42), state(8, 42)])),
+  )
 })
 
 test('there is none before the first start', async () => {

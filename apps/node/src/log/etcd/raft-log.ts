@@ -19,6 +19,8 @@ export interface RaftLog {
   term: number
   /** Up to here the entries are on a majority, as far as this member had heard. */
   commit: number
+  /** The member's current term, and the id of the member that it voted for in that term (0: none). */
+  vote: { term: number; memberId: bigint }
   /** Where each term begins, oldest first; what was before the first is not known. */
   terms: TermPlace[]
   /** CRC-32 of what the entries hold, up to the last one. Every request has an id, so other entries have other sums. */
@@ -30,14 +32,14 @@ export function sumOf({ index, sums }: Pick<RaftLog, 'index' | 'sums'>, entry: n
   return sums[sums.length - 1 - (index - entry)] ?? null
 }
 
-const kinds = { metadata: 1, entry: 2, state: 3, snapshot: 5 } as const
+export const kinds = { metadata: 1, entry: 2, state: 3, snapshot: 5 } as const
 
 /** A segment has 64 MB; the newest may have just begun. */
 const readSegments = 2
 const windowBytes = 1024 * 1024
 /** etcd's own limit. */
 const maxRecordBytes = 10 * 1024 * 1024
-const frameBytes = 8
+export const frameBytes = 8
 
 const segmentName = /^[\da-f]{16}-[\da-f]{16}\.wal$/
 
@@ -60,6 +62,12 @@ export class RaftLogReader {
     const next = () => this.#goOn()
     this.#last = this.#last.then(next, next)
     return this.#last
+  }
+
+  /** The position after the last complete record that was read. */
+  get tail(): RecordPlace & { file: string } {
+    const { end, crc } = this.#place
+    return { file: join(this.#folder, this.#segment), end, crc }
   }
 
   async #goOn(): Promise<RaftLog | null> {
@@ -92,7 +100,8 @@ export class RaftLogReader {
   #begin(segment: string): void {
     this.#segment = segment
     this.#place = start
-    this.#logs.push({ memberId: '', index: 0, term: 0, commit: 0, terms: [], sums: [] })
+    const vote = { term: 0, memberId: 0n }
+    this.#logs.push({ memberId: '', index: 0, term: 0, commit: 0, vote, terms: [], sums: [] })
     if (this.#logs.length > readSegments) this.#logs.shift()
   }
 }
@@ -115,8 +124,10 @@ function take(log: RaftLog, { kind, data }: LogRecord): void {
   const { fields, end } = numbersOf(data)
   const field = (no: number) => Number(fields.get(no) ?? 0n)
   if (kind === kinds.metadata) log.memberId = String(fields.get(1) ?? '')
-  else if (kind === kinds.state) log.commit = field(3)
-  else if (kind === kinds.entry) place(log, field(3), field(2), data.subarray(end))
+  else if (kind === kinds.state) {
+    log.vote = { term: field(1), memberId: fields.get(2) ?? 0n }
+    log.commit = field(3)
+  } else if (kind === kinds.entry) place(log, field(3), field(2), data.subarray(end))
   // One that was received from the leader goes further than the entries before it; the others repeat what is there.
   else if (kind === kinds.snapshot && field(1) > log.index) place(log, field(1), field(2), null)
 }

@@ -234,7 +234,10 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
       actor,
     }
     writePendingRecovery(core, pending)
-    if (cluster.check.loss === null) core.folder.membership.update({ generation, forceNew: true, peers: [] })
+    // etcd panics when it is forced to continue as a learner. Only a voter can have reported its position.
+    const isVoter = (cluster.places.of(cluster.nodeId)?.index ?? 0) > 0
+    if (cluster.check.loss === null && isVoter)
+      core.folder.membership.update({ generation, forceNew: true, peers: [] })
     else beginAgain(core.folder, cluster.places, { generation, raftPort: config.raftPort })
     restart('the node continues alone after quorum loss')
     return plan
