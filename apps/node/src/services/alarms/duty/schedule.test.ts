@@ -114,6 +114,14 @@ test('the later take wins in either order, and an earlier release does not end i
   }
 })
 
+test.each([
+  ['America/Winnipeg', '11:00'],
+  ['America/Inuvik', '12:00'],
+])('regression: %s keeps the same offset throughout 2027', (zone, time) => {
+  for (const date of ['01-15', '07-15', '12-15'])
+    expect(parseTime(`2027-${date}T06:00`, zone)).toBe(utc(`${date}T${time}`))
+})
+
 test('names, zones and times', () => {
   expect(['Duty electrician', 'Ärztin (Nacht)', '当直医'].map(handleOf)).toEqual([
     'duty-electrician',
