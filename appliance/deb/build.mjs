@@ -44,7 +44,7 @@ const conffiles = ['/etc/default/holdfast']
 async function buildDeb({ out, work, version = productVersion() }) {
   const epochSeconds = sourceDate()
   const tree = join(work, 'deb')
-  await stage({ to: tree, epochSeconds, etcd: etcdProgram() })
+  await stage({ to: tree, epochSeconds, etcd: await etcdProgram() })
   cpSync(join(here, 'files'), tree, { recursive: true })
   manuals(tree, epochSeconds)
   documents(tree, version, epochSeconds)

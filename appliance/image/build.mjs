@@ -37,7 +37,8 @@ async function buildImage({ out, work, version = productVersion(), formats = all
   const product = join(work, 'product')
   const rootfs = join(work, 'rootfs')
   const squashfs = path('.squashfs')
-  await step('Staging the product', () => stage({ to: product, epochSeconds: date, etcd: etcdProgram() }))
+  const etcd = await etcdProgram()
+  await step('Staging the product', () => stage({ to: product, epochSeconds: date, etcd }))
   await step('Installing Debian into the root file system', () =>
     makeRootfs({ to: rootfs, product, keys, version, date, work }),
   )

@@ -1,35 +1,10 @@
 // The root file system: Debian by mmdebstrap, our files over it, one squashfs.
-import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { debianSources, suite } from '../../scripts/lib/debian-apt.mjs'
 import { StepError } from '../../scripts/lib/run.mjs'
 import { here, listOf, tool } from './lib.mjs'
 import { enabledUnits, maskedGenerators, maskedUnits } from './units.mjs'
-
-const suite = 'trixie'
-const debianKeyring = '/usr/share/keyrings/debian-archive-keyring.gpg'
-/** The mirrors of this machine's apt, for the image's Debian. */
-export function debianSources() {
-  const text = execFileSync(
-    'apt-get',
-    ['indextargets', '--format', '$(ORIGIN)\t$(LABEL)\t$(REPO_URI)', 'Created-By: Packages'],
-    { encoding: 'utf8' },
-  )
-  const rows = text.split('\n').map((line) => line.split('\t'))
-  const uri = (label) => rows.find(([origin, each]) => origin === 'Debian' && each === label)?.[2]
-  const main = uri('Debian')
-  if (!main)
-    throw new StepError(
-      "apt has no Debian mirror: add one to /etc/apt/sources.list.d and run 'apt-get update'",
-    )
-  const security = uri('Debian-Security')
-  const signed = `[signed-by=${debianKeyring}]`
-  return [
-    `deb ${signed} ${main} ${suite} main`,
-    `deb ${signed} ${main} ${suite}-updates main`,
-    ...(security ? [`deb ${signed} ${security} ${suite}-security main`] : []),
-  ]
-}
 
 /**
  * Makes the tree of the root file system.

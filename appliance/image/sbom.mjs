@@ -1,8 +1,8 @@
 // The list of what is inside, as CycloneDX 1.6 JSON: Debian's packages, npm's packages of the bundle, Node.
 import { readFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { join } from 'node:path'
+import { fetchedEtcd } from '../../scripts/lib/etcd.mjs'
 import { root } from '../../scripts/lib/prepare.mjs'
-import { etcdProgram } from '../lib/etcd.mjs'
 import { debianPackages } from './rootfs.mjs'
 
 /** @returns the document as text, the same for the same contents */
@@ -29,7 +29,7 @@ export function sbom({ rootfs, version, date }) {
 
 /** Programs that come neither from the image's dpkg nor as a package of npm that is only a library. */
 function packed() {
-  const version = basename(dirname(etcdProgram()))
+  const { version } = fetchedEtcd(root)
   return [
     {
       type: 'application',

@@ -1,18 +1,11 @@
-// The etcd that is packed: the pinned one that the set-up fetched, else the machine's own.
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
-import { version } from '../../scripts/lib/etcd.mjs'
+// The etcd in images and packages. It is never the machine's own, so that its origin and Debian version are known.
+import { fetchEtcd, fetchedEtcd } from '../../scripts/lib/etcd.mjs'
 import { root } from '../../scripts/lib/prepare.mjs'
-import { StepError } from '../../scripts/lib/run.mjs'
-
-const system = '/usr/bin/etcd'
 
 /**
- * Path of the program; `installEtcd` of scripts/lib/etcd.mjs must have run.
- * @throws StepError when there is none
+ * The path of the program, which is fetched if the checkout has none.
+ * @throws StepError when it cannot be fetched
  */
-export function etcdProgram() {
-  const found = [join(root, '.tools/etcd', version, 'etcd'), system].find((file) => existsSync(file))
-  if (!found) throw new StepError('no etcd found to package: run npm start once with access to an apt mirror')
-  return found
+export async function etcdProgram() {
+  return (fetchedEtcd(root) ?? (await fetchEtcd(root))).program
 }

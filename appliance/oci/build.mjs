@@ -19,17 +19,16 @@ import {
 import { dirname, join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import { installPrograms } from '../../scripts/lib/debian.mjs'
+import { debianSources, suite } from '../../scripts/lib/debian-apt.mjs'
 import { prepare, root } from '../../scripts/lib/prepare.mjs'
 import { StepError, seconds, step } from '../../scripts/lib/run.mjs'
 import { releaseKeys } from '../image/keys.mjs'
 import { productVersion, sha256, sourceDate, tool } from '../image/lib.mjs'
-import { debianSources } from '../image/rootfs.mjs'
 import { etcdProgram } from '../lib/etcd.mjs'
 import { licences } from '../lib/licences.mjs'
 import { markRelease } from '../lib/release.mjs'
 import { settle, stage } from '../lib/stage.mjs'
 
-const suite = 'trixie'
 /** What Node is linked with; etcd needs nothing. */
 const libraries = ['libc6', 'libgcc-s1', 'libstdc++6']
 /** Programs and their packages. setpriv makes etcd end with the daemon; smbclient copies backups to SMB shares. */
@@ -180,7 +179,7 @@ async function extract(place, name, packages) {
 async function productTrees(place, epochSeconds) {
   const product = join(place, 'product')
   const runtime = join(place, 'runtime')
-  await stage({ to: product, epochSeconds, etcd: etcdProgram(), units: false })
+  await stage({ to: product, epochSeconds, etcd: await etcdProgram(), units: false })
   const folder = 'usr/lib/holdfast'
   mkdirSync(join(runtime, folder), { recursive: true })
   for (const part of ['node', 'etcd']) renameSync(join(product, folder, part), join(runtime, folder, part))

@@ -1,11 +1,12 @@
 /** The real image of 0.3.0, the last release without Secure Boot and TPM support, updates to this version. */
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { releases as published } from '../../apps/node/test/compat/release-build.ts'
 import { releaseKeys } from '../image/keys.mjs'
 import { sha256 } from '../image/lib.mjs'
+import { etcdProgram } from '../lib/etcd.mjs'
 import { root, testFolder } from './built.ts'
 import { type CommandLine, setUpWithMessage, untilReady } from './node-over-https.ts'
 import { cacheFolder } from './programs.ts'
@@ -21,7 +22,18 @@ let image: string
 let unconfirmed: string
 let good: string
 
-/** Built by the release's own scripts, with this checkout's keys. */
+/** Releases up to 0.4.0 download a pinned revision of etcd, which Debian's mirrors drop when they replace it. */
+async function shareEtcd(checkout: string): Promise<void> {
+  const folder = dirname(await etcdProgram())
+  mkdirSync(join(checkout, '.tools'))
+  symlinkSync(dirname(folder), join(checkout, '.tools/etcd'))
+  writeFileSync(
+    join(checkout, 'scripts/lib/etcd.mjs'),
+    `export const version = '${basename(folder)}'\nexport async function installEtcd() {}\n`,
+  )
+}
+
+/** Built by the release's own scripts, with this checkout's keys and etcd. */
 async function previousImage(): Promise<string> {
   const keys = await releaseKeys()
   const keysId = (await sha256(join(keys, 'release-ca.pem'))).slice(0, 8)
@@ -38,6 +50,7 @@ async function previousImage(): Promise<string> {
     execFileSync(program, args, { cwd, env, stdio: 'inherit' })
   run('git', 'clone', '--quiet', '--no-checkout', root, '.')
   run('git', 'checkout', '--quiet', previous.commit)
+  await shareEtcd(cwd)
   run(process.execPath, 'scripts/appliance.mjs', 'image', '--formats', 'raw', '--fast')
   renameSync(join(cwd, `.appliance/out/holdfast-${previous.version}.raw`), file)
   rmSync(cwd, { recursive: true })

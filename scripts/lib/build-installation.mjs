@@ -1,9 +1,7 @@
 // Builds the sources around this file into the same tree that the Debian package holds, without systemd units.
 // node scripts/lib/build-installation.mjs FOLDER; scripts/install.mjs runs it in a temporary copy of the package.
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { stage } from '../../appliance/lib/stage.mjs'
-import { version as etcdVersion, installEtcd } from './etcd.mjs'
+import { fetchedEtcd, installEtcd } from './etcd.mjs'
 import { buildAdmin, installPackages, root } from './prepare.mjs'
 import { StepError, step } from './run.mjs'
 
@@ -12,12 +10,12 @@ try {
   await installEtcd(root, { required: false })
   await buildAdmin()
   // Absent when the machine has its own etcd, or when the download failed: a single node needs none.
-  const etcd = join(root, '.tools/etcd', etcdVersion, 'etcd')
+  const etcd = fetchedEtcd(root)?.program ?? null
   await step('Bundling the daemon', () =>
     stage({
       to: process.argv[2],
       epochSeconds: Math.floor(Date.now() / 1000),
-      etcd: existsSync(etcd) ? etcd : null,
+      etcd,
       units: false,
     }),
   )

@@ -2,9 +2,8 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { condaPackages as packages } from './pins.mjs'
 import { must, StepError, step } from './run.mjs'
-
-const packages = ['go-nocgo=1.26', 'mbedtls=4.1.0', 'ntfy=2.21.0']
 
 /** Installs them from conda-forge into .tools/conda. */
 export async function installCondaPrograms(root) {

@@ -7,6 +7,7 @@ interface Target {
 }
 
 export const root: string
+export const pinnedNode: string
 export const manual: Target
 export const servedManual: string
 export function isUiFinished(): boolean

@@ -1,0 +1,9 @@
+// The exports that TypeScript files use. debian-apt.mjs itself must run on Node.js 20, before the packages are installed.
+export const suite: string
+export function debianMirrors(): { main: string; security: string | undefined }
+export function debianSource(uri: string, release: string, component?: string): string
+export function debianSources(): string[]
+export function withApt<Result>(
+  sources: string[],
+  work: (apt: { folder: string; config: string }) => Promise<Result>,
+): Promise<Result>
