@@ -23,7 +23,7 @@ const integrationWorkers = Math.ceil(1.5 * maxWorkers)
 const execArgv = ['--wasm-wrapper-tiering-budget=1000000000']
 /**
  * X509Certificate.toLegacyObject(), by which vitest shows a certificate, breaks node:tls for the rest of the process when
- * it comes first (Node 24.21).
+ * it comes first (Node 24.24).
  */
 const tlsFirst = '--import=node:tls'
 /** The files of a worker share its process, and so its loaded modules and its facility. */
