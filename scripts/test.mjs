@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { installCondaPrograms } from './lib/conda.mjs'
 import { installPrograms } from './lib/debian.mjs'
+import { installEtcd } from './lib/etcd.mjs'
 import { installOlderNodes } from './lib/older-nodes.mjs'
 import { pinnedNode, prepare, root } from './lib/prepare.mjs'
 import { allFinished, run, StepError } from './lib/run.mjs'
@@ -80,11 +81,12 @@ async function prepareAll() {
     // The admin's types come with its build, its tests run against it, and the node's tests serve it.
     prepare({
       admin: needs('typecheck', 'e2e', 'integration', 'drill', 'packages', 'vm'),
-      etcd: needs('integration', 'e2e', 'drill', 'vm'),
     }),
     selects(/sdk-package\.integration/) && installOlderNodes(root),
     (needs('drill') || selects(/(tls-clients|ntfy-\w+)\.integration/)) && installCondaPrograms(root),
   ])
+  // A new machine may have learned its Debian mirror only from the installation above.
+  if (needs('integration', 'e2e', 'drill', 'vm')) await installEtcd(root, { required: true })
 }
 
 async function runAll() {
