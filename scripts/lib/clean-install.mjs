@@ -23,35 +23,27 @@ import { basename, join } from 'node:path'
 import { allFinished, must } from './run.mjs'
 
 /** Together, these hold 3 quarters of the files. */
-const largeUiPackages = [
+const largePackages = [
   ...['tokens', 'icons', 'core', 'table', 'styles'].map((name) => `@patternfly/react-${name}`),
   'next',
-]
-const largePackages = [
   `node-linux-${process.arch}`,
   `@biomejs/cli-linux-${process.arch}`,
   'kubernetes-models',
 ]
 /** Build and test tools are needed whatever NODE_ENV says. --ignore-scripts repeats .npmrc, which npm leaves out of a tarball. */
 const ciFlags = ['--include=dev', '--include=optional', '--ignore-scripts', '--no-audit', '--no-fund']
-const serverFlags = [
-  '--include-workspace-root',
-  '--workspace=apps/node',
-  '--workspace=packages/api',
-  '--workspace=packages/db',
-]
 const advice = 'check that npm can reach its registry (npm ping), then run this again'
 
 /**
  * @param {string} root the folder of package-lock.json
- * @param {{ env: NodeJS.ProcessEnv, ui?: boolean }} options `ui: false` omits the UI's packages
+ * @param {{ env: NodeJS.ProcessEnv }} options
  */
-export async function cleanInstall(root, { env, ui = true }) {
-  const ci = ['ci', ...ciFlags, ...(ui ? [] : serverFlags)]
+export async function cleanInstall(root, { env }) {
+  const ci = ['ci', ...ciFlags]
   const staging = join(root, '.tools/install')
   try {
     rmSync(staging, { recursive: true, force: true })
-    await installStaged({ root, staging, env, ci, large: [...(ui ? largeUiPackages : []), ...largePackages] })
+    await installStaged({ root, staging, env, ci, large: largePackages })
     if (existsSync(join(root, 'node_modules')))
       renameSync(join(root, 'node_modules'), join(staging, 'previous'))
     renameSync(join(staging, 'node_modules'), join(root, 'node_modules'))

@@ -2,12 +2,14 @@
  * Builds a published release from git history into .tools/releases/VERSION, with the release's own lock file and bundler
  * and without the admin UI. `node release-build.ts` builds every listed release.
  */
-import { execFile } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { delimiter, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { repoRoot } from '../source-files.ts'
+import { installPackages } from './release-packages.ts'
 
 export interface Release {
   version: string
@@ -33,26 +35,30 @@ const stampName = '.built-from'
 const nodePath = `node_modules/node-linux-${process.arch}/bin/node`
 const maxOutputBytes = 64 * 1024 ** 2
 
-/** Returns the cached build, or builds it. Concurrent and interrupted calls are safe: a build appears by one rename. */
+/** Returns the cached build, or builds it. A concurrent call waits for that build, and an interrupted one leaves none. */
 export async function buildRelease(release: Release): Promise<BuiltRelease> {
   const root = join(buildsFolder, release.version)
   if (!isBuilt(root, release)) {
-    await requireCommit(release)
-    await removeAbandonedBuilds()
-    const staging = `${root}.building-${process.pid}`
-    try {
+    await mkdir(buildsFolder, { recursive: true })
+    using _lock = await lock(`${root}.lock`)
+    if (!isBuilt(root, release)) {
+      await requireCommit(release)
+      const staging = `${root}.building`
       await rm(staging, { recursive: true, force: true })
       await buildInto(staging, release)
-      if (existsSync(root) && !isBuilt(root, release)) await rm(root, { recursive: true, force: true })
-      await rename(staging, root).catch((error) => {
-        // Another process finished the same build first.
-        if (!isBuilt(root, release)) throw error
-      })
-    } finally {
-      await rm(staging, { recursive: true, force: true })
+      await rm(root, { recursive: true, force: true })
+      await rename(staging, root)
     }
   }
   return { ...release, root, program: join(root, 'bin/holdfast'), node: join(root, nodePath) }
+}
+
+/** A child process holds the lock until its input closes, which also happens if this process is killed. */
+async function lock(file: string): Promise<Disposable> {
+  const holder = spawn('flock', [file, 'sh', '-c', 'echo && cat'], { stdio: ['pipe', 'pipe', 'inherit'] })
+  const failed = once(holder, 'exit').then(() => Promise.reject(new Error(`Cannot lock ${file}.`)))
+  await Promise.race([once(holder.stdout, 'data'), failed])
+  return { [Symbol.dispose]: () => void holder.stdin.end() }
 }
 
 function isBuilt(root: string, { commit }: Release): boolean {
@@ -70,15 +76,6 @@ async function requireCommit({ version, commit }: Release): Promise<void> {
   })
 }
 
-async function removeAbandonedBuilds(): Promise<void> {
-  await mkdir(buildsFolder, { recursive: true })
-  for (const name of readdirSync(buildsFolder)) {
-    const pid = /\.building-(\d+)$/.exec(name)?.[1]
-    if (pid !== undefined && !existsSync(`/proc/${pid}`))
-      await rm(join(buildsFolder, name), { recursive: true, force: true })
-  }
-}
-
 async function buildInto(folder: string, { commit }: Release): Promise<void> {
   await mkdir(join(folder, '.tools'), { recursive: true })
   const archive = join(folder, 'sources.tar')
@@ -86,8 +83,7 @@ async function buildInto(folder: string, { commit }: Release): Promise<void> {
   // With the commit's own times a later file could look newer than the bundle, and bin/holdfast would run the sources.
   await run('tar', ['--extract', '--touch', '--no-same-owner', '--file', archive], folder)
   await rm(archive)
-  const { cleanInstall } = await import(join(repoRoot, 'scripts/lib/clean-install.mjs'))
-  await cleanInstall(folder, { env: inheritedEnv(), ui: false })
+  await installPackages(folder)
   const node = join(folder, nodePath)
   const path = [dirname(node), join(folder, 'node_modules/.bin'), process.env.PATH].join(delimiter)
   const database = join(folder, 'packages/db')
@@ -99,16 +95,10 @@ async function buildInto(folder: string, { commit }: Release): Promise<void> {
   await writeFile(join(folder, stampName), commit)
 }
 
-/** `npm run` exports its settings, among them the folder of this checkout as the one to install into. */
-const inheritedEnv = (): NodeJS.ProcessEnv =>
-  Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^npm_config_(local_)?prefix$/.test(name)),
-  )
-
 async function run(program: string, args: string[], cwd: string, env: NodeJS.ProcessEnv = {}): Promise<void> {
   await promisify(execFile)(program, args, {
     cwd,
-    env: { ...inheritedEnv(), ...env },
+    env: { ...process.env, ...env },
     maxBuffer: maxOutputBytes,
   })
 }
