@@ -65,6 +65,7 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'site-disconnected':
       return { label: t`Open nodes`, path: paths.nodes() }
     case 'site-update-failed':
+    case 'version-gap':
       return { label: t`Open updates`, path: paths.updates() }
     case 'file-key':
     case 'files':

@@ -55,9 +55,7 @@ export function OfflineSignInTab({ node }: { node: string }) {
   if (site?.leaseHours === null)
     return (
       <Alert variant="info" isInline component="h2" title={t`No list is available`}>
-        {site.status === 'needs-update'
-          ? t`This edge node and all core nodes need version 0.3.0 or later.`
-          : t`This edge node has not reported its users yet. Check its link.`}
+        {t`This edge node has not reported its users yet. Check its link.`}
       </Alert>
     )
   return (

@@ -29,6 +29,7 @@ export const memberSources = [
 /** The causes that alerts quote, and further errors. Only languages with a translated console have them. */
 export const staffSources = [
   'cluster/{member-alerts,recovery/later-generation,raft-safety/raft-check}',
+  'cluster/membership/member-versions#whyNotStart',
   'cluster/raft-safety/raft-check#loss',
   'cluster/raft-safety/raft-start#lossOf',
   'services/operations/alerts/mail/recipient-queue#reasonOf',
@@ -36,6 +37,7 @@ export const staffSources = [
   'http/server/scrape-alert#remedy',
   'log/etcd/etcd-remedy',
   'platform/listen-problem',
+  'platform/version-window#whyTooOld',
   'trust/certificate-problem',
   'services/network/site-certificate/{chain,lockout,name-rules,validate,formats/read-files,acme/order}',
   `${contract}/certificate#confirmationRequest`,

@@ -20,6 +20,7 @@ import { raftUrl } from '../platform/addresses.ts'
 import type { Clock } from '../platform/clock.ts'
 import { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
+import type { VersionGuard } from '../platform/version-window.ts'
 import type { NodeRecord } from '../state/directory.ts'
 import { interconnectPaths } from '../trust/interconnect.ts'
 import { takeNewPlace } from './join/rejoin.ts'
@@ -27,6 +28,7 @@ import { MemberKeys } from './key-rotation/member-keys.ts'
 import { LeaderTasks } from './leader-tasks.ts'
 import { Attendance } from './membership/attendance.ts'
 import { knownMembers } from './membership/known-members.ts'
+import { MemberVersions } from './membership/member-versions.ts'
 import { OwnAddress } from './membership/own-address.ts'
 import { OwnRow } from './membership/own-row.ts'
 import { Roster, removedText } from './membership/roster.ts'
@@ -51,6 +53,7 @@ export interface ClusterNodeOptions {
   membership: Membership
   config: Config
   version: string
+  versionGuard: VersionGuard
   clock: Clock
   time: FacilityTime
   logger: Logger
@@ -86,6 +89,9 @@ export class ClusterNode {
   private server: PeerServer | null = null
   private readonly keys: MemberKeys
   private readonly roster: Roster
+  private readonly versions: MemberVersions
+  /** Why this node has not started to take part: another member is too old. */
+  waitsForUpdate: string | null = null
   readonly generations: LaterGeneration
   /** To be told the branch that a client names: it may prove a recovery without this node. */
   shownBranch: (branch: string) => void = () => {}
@@ -94,6 +100,12 @@ export class ClusterNode {
   private core: Authority | null = null
   private hooks: ClusterHooks = { writable: () => {}, unfit: () => {} }
   private readonly monitor = new Job({ name: 'member-monitor', everyMs: tickMs, run: () => this.tick() })
+  private readonly versionCheck = new Job({
+    name: 'member-versions',
+    everyMs: tickMs,
+    runsAtStart: true,
+    run: () => this.checkVersions(),
+  })
   private readonly record: Job
   private recoveryWritten = false
   private divergenceNoted = false
@@ -159,6 +171,16 @@ export class ClusterNode {
       directory: () => this.core?.directory ?? null,
       hasState: () => this.log.ownState === 'online',
       membership: folder.membership,
+    })
+    this.versions = new MemberVersions({
+      version,
+      versionGuard: options.versionGuard,
+      peers: () =>
+        this.peers().map((peer) => ({
+          ...peer,
+          version: this.core?.directory.nodes.get(peer.nodeId)?.version ?? '',
+        })),
+      clientOf: (peer) => this.clientOf(peer),
     })
     this.generations = new LaterGeneration({
       generation: membership.generation,
@@ -229,7 +251,7 @@ export class ClusterNode {
 
   /** Complete after `start`. */
   get jobs(): Job[] {
-    return [this.monitor, this.record, ...(this.duties?.jobs ?? [])]
+    return [this.monitor, this.versionCheck, this.record, ...(this.duties?.jobs ?? [])]
   }
 
   get generation(): string {
@@ -289,7 +311,6 @@ export class ClusterNode {
       membership: this.o.membership,
       version: this.o.version,
       httpsPort,
-      commonVersion: () => this.commonVersion,
     })
     this.reportInstallation()
     this.server = new PeerServer({
@@ -298,6 +319,7 @@ export class ClusterNode {
       material: this.keys.forPeers,
       generation: () => this.generation,
       memberOf: (nodeId) => this.roster.member(nodeId),
+      whyTooOld: (nodeId) => this.o.versionGuard.refusalOf(nodeId),
       index: () => this.log.index,
       status: () => this.ownStatus(),
       calls: core.nodeCalls.forMembers,
@@ -318,10 +340,17 @@ export class ClusterNode {
     this.links.start()
     this.setPeers()
     this.generations.look()
-    if (this.fenced === null) this.check.start()
+    if (this.fenced === null) this.takePart()
     this.hooks.unfit(this.unfitBecause)
     // What happened before listeners were registered.
     if (!this.log.writable) this.hooks.writable(false, this.log.reason)
+  }
+
+  private takePart(): void {
+    // A recovery continues without the other members.
+    this.waitsForUpdate = this.o.membership.forceNew ? null : this.versions.whyNotStart()
+    if (this.waitsForUpdate === null) this.check.start()
+    else this.log.wait(this.waitsForUpdate)
   }
 
   async stop(): Promise<void> {
@@ -410,6 +439,7 @@ export class ClusterNode {
     const { log } = this
     return {
       nodeId: this.nodeId,
+      version: this.o.version,
       state: log.ownState,
       index: log.index,
       revision: log.revision,
@@ -431,6 +461,11 @@ export class ClusterNode {
     this.probe.look()
     if (this.core !== null) this.divergence.look(this.core, this.peers(), this.etcdMembers)
     this.places.keep()
+  }
+
+  private async checkVersions(): Promise<void> {
+    await this.versions.refresh()
+    if (this.waitsForUpdate !== null) this.takePart()
   }
 
   /** Keeps this node's own row up to date, and writes what happened while nothing could be written. */

@@ -4,6 +4,8 @@ import { type MachineClock, systemClock } from '../platform/clock.ts'
 import { DiskGuard } from '../platform/disk-guard.ts'
 import type { Logger } from '../platform/logger.ts'
 import { Metrics } from '../platform/metrics.ts'
+import { version } from '../platform/version.ts'
+import { VersionGuard } from '../platform/version-window.ts'
 import type { DataFolder } from './data-folder.ts'
 import { Holds } from './holds.ts'
 import { Incidents } from './incidents.ts'
@@ -25,6 +27,7 @@ export interface Host {
   /** What this node remembers for itself. */
   values: NodeValues
   holds: Holds
+  versionGuard: VersionGuard
   /** Log engines call it for each batch that could not be stored. */
   batchFailed: (code: 'disk-full' | 'internal', message: string) => void
 }
@@ -47,6 +50,7 @@ export function makeHost(folder: DataFolder, logger: Logger, machineClock: Machi
     disk,
     values,
     holds: new Holds(values, alerts),
+    versionGuard: new VersionGuard(version, alerts, logger),
     batchFailed: (code, message) => {
       logger.error({ code }, `a batch could not be stored: ${message}`)
       metrics.failedBatches += 1

@@ -12,7 +12,10 @@ import { expect, onTestFinished, test } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { FacilityTime } from '../log/facility-time.ts'
 import { shuttingDown } from '../log/settle.ts'
+import { Alerts } from '../platform/alerts.ts'
 import { createLogger } from '../platform/logger.ts'
+import { version } from '../platform/version.ts'
+import { VersionGuard } from '../platform/version-window.ts'
 import { createAuthority, createKeyPair, issueNodeCertificate } from '../trust/ca.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
 import { edgeUnit } from '../trust/edge-mark.ts'
@@ -20,6 +23,7 @@ import { EdgeLog } from './edge-log.ts'
 import { CoreLink } from './link/core-link.ts'
 
 const nowMs = Date.now()
+const guard = { timeout: 30_000 }
 const nowhere = 'https://127.0.0.1:1'
 
 /** A home that knows no edge node. */
@@ -42,10 +46,12 @@ async function site(folder: string, urls: string[], authorities = '') {
   const databaseFile = join(folder, 'cluster.db')
   const [clock, logger] = [new TestClock(), createLogger({ level: 'silent' })]
   const told = Promise.withResolvers<void>()
+  const alerts = new Alerts(clock)
   const log = new EdgeLog({
     ...{ databaseFile, outboxFile: join(folder, 'outbox.db'), keepsEntries: true, logger },
     ...{ edgeId: 'e_1', version: '1', key: await deviceKeyOf(await generateKeyPair({ extractable: false })) },
     clock: new FacilityTime({ clock, logger }),
+    versionGuard: new VersionGuard(version, alerts, logger),
     quota: { refusal: () => null, charge: () => {} },
     admitLookup: async () => new DisposableStack(),
     leaseMs: () => 0,
@@ -65,16 +71,19 @@ async function site(folder: string, urls: string[], authorities = '') {
         resolve((error as HoldfastError).message)
       }
     })
-  return { log, send, told: told.promise }
+  return { log, send, alerts, told: told.promise }
 }
 
-function folderWithCopy(index = 5): string {
+function folderWithCopy(index = 5, coreVersion = version): string {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-follow-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const db = openDatabase(join(folder, 'cluster.db'), { role: 'writer' })
   migrate(db, clusterMigrations)
   db.exec(
     `INSERT INTO applied (id, "index", chain, at, auditSeq, auditHash) VALUES (1, ${index}, x'', 5, 0, x'')`,
+  )
+  db.prepare("INSERT INTO setting (key, value, version, updatedAt) VALUES ('followed', ?, 1, 0)").run(
+    JSON.stringify(coreVersion),
   )
   db.close()
   return folder
@@ -100,6 +109,7 @@ test('regression: an edge node that cannot read what it has ends the line, not t
     ...{ urls: () => [url], authorities: () => authority.certificate },
     ...{ onState: () => {}, onTold: () => {}, onRefused: () => {}, onCut: cut.resolve },
     ...{ clock: new TestClock(), logger: createLogger({ level: 'silent' }) },
+    versionGuard: { check: () => null, forget: () => {} },
     place: () => Promise.reject(shuttingDown()),
   })
   onTestFinished(() => line.stop())
@@ -124,6 +134,43 @@ test('regression: an edge node that home has removed takes nothing more, says wh
   const again = await site(folder, [nowhere])
   expect(await again.send('later')).toContain(reason)
   await again.log.stop()
+})
+
+test('an edge node does not follow a core that is too old, and queues messages until its update', async () => {
+  const { url, authority, server, sockets } = await startHome()
+  let coreVersion = '0.2.0'
+  server.on('request', (_, response) =>
+    response.end(JSON.stringify({ holdfast: coreVersion, node: { name: 'node1' } })),
+  )
+  const followed: string[] = []
+  sockets.removeAllListeners('connection').on('connection', (socket) => {
+    socket.once('message', () => followed.push(coreVersion))
+    socket.send(JSON.stringify({ t: 'hello', nonce: 'n', at: nowMs }))
+  })
+  const { log, send, alerts } = await site(folderWithCopy(), [url], authority.certificate)
+  onTestFinished(() => log.stop())
+  await expect
+    .poll(() => alerts.list(), guard)
+    .toMatchObject([
+      { code: 'version-gap', message: expect.stringContaining('node1 runs version 0.2.0, which is too old') },
+    ])
+  expect(await send('queued')).toContain('pending')
+
+  coreVersion = '0.3.0'
+  await expect.poll(() => followed, guard).toEqual(['0.3.0'])
+  expect([alerts.list(), log.state.waiting]).toEqual([[], 1])
+})
+
+test.each([
+  ['0.2.0', [], expect.stringContaining('The core runs version 0.2.0, which is too old')],
+  ['0.3.0', ['say'], null],
+])('a courier file for a core of %s has the frames %j', async (coreVersion, expected, refusal) => {
+  const { log, send } = await site(folderWithCopy(5, coreVersion), [nowhere])
+  onTestFinished(() => log.stop())
+  await send('queued')
+  const { frames, tooOld } = await log.carried.toHome('f_1')
+  expect((await Array.fromAsync(frames)).map(({ t }) => t)).toEqual(['place', 'marks', ...expected])
+  expect(tooOld).toEqual(refusal)
 })
 
 test('regression: an edge node that was getting all records again starts without a line', async () => {

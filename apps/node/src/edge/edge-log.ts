@@ -41,7 +41,7 @@ import { OfflineSessions } from './sessions/offline-sessions.ts'
 const watchMs = 60_000
 
 export interface EdgeLogOptions
-  extends Pick<CoreLinkOptions, 'edgeId' | 'key' | 'version' | 'urls' | 'authorities'> {
+  extends Pick<CoreLinkOptions, 'edgeId' | 'key' | 'version' | 'versionGuard' | 'urls' | 'authorities'> {
   databaseFile: string
   outboxFile: string
   /** Whether it takes entries while the line is cut. */

@@ -26,12 +26,12 @@ function keepingLog(proposed: string[]): Log {
 
 test('a command waits until every member understands it', async () => {
   const proposed: string[] = []
-  let common = '0.1.9'
-  const proposer = new Proposer(keepingLog(proposed), { common: () => common, feature: () => 'files' })
+  let common = '0.3.9'
+  const proposer = new Proposer(keepingLog(proposed), { common: () => common, feature: () => 'heartbeats' })
   const propose = () => proposer.propose('cluster.created', systemActor, { generation: '1-a', node: 'n' })
   await expect(propose()).rejects.toMatchObject({
     code: 'conflict',
-    message: expect.stringContaining('0.1.9'),
+    message: expect.stringContaining('0.3.9'),
   })
   expect(proposed).toEqual([])
   common = '0.10.0'

@@ -77,6 +77,7 @@ export class TestPeer implements AsyncDisposable {
       host: '127.0.0.1',
       port: 0,
       memberOf: (id) => this.members.get(id) ?? null,
+      whyTooOld: () => null,
       index: () => stateIndex,
       status: () => ({ nodeId }),
       calls: {},

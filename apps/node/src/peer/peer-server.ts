@@ -1,7 +1,8 @@
 /**
  * The side of the peer link that is asked: HTTPS with certificates on both sides. Each request is judged in this order:
  * 1 a certificate that names a node · 2 the same generation of the cluster, else 409 · 3 a member today, with the key that its
- * row pins, else 403 · 4 not more at once than bounded, else 429 · 5 the route. What a request says is never acted on before.
+ * row pins, else 403 · 4 a version that is not too old, else 409 · 5 not more at once than bounded, else 429 · 6 the route.
+ * What a request says is never acted on before.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createServer, type Server } from 'node:https'
@@ -61,6 +62,8 @@ export interface PeerServerOptions {
   generation: () => string
   /** A member of today, or null. Asked for every request, and once a second for what is under way. */
   memberOf: (nodeId: string) => KnownMember | null
+  /** Why a member's version is refused; null: it is not. */
+  whyTooOld: (nodeId: string) => string | null
   /** Index of the state by which `memberOf` answers. */
   index: () => number
   /** Answers `status` as JSON. */
@@ -174,15 +177,17 @@ export class PeerServer implements AsyncDisposable {
   }
 
   /**
-   * Cuts what is under way for nodes that are members no longer, and everything when this node's generation has
+   * Cuts what is under way for nodes that are members no longer or too old, and everything when this node's generation has
    * changed. It also happens at an interval.
    */
   recheck(): void {
     const generation = this.#options.generation()
     const sameGeneration = generation === this.#generation
     this.#generation = generation
-    for (const held of this.#held.values())
-      for (const { shown, cut } of [...held]) if (!sameGeneration || !this.#isMember(shown)) cut()
+    for (const [nodeId, held] of this.#held) {
+      const isRefused = !sameGeneration || this.#options.whyTooOld(nodeId) !== null
+      for (const { shown, cut } of [...held]) if (isRefused || !this.#isMember(shown)) cut()
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -228,6 +233,8 @@ export class PeerServer implements AsyncDisposable {
       const message = `Node ${nodeId} is not a member of this cluster.`
       return refusal(403, 'forbidden', message, { [notMemberHeader]: String(index()) })
     }
+    const tooOld = this.#options.whyTooOld(nodeId)
+    if (tooOld !== null) return refusal(409, 'conflict', tooOld)
     if ((this.#held.get(nodeId)?.size ?? 0) >= peerBounds.requestsPerMember) {
       this.refused.busy += 1
       const most = peerBounds.requestsPerMember

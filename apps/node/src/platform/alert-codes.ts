@@ -438,6 +438,12 @@ export const alertCodes = [
     action: '[Resend or discard it](../operating/disaster-recovery.md#undelivered-messages).',
   },
   {
+    codes: ['version-gap'],
+    cause:
+      'A node is [too old](../operating/update.md#mixed-versions) to work with this one, and is refused.',
+    action: 'Update the node that the alert names.',
+  },
+  {
     codes: ['webhook-backlog-lost:NAME'],
     cause: 'Retention deleted messages that an outgoing webhook had not delivered.',
     action: 'Repair the webhook. Clears after 24 hours.',

@@ -78,6 +78,7 @@ export async function edge(
     clock,
     logger,
     version,
+    versionGuard: host.versionGuard,
     authorities,
     edgeId,
     key: await loadEdgeKey(folder.path),

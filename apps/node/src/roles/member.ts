@@ -39,9 +39,21 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const { host, flags, listeningSockets, restart } = options
   // Its services cannot be in other processes: these would have to take part in the cluster.
   const config = { ...options.config, services: [...services] }
-  const { folder, clock, machineClock, logger, holds, values, batchFailed } = host
+  const { folder, clock, machineClock, logger, holds, values, versionGuard, batchFailed } = host
   const cluster = new ClusterNode(
-    { folder, membership, config, version, clock: machineClock, time: clock, logger, holds, values, restart },
+    {
+      folder,
+      membership,
+      config,
+      version,
+      versionGuard,
+      clock: machineClock,
+      time: clock,
+      logger,
+      holds,
+      values,
+      restart,
+    },
     batchFailed,
   )
   const core = makeAuthority(host, cluster.log)

@@ -34,6 +34,7 @@ export async function relay(
     clock,
     logger,
     version,
+    versionGuard: host.versionGuard,
     urls,
     authorities,
     edgeId,

@@ -155,7 +155,7 @@ export interface Handling<P> {
    * `stranger`: people, and those whom the facility does not know, such as somebody who tries to sign in.
    */
   by: 'person' | 'node' | 'stranger'
-  /** It is proposed only if every core node supports this feature. Absent for the commands of the first release. */
+  /** It is proposed only if every core node supports this feature. Absent if every version that may run in a cluster does. */
   feature?: Feature
 }
 

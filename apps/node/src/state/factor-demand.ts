@@ -38,7 +38,7 @@ export function factorTime(
 
 /**
  * What the person still has to add; null: nothing, or they were not asked yet.
- * @param isAtEdge an edge node of a core before 0.3.0 has no groups to find their rule by, and goes by what the core has noted
+ * @param isAtEdge a replica that 0.2.0 wrote has no groups to find their rule by, so an edge node goes by the core's record
  */
 export function factorDue(directory: Directory, person: PersonRecord, isAtEdge = false): FactorDue | null {
   const { factorAskedAt, factorOverdue: isOver } = person

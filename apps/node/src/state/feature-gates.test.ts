@@ -16,11 +16,11 @@ test.each([
   ['0.10.0', true],
   ['', true],
 ])('every gate gives version "%s" a feature of 0.3.0: %s', (other, expected) => {
-  expect(supports(other, 'alarms')).toBe(expected)
-  expect(coreSupports({ nodes: nodesOf(version, other) }, 'alarms')).toBe(expected)
+  expect(supports(other, 'nameScrubbing')).toBe(expected)
+  expect(coreSupports({ nodes: nodesOf(version, other) }, 'nameScrubbing')).toBe(expected)
   const settings = new Settings()
   settings.load('followed', { value: JSON.stringify(other), version: 1 })
-  expect(coreSupports({ nodes: nodesOf(''), settings }, 'alarms')).toBe(expected)
+  expect(coreSupports({ nodes: nodesOf(''), settings }, 'nameScrubbing')).toBe(expected)
 })
 
 test('this version supports every feature; for a release candidate, the new rows must name it', () => {

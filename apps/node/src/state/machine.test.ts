@@ -29,6 +29,13 @@ test('regression: a payload that is not what it should be is refused and does no
   expect(auditFault(machine.db)).toBeNull()
 })
 
+test('the command of a newer version is refused with the reason', () => {
+  using machine = new TestMachine().setUp()
+  expect(machine.control('poll.create', {})).toEqual({
+    refused: ['internal', 'This node does not know the command poll.create; it runs an older version.'],
+  })
+})
+
 test('regression: a restart does not change when the chain is sealed into the audit log', () => {
   using whole = new TestMachine().setUp().populate()
   using restarted = new TestMachine().setUp().populate()

@@ -32,7 +32,7 @@ export function sessionLife(
 ): { createdAt: number; expiresAt: number } {
   if (isToken(directory, session)) return session
   const settings = facilitySettings(directory)
-  // While a node of the cluster runs 0.1.0, no use can be recorded, so no session is known to be idle.
+  // The state machine also calls this. A cluster with a node of 0.1.0 recorded no use, so no session was known to be idle.
   if (mayIdle && coreSupports(directory, 'accessRules')) return lifeOf(session, settings)
   return lifeOf(session, { sessionDays: settings.sessionDays, sessionIdleDays: Number.POSITIVE_INFINITY })
 }

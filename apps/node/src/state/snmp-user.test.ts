@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { handlers } from './handlers.ts'
 import { idOf, TestMachine } from './machine-fixture.ts'
 import { snmpUserOf } from './snmp-user.ts'
 
@@ -19,7 +18,6 @@ test('only a device has an SNMPv3 user, which ends with its removal or the erasu
   create(script, 'script', ['post'])
   const stored = () => snmpUserOf(machine.machine.directory, ups)
   const member = { id: idOf('p', 2), name: 'anna', remote: '' }
-  expect(handlers['token.setSnmpUser']?.feature).toBe('alarms')
   expect(machine.control('token.setSnmpUser', { program: ups, user }, member)).toEqual(refused('forbidden'))
   expect(machine.control('token.setSnmpUser', { program: script, user })).toEqual(refused('conflict'))
   expect(machine.control('token.setSnmpUser', { program: ups, user: null })).toEqual(refused('not-found'))

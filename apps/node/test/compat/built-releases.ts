@@ -2,20 +2,16 @@
 import semver from 'semver'
 import { beforeAll } from 'vitest'
 import { version as currentVersion } from '../../src/platform/version.ts'
+import { isTooOld } from '../../src/platform/version-window.ts'
 import type { NodeOptions } from '../harness.ts'
 import { type BuiltRelease, buildRelease, type Release, releases } from './release-build.ts'
 
 /** A hang guard for one uncached build, which downloads its packages. */
 const buildGuardMs = 30 * 60_000
 
-/** How many minor releases the nodes of a facility may be apart: docs/operating/update.md, "Mixed versions". */
-const maxMinorSkew = 2
-
-const oldestSupported = `${semver.major(currentVersion)}.${Math.max(0, semver.minor(currentVersion) - maxMinorSkew)}.0`
-
 /** The earlier releases that may run in one facility with this version, oldest first. */
 export const releasesWithinSkew = releases.filter(
-  ({ version }) => semver.gte(version, oldestSupported) && semver.lt(version, currentVersion),
+  ({ version }) => !isTooOld(version, currentVersion) && semver.lt(version, currentVersion),
 )
 
 export function releaseOf(version: string): Release {

@@ -1,15 +1,13 @@
 /** An earlier release's real core and edge node are updated to this version one at a time, each during an outage. */
 
 import { join } from 'node:path'
-import semver from 'semver'
 import { describe, expect, test } from 'vitest'
 import { version } from '../../src/platform/version.ts'
 import { bodiesAt, courierWith, startEdge } from '../edge-harness.ts'
-import { ask, upload } from '../file-client.ts'
 import { eventually, ownerName, startNode } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
 import { tempFolder } from '../terminal.ts'
-import { releaseOf, releasesWithinSkew, runBy, useRelease } from './built-releases.ts'
+import { releasesWithinSkew, runBy, useRelease } from './built-releases.ts'
 
 const guardMs = 600_000
 
@@ -30,7 +28,6 @@ describe.each(releasesWithinSkew)('from $version', (release) => {
         kind: 'group',
         members: [name],
       })
-      // 0.2.0 knows neither groups at an edge node, nor a message's format and mentions.
       await atCore.api.groups.create.mutate({ name: 'crew', members: [name] })
       await using site = await startEdge(core, runBy(built()))
       const nodes = { core, edge: site.node }
@@ -98,19 +95,12 @@ describe.each(releasesWithinSkew)('from $version', (release) => {
         nodes[updated].program = undefined
         await nodes[updated].restart()
         await sendAtEdge(`edge, outage after the ${updated} update`)
-        const isCoreBefore030 = core.program !== undefined && semver.lt(release.version, '0.3.0')
-        if (isCoreBefore030)
-          await expect(
-            site.node.api(atEdge.token).channels.direct.mutate({ person: ownerName }),
-          ).rejects.toThrow('needs version 0.3.0 on every core node')
         site.line.repair()
         await expectReplicated()
         await exchangeMessages(`after the ${updated} update`)
-        // A core before 0.3.0 applies every queued edit.
-        const contested = isCoreBefore030 ? 'stale' : 'newer'
         await expect
           .poll(() => bodiesAt(core, atCore, edited))
-          .toEqual([`1 queued before the ${updated} update`, `2 ${contested}`])
+          .toEqual([`1 queued before the ${updated} update`, '2 newer'])
         // The edge node forwards sign-ins and API calls to the core.
         const { api } = await eventually('a sign-in', () => site.node.signIn(ownerName).catch(() => null))
         expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
@@ -119,28 +109,4 @@ describe.each(releasesWithinSkew)('from $version', (release) => {
       await expect.poll(() => atCore.api.edges.list.query()).toMatchObject([{ version }])
     },
   )
-})
-
-describe('with a 0.2.0 core', () => {
-  const built = useRelease(releaseOf('0.2.0'))
-
-  test('an edge node forwards files, and refuses to queue them', {
-    timeout: guardMs,
-  }, async () => {
-    await using core = await startNode(runBy(built()))
-    const channel = await core.newChannel([await core.newPerson({ name: 'anna' })])
-    await using site = await startEdge(core)
-    const anna = await site.node.signIn('anna')
-    const client = await site.node.connect(anna)
-    const id = await upload(site.node, anna, Buffer.from('plan'), { name: 'plan.txt' })
-    await client.say(channel, 'see', { files: [id] })
-    expect(String((await ask(site.node, anna, `/files/${id}`))?.body)).toBe('plan')
-    expect((await core.owner.api.storedFiles.get.query({ id })).fetched).toHaveLength(1)
-    site.line.cut()
-    await client.next('notice', ({ code }) => code === 'home')
-    expect(String((await ask(site.node, anna, `/files/${id}`))?.body)).toBe('plan')
-    await expect(upload(site.node, anna, Buffer.from('x'), { name: 'x.txt' })).rejects.toThrow(
-      'Update every core node',
-    )
-  })
 })

@@ -15,6 +15,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { decodeEdgeCode } from '../../src/cluster/join/join-code.ts'
 import { edgePath } from '../../src/edge/link/protocol.ts'
+import { version as ownVersion } from '../../src/platform/version.ts'
 import { randomFrom } from '../../src/state/simulation-fixture.ts'
 import { createKeyPair } from '../../src/trust/ca.ts'
 import { hostnamesOf, publicKeyText } from '../../src/trust/certificates.ts'
@@ -379,9 +380,9 @@ test('who asks for a place as an edge node needs a code first, and gets nobody e
   const [{ code }] = [await invite('pier'), await invite('dock')]
   // However they are written.
   const addresses = ['node1.local', 'NODE1.Testbed.internal', 'testbed.internal.', 'fd00:0::7']
-  const join = (secret: string) =>
+  const join = (secret: string, version = ownVersion) =>
     home.owner.api.edges.join.mutate({
-      ...{ secret, key: 'k'.repeat(43), version: '0.2.0', nodeName: 'dock', addresses },
+      ...{ secret, key: 'k'.repeat(43), version, nodeName: 'dock', addresses },
       webKey: publicKeyText(createKeyPair().publicKey),
     })
   const index = async () => (await home.owner.api.cluster.status.query()).members[0]?.index ?? 0
@@ -389,6 +390,10 @@ test('who asks for a place as an edge node needs a code first, and gets nobody e
   for (let i = 0; i < guesses; i++)
     await expect(join(`a guess of many ${i}`)).rejects.toMatchObject({ code: 'wrong-code' })
   expect((await index()) - before).toBeLessThan(guesses)
+  // The invitation stays valid for the updated node.
+  await expect(join(decodeEdgeCode(code).secret, '0.2.0')).rejects.toThrow(
+    'dock runs version 0.2.0, which is too old',
+  )
   const { own } = await join(decodeEdgeCode(code).secret)
   const certificate = own?.certificate ?? ''
   expect(hostnamesOf(certificate)).toEqual(['localhost'])

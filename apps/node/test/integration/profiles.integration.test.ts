@@ -1,12 +1,11 @@
-/** Default channels, profiles and group conversations, at the core and at edge nodes of this version and of 0.2.0. */
+/** Default channels, profiles and group conversations, at the core and at edge nodes. */
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { limits } from '@holdfast/api/contract/limits'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
-import { releaseOf, runBy, useRelease } from '../compat/built-releases.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
 import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
@@ -182,61 +181,53 @@ test('the command line names a group conversation in any order, and sets default
   expect(await run('channel', 'default', 'lobby', '--undo')).toBe('New people no longer join lobby.\n')
 })
 
-describe('with an earlier release', { tags: 'full' }, () => {
-  const beforeProfiles = useRelease(releaseOf('0.2.0'))
-
-  test('an edge node gets both after its update from 0.2.0, and keeps them during an outage', {
-    timeout: 120_000,
-  }, async () => {
-    const { id } = await ann.api.channels.directGroup.mutate({ people: ['bo', 'cy'] })
-    const before = await bo.api.profiles.update.mutate({ picture: jpeg(), status })
-    await using site = await startEdge(core, {
-      channels: [await core.newChannel([])],
-      ...runBy(beforeProfiles()),
-    })
-    const there = await site.node.signIn('ann')
-    const shown = () =>
-      eventually('the conversation is at the site', async () => {
-        const client = await site.node.raw()
-        const { channels } = await client.authenticate(there.token)
-        await client.close()
-        return channels.find((channel) => channel.id === id)
-      })
-    const old = await shown()
-    expect([old.kind, old.name, old.peer]).toEqual(['direct', 'ann,bo,cy', undefined])
-    await cy.api.profiles.update.mutate({ status })
-    await (await site.node.connect(there)).say(id, 'from the previous release')
-
-    site.node.program = undefined
-    await site.node.restart()
-    expect(await shown()).toMatchObject({ name: null, peers: [{ name: 'bo' }, { name: 'cy' }] })
-    const arrives = (digest: string | null, code: number) =>
-      eventually(
-        'the picture is replicated',
-        async () => (await getPicture(site.node, digest, there)).status === code,
-      )
-    await arrives(before.picture, 200)
-    const after = await bo.api.profiles.update.mutate({ picture: jpeg() })
-    await arrives(after.picture, 200)
-    await arrives(before.picture, 404)
-
-    site.line.cut()
-    const client = await site.node.connect(there)
-    await client.next('notice', ({ home }) => home?.isConnected === false)
-    expect([await profileOf(there, bo), (await profileOf(there, cy))?.status]).toEqual([after, status])
-    expect((await getPicture(site.node, after.picture, there)).status).toBe(200)
-    expect((await there.api.channels.directGroup.mutate({ people: ['cy', 'bo'] })).id).toBe(id)
-    await expect(there.api.channels.directGroup.mutate({ people: ['bo', 'olga'] })).rejects.toThrow(
-      /link to the core is down/,
-    )
-    client.send({ t: 'send', channel: id, id: nextId(), body: 'during the outage' })
-    await client.next('pending')
-    await bo.api.profiles.update.mutate({ picture: null })
-    site.line.repair()
-    await client.next('ack')
-    expect(await bodiesAt(core, cy, id)).toEqual(['1 from the previous release', '2 during the outage'])
-    await arrives(after.picture, 404)
+test('an edge node gets both, and keeps them during an outage', {
+  tags: 'full',
+  timeout: 120_000,
+}, async () => {
+  const { id } = await ann.api.channels.directGroup.mutate({ people: ['bo', 'cy'] })
+  const before = await bo.api.profiles.update.mutate({ picture: jpeg(), status })
+  await using site = await startEdge(core, {
+    channels: [await core.newChannel([])],
   })
+  const there = await site.node.signIn('ann')
+  const shown = () =>
+    eventually('the conversation is at the site', async () => {
+      const client = await site.node.raw()
+      const { channels } = await client.authenticate(there.token)
+      await client.close()
+      return channels.find((channel) => channel.id === id)
+    })
+  expect(await shown()).toMatchObject({ name: null, peers: [{ name: 'bo' }, { name: 'cy' }] })
+  await cy.api.profiles.update.mutate({ status })
+  await (await site.node.connect(there)).say(id, 'before the outage')
+
+  const arrives = (digest: string | null, code: number) =>
+    eventually(
+      'the picture is replicated',
+      async () => (await getPicture(site.node, digest, there)).status === code,
+    )
+  await arrives(before.picture, 200)
+  const after = await bo.api.profiles.update.mutate({ picture: jpeg() })
+  await arrives(after.picture, 200)
+  await arrives(before.picture, 404)
+
+  site.line.cut()
+  const client = await site.node.connect(there)
+  await client.next('notice', ({ home }) => home?.isConnected === false)
+  expect([await profileOf(there, bo), (await profileOf(there, cy))?.status]).toEqual([after, status])
+  expect((await getPicture(site.node, after.picture, there)).status).toBe(200)
+  expect((await there.api.channels.directGroup.mutate({ people: ['cy', 'bo'] })).id).toBe(id)
+  await expect(there.api.channels.directGroup.mutate({ people: ['bo', 'olga'] })).rejects.toThrow(
+    /link to the core is down/,
+  )
+  client.send({ t: 'send', channel: id, id: nextId(), body: 'during the outage' })
+  await client.next('pending')
+  await bo.api.profiles.update.mutate({ picture: null })
+  site.line.repair()
+  await client.next('ack')
+  expect(await bodiesAt(core, cy, id)).toEqual(['1 before the outage', '2 during the outage'])
+  await arrives(after.picture, 404)
 })
 
 test('managers edit the topic; members create and archive channels only if the facility allows it', async () => {

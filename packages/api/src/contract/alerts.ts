@@ -84,7 +84,7 @@ export type PendingApproval =
 export interface AlertList {
   /** Open alerts, the most severe first. */
   alerts: NodeAlert[]
-  /** Connected nodes whose alerts are unknown, because they did not answer or run a version before 0.3.0. */
+  /** Connected nodes whose alerts are unknown, because they did not answer. */
   unknownNodes: string[]
   approvals: PendingApproval[]
 }

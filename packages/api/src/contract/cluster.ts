@@ -48,7 +48,7 @@ export const clusterAdmit = z.object({
   httpsPort: portSchema,
   peerPort: portSchema,
   raftPort: portSchema,
-  /** The key by which the members are to know it: P-256, SPKI, DER, base64. Nodes before 0.2.0 send none. */
+  /** The key by which the members are to know it: P-256, SPKI, DER, base64. Optional, so that a node of 0.1.0 is told to update. */
   publicKey: z.base64().length(publicKeyCharacters).optional(),
   /** The key with which it serves clients, in the same form. */
   webKey: z.base64().length(publicKeyCharacters).optional(),
@@ -220,7 +220,7 @@ export const admissionSchema = z.object({
   initialCluster: z.string(),
   /**
    * The facility's authority, and the new node's certificate for clients by it; all PEM. Its key is given over the peer link, to
-   * nodes that vote. A member before 0.2.0 gives the key, and no certificate.
+   * nodes that vote.
    */
   authority: z.object({
     certificate: z.string(),
@@ -229,7 +229,7 @@ export const admissionSchema = z.object({
   }),
   /**
    * The authority between the nodes, and the new node's certificate by it; all PEM. Its key is given over the peer link, to nodes
-   * that vote. A member before 0.2.0 gives the key, and nothing but the first two.
+   * that vote.
    */
   interconnect: z.object({
     certificate: z.string(),

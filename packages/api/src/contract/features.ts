@@ -5,63 +5,22 @@
  * candidate lacks the features of its release, unless their rows name the candidate.
  */
 export const features = {
-  base: '0.1.0',
-  pins: '0.1.1',
-
+  // Every running node has these. The state machine reads them, because a log entry that an older cluster left unapplied must have
+  // the same result as on the replicas that applied it.
   /** The state machine checks who proposes a command, and which history a membership change exposes. */
   accessRules: '0.2.0',
-  backupManagement: '0.2.0',
-  caReplacement: '0.2.0',
-  cloneDetection: '0.2.0',
-  edgeNodes: '0.2.0',
-  facilityTime: '0.2.0',
-  factors: '0.2.0',
-  files: '0.2.0',
-  grants: '0.2.0',
-  keyPinning: '0.2.0',
-  keyRotation: '0.2.0',
-  messageExport: '0.2.0',
-  notices: '0.2.0',
-  reservedNames: '0.2.0',
-  rollbackRecords: '0.2.0',
-  sessionTracking: '0.2.0',
-  tokens: '0.2.0',
-  topology: '0.2.0',
-
-  alarms: '0.3.0',
-  alertRules: '0.3.0',
-  auditForwarding: '0.3.0',
-  backupTargets: '0.3.0',
-  defaultChannels: '0.3.0',
-  deviceMonitoring: '0.3.0',
-  editConflicts: '0.3.0',
-  externalIdentities: '0.3.0',
-  /** The log command that carries any operation, and entries of any kind at edge nodes. */
-  genericOperations: '0.3.0',
-  /** Certificates of edge nodes omit the URI name that Go rejects. */
-  goCompatibleCertificates: '0.3.0',
-  groupConversations: '0.3.0',
-  groupReplication: '0.3.0',
-  /** Key rotation leaves the files of a backup unchanged. */
-  immutableBackupFiles: '0.3.0',
-  imports: '0.3.0',
-  messageData: '0.3.0',
+  fileRetention: '0.2.0',
   /** Erasing a user also removes the name from notices and files. */
   nameScrubbing: '0.3.0',
-  nodeManagement: '0.3.0',
-  /** The core creates the direct conversation of a queued message. */
-  offlineDirectChannels: '0.3.0',
-  /** The core limits an offline session of staff to a member's permissions. */
-  offlineStaff: '0.3.0',
-  offlineUserReports: '0.3.0',
-  pagers: '0.3.0',
-  preferences: '0.3.0',
-  profiles: '0.3.0',
-  reactions: '0.3.0',
   scopedGrants: '0.3.0',
-  siteFiles: '0.3.0',
   totpResync: '0.3.0',
-  webhookCa: '0.3.0',
+
+  // These identify the release that wrote a courier file or a backup.
+  edgeNodes: '0.2.0',
+  /** The log command that carries any operation, and entries of any kind at edge nodes. */
+  genericOperations: '0.3.0',
+  /** Key rotation leaves the files of a backup unchanged. */
+  immutableBackupFiles: '0.3.0',
 
   accountLanguage: '0.4.0',
   /** The state table of alarms: revisions, requests for help and recipients who follow the channel. */

@@ -21,12 +21,17 @@ export interface CourierImported {
   /** Entries that home has decided about, and those of them that it has refused. */
   entries: number
   refused: number
+  /** The update that the edge node needs before it gets a reply. */
+  tooOld?: string
 }
 
 /** Carries in a file what a line to an edge node would; the file is `courier` in the data folder. */
 export interface CourierApi {
-  /** `withFiles`: queued entries that stay at the site, because a courier carries no files. */
-  courierExport(value: LocalInput): Promise<{ entries: number; withFiles?: number }>
+  /**
+   * `withFiles`: queued entries that stay at the site, because a courier carries no files. `tooOld`: the update that the core
+   * needs before it gets any entry.
+   */
+  courierExport(value: LocalInput): Promise<{ entries: number; withFiles?: number; tooOld?: string }>
   courierImport(value: LocalInput): Promise<CourierImported>
 }
 

@@ -124,7 +124,7 @@ export const inputsViewSchema = z.object({
   sharedAddress: z.string().max(64).optional(),
   /** The first name for which the node serves a site certificate. */
   siteName: z.string().max(253).optional(),
-  /** Null on a gateway or an edge node before 0.3.0, which have no inputs. */
+  /** Null on a gateway, which has no inputs. */
   inputs: z.array(inputViewSchema).nullable(),
 })
 export type InputsView = z.infer<typeof inputsViewSchema>

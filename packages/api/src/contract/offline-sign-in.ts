@@ -25,7 +25,7 @@ export interface SiteSignIn {
   name: string
   /**
    * `current`: the edge node has just answered. `last-known`: it has not, and this is its last report. `unknown`: it has never
-   * reported. `needs-update`: it or a core node runs a version before 0.3.0.
+   * reported. `needs-update`: only from a node before 0.5.0, when the edge node or a core node runs 0.2.0.
    */
   status: 'current' | 'last-known' | 'unknown' | 'needs-update'
   /** The lease as the site knows it; null without a report. */

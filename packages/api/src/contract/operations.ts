@@ -105,8 +105,8 @@ export interface OperationRule {
   permission: 'read' | 'send' | 'change' | 'pin'
   /** Whose message it may act on: only the author's own, also as a manager, or anybody's. Null: it acts on none. */
   target: 'own' | 'managed' | 'any' | null
-  /** The feature that every core node must support. */
-  feature: Feature
+  /** The feature that every core node must support. Absent if every version that may run in a facility does. */
+  feature?: Feature
   /** Whether an edge node queues it during an outage. */
   isQueued: boolean
   isUnread: boolean
@@ -132,7 +132,6 @@ const onAlarm = {
   permission: 'read',
   // state/alarms/alarm-access.ts checks the user's relation to the alarm.
   target: 'any',
-  feature: 'alarms',
   isQueued: true,
   isUnread: false,
   isIndexed: false,
@@ -168,7 +167,6 @@ export const operations = {
     kind: 'text',
     permission: 'send',
     target: null,
-    feature: 'base',
     isQueued: true,
     isUnread: true,
     isIndexed: true,
@@ -179,7 +177,6 @@ export const operations = {
     kind: 'edit',
     permission: 'change',
     target: 'own',
-    feature: 'base',
     isQueued: true,
     isUnread: false,
     isIndexed: true,
@@ -190,7 +187,6 @@ export const operations = {
     kind: 'delete',
     permission: 'change',
     target: 'managed',
-    feature: 'base',
     isQueued: true,
     isUnread: false,
     isIndexed: true,
@@ -202,7 +198,6 @@ export const operations = {
     kind: 'pin',
     permission: 'pin',
     target: 'any',
-    feature: 'genericOperations',
     isQueued: true,
     isUnread: false,
     isIndexed: false,
@@ -219,7 +214,6 @@ export const operations = {
     kind: 'reaction',
     permission: 'change',
     target: 'any',
-    feature: 'reactions',
     isQueued: true,
     isUnread: false,
     isIndexed: false,
@@ -246,7 +240,6 @@ export const operations = {
     permission: 'read',
     // Its handler checks `seq`, because a saved message can be removed from the list after it was deleted.
     target: null,
-    feature: 'preferences',
     isQueued: true,
     isUnread: false,
     isIndexed: false,

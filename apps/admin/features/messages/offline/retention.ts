@@ -14,7 +14,7 @@ import { noteWrite, removeAllRows, removeHistory, setStoreEnabled } from './mess
 import { type OutboxContents, readOutbox } from './stored-outbox.ts'
 import { mayStore, type StoredSession, sessionKey, storedSession, writeItem } from './stored-session.ts'
 
-/** `storeUntil` is absent in the response of a node before version 0.3.0, and `signedInAt` before 0.4.0. */
+/** `signedInAt` is absent in the response of a node before version 0.4.0. */
 type Me = Caller & { storeUntil?: number | null; signedInAt?: number | null }
 
 /** The outbox as it was when policy forbade storage, until the tab has taken it over. */

@@ -62,6 +62,7 @@ const titles: Record<string, string> = {
   'malware-scanner': t`Malware scanner check`,
   'member-alerts': t`Cluster alerts`,
   'member-monitor': t`Cluster monitoring`,
+  'member-versions': t`Version check of cluster members`,
   'member-record': t`Publishing node details`,
   'membership-review': t`Assigning channels to programs`,
   'mfa-enrolment': t`Second-factor enrolment`,

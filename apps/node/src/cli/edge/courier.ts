@@ -44,12 +44,12 @@ const carrying = (name: string) =>
     .option('--json', 'print one JSON value')
 
 async function exportFile(file: string, flags: CourierFlags): Promise<void> {
-  const { entries, withFiles } = await ask<{ entries: number; withFiles?: number }>(
+  const { entries, withFiles, tooOld } = await ask<{ entries: number; withFiles?: number; tooOld?: string }>(
     'local.courierExport',
     flags,
   )
   await take(flags, file)
-  if (flags.json) return printJson({ entries, withFiles })
+  if (flags.json) return printJson({ entries, withFiles, tooOld })
   print(
     `${file} contains ${count(entries, 'queued message or change', 'queued messages and changes')} for the core.`,
   )
@@ -57,6 +57,8 @@ async function exportFile(file: string, flags: CourierFlags): Promise<void> {
     print(
       `Not included: ${count(withFiles, 'message with files or change to one', 'messages with files or changes to them')}. These stay queued until the link is restored.`,
     )
+  if (tooOld !== undefined)
+    print(`${tooOld} All messages stay queued until a reply from the updated core is imported here.`)
   print(`Import it on a core node:  holdfast courier import FILE --data DIR`)
 }
 
@@ -71,7 +73,9 @@ async function importFile(file: string, flags: CourierFlags): Promise<void> {
     print(
       'The senders can see their undelivered messages, with the reason, on the core: holdfast undelivered',
     )
-  if (done.isHome) print(`${file} now contains the reply. Import it on the edge node.`)
+  if (done.tooOld !== undefined)
+    print(`${done.tooOld} The reply is empty; export a new file after the update.`)
+  else if (done.isHome) print(`${file} now contains the reply. Import it on the edge node.`)
 }
 
 const ask = <Answer>(procedure: string, { data, port }: CourierFlags): Promise<Answer> =>

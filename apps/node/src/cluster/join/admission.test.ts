@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { version as ownVersion } from '../../platform/version.ts'
 import { fingerprint } from '../../trust/certificates.ts'
 import { createTrust } from '../../trust/files.ts'
 import { requestAdmission } from './admission.ts'
@@ -20,7 +21,7 @@ const candidate = {
 }
 
 /** A node of a facility of its own, that takes nobody in. */
-async function startFacility() {
+async function startFacility(version = ownVersion) {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-admission-'))
   const { authority, node } = await createTrust(folder, {
     facility: 'Testbed',
@@ -35,6 +36,8 @@ async function startFacility() {
     const path = request.url?.split('?')[0] ?? ''
     asked.push(path)
     if (path === '/ca.pem') response.end(authority.certificate)
+    else if (path === '/trpc/setup.state')
+      response.end(JSON.stringify({ result: { data: { nodeName: 'node1', version } } }))
     else response.writeHead(500).end()
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -63,4 +66,17 @@ test('a node of another facility at the address of a member is passed over, and 
     'does not belong to the facility that created the code',
   )
   expect(stranger.asked).toEqual(['/ca.pem', '/ca.pem'])
+})
+
+test('a node does not use its code with a cluster that is too old', async () => {
+  using old = await startFacility('0.2.0')
+  const code = encodeJoinCode({
+    members: [old.member],
+    caFingerprint: old.caFingerprint,
+    secret: 's'.repeat(32),
+  })
+  await expect(requestAdmission(code, candidate)).rejects.toThrow(
+    'node1 runs version 0.2.0, which is too old',
+  )
+  expect(old.asked).toEqual(['/ca.pem', '/trpc/setup.state'])
 })

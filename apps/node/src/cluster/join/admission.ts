@@ -9,7 +9,7 @@ import { publicKeyText } from '../../trust/certificates.ts'
 import { adoptTrust } from '../../trust/files.ts'
 import { adoptInterconnect } from '../../trust/interconnect.ts'
 import { grantSchema } from '../key-rotation/interconnect-grant.ts'
-import { askFacility } from './ask-facility.ts'
+import { askToJoin } from './ask-facility.ts'
 import { decodeJoinCode } from './join-code.ts'
 
 /** A cluster that elects its leader, or adds another node, refuses; the request is repeated for this long. */
@@ -59,7 +59,7 @@ export async function requestAdmission(
   onWait: (reason: string) => void = () => {},
 ): Promise<Admission> {
   const join = decodeJoinCode(code)
-  return await askFacility(join, ({ cluster }) =>
+  return await askToJoin(join, ({ cluster }) =>
     patiently(() => cluster.admit.mutate({ ...candidate, secret: join.secret }), onWait),
   )
 }

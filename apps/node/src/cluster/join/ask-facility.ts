@@ -2,6 +2,8 @@ import { type Api, createApi } from '@holdfast/api/client/api'
 import { createNodeFetch, fetchUntrustedCa } from '@holdfast/api/client/node'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { httpsUrl } from '../../platform/addresses.ts'
+import { version } from '../../platform/version.ts'
+import { whyTooOld } from '../../platform/version-window.ts'
 import { fingerprint } from '../../trust/certificates.ts'
 import { refuseEdge } from '../../trust/edge-mark.ts'
 import type { FacilityCode } from './join-code.ts'
@@ -33,6 +35,22 @@ export async function askFacility<T>(
   }
   throw failure
 }
+
+/**
+ * `askFacility` for a node that wants to join. It does not use the code with a node that is too old.
+ * @throws HoldfastError `conflict` for such a node, and as `askFacility`
+ */
+export const askToJoin: typeof askFacility = (code, ask, options) =>
+  askFacility(
+    code,
+    async (api) => {
+      const other = await api.setup.state.query()
+      const tooOld = whyTooOld({ name: other.nodeName, version: other.version }, version)
+      if (tooOld !== null) throw new HoldfastError('conflict', tooOld)
+      return await ask(api)
+    },
+    options,
+  )
 
 /** A node of another facility learns nothing of the code; the address may have been a member's before. */
 function stranger(ca: string, origin: string): HoldfastError {

@@ -1,6 +1,5 @@
 import type { Authority } from '../../data/authority.ts'
 import { systemActor } from '../../state/commands.ts'
-import { supports } from '../../state/feature-gates.ts'
 import { isUnderWay } from '../../state/rollout.ts'
 import { stateIn } from '../../state/rotation.ts'
 import { authorityId, prepareNextAuthority, readNextAuthority } from '../../trust/interconnect.ts'
@@ -30,9 +29,8 @@ export class RotationLeader {
     const core = this.#core
     const cluster = this.#cluster
     const nodes = [...core.directory.nodes.values()]
-    const isUnderstood = supports(cluster.commonVersion, 'keyRotation')
     // A member without a key would be cut off from the peer link as soon as it has missed the change.
-    if (!cluster.log.writable || !isUnderstood || nodes.some(({ peerKey }) => peerKey === null)) return
+    if (!cluster.log.writable || nodes.some(({ peerKey }) => peerKey === null)) return
     // An update restarts nodes as well, and one of them at a time is enough.
     if (isUnderWay(core.directory.settings.get('rollout'))) return
     const rotation = core.directory.settings.get('interconnect')

@@ -69,7 +69,6 @@ test('regression: a member that was given another address does not tell the othe
     config: configSchema.parse({ dataDir: folder.path }),
     version: '0.2.0',
     httpsPort: 7443,
-    commonVersion: () => '0.2.0',
   })
   folder.membership.update({ address: '10.0.0.2' })
   await row.update()

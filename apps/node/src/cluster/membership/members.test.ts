@@ -2,11 +2,15 @@ import type { ClusterAdmit } from '@holdfast/api/contract/cluster'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Authority } from '../../data/authority.ts'
 import { EtcdError } from '../../log/etcd/errors.ts'
+import { version as ownVersion } from '../../platform/version.ts'
+import { createKeyPair } from '../../trust/ca.ts'
+import { publicKeyText } from '../../trust/certificates.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { assertOwnPlace, Members } from './members.ts'
 
 /** The leader n_1 of three voters, whose etcd adds no member until it has restarted. */
-function leader(away: string[]) {
+function leader(away: string[], version = ownVersion) {
+  const publicKey = publicKeyText(createKeyPair().publicKey)
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const ids = ['n_1', 'n_2', 'n_3']
@@ -25,12 +29,12 @@ function leader(away: string[]) {
     reports: { alive: isThere },
     chains: { disagreements: () => new Map() },
   }
-  const cluster = { nodeId: 'n_1', commonVersion: '0.0.1', etcdMembers, attendance: { isThere }, log }
+  const cluster = { nodeId: 'n_1', commonVersion: '0.2.0', etcdMembers, attendance: { isThere }, log }
   const directory = { nodes: new Map(nodes.map((node) => [node.id, node])) }
   const core = { directory, proposer: { propose }, folder: { interconnect: null } }
   const members = new Members(core as unknown as Authority, cluster as unknown as ClusterNode)
   const candidate: ClusterAdmit = {
-    ...{ secret: 'secret', nodeId: 'n_4', nodeName: 'node4', version: '0.0.1' },
+    ...{ secret: 'secret', nodeId: 'n_4', nodeName: 'node4', version, publicKey, webKey: publicKey },
     ...{ address: '10.0.0.4', httpsPort: 7443, peerPort: 7444, raftPort: 7446 },
   }
   return {
@@ -51,9 +55,16 @@ test('regression: while a voter is away a new node is told to wait, and keeps it
   })
 })
 
+test('a node that is too old cannot join, even while a member is recorded with its version', async () => {
+  expect(await leader([], '0.2.0').admit()).toMatchObject({
+    end: { code: 'conflict', message: expect.stringContaining('node4 runs version 0.2.0, which is too old') },
+    commands: [],
+  })
+})
+
 test('regression: a new node is added after the restart of an etcd that took voters for away', async () => {
   const { admit, restartEtcd } = leader([])
-  expect((await admit()).commands).toEqual(['node.add', 'node.update'])
+  expect((await admit()).commands).toEqual(['node.add', 'node.pinKey', 'node.update'])
   expect(restartEtcd).toHaveBeenCalledOnce()
 })
 

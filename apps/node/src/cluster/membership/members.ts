@@ -8,10 +8,11 @@ import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
 import { raftUrl } from '../../platform/addresses.ts'
 import { newId } from '../../platform/random.ts'
 import { tryPort } from '../../platform/try-port.ts'
+import { version as ownVersion } from '../../platform/version.ts'
+import { whyTooOld } from '../../platform/version-window.ts'
 import { compareVersions, isVersion, majorVersion } from '../../platform/versions.ts'
 import { type Actor, systemActor } from '../../state/commands.ts'
 import type { NodeRecord } from '../../state/directory.ts'
-import { supports } from '../../state/feature-gates.ts'
 import { publicKeyHash, readPublicKey } from '../../trust/certificates.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { newSecret, secretHash } from '../join/join-code.ts'
@@ -29,6 +30,8 @@ const writableAgainMs = 100
 const farewellMs = 1500
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
+
+type Candidate = ClusterAdmit & { publicKey: string; webKey: string }
 
 export class Members {
   private readonly core: Authority
@@ -55,10 +58,11 @@ export class Members {
 
   /** Takes a new node in as a learner; it votes as soon as it has caught up. */
   async admit(value: ClusterAdmit, remote: string): Promise<Admission> {
-    assertJoinable(value.version, this.cluster)
+    assertJoinable(value, this.cluster)
     assertOneState(this.cluster)
     // The keys of the authorities are given to nodes that vote, over the peer link, and to nobody who asks from outside.
-    if (this.pinsKeys && (value.publicKey === undefined || value.webKey === undefined))
+    const { publicKey, webKey } = value
+    if (publicKey === undefined || webKey === undefined)
       throw new HoldfastError('bad-request', 'The new node sent no keys; update it to this version.')
     // Two requests at the same moment would both find no learner.
     if (this.admitting) throw joins('Another node')
@@ -66,16 +70,16 @@ export class Members {
     try {
       await this.assertNobodyElseLearns(value)
       this.assertVotersThere(value)
-      return await this.takeIn(value, remote)
+      return await this.takeIn({ ...value, publicKey, webKey }, remote)
     } finally {
       this.admitting = false
     }
   }
 
-  private async takeIn(value: ClusterAdmit, remote: string): Promise<Admission> {
+  private async takeIn(value: Candidate, remote: string): Promise<Admission> {
     const { core } = this
     const { secret, nodeId, nodeName, publicKey, webKey: _, ...where } = value
-    const key = publicKey === undefined ? null : hashOf(publicKey)
+    const key = hashOf(publicKey)
     const actor: Actor = { ...systemActor, remote }
     await core.proposer.propose('node.add', actor, {
       id: nodeId,
@@ -86,8 +90,7 @@ export class Members {
     const url = raftUrl(where.address, where.raftPort)
     let members: EtcdMember[]
     try {
-      if (key !== null && this.pinsKeys)
-        await core.proposer.propose('node.pinKey', systemActor, { id: nodeId, key })
+      await core.proposer.propose('node.pinKey', systemActor, { id: nodeId, key })
       members = (await this.addLearner(nodeId, url)).members
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error)
@@ -315,13 +318,8 @@ export class Members {
     return members.every(({ learner, name }) => learner || name === nodeId || log.reports.alive(name))
   }
 
-  /** Whether every member understands that nodes have keys of their own. */
-  private get pinsKeys(): boolean {
-    return supports(this.cluster.commonVersion, 'keyPinning')
-  }
-
   private async admission(
-    { nodeId, nodeName, address, publicKey, webKey }: ClusterAdmit,
+    { nodeId, nodeName, address, publicKey, webKey }: Candidate,
     members: readonly EtcdMember[],
   ): Promise<Admission> {
     const { core, cluster } = this
@@ -333,16 +331,8 @@ export class Members {
       ...this.places(members),
       facility: directory.settings.get('facility'),
       generation: cluster.generation,
-      // Among nodes before 0.2.0, each issues its own certificates.
-      authority:
-        webKey === undefined || !this.pinsKeys
-          ? trust.authority
-          : await facilityGrantTo(trust.authority, { nodeName, address, publicKey: webKey }, now),
-      interconnect: await grantTo(
-        interconnect,
-        { nodeId, address, publicKey: publicKey ?? '', votes: publicKey === undefined || !this.pinsKeys },
-        now,
-      ),
+      authority: await facilityGrantTo(trust.authority, { nodeName, address, publicKey: webKey }, now),
+      interconnect: await grantTo(interconnect, { nodeId, address, publicKey, votes: false }, now),
     }
   }
 
@@ -414,7 +404,9 @@ const joins = (who: string, hint = '') =>
 const indexOf = (log: EtcdLog, { name }: EtcdMember): number => log.reports.of(name)?.index ?? 0
 
 /** Only nodes of the same major version, and no older one than the oldest member, understand the state. */
-function assertJoinable(version: string, cluster: ClusterNode): void {
+function assertJoinable({ nodeName: name, version }: ClusterAdmit, cluster: ClusterNode): void {
+  const tooOld = whyTooOld({ name, version }, ownVersion)
+  if (tooOld !== null) throw new HoldfastError('conflict', tooOld)
   const oldest = cluster.commonVersion
   const isOfLine = isVersion(version) && majorVersion(version) === majorVersion(oldest)
   if (isOfLine && compareVersions(version, oldest) >= 0) return

@@ -4,7 +4,6 @@ import type { Membership } from '../../data/membership.ts'
 import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
 import { systemActor } from '../../state/commands.ts'
 import type { NodeRecord } from '../../state/directory.ts'
-import { supports } from '../../state/feature-gates.ts'
 import { fingerprint, keyHash } from '../../trust/certificates.ts'
 
 export interface OwnRowOptions {
@@ -14,8 +13,6 @@ export interface OwnRowOptions {
   membership: Membership
   version: string
   httpsPort: number
-  /** The oldest version that a member runs. */
-  commonVersion: () => string
 }
 
 /** Keeps the row of this node up to date, which the others go by: address, version, certificate, etcd id, key. */
@@ -54,19 +51,17 @@ export class OwnRow {
     await this.#pinKey(row)
   }
 
-  /** The first member pins its key itself, and so does one of a version before 0.2.0. */
+  /** The first member pins its key itself, and so does one that was updated from 0.1.0. */
   async #pinKey({ id, name, peerKey }: NodeRecord): Promise<void> {
-    const { core, commonVersion } = this.#o
+    const { core } = this.#o
     const { interconnect } = core.folder
     if (interconnect === null) return
     const key = keyHash(interconnect.node.certificate)
     // One that was in another cluster before has another key now.
     const isAlone = core.directory.nodes.size === 1
     if (peerKey === key) core.alerts.clear('peer-key')
-    else if (peerKey === null || isAlone) {
-      if (supports(commonVersion(), 'keyPinning'))
-        await core.proposer.propose('node.pinKey', systemActor, { id, key })
-    } else
+    else if (peerKey === null || isAlone) await core.proposer.propose('node.pinKey', systemActor, { id, key })
+    else
       core.alerts.raise(
         'alert',
         'peer-key',

@@ -11,7 +11,6 @@ import { Job } from '../../platform/jobs/job.ts'
 import { randomToken } from '../../platform/random.ts'
 import { leftOutAction } from '../../state/apply/cluster.ts'
 import { systemActor } from '../../state/commands.ts'
-import { coreSupports } from '../../state/feature-gates.ts'
 
 /** How long the alert stands: long enough to be seen after a week-end. */
 const alertMs = 7 * 86_400_000
@@ -41,10 +40,10 @@ export class LeftOut implements Part {
     this.#isPending = Object.keys(readLeftEntries(this.#core.folder.path)).length > 0
   }
 
-  /** Tells of what was kept here: once the log accepts changes, and every member knows this command. */
+  /** Tells of what was kept here, once the log accepts changes. */
   async #tell(): Promise<void> {
-    const { folder, proposer, directory } = this.#core
-    if (!this.#isPending || !coreSupports(directory, 'rollbackRecords')) return
+    const { folder, proposer } = this.#core
+    if (!this.#isPending) return
     const node = folder.identity.nodeId
     const lost = readLeftEntries(folder.path)
     await proposer.propose('cluster.leftOut', systemActor, { id: `f-${randomToken(6)}`, node, lost })

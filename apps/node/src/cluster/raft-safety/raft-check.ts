@@ -268,18 +268,6 @@ export class RaftCheck {
       const answer = await call(compareCall, peer, question)
       return { name: peer.name, writes: answer.leader !== null, known, ...answer }
     } catch (error) {
-      // One of an earlier version is there, and knows nothing.
-      if ((error as { code?: unknown }).code === 'not-found')
-        return {
-          name: peer.name,
-          writes: false,
-          known,
-          leader: null,
-          heard: null,
-          runs: true,
-          log: null,
-          entries: [],
-        }
       logger.debug(
         { err: error, node: peer.name },
         "a peer did not answer the query about this node's Raft log",

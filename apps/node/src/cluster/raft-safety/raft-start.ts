@@ -34,7 +34,7 @@ export interface Witness {
   writes: boolean
   /** The furthest that it heard of this node; null: nothing. */
   heard: RaftPlace | null
-  /** The end of its own log; null: it has none, or is of a version that does not tell. */
+  /** The end of its own log; null: it has none. */
   log: LogFacts | null
   /** For each term that both have, the last entry that both could have of it. */
   entries: readonly KnownEntry[]

@@ -42,7 +42,7 @@ async function members() {
   const stack = new AsyncDisposableStack()
   const own = stack.use(await TestPeer.start(1))
   const other = stack.use(await TestPeer.start(2, { server: { calls: leader.forMembers } })).knows(own)
-  directory.nodes.set(b, { id: b, name: 'b', version: '0.2.0', ...other.address })
+  directory.nodes.set(b, { id: b, name: 'b', version: '0.3.0', ...other.address })
   caller.useCluster({
     peers: () => [other.address],
     leader: () => directory.nodes.get(b),
@@ -71,8 +71,8 @@ test('a call fails for an invalid input, an old target, an unknown name or an in
   const handler = vi.fn(() => 0.5)
   pair.leader.handle(count, handler)
   await expect(pair.caller.call(count, 'b', 1 as never)).rejects.toMatchObject({ code: 'bad-request' })
-  await expect(pair.caller.call({ ...count, feature: 'alarms' }, 'b', '')).rejects.toThrow(
-    'Update it to 0.3.0',
+  await expect(pair.caller.call({ ...count, feature: 'jobListing' }, 'b', '')).rejects.toThrow(
+    'Update it to 0.4.0',
   )
   await expect(pair.caller.call({ ...count, name: 'other' }, 'b', '')).rejects.toMatchObject({
     code: 'not-found',

@@ -1,4 +1,6 @@
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
+import { version } from '../../platform/version.ts'
+import { whyTooOld } from '../../platform/version-window.ts'
 import { parseOperation } from '../../state/operations/codec.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import type { EdgeFrame, SessionProof, StateFrame } from '../link/protocol.ts'
@@ -29,8 +31,16 @@ export class CourierFrames {
     this.#o = options
   }
 
-  /** What a line would carry home, with the numbers of the entries in the outbox. */
-  async toHome(fileId: string): Promise<{ since: Since; frames: AsyncGenerator<EdgeFrame>; left: number[] }> {
+  /**
+   * What a line would carry home, with the numbers of the entries in the outbox. A core that is too old would reject newer kinds of
+   * entry for good, so it gets none. Its reply tells whether it has been updated.
+   */
+  async toHome(fileId: string): Promise<{
+    since: Since
+    frames: AsyncGenerator<EdgeFrame>
+    left: number[]
+    tooOld: string | null
+  }> {
     const { store, waiting } = this.#o
     const [place, at, marks, signedOut] = await Promise.all([
       store.ask('place', null),
@@ -39,6 +49,7 @@ export class CourierFrames {
       store.ask('signedOut', null),
       store.ask('carry', fileId),
     ])
+    const tooOld = whyTooOld({ name: null, version: place.version }, version)
     const readers = new Set(marks.map(([, personNo]) => personNo))
     const voices = [...this.#o.voices].flatMap(([no, all]) => (waiting.has(no) || readers.has(no) ? all : []))
     const attachments = this.#o.attachments()
@@ -48,6 +59,7 @@ export class CourierFrames {
       yield { t: 'place', place }
       for (const { tokenHash, proof, nonce } of voices) yield { t: 'show', n: 0, tokenHash, proof, nonce }
       yield { t: 'marks', marks }
+      if (tooOld !== null) return
       for (let after = 0; ; ) {
         const rows = await store.ask('waiting', { after, limit: carriedAtOnce })
         const last = rows.at(-1)
@@ -64,7 +76,7 @@ export class CourierFrames {
       // Behind what was written in them. Every file has them, until a line has told home.
       for (const tokenHash of signedOut) yield { t: 'end', n: 0, tokenHash }
     }
-    return { since: { index: place.index, branch: place.branch, at }, frames: frames(), left }
+    return { since: { index: place.index, branch: place.branch, at }, frames: frames(), left, tooOld }
   }
 
   /**

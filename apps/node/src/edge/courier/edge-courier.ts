@@ -25,7 +25,7 @@ export function edgeCourier({
     courierExport: async ({ proof }) => {
       demand(proof)
       const id = newId('f')
-      const { since, frames, left } = await log.carried.toHome(id)
+      const { since, frames, left, tooOld } = await log.carried.toHome(id)
       await writeCourier(
         file,
         {
@@ -34,6 +34,7 @@ export function edgeCourier({
         },
         frames,
       )
+      if (tooOld !== null) return { entries: 0, tooOld }
       return { entries: log.state.waiting - left.length, ...(left.length > 0 && { withFiles: left.length }) }
     },
     courierImport: async ({ proof }) => {

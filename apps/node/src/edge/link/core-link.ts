@@ -7,6 +7,7 @@ import { WebSocket } from 'ws'
 import type { Clock } from '../../platform/clock.ts'
 import { backoffMs } from '../../platform/jobs/backoff.ts'
 import type { Logger } from '../../platform/logger.ts'
+import type { VersionGuard } from '../../platform/version-window.ts'
 import { refuseEdge } from '../../trust/edge-mark.ts'
 import { CoreProbe } from './core-probe.ts'
 import { LinkSilence } from './link-silence.ts'
@@ -15,7 +16,14 @@ import { LinkStreams, type Meter, type StreamAbout } from './link-streams.ts'
 import { LinkUsage } from './link-usage.ts'
 import { PacedLink } from './paced-link.ts'
 import type { PagerRequest } from './pager-requests.ts'
-import { type CoreFrame, edgePath, type Place, type StateFrame, type TellFrame } from './protocol.ts'
+import {
+  type CoreFrame,
+  edgePath,
+  type HelloFrame,
+  type Place,
+  type StateFrame,
+  type TellFrame,
+} from './protocol.ts'
 import { SendQueue } from './send-queue.ts'
 import { TlsResumption } from './tls-resumption.ts'
 
@@ -38,10 +46,14 @@ export const lineBounds = {
   frameBytes: 64 * 1024 * 1024,
 } as const
 
+/** The core nodes share 1 entry in the version guard, because a link to any of them ends the refusal. */
+const coreId = 'core'
+
 export interface CoreLinkOptions {
   edgeId: string
   key: DeviceKey
   version: string
+  versionGuard: Pick<VersionGuard, 'check' | 'forget'>
   /** Addresses of the nodes at home, `https://host:port`. */
   urls: () => readonly string[]
   /** PEM of the authorities that home's certificates are of. */
@@ -73,6 +85,8 @@ export class CoreLink {
   #settings: LineSettings = lineSettings.parse({})
   readonly usage: LinkUsage
   readonly #known = new TlsResumption()
+  /** The addresses of core nodes that state no version, and have passed the check. */
+  readonly #compatible = new Set<string>()
   #socket: WebSocket | null = null
   #paced: PacedLink | null = null
   #streams: LinkStreams | null = null
@@ -205,7 +219,7 @@ export class CoreLink {
 
   #receive(socket: WebSocket, frame: CoreFrame): void {
     const cut = () => socket.terminate()
-    if (frame.t === 'hello') this.#follow(socket, frame.nonce, frame.at).catch(cut)
+    if (frame.t === 'hello') this.#follow(socket, frame).catch(cut)
     else if (frame.t === 'known') this.#tellPlace(socket).catch(cut)
     else if (frame.t === 'tell') this.#o.onTold(frame)
     else if (frame.t === 'line') this.#settings = frame.settings
@@ -239,10 +253,27 @@ export class CoreLink {
     })
   }
 
-  async #follow(socket: WebSocket, nonce: string, atMs: number): Promise<void> {
+  async #follow(socket: WebSocket, hello: HelloFrame): Promise<void> {
     const { edgeId: edge, key, version } = this.#o
+    const { nonce, at: atMs } = hello
+    if (!(await this.#isCompatible(this.url, hello))) return socket.terminate()
     const proof = await key.proof({ htm: 'GET', htu: `${this.url}${edgePath}`, nonce, atMs })
     if (socket === this.#socket) this.said.ask({ t: 'follow', edge, version, proof })
+  }
+
+  async #isCompatible(url: string, { version }: HelloFrame): Promise<boolean> {
+    const { versionGuard, authorities } = this.#o
+    if (version !== undefined) return versionGuard.check(coreId, { name: null, version }) === null
+    if (this.#compatible.has(url)) {
+      versionGuard.forget(coreId)
+      return true
+    }
+    const probe = new CoreProbe(authorities, lineBounds.silenceMs)
+    const node = await probe.identify(url)
+    probe.close()
+    if (node === null || versionGuard.check(coreId, node) !== null) return false
+    this.#compatible.add(url)
+    return true
   }
 
   async #tellPlace(socket: WebSocket): Promise<void> {

@@ -1,6 +1,8 @@
-/** Asks core nodes whether they can write. */
+/** Asks core nodes whether they can write, and for their version. */
 import { Agent, request } from 'node:https'
 import * as z from 'zod'
+import { parseJson } from '../../platform/parse-json.ts'
+import type { NodeVersion } from '../../platform/version-window.ts'
 
 /** A health check's answer is one short line. The rest of a longer one is discarded. */
 const answerBytes = 4096
@@ -13,6 +15,8 @@ const answerSchema = z.object({
   reason: z.string().nullish(),
   readOnly: z.string().optional(),
 })
+
+const identitySchema = z.object({ holdfast: z.string(), node: z.object({ name: z.string() }) })
 
 export class CoreProbe {
   readonly #agent = new Agent({ keepAlive: true })
@@ -41,10 +45,17 @@ export class CoreProbe {
       return await this.ask(url)
     }
     if (status === 0) this.#older.delete(url)
-    const answer = parseAnswer(body)
+    const answer = answerSchema.safeParse(parseJson(body)).data
     const reason = answer?.writable === false ? answer.reason : answer?.readOnly
     if (answer?.ready && reason) return { state: 'read-only', reason }
     return { state: status === 200 ? 'writable' : 'down' }
+  }
+
+  /** Every release answers this. @returns null if the node did not */
+  async identify(url: string): Promise<NodeVersion | null> {
+    const { body } = await this.#get(`${url}/.well-known/holdfast`)
+    const answer = identitySchema.safeParse(parseJson(body)).data
+    return answer ? { name: answer.node.name, version: answer.holdfast } : null
   }
 
   /** Status 0: there was no complete answer in time. */
@@ -67,13 +78,5 @@ export class CoreProbe {
       })
       asked.on('error', failed).end()
     })
-  }
-}
-
-function parseAnswer(body: string): z.infer<typeof answerSchema> | undefined {
-  try {
-    return answerSchema.safeParse(JSON.parse(body)).data
-  } catch {
-    return undefined
   }
 }

@@ -1,7 +1,4 @@
-/** The compact form of an entry on the link. No other code reads it by position. */
-import { entryKinds } from '@holdfast/api/contract/names'
 import type { Row } from '@holdfast/db'
-import { isFirstReleaseKind } from '../../state/operations/placeholders.ts'
 
 /** Null and 0 are omitted at the end. */
 export type WireEntry = (string | number | null)[]
@@ -38,12 +35,4 @@ export function decodeEntry(wire: WireEntry, frameAt: number): ReplicatedEntry {
     ...{ kind: number(4) ?? 0, priority: number(5) ?? 0, target: number(6), revision: number(7) },
     ...{ files: text(8), writtenAt: number(9), edge: number(10), data: text(11) },
   }
-}
-
-/** An edge node before 0.3.0 gets a later kind of entry as a notice, as an old client does, and a message without its data. */
-export function asPlaceholder(wire: WireEntry): WireEntry {
-  const entry = decodeEntry(wire, 0)
-  if (entry.data === null) return wire
-  if (isFirstReleaseKind(entry.kind)) return encodeEntry({ ...entry, data: null }, 0)
-  return encodeEntry({ ...entry, kind: entryKinds.indexOf('notice'), target: null, data: null }, 0)
 }

@@ -3,7 +3,8 @@
  * of any node at home.
  *
  * 1. Home says `hello` with a nonce.
- * 2. The edge answers `follow`: a proof of its key over the nonce (DPoP, RFC 9449).
+ * 2. The edge answers `follow`: a proof of its key over the nonce (DPoP, RFC 9449). Each end closes the link if the other's
+ *    version is too old.
  * 3. Home says `known`, and the edge says what it has: `place`. Until then home takes no more than a few KB.
  * 4. Home sends `state` frames with everything that is newer, and from then on whatever changes. One with an
  *    index ends a state that home had: the edge stores all up to it in one transaction, and then tells its clients.
@@ -59,6 +60,8 @@ export interface HelloFrame {
   t: 'hello'
   nonce: string
   at: number
+  /** Absent before 0.5.0. */
+  version?: string
 }
 export interface StateFrame {
   t: 'state'
@@ -104,7 +107,7 @@ export interface ReadOnlyFrame {
 }
 export type CoreFrame = HelloFrame | ReadOnlyFrame | { t: 'known' } | LineFrame | StateFrame | TellFrame
 
-/** Edge nodes before 0.4.0 do not state their version; `anyKind` tells those 2 releases apart. */
+/** Edge nodes before 0.4.0 do not state their version. Only a courier file can be from 0.2.0, which lacks `anyKind`. */
 export const edgeVersionOf = ({ edgeVersion, anyKind }: Place): string =>
   edgeVersion ?? (anyKind ? features.genericOperations : features.edgeNodes)
 
@@ -130,14 +133,12 @@ export interface Place {
   copiedFor?: string | undefined
   /** True from 0.3.0 on. */
   anyKind?: boolean | undefined
-  /** Whether it has any `preference` record. Absent before 0.3.0. */
-  hasPreferences?: boolean | undefined
-  /** Whether it has any `alarm` record. Absent before 0.3.0. */
-  hasAlarms?: boolean | undefined
-  /** Absent before 0.3.0. */
+  /** Whether it has any such record. A core before 0.5.0 then sends those that the edge node missed while it ran 0.2.0. */
+  hasPreferences?: boolean
+  hasAlarms?: boolean
+  hasGroups?: boolean
+  /** Absent from a relay, and in a courier file of 0.2.0. */
   profiles?: ProfilesPlace | undefined
-  /** Whether it has any `group` record. Absent before 0.3.0. */
-  hasGroups?: boolean | undefined
   /** The newest branch. */
   branch: string
   /** The newest entry of each channel, by its number. */
@@ -181,13 +182,13 @@ export interface Writer {
   /** When their account had changed last, as far as the edge knew. */
   changedAt: number
   channel: string
-  /** In a direct channel, the id of the other person. Edge nodes before 0.3.0 omit it. */
+  /** In a direct channel, the id of the other person. Absent if 0.2.0 queued the entry. */
   peer?: string | undefined
   /** Null: home had stored the entry, and has lost it. */
   session: string | null
   /** Name of the entry that it changes or answers, as `entryNameSql` gives it. */
   about?: string | undefined
-  /** Of an edit: the target's last edit at the site, by sequence (0: none) and name. Edge nodes before 0.3.0 omit it. */
+  /** Of an edit: the target's last edit at the site, by sequence (0: none) and name. Absent if 0.2.0 queued the entry. */
   revision?: { seq: number; name?: string | undefined } | undefined
   /** Why the core refused one of its files, which makes the entry an undelivered message. */
   refusal?: string | undefined
@@ -228,7 +229,7 @@ export const isMute = (answer: Answer): boolean => isRefusal(answer) && answer[1
 /** Home can neither store the entry nor set it aside: after how long it is said again, while others go on. Null: it is not so. */
 export const putOffMs = (answer: Answer): number | null => (isRefusal(answer) ? answer[3] : null)
 
-/** The core's answer to a write by a user that it lacks. Never reword it: 0.2.0 sends and compares this exact text. */
+/** The core's answer to a write by a user that it lacks. Never reword it: every release sends and compares this exact text. */
 export const unknownWriter = 'Home was set back to an earlier state, which lacks who wrote this.'
 
 /** The entry stays in the outbox. */

@@ -25,7 +25,10 @@ export const homeNodesSchema = z.object({
 export type HomeNodes = z.output<typeof homeNodesSchema>
 
 export interface RelayLinkOptions
-  extends Pick<CoreLinkOptions, 'edgeId' | 'key' | 'version' | 'urls' | 'authorities' | 'clock' | 'logger'> {
+  extends Pick<
+    CoreLinkOptions,
+    'edgeId' | 'key' | 'version' | 'versionGuard' | 'urls' | 'authorities' | 'clock' | 'logger'
+  > {
   onNodes: (nodes: HomeNodes) => void
 }
 

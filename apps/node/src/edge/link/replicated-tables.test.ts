@@ -8,16 +8,6 @@ import { columnsOf, replicatedKinds } from './replicated-tables.ts'
 
 /** The tables and columns that each release sends and expects, in its order. */
 const released = {
-  '0.2.0': [
-    'setting: key value version updatedAt',
-    'node: id name site fingerprint certificate addedAt address httpsPort peerPort version',
-    'former_edge: id no name removedAt trustedAt lostAt',
-    'person: id no name displayName role kind status mustChange createdAt updatedAt factorAskedAt factorOverdue can networks pastClosedAt',
-    'device: id personId name platform site thumbprint publicKey status expiresAt enrolledAt',
-    'session: id personId tokenHash deviceId createdAt expiresAt provenAt shownOn usedAt',
-    'channel: id no kind name topic directKey floor retentionDays fileRetentionDays archivedAt createdBy createdAt',
-    'set_aside: personId clientId channelId body priority at node reason',
-  ],
   '0.3.0': [
     'setting: key value version updatedAt',
     'node: id name site fingerprint certificate addedAt address httpsPort peerPort version',

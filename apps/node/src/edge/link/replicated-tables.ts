@@ -9,8 +9,8 @@ interface Columns<Column> {
 }
 
 interface RecordTable<Column> extends Columns<Column> {
-  /** Older edge nodes receive none of its records. */
-  since: Feature
+  /** Of a new table: older edge nodes receive none of its records. */
+  since?: Feature
   /** Columns of later releases, oldest first. They follow `columns` on the wire, and older edge nodes do not receive them. */
   added?: readonly (readonly [Column, Feature])[]
   /**
@@ -28,9 +28,8 @@ interface RecordTable<Column> extends Columns<Column> {
 
 /** Tables that are sent row by row, in this order. A record is an array, so released `columns` must never change. */
 const records = {
-  setting: { since: 'edgeNodes', scope: 'custom', columns: ['key', 'value', 'version', 'updatedAt'] },
+  setting: { scope: 'custom', columns: ['key', 'value', 'version', 'updatedAt'] },
   node: {
-    since: 'edgeNodes',
     scope: 'all',
     unique: 'name',
     columns: [
@@ -48,12 +47,10 @@ const records = {
     excluded: ['raftPort', 'memberId', 'auditKey', 'peerKey'],
   },
   former_edge: {
-    since: 'edgeNodes',
     scope: 'all',
     columns: ['id', 'no', 'name', 'removedAt', 'trustedAt', 'lostAt'],
   },
   person: {
-    since: 'edgeNodes',
     scope: 'all',
     unique: 'name',
     keepsRows: true,
@@ -87,18 +84,16 @@ const records = {
       'pushCa',
     ],
   },
-  profile: { since: 'profiles', scope: 'custom', columns: ['id', 'picture', 'status'] },
-  picture: { since: 'profiles', scope: 'custom', keepsRows: true, columns: ['id', 'digest', 'data'] },
+  profile: { scope: 'custom', columns: ['id', 'picture', 'status'] },
+  picture: { scope: 'custom', keepsRows: true, columns: ['id', 'digest', 'data'] },
   // Only for mentions: a channel arrives with its resolved members.
   group: {
-    since: 'groupReplication',
     scope: 'all',
     unique: 'name',
     columns: ['id', 'name', 'createdAt'],
     excluded: ['description'],
   },
   device: {
-    since: 'edgeNodes',
     scope: 'custom',
     unique: 'thumbprint',
     columns: [
@@ -116,7 +111,6 @@ const records = {
     excluded: ['certificate', 'serial', 'tags', 'decidedAt', 'decidedBy', 'lastSeenAt'],
   },
   session: {
-    since: 'edgeNodes',
     scope: 'custom',
     unique: 'tokenHash',
     columns: [
@@ -133,7 +127,6 @@ const records = {
     excluded: ['userAgent', 'remote', 'browser', 'trusts'],
   },
   channel: {
-    since: 'edgeNodes',
     scope: 'custom',
     unique: 'name',
     keepsRows: true,
@@ -155,7 +148,6 @@ const records = {
     excluded: ['head', 'lastAt'],
   },
   set_aside: {
-    since: 'edgeNodes',
     scope: 'signedIn',
     columns: ['personId', 'clientId', 'channelId', 'body', 'priority', 'at', 'node', 'reason'],
     added: [
@@ -163,10 +155,9 @@ const records = {
       ['operation', 'undeliveredOperations'],
     ],
   },
-  preference: { since: 'preferences', scope: 'siteUsers', columns: ['personId', 'channelId', 'value'] },
-  alarm_recipients: { since: 'alarms', scope: 'custom', columns: ['id', 'people'] },
+  preference: { scope: 'siteUsers', columns: ['personId', 'channelId', 'value'] },
+  alarm_recipients: { scope: 'custom', columns: ['id', 'people'] },
   alarm: {
-    since: 'alarms',
     scope: 'custom',
     columns: [
       'id',
@@ -207,7 +198,7 @@ const records = {
       ['wasSilenced', 'alarmLifecycle'],
     ],
   },
-  acknowledgement: { since: 'alarms', scope: 'custom', columns: ['personNo', 'alarmId', 'at', 'site'] },
+  acknowledgement: { scope: 'custom', columns: ['personNo', 'alarmId', 'at', 'site'] },
 } as const satisfies { [T in ClusterTable]?: RecordTable<keyof Row<T>> }
 
 /** Tables with their own encoding. A new column needs a change there. */
@@ -272,5 +263,8 @@ export function columnsOf<Kind extends ReplicatedKind>(kind: Kind, version?: str
   const { since, columns, added = [] } = replicated[kind]
   const has = (feature: Feature) => version === undefined || supports(version, feature)
   const later = added.flatMap(([column, feature]) => (has(feature) ? [column] : []))
-  return (has(since) ? [...columns, ...later] : []) as Listed<Declared[Kind], 'columns' | 'added'>[]
+  return (since === undefined || has(since) ? [...columns, ...later] : []) as Listed<
+    Declared[Kind],
+    'columns' | 'added'
+  >[]
 }

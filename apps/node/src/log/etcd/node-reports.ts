@@ -28,7 +28,7 @@ const reportSchema = z.object({
   revision: z.number(),
   durableIndex: z.int(),
   durableRevision: z.number(),
-  /** The newest entry of Raft that its etcd has applied, and thus has on disk; 0: not known, as before version 0.2. */
+  /** The newest entry of Raft that its etcd has applied, and thus has on disk; 0: not known yet. */
   raftIndex: z.int().default(0),
   /** Chains at some indexes before, to be compared by those who are behind. */
   marks: z.array(markSchema).max(64),

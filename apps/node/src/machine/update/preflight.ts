@@ -4,11 +4,13 @@ import { join } from 'node:path'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { bytesOf } from '../../platform/partial-file.ts'
 import { sentence } from '../../platform/sentence.ts'
+import { whyTooOld } from '../../platform/version-window.ts'
 import { compareVersions } from '../../platform/versions.ts'
 import type { Bundle, BundleContents } from '../bundle/bundle.ts'
 import { BundleError } from '../bundle/bundle-errors.ts'
 import type { NodeReadiness } from '../local-node.ts'
 import type { Release } from '../release.ts'
+import type { OtherNode } from './other-nodes.ts'
 
 export interface PreflightFinding {
   check: 'machine' | 'version' | 'slot' | 'health' | 'space' | 'backup' | 'quorum' | 'members'
@@ -42,6 +44,7 @@ export interface PreflightFacts {
   cluster: VoterCount | null
   /** Versions of the other nodes that get the bundle too. */
   others: readonly string[]
+  otherNodes: readonly OtherNode[]
 }
 
 export interface VoterCount {
@@ -60,6 +63,7 @@ export function preflight(bundle: Bundle, facts: PreflightFacts): PreflightFindi
   return [
     machine(bundle, facts),
     versionPath(bundle, facts),
+    ...versionGaps(bundle.version, facts.otherNodes),
     pending(facts),
     health(facts),
     space(bundle, facts),
@@ -144,6 +148,18 @@ export function versionPath(
       mend: `Install ${minVersion} first.`,
     }
   return ok('version', `${release.version} to ${bundle.version}`)
+}
+
+/** A node across a link only warns: it loses nothing, and its recorded version may be out of date. */
+export function versionGaps(version: string, nodes: readonly OtherNode[]): PreflightFinding[] {
+  return nodes.flatMap((node): PreflightFinding[] => {
+    const found = whyTooOld(node, version)
+    if (found === null) return []
+    if (node.isMember) return [{ check: 'version', level: 'stop', found, mend: null }]
+    return [
+      { check: 'version', level: 'warn', found, mend: 'Otherwise the link stays down until its update.' },
+    ]
+  })
 }
 
 function pending({ pending: isPending }: PreflightFacts): PreflightFinding {

@@ -16,6 +16,7 @@ import type { AppliancePaths } from '../paths.ts'
 import { debianArchitecture, installs, readRelease, runningSlot } from '../release.ts'
 import type { RunTool } from '../tools.ts'
 import { appliedMigrations, newestBackupAt } from './applied-migrations.ts'
+import { otherNodes } from './other-nodes.ts'
 import {
   changesDatabases,
   compatibleAppliance,
@@ -114,6 +115,7 @@ export class Updater {
       backupAgeHours: hoursSince(newestBackupAt(paths.node)),
       cluster: readiness.cluster ?? null,
       others,
+      otherNodes: otherNodes(paths.node),
     })
     return { bundle, findings }
   }

@@ -178,5 +178,5 @@ const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
 }
 
 export const alarmPolicyHandlers = {
-  'alarmPolicy.set': { apply: setPolicy, by: 'person', feature: 'alarms' },
+  'alarmPolicy.set': { apply: setPolicy, by: 'person' },
 } satisfies Handlers

@@ -229,7 +229,7 @@ const expire: Handler<{ ids: string[] }> = (applying, { ids }, actor) => {
 }
 
 export const alarmHandlers = {
-  'alarm.expire': { apply: expire, by: 'node', feature: 'alarms' },
+  'alarm.expire': { apply: expire, by: 'node' },
 } satisfies Handlers
 
 /** An operation that was queued at a site counts from the time at which it was written. */

@@ -144,10 +144,10 @@ const deferred: Handler<{ rule: string; changes: DeferredChanges }> = (applying,
 }
 
 export const alertHandlers = {
-  'alert.saveRule': { apply: saveRule, by: 'person', feature: 'alertRules' },
-  'alert.removeRule': { apply: removeRule, by: 'person', feature: 'alertRules' },
-  'alert.setRelay': { apply: setRelay, by: 'person', feature: 'alertRules' },
-  'alert.mute': { apply: mute, by: 'person', feature: 'alertRules' },
-  'alert.notified': { apply: notified, by: 'node', feature: 'alertRules' },
+  'alert.saveRule': { apply: saveRule, by: 'person' },
+  'alert.removeRule': { apply: removeRule, by: 'person' },
+  'alert.setRelay': { apply: setRelay, by: 'person' },
+  'alert.mute': { apply: mute, by: 'person' },
+  'alert.notified': { apply: notified, by: 'node' },
   'alert.deferred': { apply: deferred, by: 'node', feature: 'deferredMail' },
 } satisfies Handlers

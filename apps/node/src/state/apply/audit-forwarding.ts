@@ -42,6 +42,6 @@ const saveProgress: Handler<{ version: number; progress: ForwardingProgress }> =
 }
 
 export const auditForwardingHandlers = {
-  'audit.setForwarding': { apply: set, by: 'person', feature: 'auditForwarding' },
-  'audit.saveForwardingProgress': { apply: saveProgress, by: 'node', feature: 'auditForwarding' },
+  'audit.setForwarding': { apply: set, by: 'person' },
+  'audit.saveForwardingProgress': { apply: saveProgress, by: 'node' },
 } satisfies Handlers

@@ -41,7 +41,7 @@ const replaceSshKey: Handler<Setting<'backup-ssh-key'>> = (applying, { publicKey
 }
 
 export const backupTargetHandlers = {
-  'backup.target': { apply: setTarget, by: 'person', feature: 'backupTargets' },
-  'backup.sshKey': { apply: setSshKey, by: 'person', feature: 'backupTargets' },
+  'backup.target': { apply: setTarget, by: 'person' },
+  'backup.sshKey': { apply: setSshKey, by: 'person' },
   'backup.replaceSshKey': { apply: replaceSshKey, by: 'person', feature: 'backupSshKeyRotation' },
 } satisfies Handlers

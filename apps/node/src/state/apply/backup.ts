@@ -163,12 +163,12 @@ const endDrill: Handler<Record<string, never>> = (applying, _, actor) => {
 
 export const backupHandlers = {
   'backup.configure': { apply: configure, by: 'person' },
-  'backup.key': { apply: key, by: 'person', feature: 'backupManagement' },
+  'backup.key': { apply: key, by: 'person' },
   'backup.made': { apply: made, by: 'node' },
   'backup.failed': { apply: failed, by: 'node' },
   'backup.proven': { apply: proven, by: 'person' },
-  'backup.copied': { apply: copied, by: 'node', feature: 'backupManagement' },
-  'backup.deleted': { apply: deleted, by: 'node', feature: 'backupManagement' },
+  'backup.copied': { apply: copied, by: 'node' },
+  'backup.deleted': { apply: deleted, by: 'node' },
   'backup.restored': { apply: restored, by: 'node' },
   'backup.endDrill': { apply: endDrill, by: 'person', feature: 'restoreDrills' },
 } satisfies Handlers

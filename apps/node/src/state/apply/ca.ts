@@ -63,7 +63,7 @@ const trusted: Handler<{ session: string; ca: string }> = (applying, p) => {
 }
 
 export const caHandlers = {
-  'ca.replace': { apply: replace, by: 'person', feature: 'caReplacement' },
-  'ca.end': { apply: end, by: 'person', feature: 'caReplacement' },
-  'ca.trusted': { apply: trusted, by: 'node', feature: 'caReplacement' },
+  'ca.replace': { apply: replace, by: 'person' },
+  'ca.end': { apply: end, by: 'person' },
+  'ca.trusted': { apply: trusted, by: 'node' },
 } satisfies Handlers

@@ -52,7 +52,7 @@ const fieldFeatures: Record<Field, Feature | null> = {
   name: null,
   topic: null,
   retentionDays: null,
-  fileRetentionDays: 'files',
+  fileRetentionDays: 'fileRetention',
 }
 
 /** A field counts once all nodes know it: one of an earlier version would come to another state. */
@@ -368,7 +368,7 @@ const leave: Handler<{ id: string }> = (applying, p, actor) => {
 export const channelHandlers = {
   'channel.create': { apply: create, by: 'person' },
   'channel.direct': { apply: openPair, by: 'person' },
-  'channel.directGroup': { apply: directGroup, by: 'person', feature: 'groupConversations' },
+  'channel.directGroup': { apply: directGroup, by: 'person' },
   'channel.update': { apply: update, by: 'person' },
   'channel.archive': { apply: archive, by: 'person' },
   'channel.addMembers': { apply: addMembers, by: 'person' },

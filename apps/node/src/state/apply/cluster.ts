@@ -286,7 +286,7 @@ const leftOut: Handler<LeftOut> = (applying, { id, node, lost }, actor) => {
 export const clusterHandlers = {
   'node.add': { apply: addNode, by: 'node' },
   'node.update': { apply: updateNode, by: 'node' },
-  'node.pinKey': { apply: pinKey, by: 'node', feature: 'keyPinning' },
+  'node.pinKey': { apply: pinKey, by: 'node' },
   // One that could not be added after all is taken out again.
   'node.remove': { apply: removeNode, by: 'node' },
   'invitation.create': { apply: createInvitation, by: 'person' },
@@ -294,5 +294,5 @@ export const clusterHandlers = {
   'cluster.created': { apply: created, by: 'node' },
   'cluster.recovered': { apply: recovered, by: 'node' },
   'cluster.noted': { apply: noted, by: 'node' },
-  'cluster.leftOut': { apply: leftOut, by: 'node', feature: 'rollbackRecords' },
+  'cluster.leftOut': { apply: leftOut, by: 'node' },
 } satisfies Handlers

@@ -23,6 +23,6 @@ const renewed: Handler<{ node: NewNode; by: string }> = (applying, p, actor) => 
 }
 
 export const copyHandlers = {
-  'copy.noted': { apply: noted, by: 'node', feature: 'cloneDetection' },
-  'copy.renewed': { apply: renewed, by: 'node', feature: 'cloneDetection' },
+  'copy.noted': { apply: noted, by: 'node' },
+  'copy.renewed': { apply: renewed, by: 'node' },
 } satisfies Handlers

@@ -70,5 +70,5 @@ const setDefault: Handler<{ id: string; isDefault: boolean; addEveryone: boolean
 }
 
 export const defaultChannelHandlers = {
-  'channel.setDefault': { apply: setDefault, by: 'person', feature: 'defaultChannels' },
+  'channel.setDefault': { apply: setDefault, by: 'person' },
 } satisfies Handlers

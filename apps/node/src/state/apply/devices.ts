@@ -204,6 +204,6 @@ export const deviceHandlers = {
   'device.approve': { apply: approve, by: 'person' },
   'device.revoke': { apply: revoke, by: 'person' },
   'device.update': { apply: update, by: 'person' },
-  'device.setOfflineAlert': { apply: setOfflineAlert, by: 'person', feature: 'deviceMonitoring' },
-  'device.recordConnections': { apply: recordConnections, by: 'node', feature: 'deviceMonitoring' },
+  'device.setOfflineAlert': { apply: setOfflineAlert, by: 'person' },
+  'device.recordConnections': { apply: recordConnections, by: 'node' },
 } satisfies Handlers

@@ -233,11 +233,11 @@ export function dropGrantedEdges(applying: Applying, grantId: string): void {
 }
 
 export const edgeHandlers = {
-  'edge.invite': { apply: invite, by: 'person', feature: 'edgeNodes' },
-  'edge.join': { apply: join, by: 'node', feature: 'edgeNodes' },
-  'edge.met': { apply: met, by: 'node', feature: 'edgeNodes' },
-  'edge.shown': { apply: shown, by: 'node', feature: 'edgeNodes' },
-  'edge.offlineUsers': { apply: offlineUsers, by: 'node', feature: 'offlineUserReports' },
-  'edge.line': { apply: line, by: 'person', feature: 'edgeNodes' },
-  'edge.remove': { apply: remove, by: 'person', feature: 'edgeNodes' },
+  'edge.invite': { apply: invite, by: 'person' },
+  'edge.join': { apply: join, by: 'node' },
+  'edge.met': { apply: met, by: 'node' },
+  'edge.shown': { apply: shown, by: 'node' },
+  'edge.offlineUsers': { apply: offlineUsers, by: 'node' },
+  'edge.line': { apply: line, by: 'person' },
+  'edge.remove': { apply: remove, by: 'person' },
 } satisfies Handlers

@@ -162,5 +162,5 @@ const scrubErased: Handler<Record<string, never>> = (applying) => {
 }
 
 export const erasedNameHandlers = {
-  'person.scrubErased': { apply: scrubErased, by: 'node', feature: 'nameScrubbing' },
+  'person.scrubErased': { apply: scrubErased, by: 'node' },
 } satisfies Handlers

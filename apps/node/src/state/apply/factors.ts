@@ -276,13 +276,13 @@ const keepKey: Handler<{ sealed: string; before: string | null }> = (applying, {
 }
 
 export const factorHandlers = {
-  'factor.add': { apply: add, by: 'person', feature: 'factors' },
-  'factor.use': { apply: use, by: 'person', feature: 'factors' },
-  'factor.remove': { apply: remove, by: 'person', feature: 'factors' },
-  'factor.useRecoveryCode': { apply: useRecoveryCode, by: 'person', feature: 'factors' },
-  'factor.dropPassword': { apply: dropPassword, by: 'person', feature: 'factors' },
-  'factor.renewRecoveryCodes': { apply: renewRecoveryCodes, by: 'person', feature: 'factors' },
-  'factor.ask': { apply: ask, by: 'node', feature: 'factors' },
-  'factor.reset': { apply: reset, by: 'person', feature: 'factors' },
-  'factor.keepKey': { apply: keepKey, by: 'node', feature: 'factors' },
+  'factor.add': { apply: add, by: 'person' },
+  'factor.use': { apply: use, by: 'person' },
+  'factor.remove': { apply: remove, by: 'person' },
+  'factor.useRecoveryCode': { apply: useRecoveryCode, by: 'person' },
+  'factor.dropPassword': { apply: dropPassword, by: 'person' },
+  'factor.renewRecoveryCodes': { apply: renewRecoveryCodes, by: 'person' },
+  'factor.ask': { apply: ask, by: 'node' },
+  'factor.reset': { apply: reset, by: 'person' },
+  'factor.keepKey': { apply: keepKey, by: 'node' },
 } satisfies Handlers

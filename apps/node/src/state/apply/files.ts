@@ -420,13 +420,13 @@ const repaired: Handler<{ id: string; node: string }> = (applying, { id, node },
   applying.audit(actor, { action: 'file.repaired', target: id, detail: { node } })
 
 export const fileHandlers = {
-  'file.key': { apply: addKey, by: 'node', feature: 'files' },
-  'file.renew-key': { apply: renewKey, by: 'person', feature: 'files' },
-  'file.rewrapped': { apply: rewrapped, by: 'node', feature: 'files' },
-  'file.add': { apply: add, by: 'person', feature: 'files' },
-  'file.forget': { apply: forget, by: 'node', feature: 'files' },
-  'file.remove': { apply: remove, by: 'person', feature: 'files' },
-  'file.expire': { apply: expire, by: 'node', feature: 'files' },
-  'file.decide': { apply: decide, by: 'person', feature: 'files' },
-  'file.repaired': { apply: repaired, by: 'node', feature: 'files' },
+  'file.key': { apply: addKey, by: 'node' },
+  'file.renew-key': { apply: renewKey, by: 'person' },
+  'file.rewrapped': { apply: rewrapped, by: 'node' },
+  'file.add': { apply: add, by: 'person' },
+  'file.forget': { apply: forget, by: 'node' },
+  'file.remove': { apply: remove, by: 'person' },
+  'file.expire': { apply: expire, by: 'node' },
+  'file.decide': { apply: decide, by: 'person' },
+  'file.repaired': { apply: repaired, by: 'node' },
 } satisfies Handlers

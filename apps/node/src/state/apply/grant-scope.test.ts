@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
-import { grantHandlers } from './grants.ts'
 
 const [member, helpdesk, otherOwner] = [2, 3, 4].map((n) => idOf('p', n))
 const done = { value: null }
@@ -88,11 +87,4 @@ test('revoking a grant stops a call whose use was already counted, once every no
   machine.restart()
   // As version 0.2.0 applies it, for a grant of one fixed call.
   expect(script('person.setRole', { id: member, role: 'auditor' })).toEqual(done)
-})
-
-test('scoped grants wait until every node runs 0.3.0', () => {
-  expect([grantHandlers['grant.createScoped'].feature, grantHandlers['grant.useScoped'].feature]).toEqual([
-    'scopedGrants',
-    'scopedGrants',
-  ])
 })

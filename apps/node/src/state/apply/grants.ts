@@ -83,10 +83,10 @@ const use: Handler<{ id: string }> = (applying, { id }, actor) => {
 }
 
 export const grantHandlers = {
-  'grant.create': { apply: create, by: 'person', feature: 'grants' },
-  'grant.revoke': { apply: revoke, by: 'person', feature: 'grants' },
-  'grant.use': { apply: use, by: 'person', feature: 'grants' },
-  // Separate commands for the version gate: an older node would not enforce the scope.
-  'grant.createScoped': { apply: create, by: 'person', feature: 'scopedGrants' },
-  'grant.useScoped': { apply: use, by: 'person', feature: 'scopedGrants' },
+  'grant.create': { apply: create, by: 'person' },
+  'grant.revoke': { apply: revoke, by: 'person' },
+  'grant.use': { apply: use, by: 'person' },
+  // 0.3.0 and 0.4.0 propose a grant with a scope under these names.
+  'grant.createScoped': { apply: create, by: 'person' },
+  'grant.useScoped': { apply: use, by: 'person' },
 } satisfies Handlers

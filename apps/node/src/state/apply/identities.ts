@@ -139,9 +139,9 @@ const dropCachedPassword: Handler<{ personId: string }> = (applying, { personId 
 }
 
 export const identityHandlers = {
-  'identity.provision': { apply: provisionAccounts, by: 'node', feature: 'externalIdentities' },
-  'identity.link': { apply: link, by: 'person', feature: 'externalIdentities' },
-  'identity.unlink': { apply: unlink, by: 'person', feature: 'externalIdentities' },
-  'identity.signedIn': { apply: signedIn, by: 'node', feature: 'externalIdentities' },
-  'identity.dropCachedPassword': { apply: dropCachedPassword, by: 'node', feature: 'externalIdentities' },
+  'identity.provision': { apply: provisionAccounts, by: 'node' },
+  'identity.link': { apply: link, by: 'person' },
+  'identity.unlink': { apply: unlink, by: 'person' },
+  'identity.signedIn': { apply: signedIn, by: 'node' },
+  'identity.dropCachedPassword': { apply: dropCachedPassword, by: 'node' },
 } satisfies Handlers

@@ -205,11 +205,11 @@ function markImportedAsRead(
 }
 
 export const importHandlers = {
-  'import.start': { apply: start, by: 'person', feature: 'imports' },
-  'import.addPeople': { apply: addPeople, by: 'person', feature: 'imports' },
-  'import.matchPeople': { apply: matchPeople, by: 'person', feature: 'imports' },
-  'import.addChannels': { apply: addChannels, by: 'person', feature: 'imports' },
-  'import.addEntries': { apply: addEntries, by: 'person', feature: 'imports' },
-  'import.finishChannels': { apply: finishChannels, by: 'person', feature: 'imports' },
-  'import.end': { apply: end, by: 'node', feature: 'imports' },
+  'import.start': { apply: start, by: 'person' },
+  'import.addPeople': { apply: addPeople, by: 'person' },
+  'import.matchPeople': { apply: matchPeople, by: 'person' },
+  'import.addChannels': { apply: addChannels, by: 'person' },
+  'import.addEntries': { apply: addEntries, by: 'person' },
+  'import.finishChannels': { apply: finishChannels, by: 'person' },
+  'import.end': { apply: end, by: 'node' },
 } satisfies Handlers

@@ -33,5 +33,5 @@ function eventOf(attempt: LdapSyncAttempt): Omit<AuditFields, 'target'> {
 }
 
 export const ldapSyncHandlers = {
-  'ldap.recordSync': { apply: record, by: 'node', feature: 'externalIdentities' },
+  'ldap.recordSync': { apply: record, by: 'node' },
 } satisfies Handlers

@@ -72,6 +72,6 @@ const remove: Handler<{ version: number }> = (applying, { version }, actor) => {
 }
 
 export const ldapHandlers = {
-  'ldap.set': { apply: set, by: 'person', feature: 'externalIdentities' },
-  'ldap.remove': { apply: remove, by: 'person', feature: 'externalIdentities' },
+  'ldap.set': { apply: set, by: 'person' },
+  'ldap.remove': { apply: remove, by: 'person' },
 } satisfies Handlers

@@ -220,7 +220,7 @@ const expire: Handler<{ id: string; floor: number }> = (applying, p, actor) => {
   return removed
 }
 
-/** The command behind `messages.pin`, which also nodes before 0.3.0 know. */
+/** The command behind `messages.pin`. */
 const pin: Handler<{ channel: string; seq: number; pinned: boolean }> = (applying, p, actor) => {
   const { channels, people } = applying.directory
   const { channel } = admit('pin', channels.get(p.channel), people.get(actor.id))
@@ -269,8 +269,8 @@ const noteExport: Handler<{ channel: string; from: number | null; to: number | n
 }
 
 export const messageHandlers = {
-  'message.export': { apply: noteExport, by: 'person', feature: 'messageExport' },
-  'message.pin': { apply: pin, by: 'person', feature: 'pins' },
+  'message.export': { apply: noteExport, by: 'person' },
+  'message.pin': { apply: pin, by: 'person' },
   'channel.expire': { apply: expire, by: 'node' },
 } satisfies Handlers
 

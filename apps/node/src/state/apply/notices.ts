@@ -6,5 +6,5 @@ const seen: Handler<{ upTo: number }> = (applying, { upTo }, actor) => {
 }
 
 export const noticeHandlers = {
-  'notice.seen': { apply: seen, by: 'person', feature: 'notices' },
+  'notice.seen': { apply: seen, by: 'person' },
 } satisfies Handlers

@@ -51,6 +51,6 @@ const recordRefusal: Handler<{ name: string; reason: string }> = (applying, { na
 }
 
 export const oidcHandlers = {
-  'oidc.set': { apply: set, by: 'person', feature: 'externalIdentities' },
-  'oidc.recordRefusal': { apply: recordRefusal, by: 'stranger', feature: 'externalIdentities' },
+  'oidc.set': { apply: set, by: 'person' },
+  'oidc.recordRefusal': { apply: recordRefusal, by: 'stranger' },
 } satisfies Handlers

@@ -53,6 +53,6 @@ const test: Handler<{ id: string }> = (applying, { id }, actor) => {
 }
 
 export const pagerHandlers = {
-  'pager.add': { apply: add, by: 'person', feature: 'pagers' },
-  'pager.test': { apply: test, by: 'person', feature: 'pagers' },
+  'pager.add': { apply: add, by: 'person' },
+  'pager.test': { apply: test, by: 'person' },
 } satisfies Handlers

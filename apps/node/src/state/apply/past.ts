@@ -196,5 +196,5 @@ function demandConfirmer(applying: Applying, person: PersonRecord, { id }: Actor
 }
 
 export const pastHandlers = {
-  'person.confirm': { apply: confirm, by: 'person', feature: 'accessRules' },
+  'person.confirm': { apply: confirm, by: 'person' },
 } satisfies Handlers

@@ -228,7 +228,7 @@ const eraseAndKeepName: Handler<{ id: string; look?: string }> = (applying, p, a
     applying.run('INSERT OR IGNORE INTO former_name (hash) VALUES (?)', hash)
   erase(applying, p, actor)
   const fileNames = eraseFilesOf(applying, no)
-  // Otherwise `person.scrubErased` follows when the last node is updated.
+  // Otherwise `person.scrubErased` follows.
   if (coreSupports(applying.directory, 'nameScrubbing')) scrubNames(applying, [person], fileNames)
 }
 
@@ -369,7 +369,7 @@ export const personHandlers = {
   'person.resumeBuiltIn': { apply: resumeBuiltIn, by: 'node', feature: 'builtInPrograms' },
   'person.unlock': { apply: unlock, by: 'person' },
   'person.erase': { apply: erase, by: 'person' },
-  'person.eraseAndKeepName': { apply: eraseAndKeepName, by: 'person', feature: 'reservedNames' },
+  'person.eraseAndKeepName': { apply: eraseAndKeepName, by: 'person' },
   'person.endSessions': { apply: endAllSessions, by: 'person' },
   'person.setPassword': { apply: setPassword, by: 'person' },
 } satisfies Handlers

@@ -83,6 +83,6 @@ function write(applying: Applying, personId: string, channelId: string, value: o
 }
 
 export const preferenceHandlers = {
-  'preference.setQuietHours': { apply: setQuietHours, by: 'person', feature: 'preferences' },
+  'preference.setQuietHours': { apply: setQuietHours, by: 'person' },
   'preference.setLanguage': { apply: setLanguage, by: 'person', feature: 'accountLanguage' },
 } satisfies Handlers

@@ -44,6 +44,6 @@ const clear: Handler<ProfileClear> = (applying, { id, field }, actor) => {
 }
 
 export const profileHandlers = {
-  'profile.update': { apply: update, by: 'person', feature: 'profiles' },
-  'profile.clear': { apply: clear, by: 'person', feature: 'profiles' },
+  'profile.update': { apply: update, by: 'person' },
+  'profile.clear': { apply: clear, by: 'person' },
 } satisfies Handlers

@@ -20,6 +20,6 @@ const power: Handler<{ node: string; name: string; action: PowerAction }> = (app
 }
 
 export const restartHandlers = {
-  'node.power': { apply: power, by: 'person', feature: 'nodeManagement' },
-  'node.restart': { apply: restart, by: 'person', feature: 'nodeManagement' },
+  'node.power': { apply: power, by: 'person' },
+  'node.restart': { apply: restart, by: 'person' },
 } satisfies Handlers

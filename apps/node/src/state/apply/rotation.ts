@@ -78,8 +78,8 @@ function current(applying: Applying, id: string): Rotation {
 }
 
 export const rotationHandlers = {
-  'interconnect.begin': { apply: begin, by: 'node', feature: 'keyRotation' },
-  'interconnect.step': { apply: step, by: 'node', feature: 'keyRotation' },
-  'interconnect.hurry': { apply: hurry, by: 'node', feature: 'keyRotation' },
-  'interconnect.end': { apply: end, by: 'node', feature: 'keyRotation' },
+  'interconnect.begin': { apply: begin, by: 'node' },
+  'interconnect.step': { apply: step, by: 'node' },
+  'interconnect.hurry': { apply: hurry, by: 'node' },
+  'interconnect.end': { apply: end, by: 'node' },
 } satisfies Handlers

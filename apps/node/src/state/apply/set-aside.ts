@@ -139,7 +139,7 @@ export function dropSetAside(applying: Applying, personId: string): void {
 }
 
 export const setAsideHandlers = {
-  'message.setAside': { apply: keep, by: 'node', feature: 'edgeNodes' },
-  'message.settle': { apply: settle, by: 'person', feature: 'edgeNodes' },
+  'message.setAside': { apply: keep, by: 'node' },
+  'message.settle': { apply: settle, by: 'person' },
   'message.settleForProgram': { apply: settleForProgram, by: 'person', feature: 'undeliveredOperations' },
 } satisfies Handlers

@@ -39,6 +39,6 @@ const confirm: Handler<{ at: number }> = (applying, p, actor) => {
 }
 
 export const timeHandlers = {
-  'time.tell': { apply: tell, by: 'node', feature: 'facilityTime' },
-  'time.confirm': { apply: confirm, by: 'node', feature: 'facilityTime' },
+  'time.tell': { apply: tell, by: 'node' },
+  'time.confirm': { apply: confirm, by: 'node' },
 } satisfies Handlers

@@ -1,8 +1,6 @@
-import { features } from '@holdfast/api/contract/features'
 import { expect, test } from 'vitest'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
 import { endless, sessionLife } from '../session-life.ts'
-import { tokenHandlers } from './tokens.ts'
 
 const done = { value: null }
 const refused = (code: string) => ({ refused: [code, expect.any(String)] })
@@ -53,8 +51,6 @@ test('owners and security officers set the CA of an outgoing webhook, once every
   expect(stored()).toBe('PEM')
   expect(machine.control('token.setPushCa', { program: pump, pushCa: null })).toEqual(done)
   expect(stored()).toBeNull()
-  for (const command of ['token.createWithPushCa', 'token.setPushCa'] as const)
-    expect(features[tokenHandlers[command].feature]).toBe('0.3.0')
 })
 
 test('who may only post reads nothing, whatever others do with the membership', () => {

@@ -163,7 +163,7 @@ const setPushCa: Handler<{ program: string; pushCa: PushCa | null }> = (applying
   })
 }
 
-/** A command of its own, because version 0.2 would apply `token.create` and ignore the CA. */
+/** A command of its own, because `token.create` of every release ignores the CA. */
 const createWithPushCa: Handler<Parameters<typeof create>[1] & { pushTo: string; pushCa: PushCa }> = (
   applying,
   p,
@@ -213,7 +213,7 @@ const setAlarmRule: Handler<{ program: string; alarmRule: DeviceRule | null }> =
   })
 }
 
-/** A command of its own, because version 0.2 would apply `token.create` and ignore the rule. */
+/** A command of its own, because `token.create` of every release ignores the rule. */
 const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: DeviceRule }> = (
   applying,
   p,
@@ -273,14 +273,14 @@ const setNetworks: Handler<{ program: string; networks: string[] }> = (applying,
 }
 
 export const tokenHandlers = {
-  'token.create': { apply: create, by: 'person', feature: 'tokens' },
-  'token.rotate': { apply: rotate, by: 'person', feature: 'tokens' },
-  'token.revoke': { apply: revoke, by: 'person', feature: 'tokens' },
-  'token.createWithPushCa': { apply: createWithPushCa, by: 'person', feature: 'webhookCa' },
-  'token.setPushCa': { apply: setPushCa, by: 'person', feature: 'webhookCa' },
-  'token.setSnmpUser': { apply: setSnmpUser, by: 'person', feature: 'alarms' },
-  'token.createWithAlarmRule': { apply: createWithAlarmRule, by: 'person', feature: 'alarms' },
-  'token.setAlarmRule': { apply: setAlarmRule, by: 'person', feature: 'alarms' },
+  'token.create': { apply: create, by: 'person' },
+  'token.rotate': { apply: rotate, by: 'person' },
+  'token.revoke': { apply: revoke, by: 'person' },
+  'token.createWithPushCa': { apply: createWithPushCa, by: 'person' },
+  'token.setPushCa': { apply: setPushCa, by: 'person' },
+  'token.setSnmpUser': { apply: setSnmpUser, by: 'person' },
+  'token.createWithAlarmRule': { apply: createWithAlarmRule, by: 'person' },
+  'token.setAlarmRule': { apply: setAlarmRule, by: 'person' },
   'token.createWithHeartbeat': { apply: createWithHeartbeat, by: 'person', feature: 'heartbeats' },
   'token.setHeartbeat': { apply: setHeartbeat, by: 'person', feature: 'heartbeats' },
   'token.setNetworks': { apply: setNetworks, by: 'person', feature: 'equipmentAddresses' },

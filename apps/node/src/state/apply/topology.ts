@@ -40,6 +40,6 @@ const setPicture: Handler<{ picture: TopologyPicture | null }> = (applying, { pi
 }
 
 export const topologyHandlers = {
-  'topology.arrange': { apply: arrange, by: 'person', feature: 'topology' },
-  'topology.setPicture': { apply: setPicture, by: 'person', feature: 'topology' },
+  'topology.arrange': { apply: arrange, by: 'person' },
+  'topology.setPicture': { apply: setPicture, by: 'person' },
 } satisfies Handlers

@@ -49,5 +49,5 @@ function headsBefore(applying: Applying, at: number): [channelNo: number, head: 
 }
 
 export const wentBackHandlers = {
-  'state.wentBack': { apply: wentBack, by: 'node', feature: 'rollbackRecords' },
+  'state.wentBack': { apply: wentBack, by: 'node' },
 } satisfies Handlers

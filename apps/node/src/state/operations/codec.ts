@@ -6,6 +6,7 @@ import {
   messageDataFields,
   type OperationFrame,
   type OperationName,
+  type OperationRule,
   operations,
   type QueuedTarget,
 } from '@holdfast/api/contract/operations'
@@ -36,11 +37,11 @@ export interface Operation {
 }
 
 /** The feature that every core node must support before this operation is proposed. */
-export function featureFor({ name, queued, data }: Operation): Feature {
+export function featureFor({ name, data }: Operation): Feature | undefined {
   // An older node would count a request for help as an ordinary acknowledgement.
   if (data?.answer === 'help') return 'alarmLifecycle'
-  const { feature } = operations[name]
-  return queued !== undefined && feature === 'base' ? 'genericOperations' : feature
+  const rule: OperationRule = operations[name]
+  return rule.feature
 }
 
 const urgentKinds: ReadonlySet<string> = new Set([
@@ -62,7 +63,7 @@ export const isUrgent = ({ name, priority, data }: Operation): boolean =>
 export const isOperationCommand = (command: Command): command is OperationCommand =>
   command[0] <= commandTypes.delete || command[0] === commandTypes.operation
 
-/** Sends, edits and deletions without `data` keep the compact commands that every version knows. */
+/** Sends, edits and deletions without `data` have compact commands, which are smaller and faster to parse. */
 export function encodeOperation(operation: Operation): OperationCommand {
   const { name, channelNo, personNo, clientId, target, body, priority, files, writtenAt, edge } = operation
   const { queued, data, seen } = operation

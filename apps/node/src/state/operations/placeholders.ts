@@ -6,8 +6,7 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import { entryKinds, operationKinds } from '@holdfast/api/contract/protocol'
 
-export const isFirstReleaseKind = (kind: number): boolean => kind <= entryKinds.indexOf('notice')
-const firstKinds: readonly string[] = entryKinds.filter((_, i) => isFirstReleaseKind(i))
+const firstKinds: readonly string[] = entryKinds.slice(0, entryKinds.indexOf('notice') + 1)
 
 const lists = new Map<string, readonly string[]>()
 

@@ -16,7 +16,6 @@ import { newId } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { DeviceRecord, Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
-import { supports } from '../../../state/feature-gates.ts'
 import { pagerSessionId } from '../../../state/pager-session.ts'
 import { sharedAddressInsteadOf } from '../../../state/shared-address.ts'
 import { isSiteHost } from '../../../state/site-names.ts'
@@ -45,12 +44,6 @@ class PagersService implements PagersApi {
   async add({ name }: PagerAdd, caller: Caller, origin: Origin): Promise<AddedPager> {
     const { directory, proposer } = this.#o
     const server = serverOf(directory, origin)
-    const edge = directory.edgeOf(caller.remote)
-    if (edge !== undefined && !supports(edge.version, 'pagers'))
-      throw new HoldfastError(
-        'conflict',
-        `Pagers need version 0.3.0 on the edge node ${edge.name}; update it first.`,
-      )
     const [id, user, password] = [newId('d'), caller.name, newPagerPassword()]
     const credential = credentialHash(user, password)
     const thumbprint = thumbprintOf(credential)

@@ -33,9 +33,7 @@ interface Options {
 type Cluster = Pick<ClusterNode, 'peers'>
 
 /** `valueIn` validates the reply. */
-const envelopeCall = memberCall(callKind, callSchema.extend({ node: z.string().max(40) }), z.unknown(), {
-  feature: 'nodeManagement',
-})
+const envelopeCall = memberCall(callKind, callSchema.extend({ node: z.string().max(40) }), z.unknown())
 
 /** Carries node calls from a core node to members and edge nodes. List it after the parts that handle node calls. */
 export class CoreTransport implements Part {

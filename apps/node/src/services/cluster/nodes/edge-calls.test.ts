@@ -8,11 +8,11 @@ import { EdgeCalls } from './edge-calls.ts'
 const pier = { id: 'e_1', name: 'pier' }
 const logger = { error: () => {} }
 
-function linked(version = '0.3.0') {
+function linked() {
   const calls = new EdgeCalls()
   const socket = new EventEmitter()
   const tell = vi.fn()
-  calls.attach(pier.id, { version, socket, line: { tell } })
+  calls.attach(pier.id, { socket, line: { tell } })
   return { calls, socket, tell, call: () => calls.call(pier, { operation: 'echo', input: {} }) }
 }
 
@@ -20,7 +20,7 @@ afterEach(() => void vi.useRealTimers())
 
 test('only the called edge node can reply, and its own requests are ignored', async () => {
   const { calls, call, tell } = linked()
-  calls.attach('e_2', { version: '0.3.0', socket: new EventEmitter(), line: { tell } })
+  calls.attach('e_2', { socket: new EventEmitter(), line: { tell } })
   const result = call()
   calls.heard('e_2', { n: 1, reply: { value: 'from another node' } })
   calls.heard(pier.id, { n: 2, node: 'e_2', operation: 'restart', input: {} })
@@ -41,12 +41,6 @@ test.each([
   const result = call()
   calls.heard(pier.id, { n: 1, reply })
   await expect(result).rejects.toMatchObject({ code })
-})
-
-test('nothing is sent to a 0.2.0 edge node', async () => {
-  const { call, tell } = linked('0.2.0')
-  await expect(call()).rejects.toThrow('runs version 0.2.0')
-  expect(tell).not.toHaveBeenCalled()
 })
 
 test('pending calls are limited, and end with the timeout or the link', async () => {

@@ -1,7 +1,6 @@
 /** Calls over an edge link. They go in one direction only: the core calls, and the edge node replies. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
-import { demandFeature } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
@@ -27,8 +26,6 @@ const replyFrame = z.object({ n: z.int(), reply: z.unknown() })
 const priorityOf = ({ operation }: Call): TellOptions => ({ isUrgent: operation === 'alerts.open' })
 
 interface EdgeLink {
-  /** The version that the edge node reported when this link opened. */
-  version: string
   line: { tell(kind: string, payload: unknown, options?: TellOptions): void }
   socket: { once(event: 'close', listener: () => void): unknown }
 }
@@ -59,7 +56,6 @@ export class EdgeCalls {
   async call(node: NodeRef, call: Call): Promise<unknown> {
     const link = this.#links.get(node.id)
     if (link === undefined) throw unreachable(node, 'its link is down')
-    demandFeature({ name: node.name, version: link.version }, 'nodeManagement')
     if (link.pending.size >= callLimits.pendingPerEdge)
       throw new HoldfastError(
         'busy',

@@ -10,7 +10,6 @@ import { installs } from '../../../machine/release.ts'
 import { type RunTool, runTool } from '../../../machine/tools.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import type { SettingKey } from '../../../state/settings/table.ts'
 import { clockAlert, utc } from './clock-alert.ts'
@@ -76,7 +75,6 @@ export class Timekeeper implements TimeApi {
     })
     if (alert === null) alerts.clear('clock')
     else alerts.raise(alert.level, 'clock', alert.message)
-    if (!coreSupports(directory, 'facilityTime')) return
     await this.#heedMachine()
     await this.#tell()
   }

@@ -33,16 +33,13 @@ test('a pager makes its owner reachable, but neither online nor seen', () => {
   expect(presence.reachOf(personId)).toBe('chat')
 })
 
-test.each([
-  ['0.2.0', null],
-  ['0.3.0', 'pager'],
-])('an edge node of version %s sees the owner of a pager as offline, with the reach %s', (version, reach) => {
+test('an edge node sees the owner of a pager as offline, but reachable', () => {
   using machine = new TestMachine().setUp().populate()
   const [core, site] = [presenceOn(machine), presenceOn(machine)]
-  machine.machine.directory.edges.set('e_1', { id: 'e_1', version } as EdgeRecord)
+  machine.machine.directory.edges.set('e_1', { id: 'e_1' } as EdgeRecord)
   core.connected(pager)
   core.follow('e_1', (message: PresenceMessage) => site.heard('core', message))
-  expect([site.of(personId), site.reachOf(personId)]).toEqual(['offline', reach])
+  expect([site.of(personId), site.reachOf(personId)]).toEqual(['offline', 'pager'])
 })
 
 test.each([

@@ -27,7 +27,6 @@ const deviceSchema = z.object({
   id: z.string().max(64).nullable(),
   client: z.string().max(200),
   away: z.boolean(),
-  /** Never sent to edge nodes before 0.3.0, which would show the pager's owner as online. */
   pager: z.literal(true).optional(),
   /** Its node cannot write, so new alarms do not reach it. */
   isolated: z.literal(true).optional(),

@@ -5,7 +5,6 @@ import { Job } from '../../../platform/jobs/job.ts'
 import { commandTypes, type SeenCommand } from '../../../state/commands.ts'
 import type { ChannelRecord, Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
 import { forwardsPages, isServedAt } from '../../../state/edge-scope.ts'
-import { supports } from '../../../state/feature-gates.ts'
 import {
   type Attendance,
   type ConnectionObserver,
@@ -396,12 +395,8 @@ export class Presence {
   /** What an edge node is told of a person. */
   private elsewhere(personId: string, edgeId: string): PeerPerson {
     const person = this.told(personId, (nodeId) => nodeId !== edgeId)
-    const receiver = this.directory.edges.get(edgeId)
-    const isWorker = receiver === undefined
-    const understood = person.devices.filter(
-      ({ pager }) => !pager || isWorker || supports(receiver.version, 'pagers'),
-    )
-    const devices = understood.map(({ address: _, edge, ...device }) => ({
+    const isWorker = !this.directory.edges.has(edgeId)
+    const devices = person.devices.map(({ address: _, edge, ...device }) => ({
       ...device,
       ...(isWorker && edge !== undefined && { edge }),
     }))

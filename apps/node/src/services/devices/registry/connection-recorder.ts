@@ -6,7 +6,6 @@ import { Job } from '../../../platform/jobs/job.ts'
 import type { ConnectionsPayload } from '../../../state/apply/device-connections.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import type { ObservedConnection } from '../presence/attendance.ts'
 import { lastSiteReader } from '../presence/last-sites.ts'
 import type { Presence } from '../presence/presence.ts'
@@ -81,8 +80,8 @@ export class ConnectionRecorder {
   }
 
   async #write(): Promise<void> {
-    const { directory, presence, proposer, clock, leads } = this.#o
-    if (!leads() || !coreSupports(directory, 'deviceMonitoring')) {
+    const { presence, proposer, clock, leads } = this.#o
+    if (!leads()) {
       this.#due.clear()
       this.#compared = 'none'
       return

@@ -2,28 +2,21 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Authority } from '../../../data/authority.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import type { Fetches } from '../fetches.ts'
 import type { CachedFile } from './cache-index.ts'
 import type { FileCache } from './file-cache.ts'
 import { downloadsPerReport, FileCall, type FileReply, type FileRequest, replySchema } from './link-calls.ts'
 
-const supportedKey = 'files.core-supports-cache'
 const reportedKey = 'files.reported-downloads'
 
 export type Refusal = NonNullable<FileReply['refusal']>
 
-const unsupported: Refusal = {
-  message: 'The core does not accept files from the queue of an edge node.',
-  isFinal: true,
-}
+const invalidReply: Refusal = { message: 'The core sent an invalid reply.', isFinal: true }
 
 export class CoreClient {
   readonly #core: Authority
   readonly #log: Pick<EdgeLog, 'stream'>
   readonly #cache: FileCache
-  /** Whether the core has answered since the start, or since its nodes changed. */
-  isProbed = false
 
   constructor(core: Authority, log: Pick<EdgeLog, 'stream'>, cache: FileCache) {
     this.#core = core
@@ -31,28 +24,19 @@ export class CoreClient {
     this.#cache = cache
   }
 
-  /** As last heard, so that it is also known during an outage. */
-  get isSupported(): boolean {
-    return (
-      coreSupports(this.#core.directory, 'siteFiles') && this.#core.values.read(supportedKey)?.value !== false
-    )
-  }
-
   /** Sends the download records that the core lacks. */
   async report(fetches: Fetches): Promise<void> {
-    const { values, directory } = this.#core
-    while (coreSupports(directory, 'siteFiles')) {
+    const { values } = this.#core
+    for (;;) {
       const rows = fetches.after(Number(values.read(reportedKey)?.value ?? 0), downloadsPerReport)
       const last = rows.at(-1)
-      if (this.isProbed && (last === undefined || !this.isSupported)) return
+      if (last === undefined) return
       using call = await this.#open({
         t: 'report',
         downloads: rows.map(({ no: _, ...download }) => download),
       })
       const reply = await call.receive(replySchema)
-      if ((reply !== null) !== this.isSupported) values.note(supportedKey, reply !== null)
-      this.isProbed = true
-      if (reply === null || reply.refusal !== undefined || last === undefined) return
+      if (reply === null || reply.refusal !== undefined) return
       values.note(reportedKey, last.no)
     }
   }
@@ -61,7 +45,7 @@ export class CoreClient {
   async get(file: Omit<CachedFile, 'size' | 'digest'>, maxBytes: number): Promise<Refusal | null> {
     using call = await this.#open({ t: 'get', id: file.id, maxBytes })
     const { refusal, size, digest = '' } = (await call.receive(replySchema)) ?? {}
-    if (size === undefined) return refusal ?? unsupported
+    if (size === undefined) return refusal ?? invalidReply
     const copy = this.#cache.beginCopy({ ...file, size, digest })
     if (copy !== null)
       try {
@@ -83,10 +67,10 @@ export class CoreClient {
     const { id, size, name, type, preview } = file
     using call = await this.#open({ t: 'put', file: { id, size, name, type, preview }, write })
     const { refusal, offset } = (await call.receive(replySchema)) ?? {}
-    if (offset === undefined) return refusal ?? unsupported
+    if (offset === undefined) return refusal ?? invalidReply
     for await (const bytes of this.#cache.read(file, offset, size)) await call.write(bytes)
     const reply = await call.receive(replySchema)
-    return reply === null ? unsupported : (reply.refusal ?? null)
+    return reply === null ? invalidReply : (reply.refusal ?? null)
   }
 
   /** @throws HoldfastError `busy` if the link is down or its file quota is used up */

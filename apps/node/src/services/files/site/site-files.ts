@@ -54,9 +54,6 @@ export class SiteFiles implements Part {
     channel: () => {
       this.#isSweepDue = true
     },
-    node: () => {
-      this.#client.isProbed = false
-    },
   }
   readonly #core: Authority
   readonly #log: EdgeLog
@@ -89,7 +86,7 @@ export class SiteFiles implements Part {
     this.#replica = new ReplicaFiles(core)
     this.#client = new CoreClient(core, log, this.cache)
     this.#fetches = new Fetches(folder.nodeDb, () => clock.now())
-    this.uploads = new SiteUploads(core, this.cache, this.#client)
+    this.uploads = new SiteUploads(core, this.cache)
     this.queue = new QueuedFiles({
       core,
       log,
@@ -132,7 +129,7 @@ export class SiteFiles implements Part {
   serves(id: string, caller: Caller): boolean {
     const file = this.cache.get(id)
     if (!this.isLinkUp || file?.state === 'queued') return true
-    if (file === undefined || !this.#client.isSupported) return false
+    if (file === undefined) return false
     return this.#replica.has(id) && this.#mayRead(file, caller)
   }
 
@@ -222,8 +219,7 @@ export class SiteFiles implements Part {
   async #sync(signal: AbortSignal): Promise<void> {
     if (!this.isLinkUp || this.queue.isBusy) return
     await this.#client.report(this.#fetches)
-    if (this.#isPrefetchDue && this.cache.maxBytes > 0 && this.#client.isSupported)
-      await this.#prefetch(signal)
+    if (this.#isPrefetchDue && this.cache.maxBytes > 0) await this.#prefetch(signal)
   }
 
   /** A prefetched file counts as last used when it was sent, and evicts only older files, so no file is fetched again and again. */

@@ -5,14 +5,12 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Authority } from '../../../data/authority.ts'
 import { FileUploads, type WantedUpload } from '../upload/file-uploads.ts'
-import type { CoreClient } from './core-client.ts'
 import type { FileCache } from './file-cache.ts'
 
 export class SiteUploads extends FileUploads {
   readonly #cache: FileCache
-  readonly #client: Pick<CoreClient, 'isSupported'>
 
-  constructor(core: Authority, cache: FileCache, client: Pick<CoreClient, 'isSupported'>) {
+  constructor(core: Authority, cache: FileCache) {
     super({
       core,
       store: cache.store,
@@ -35,7 +33,6 @@ export class SiteUploads extends FileUploads {
       },
     })
     this.#cache = cache
-    this.#client = client
   }
 
   /** Why a file of this size cannot be queued; null: it can, if the cache has room. */
@@ -45,10 +42,6 @@ export class SiteUploads extends FileUploads {
     if (maxBytes === 0)
       return later(
         "Files cannot be sent while the link to the core is down, because this site's file cache is off.",
-      )
-    if (!this.#client.isSupported)
-      return later(
-        'Files cannot be sent while the link to the core is down. Update every core node to the version of this edge node.',
       )
     return size > largest
       ? later(`Files over ${largest / 1024 ** 2} MB cannot be sent while the link to the core is down.`)
@@ -60,8 +53,6 @@ export class SiteUploads extends FileUploads {
    * @throws HoldfastError `busy` while queued files fill the cache; another code if waiting does not help
    */
   makeRoom(bytes: number): void {
-    if (!this.#client.isSupported)
-      throw new HoldfastError('forbidden', 'The core does not accept queued files. Update every core node.')
     if (this.refusalOf(bytes) !== null)
       throw new HoldfastError('too-large', "This site's file cache is too small. Raise fileCacheMb.")
     if (!this.#cache.makeRoom(bytes))

@@ -6,15 +6,12 @@ import type { Logger } from '../../../platform/logger.ts'
 import { wasShownOn } from '../../../state/apply/places.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory, SessionRecord } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { isToken } from '../../../state/session-life.ts'
 import type { UntrackedSessions } from './untracked-sessions.ts'
 
 /** How often the use of sessions is written down, and how exactly: they end after days without any. */
 const writeEveryMs = 10 * 60_000
 const exactToMs = 3600_000
-/** Interval while the cluster has a node with 0.1.0. */
-const updatePollMs = 5000
 /** Sessions in one command. */
 const maxSessions = 1000
 
@@ -84,13 +81,12 @@ export class SessionUse implements Part {
     this.#told.clear()
     // This also starts the idle time of sessions from 0.1.0. A clock that was ahead at the migration makes later ones look so, too.
     const due = [...new Set([...ids, ...(untracked?.ids() ?? [])])]
-    if (due.length > 0 && !coreSupports(directory, 'sessionTracking')) return this.jobs[0]?.wake(updatePollMs)
     for (let i = 0; i < due.length; i += maxSessions)
       await proposer.propose('session.used', systemActor, { ids: due.slice(i, i + maxSessions) })
     for (const id of ids) this.#used.delete(id)
   }
 
-  /** Without a majority, or while a node is older, it is written down the next time. */
+  /** Without a majority, it is written down the next time. */
   async #propose(proposed: Promise<unknown>, what: string): Promise<void> {
     await proposed.catch((error: Error) => this.#o.logger.debug({ err: error }, `could not record ${what}`))
   }

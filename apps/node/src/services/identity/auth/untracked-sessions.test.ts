@@ -68,7 +68,7 @@ test('an untracked session still ends after sessionDays', async () => {
   expect(await after(2)).toEqual([])
 })
 
-test('while a node runs 0.1.0, which cannot record use, no session is idle', async () => {
+test('while a node is recorded with 0.1.0, which recorded no use, no session is idle', async () => {
   const { log, signIn, after } = await updatedNode()
   await log.control('node.update', { id: 'n1', version: '0.1.0' })
   await signIn('new')

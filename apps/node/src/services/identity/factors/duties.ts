@@ -6,7 +6,6 @@ import { isFactorTimeRight, maxAsked } from '../../../state/apply/factors.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import type { FactorsService } from './factors.ts'
 
 /** Changes within this time are looked at together: a list of people may come in. */
@@ -57,7 +56,6 @@ export class FactorDuties {
 
   async look(): Promise<void> {
     const { directory, proposer, clock } = this.o
-    if (!coreSupports(directory, 'factors')) return
     const people = [...directory.people.values()]
       .filter((person) => !isFactorTimeRight(directory, person, clock.now()))
       .slice(0, maxAsked)

@@ -67,17 +67,13 @@ export class GrantsService implements Part, GrantsApi {
             'not-found',
             `There is no channel with the ID ${id}, or it is a direct conversation.`,
           )
-    await this.o.proposer.propose(
-      isScope(call) ? 'grant.createScoped' : 'grant.create',
-      callerActor(caller),
-      {
-        id: newId('gr'),
-        hash,
-        ...call,
-        uses,
-        lifeMs: days * dayMs,
-      },
-    )
+    await this.o.proposer.propose('grant.create', callerActor(caller), {
+      id: newId('gr'),
+      hash,
+      ...call,
+      uses,
+      lifeMs: days * dayMs,
+    })
     const row = this.byHash.get(hash) as GrantRow
     return { grant: this.view(row, 0), code: encodeGrantCode({ ...this.o.facility(), secret }) }
   }
@@ -110,7 +106,7 @@ export class GrantsService implements Part, GrantsApi {
       isProven: true,
       grant: row.id,
     }
-    await this.o.proposer.propose(isScope(purpose) ? 'grant.useScoped' : 'grant.use', callerActor(caller), {
+    await this.o.proposer.propose('grant.use', callerActor(caller), {
       id: row.id,
     })
     // Names are looked up after the use is counted, so an expired code cannot probe for them.

@@ -2,14 +2,12 @@
 
 import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import type { Proposer } from '../../../log/proposer.ts'
 import { demandDirectMember } from '../../../state/apply/channels.ts'
 import type { Actor } from '../../../state/commands.ts'
 import { directChannelId, findDirect, isDirectGroup } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { isProvisional } from '../../../state/keys.ts'
 
 const maxProvisional = 10_000
@@ -66,11 +64,6 @@ export function findDirectGroup(
  */
 export function demandProvisional(directory: Directory, personId: string, peerId: string): void {
   if (findDirect(directory, personId, peerId)) return
-  if (!coreSupports(directory, 'offlineDirectChannels'))
-    throw new HoldfastError(
-      'conflict',
-      `The link to the core is down. Starting a direct conversation during an outage needs version ${features.offlineDirectChannels} on every core node.`,
-    )
   const peer = directory.people.get(peerId)
   if (peer) demandDirectMember(peer)
   if ([...directory.channelsByNo.keys()].filter(isProvisional).length >= maxProvisional)

@@ -249,7 +249,7 @@ export class Conversations {
     const acting = isOffline && person ? { ...person, role: 'member' as const } : person
     const by = admitParticipant(directory, operation, acting)
     const feature = featureFor(operation)
-    if (feature !== 'base' && !coreSupports(directory, feature))
+    if (feature !== undefined && !coreSupports(directory, feature))
       throw new HoldfastError(
         'conflict',
         `This feature needs version ${features[feature]} on every core node; update them first.`,

@@ -10,14 +10,6 @@ const send = (body: string, data?: Operation['data']): Operation => ({
   ...{ body, data },
 })
 
-test('while the core runs 0.2.0, a message is sent as plain text in the command that it knows', () => {
-  using core = new TestMachine().setUp().populate()
-  const { directory } = core.machine
-  directory.settings.load('followed', { value: JSON.stringify('0.2.0'), version: 1 })
-  const sent = withMessageData(directory, send('*@channel*', { format: 'markdown' }))
-  expect(operationText(sent)).toBe('[0,1,2,"x","*@channel*",0,null]')
-})
-
 test('the text of a device mentions nobody, that of another program does', () => {
   using core = new TestMachine().setUp().populate()
   const { directory } = core.machine

@@ -36,7 +36,7 @@ export interface DutyContext {
   complete(operation: Operation): Operation
 }
 
-/** Adds the mentions. While a core node runs an older version, it drops all data instead, so that the text is still sent. */
+/** Adds the mentions. */
 export function withMessageData(
   directory: Directory,
   operation: Operation,
@@ -46,7 +46,6 @@ export function withMessageData(
   const { name, body, data } = operation
   if ((data === undefined && target === undefined && !atSign.test(body)) || !carriesMessageData(name))
     return operation
-  if (!coreSupports(directory, 'messageData')) return { ...operation, data: undefined }
   const named = resolveMentions(directory, operation, duty)
   const mentions =
     name === 'edit' ? afterEdit(named, operation, target) : withReply(named, directory, operation, target)

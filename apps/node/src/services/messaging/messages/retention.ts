@@ -6,7 +6,6 @@ import { retentionRows, timeAtSql } from '../../../state/apply/messages.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { unscrubbedPeople } from '../../../state/erased.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import { messageKey } from '../../../state/keys.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
@@ -54,7 +53,7 @@ export class Retention {
 
   /** Removes the remaining names of people whom an older version erased. */
   async scrubErased(): Promise<void> {
-    if (coreSupports(this.directory, 'nameScrubbing') && unscrubbedPeople(this.directory).length > 0)
+    if (unscrubbedPeople(this.directory).length > 0)
       await this.proposer.propose('person.scrubErased', systemActor, {})
   }
 

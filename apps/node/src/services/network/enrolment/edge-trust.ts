@@ -5,7 +5,6 @@ import type { Authority } from '../../../data/authority.ts'
 import type { HomePlace } from '../../../data/home-place.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
 import { knownNames } from '../../../state/ca-change.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { createKeyPair } from '../../../trust/ca.ts'
 import { keyHash, publicKeyText, renewalDue } from '../../../trust/certificates.ts'
 import { keepCourierKey } from '../../../trust/edge-key.ts'
@@ -67,13 +66,7 @@ export class EdgeTrust {
     // An overlap has more certificates, and its end fewer.
     const isPlain = !isOverlap && !this.#wasOverlap && folder.trust.former === null
     if (isPresent && isPlain && serves(node.certificate, ca, { ...names, nowMs })) return false
-    // An updated core issues certificates without the URI name that Go rejects, so the same request is worth repeating.
-    const asked = JSON.stringify([
-      keyHash(ca),
-      isOverlap,
-      names,
-      coreSupports(directory, 'goCompatibleCertificates'),
-    ])
+    const asked = JSON.stringify([keyHash(ca), isOverlap, names])
     if (asked === this.#asked && !renewalDue(node.certificate, nowMs)) return false
     const { request, webKey } = certificateRequest(names)
     const issued = await this.#log.requests.certify(request)

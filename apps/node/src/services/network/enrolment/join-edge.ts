@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { askFacility } from '../../../cluster/join/ask-facility.ts'
+import { askToJoin } from '../../../cluster/join/ask-facility.ts'
 import { decodeEdgeCode } from '../../../cluster/join/join-code.ts'
 import { readEnvironment } from '../../../config/env.ts'
 import { loadConfig } from '../../../config/load-config.ts'
@@ -72,7 +72,7 @@ export async function enterAsEdge(
   const key = await makeEdgeKey(folder.path)
   const names = ownNames(address === undefined ? publicNames : [...publicNames, address])
   const { request, webKey } = certificateRequest({ nodeName, ...names })
-  const { edgeId, facility, ca, own } = await askFacility(
+  const { edgeId, facility, ca, own } = await askToJoin(
     home,
     ({ edges }) => edges.join.mutate({ ...request, version, secret: home.secret, key: key.thumbprint }),
     lineBounds,

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { passes } from '@holdfast/api/client/errors'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
-import { askFacility } from '../../../cluster/join/ask-facility.ts'
+import { askToJoin } from '../../../cluster/join/ask-facility.ts'
 import { decodeGrantCode, type FacilityCode } from '../../../cluster/join/join-code.ts'
 import { readSecretFile } from '../../../config/secrets.ts'
 import { safeHostname } from '../../../data/own-names.ts'
@@ -60,6 +60,6 @@ async function codeIn(file: string, logger: Logger): Promise<string> {
 }
 
 async function newInvitation(grant: FacilityCode): Promise<string> {
-  const made = await askFacility(grant, ({ grants }) => grants.use.mutate({ secret: grant.secret }))
+  const made = await askToJoin(grant, ({ grants }) => grants.use.mutate({ secret: grant.secret }))
   return invitationSchema.parse(made).code
 }

@@ -2,10 +2,7 @@ import { pagerPlatform } from '@holdfast/api/contract/pager-link'
 import type { Authority } from '../../../../data/authority.ts'
 import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
 import type { EdgeLog } from '../../../../edge/edge-log.ts'
-import { isVersion } from '../../../../platform/versions.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
-import { coreSupports, supports } from '../../../../state/feature-gates.ts'
-import { readSetting } from '../../../../state/settings/settings.ts'
 import { maxOfflineUsers } from '../../../../state/settings/table.ts'
 import { hashToken } from '../../../../trust/tokens.ts'
 import { digestOf, type Report, reportCall } from './report.ts'
@@ -37,13 +34,6 @@ export function edgeSignIns(
 ): (signedIn: SignedIn) => Promise<void> {
   const caching = new Set<Promise<unknown>>()
   const leaseHours = () => facilitySettings(directory).offlineSignInHours
-  /** A core before 0.3.0 applies an offline session's writes with the account's own role. A single node's record has no version. */
-  const coreLimitsStaff = () => {
-    const followed = String(readSetting(db, 'followed'))
-    return (
-      isVersion(followed) && supports(followed, 'offlineStaff') && coreSupports(directory, 'offlineStaff')
-    )
-  }
 
   nodeCalls.handle(reportCall, async ({ known }) => {
     // The request may overtake the change that prompted it.
@@ -62,7 +52,6 @@ export function edgeSignIns(
     const cache = async () => {
       // A directory sign-in can create or change the account, and a change that arrived later would drop the cached password.
       if (token === undefined) await log.readIndex().catch(() => {})
-      if (directory.people.get(personId)?.role !== 'member' && !coreLimitsStaff()) return
       const hash = await passwords.hash(password, personId)
       const aliases = loginNames.filter((each) => directory.personNamed(each)?.id !== personId)
       await log.offline.cachePassword({ personId, hash, ...(aliases.length > 0 && { loginNames: aliases }) })

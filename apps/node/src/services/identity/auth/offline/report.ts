@@ -12,7 +12,6 @@ export const reportCall = nodeCall(
   'offlineSignIn.report',
   z.object({ known: z.string().max(64) }),
   offlineReport.nullable(),
-  { feature: 'offlineUserReports' },
 )
 
 export const digestOf = ({ leaseHours, users }: Report): string =>

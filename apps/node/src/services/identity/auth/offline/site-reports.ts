@@ -16,7 +16,6 @@ import { wasShownOn } from '../../../../state/apply/places.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
-import { coreSupports, supports } from '../../../../state/feature-gates.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import { digestOf, type Report, reportCall } from './report.ts'
 
@@ -43,7 +42,7 @@ export class SiteReports implements Part, OfflineSignInApi {
     const { directory, edgeCalls } = options
     const refreshWhere = (isAffected: (edgeId: string) => boolean) => {
       for (const edge of directory.edges.values())
-        if (edgeCalls.has(edge.id) && this.#canReport(edge) && isAffected(edge.id))
+        if (edgeCalls.has(edge.id) && !edge.isRelay && !edge.isGateway && isAffected(edge.id))
           this.#schedule(edge.id, batchMs)
     }
     const refreshUsers = (ids: readonly (string | undefined)[]) => {
@@ -52,7 +51,6 @@ export class SiteReports implements Part, OfflineSignInApi {
     }
     this.committed = {
       edge: (ids) => refreshWhere((edgeId) => ids.includes(edgeId)),
-      node: () => refreshWhere((edgeId) => this.#stored(edgeId) === null),
       setting: (keys) => refreshWhere(() => keys.includes('policy')),
       person: refreshUsers,
       device: (ids) => refreshUsers(ids.map((id) => directory.devices.get(id)?.personId)),
@@ -82,17 +80,17 @@ export class SiteReports implements Part, OfflineSignInApi {
 
   async #view(edge: EdgeRecord): Promise<SiteSignIn> {
     const { id, name, node, metAt } = edge
-    const canReport = this.#canReport(edge)
-    const fresh = canReport
-      ? await Promise.race([this.#refresh(id).catch(() => null), sleep(answerMs, null, { ref: false })])
-      : null
-    const report = canReport ? (fresh ?? this.#stored(id)) : null
+    const fresh = await Promise.race([
+      this.#refresh(id).catch(() => null),
+      sleep(answerMs, null, { ref: false }),
+    ])
+    const report = fresh ?? this.#stored(id)
     const leaseHours = report?.leaseHours ?? facilitySettings(this.#o.directory).offlineSignInHours
     const isDown = report !== null && fresh === null && node === null && metAt !== null
     return {
       id,
       name,
-      status: fresh ? 'current' : report ? 'last-known' : canReport ? 'unknown' : 'needs-update',
+      status: fresh ? 'current' : report ? 'last-known' : 'unknown',
       leaseHours: report && leaseHours,
       leaseEndsAt: isDown && leaseHours > 0 ? metAt + leaseHours * 3_600_000 : null,
       users: report === null ? [] : this.#users(report),
@@ -115,11 +113,6 @@ export class SiteReports implements Part, OfflineSignInApi {
         ]
       })
       .toSorted((a, b) => a.name.localeCompare(b.name))
-  }
-
-  #canReport({ version, isRelay, isGateway }: EdgeRecord): boolean {
-    const isOld = !supports(version, 'offlineUserReports')
-    return !isRelay && !isGateway && !isOld && coreSupports(this.#o.directory, 'offlineUserReports')
   }
 
   #stored(edgeId: string): Report | null {

@@ -9,7 +9,7 @@ import type { EdgeLinks } from '../link/edge-links.ts'
 
 /** Home's part of a courier: takes in the file of an edge node, and puts the answer in its place. */
 export function coreCourier(
-  { folder, logger, disk }: Pick<Authority, 'folder' | 'logger' | 'disk'>,
+  { folder, logger, disk, versionGuard }: Pick<Authority, 'folder' | 'logger' | 'disk' | 'versionGuard'>,
   edges: EdgeLinks,
 ): CourierApi {
   return {
@@ -41,12 +41,14 @@ export function coreCourier(
             entries += 1
             if (isRefusal(answer)) refused += 1
           }
-          yield frame
+          // A node that is too old cannot store the reply. It keeps its queue, and the core ignores the repeats.
+          if (versionGuard.refusalOf(header.edge) === null) yield frame
         }
       }
       await writeCourier(file, { header: { ...header, to: 'edge' }, key }, answers())
       logger.info({ edge: header.edge, entries, refused }, 'imported a courier file from an edge node')
-      return { isHome: true, entries, refused }
+      const tooOld = versionGuard.refusalOf(header.edge)
+      return { isHome: true, entries, refused, ...(tooOld !== null && { tooOld }) }
     },
   }
 }

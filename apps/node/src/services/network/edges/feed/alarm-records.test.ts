@@ -52,14 +52,13 @@ function site() {
   return { core, perform, connect, rows: AlarmRows.of(edge.db), [Symbol.dispose]: dispose }
 }
 
-test('an edge node before 0.3.0 gets no alarm records, and the open and newest ones after its update', () => {
+test('a full copy has the open and the newest alarms', () => {
   using pair = site()
   const { perform, connect, rows } = pair
   const open = perform(1, { ack })
   perform(2, { t: 'acknowledge', seq: open })
   for (let n = 0; n < copiedAlarms + 5; n++) perform(1, { t: 'cancelAlarm', seq: perform(1, { ack }) })
   perform(1, { ack }, 2)
-  expect(connect({ edgeVersion: undefined, anyKind: undefined, hasAlarms: undefined })).toEqual([])
   connect({ edgeVersion: undefined })
   expect(rows.open()).toMatchObject([{ channelNo: 1, seq: open, taken: { personNo: 2 } }])
   expect(rows.newest(1, 0, 100)).toHaveLength(copiedAlarms + 1)

@@ -32,16 +32,3 @@ test.each(['1', 'another version'])(
     expect(members(edge)).toEqual([])
   },
 )
-
-test('an edge node before 0.3.0 gets no groups, and gets them after its update to 0.3.0', () => {
-  using core = facility()
-  using edge = new TestEdge(core)
-  const place = edge.state.place.bind(edge.state)
-  edge.state.place = () => ({ ...place(), edgeVersion: undefined, anyKind: undefined, hasGroups: undefined })
-  edge.follow(100)
-  expect(members(edge)).toEqual([])
-  edge.cut()
-  edge.state.place = () => ({ ...place(), edgeVersion: undefined })
-  edge.follow(100)
-  expect(members(edge)).toEqual([anna])
-})

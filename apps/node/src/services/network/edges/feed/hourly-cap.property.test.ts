@@ -31,7 +31,6 @@ class Site implements Disposable {
   /** How far the clock of the node with the line is ahead of the one that dates entries. */
   aheadMs = 0
   /** Added to the edge node's `place`. */
-  extra = {}
   isLive = false
   /** Of all frames, before compression. */
   bytes = 0
@@ -129,7 +128,7 @@ class Site implements Disposable {
       ...{ clock: { now: () => ++this.#now + this.aheadMs }, version: '1' },
       isTextUsedUp: () => this.isTextUsedUp,
     })
-    const said = JSON.stringify({ t: 'place', place: { ...this.state.place(), ...this.extra } })
+    const said = JSON.stringify({ t: 'place', place: this.state.place() })
     this.#follower.begin(placeSchema.parse(JSON.parse(said)).place)
     return this.#follower
   }
@@ -222,18 +221,6 @@ test('regression: of edits that have gathered only the last comes with the text'
   site.follow()
   expect(bodyThere()).toBe(long)
   expect(site.bytes - before).toBeLessThan(2 * long.length)
-})
-
-test('a 0.2.0 edge node that names a pending backfill gets it, and goes live', () => {
-  using site = new Site()
-  site.isTextUsedUp = true
-  const last = [site.say(4, ben, long), site.say(4, ben, long)].at(-1)
-  site.move(4, true)
-  site.follow()
-  site.cut()
-  Object.assign(site, { isTextUsedUp: false, extra: { pasts: [[4, last, last]] } })
-  site.follow()
-  expect([site.headThere(4), site.isLive]).toEqual([last, true])
 })
 
 test('regression: an urgent entry behind a join is new also when a slower clock has dated it', () => {

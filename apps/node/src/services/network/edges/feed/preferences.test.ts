@@ -34,21 +34,3 @@ test('an edge node has the preferences of its own users only, until they leave t
   edge.follow(100, 'another version')
   expect(owners(edge)).toEqual([])
 })
-
-test('an edge node before 0.3.0 gets no preferences, and gets them after its update to 0.3.0', () => {
-  using core = facility()
-  using edge = new TestEdge(core)
-  const place = edge.state.place.bind(edge.state)
-  edge.state.place = () => ({
-    ...place(),
-    edgeVersion: undefined,
-    anyKind: undefined,
-    hasPreferences: undefined,
-  })
-  edge.follow(100)
-  expect(owners(edge)).toEqual([])
-  edge.cut()
-  edge.state.place = () => ({ ...place(), edgeVersion: undefined })
-  edge.follow(100)
-  expect(owners(edge)).toEqual([idOf('p', 2)])
-})

@@ -1,5 +1,4 @@
 import type { LineClass } from '@holdfast/api/contract/edges'
-import { asPlaceholder } from '../../../../edge/link/entry-codec.ts'
 import {
   type Answer,
   edgeVersionOf,
@@ -9,7 +8,7 @@ import {
   type WireEntries,
   type WireRecord,
 } from '../../../../edge/link/protocol.ts'
-import { replicated } from '../../../../edge/link/replicated-tables.ts'
+import { columnsOf, replicated } from '../../../../edge/link/replicated-tables.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../../state/directory.ts'
@@ -27,7 +26,6 @@ import { ChannelCursors } from './channel-cursors.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
 import { LinkSessions } from './link-sessions.ts'
 import { MemberDeltas } from './member-deltas.ts'
-import { forVersion, nameGroup } from './older-records.ts'
 import { ProfileFeed } from './profile-feed.ts'
 
 /** In one frame: reading them stops everybody else at this node. */
@@ -149,12 +147,10 @@ export class Replicator {
       this.#copiedDevices.add(id)
       this.#due.push({ kind: 'device', id })
     }
-    // An edge node that was just updated has skipped the changes to them.
-    if (!isKnown || place.hasPreferences === false)
+    if (!isKnown)
       for (const personId of this.#people) this.#due.push(...feed.recordsOf('siteUsers', personId))
-    if (isKnown && place.hasGroups === false) this.#due.push(...feed.allOf('group'))
     this.#first = { ...(!isKnown && { all: version, copiedFor: place.edgeVersion }), ...this.#pastOf(place) }
-    if (!isKnown || place.hasAlarms === false)
+    if (!isKnown)
       for (const channel of directory.channels.values()) if (this.has(channel.no)) this.#copyAlarms(channel)
     this.#due.push(...this.#rescoped(), ...this.#profiles.begin(place, isKnown))
     // An edit that is still to come brings the text.
@@ -236,10 +232,7 @@ export class Replicator {
     const changed = this.#again.splice(0).flatMap((range) => this.#changedEntries(range, at))
     const isUrgent = kind === 'urgent' || isHeld
     const entries = [...changed, ...this.#entries.take({ isUrgent, at, room: room * compression })]
-    if (entries.length > 0)
-      frame.entries = supports(this.#edgeVersion, 'genericOperations')
-        ? entries
-        : entries.map(([no, first, list]) => [no, first, list.map(asPlaceholder)])
+    if (entries.length > 0) frame.entries = entries
     const answers = this.#readyAnswers(isHeld)
     if (answers.length > 0) frame.answers = answers
     if (!this.#isLive && (this.#entries.isCaughtUp || isHeld)) {
@@ -340,7 +333,7 @@ export class Replicator {
   #records(kind: Exclude<Change['kind'], 'messages'>, id: string): WireRecord[] {
     const { feed, directory } = this.#o
     const { since, scope } = replicated[kind]
-    if (!supports(this.#edgeVersion, since)) return []
+    if (since !== undefined && !supports(this.#edgeVersion, since)) return []
     if (kind === 'profile' || kind === 'picture') return this.#profiles.records(kind, id)
     if (isAlarmKind(kind)) return this.#alarms.records(kind, id)
     if (kind === 'channel') {
@@ -372,8 +365,6 @@ export class Replicator {
     if (record === null) return []
     const owners = scope === 'signedIn' ? this.#met : scope === 'siteUsers' ? this.#people : null
     const isOthers = owners?.has(keyOf(kind, id)[0] ?? '') === false
-    if (record[0] === 'channel' && !supports(this.#edgeVersion, 'groupConversations'))
-      nameGroup(directory, id, record[1])
     if (record[0] === 'session') this.sessions.mark(id, record[1])
     return isOthers && record[0] !== 'gone' ? [] : [record]
   }
@@ -491,3 +482,10 @@ export class Replicator {
 /** About what it takes on the line. */
 const sizeOf = (record: WireRecord): number =>
   record[0] === 'set_aside' ? recordBytes + record[1].join('').length / compression : recordBytes
+
+/** An edge node fails on a record with more columns than its version has. */
+function forVersion(record: WireRecord, edgeVersion: string): WireRecord {
+  if (record[0] !== 'gone' && record[0] !== 'left' && record[0] !== 'members')
+    record[1].length = columnsOf(record[0], edgeVersion).length
+  return record
+}

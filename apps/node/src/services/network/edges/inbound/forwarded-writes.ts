@@ -394,8 +394,8 @@ export class ForwardedWrites {
 
   /** The sequence up to which the author of a queued edit knew the edits of its target; undefined: it cannot be checked. */
   #seenBy(writer: Writer | null, channelNo: number): number | undefined {
-    const { directory, firstHead, nameAt } = this.#o
-    if (!coreSupports(directory, 'editConflicts')) return undefined
+    const { firstHead, nameAt } = this.#o
+    // An edit that 0.2.0 queued names no revision.
     if (writer?.revision === undefined) return firstHead?.(channelNo)
     const { seq, name } = writer.revision
     // After a rollback, the sequence may belong to another entry.

@@ -195,15 +195,11 @@ test('an edit that was stored but not acknowledged is not returned as undelivere
   expect([site.text(), site.undelivered]).toEqual(['newer', []])
 })
 
-test('an edit is not checked if it was never queued, or while a core node runs 0.2.0', async () => {
+test('an edit is not checked if it was never queued', async () => {
   using site = await startSite()
   site.editAtCore('unseen')
   await site.forward([{ ...site.edit('live'), writtenAt: null }])
   expect(site.text()).toBe('live')
-  site.editAtCore('unseen too')
-  site.core.control('node.update', { id: 'n_2', version: '0.2.0' })
-  await site.forward([site.edit('queued')])
-  expect(site.text()).toBe('queued')
 })
 
 test('regression: an undelivered operation keeps its Markdown format', async () => {

@@ -7,7 +7,7 @@ import { type BundleSource, LinkStreams, type SiteLink } from '../../../../edge/
 import { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import type { PagerLink, PagerLinkOptions } from '../../../../edge/link/pager-requests.ts'
 import type { EdgeFrame, StateFrame } from '../../../../edge/link/protocol.ts'
-import { heartbeatsKind } from '../../../../edge/link/protocol.ts'
+import { edgeVersionOf, heartbeatsKind } from '../../../../edge/link/protocol.ts'
 import { type MeteredLink, quotaAlertsJob } from '../../../../edge/link/quota-alerts.ts'
 import type { Log } from '../../../../log/log.ts'
 import { noChanges } from '../../../../log/settle.ts'
@@ -15,6 +15,7 @@ import type { Alerts } from '../../../../platform/alerts.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import type { Logger } from '../../../../platform/logger.ts'
 import { throughEdge } from '../../../../platform/networks.ts'
+import type { VersionGuard } from '../../../../platform/version-window.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
 import { supports } from '../../../../state/feature-gates.ts'
@@ -78,7 +79,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
   alerts: Alerts
   logger: Logger
-  version: string
+  versionGuard: VersionGuard
   /** Why this node takes no changes; null: it does. */
   readOnly: () => string | null
   isReadOnlyMember: () => boolean
@@ -150,7 +151,10 @@ export class EdgeLinks implements Part {
         for (const { follower } of lines()) for (const { marks } of all) follower.moved(marks)
       },
       node: () => this.#relays.changed(),
-      edge: () => {
+      edge: (ids) => {
+        // A refused node was removed, or has reached another core node after its update.
+        for (const id of ids)
+          if (options.directory.edges.get(id)?.node !== null) options.versionGuard.forget(id)
         this.#relays.look()
         for (const { line } of this.#links.values()) if (line.follower.edge === undefined) line.remove()
         if (this.#copies.isOver((id) => options.directory.edges.has(id))) options.alerts.clear('edge-copy')
@@ -218,6 +222,8 @@ export class EdgeLinks implements Part {
       return
     }
     if (edge.key === null || edge.isRelay) throw notOurs()
+    // The messages of every release are imported. `coreCourier` withholds the reply from a node that is too old.
+    this.#o.versionGuard.check(edge.id, { name: edge.name, version: edgeVersionOf(place) })
     const socket = new CourierSocket()
     const usage = new LinkUsage(this.#o.clock, () => lineSettings.parse({}))
     const { line } = this.#open(socket, edge, { remote: 'courier', wire: socket, usage })
@@ -260,7 +266,7 @@ export class EdgeLinks implements Part {
     this.#usage.set(edge.id, usage)
     if (edge.isRelay) {
       void met(true)
-      const link = { edge, socket, wire, version, usage, settings }
+      const link = { edge, socket, wire, usage, settings }
       this.#relays.open(link, () => directory.edges.has(edge.id) && void met(false))
       return
     }
@@ -309,7 +315,7 @@ export class EdgeLinks implements Part {
     logger.info({ edge: edge.name, remote, index: place.index }, 'edge node connected')
     line.begin(place)
     for (const id of line.follower.sessions.unrecorded) this.#unrecorded.add(edge.id, id)
-    this.#o.edgeCalls.attach(edge.id, { version, line, socket })
+    this.#o.edgeCalls.attach(edge.id, { line, socket })
     presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))
     this.#o.heartbeats.exchange.follow(edge.id, (payload) =>
       line.tell(heartbeatsKind, payload, { isUrgent: true }),

@@ -17,6 +17,7 @@ import type { Logger } from '../../../../platform/logger.ts'
 import { randomToken } from '../../../../platform/random.ts'
 import { allowPings } from '../../../../platform/socket-guard.ts'
 import { takeUpTo } from '../../../../platform/socket-payload.ts'
+import type { VersionGuard } from '../../../../platform/version-window.ts'
 import type { Directory, EdgeRecord } from '../../../../state/directory.ts'
 import { mostMissingPictures } from '../../../../state/profiles.ts'
 import type { DpopVerifier } from '../../../../trust/dpop.ts'
@@ -38,7 +39,7 @@ const followSchema = z.object({
   version: z.string().max(40),
   proof: z.string().max(4096),
 })
-/** Unknown fields are dropped, such as `pasts` from 0.2.0. */
+/** Unknown fields are dropped, such as `pasts` in a courier file of 0.2.0. */
 export const placeSchema = z.object({
   t: z.literal('place'),
   place: z.object({
@@ -50,12 +51,9 @@ export const placeSchema = z.object({
     edgeVersion: z.string().max(40).optional(),
     copiedFor: z.string().max(40).optional(),
     anyKind: z.boolean().optional(),
-    hasAlarms: z.boolean().optional(),
-    hasPreferences: z.boolean().optional(),
     profiles: z
       .object({ isEmpty: z.boolean(), missingPictures: z.array(z.string().max(64)).max(mostMissingPictures) })
       .optional(),
-    hasGroups: z.boolean().optional(),
     left: z.array(z.int().min(0)).optional(),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),
     unrecorded: z.array(z.string().length(64)).max(maxUnrecorded).optional(),
@@ -87,6 +85,8 @@ export interface LinkHandshakeOptions {
   sessions: Pick<SessionGuard, 'newest'>
   clock: Clock
   logger: Logger
+  version: string
+  versionGuard: Pick<VersionGuard, 'check'>
   /** Takes over a line that has shown whose it is. */
   onKnown: (line: AuthenticatedLink) => Promise<void>
 }
@@ -117,7 +117,9 @@ export class LinkHandshake {
     void this.#lead(socket, remote, known)
       .then((line) => {
         clearTimeout(late)
-        return this.#o.onKnown({ ...line, wire })
+        // Not `revoked`: an edge node must go on queuing messages and signing users in, as during an outage.
+        if (line === null) socket.close(closeCodes.shuttingDown, 'this node is too old; update it')
+        else return this.#o.onKnown({ ...line, wire })
       })
       .catch((error: Error) => {
         if (this.#notes.take(addressKey(remote)))
@@ -127,15 +129,18 @@ export class LinkHandshake {
       })
   }
 
-  /** @throws HoldfastError `forbidden` when it is none of the facility's, others when this node cannot say */
+  /**
+   * @returns null if its version is too old
+   * @throws HoldfastError `forbidden` when it is none of the facility's, others when this node cannot say
+   */
   async #lead(
     socket: WebSocket,
     remote: string,
     known: () => void,
-  ): Promise<Omit<AuthenticatedLink, 'wire'>> {
-    const { dpop, directory, sessions, clock } = this.#o
+  ): Promise<Omit<AuthenticatedLink, 'wire'> | null> {
+    const { dpop, directory, sessions, clock, version, versionGuard } = this.#o
     const nonce = randomToken(18)
-    const first = followSchema.parse(await answerTo(socket, { t: 'hello', nonce, at: clock.now() }))
+    const first = followSchema.parse(await answerTo(socket, { t: 'hello', nonce, at: clock.now(), version }))
     // The nonce makes the proof fresh. Its time is the facility's, which may differ from the verifier's machine clock.
     const expected = { method: 'GET', path: edgePath, nonce, maxAgeMs: Number.POSITIVE_INFINITY }
     const { thumbprint } = await dpop.verify(first.proof, expected)
@@ -144,6 +149,7 @@ export class LinkHandshake {
     const edge = directory.edges.get(first.edge)
     if (edge === undefined || edge.key !== thumbprint) throw notKnown()
     known()
+    if (versionGuard.check(edge.id, { name: edge.name, version: first.version }) !== null) return null
     takeUpTo(socket, messageBytes)
     allowPings(socket)
     const { place } = placeSchema.parse(await answerTo(socket, { t: 'known' }))

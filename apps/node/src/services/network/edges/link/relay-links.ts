@@ -34,7 +34,7 @@ export interface RelayLinksOptions {
   authorities: () => string
 }
 
-interface RelayConnection extends Pick<AuthenticatedLink, 'edge' | 'socket' | 'wire' | 'version'> {
+interface RelayConnection extends Pick<AuthenticatedLink, 'edge' | 'socket' | 'wire'> {
   usage: LinkUsage
   settings: () => LineSettings
 }
@@ -54,7 +54,7 @@ export class RelayLinks {
 
   open(link: RelayConnection, onCut: () => void): void {
     const { topology, edgeCalls, clock } = this.#o
-    const { edge, socket, version } = link
+    const { edge, socket } = link
     const { id } = edge
     this.#sockets.get(id)?.terminate()
     this.#sockets.set(id, socket)
@@ -83,7 +83,7 @@ export class RelayLinks {
     say(socket, { t: 'state', at: clock.now(), live: true })
     this.#tell(socket)
     const tell = (kind: string, payload: unknown) => say(socket, { t: 'tell', kind, payload })
-    edgeCalls.attach(id, { version, socket, line: { tell } })
+    edgeCalls.attach(id, { socket, line: { tell } })
   }
 
   /** They are paced as on an edge link, so that a bundle does not fill the network queue in front of the relay's clients. */

@@ -26,6 +26,7 @@ import { courierKey } from '../../../../edge/courier/courier-file.ts'
 import type { Proposer } from '../../../../log/proposer.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { newId } from '../../../../platform/random.ts'
+import { whyTooOld } from '../../../../platform/version-window.ts'
 import { callerActor, systemActor } from '../../../../state/commands.ts'
 import type { Directory, EdgeRecord } from '../../../../state/directory.ts'
 import { issuerOf } from '../../../../trust/files.ts'
@@ -48,6 +49,7 @@ export interface EdgeRegistryOptions {
   directory: Directory
   db: Database.Database
   folder: DataFolder
+  version: string
   config: Pick<Config, 'publicNames' | 'clusterAddress'>
   /** Where edge nodes reach this facility, and by what they know it. */
   facility: () => Omit<FacilityCode, 'secret'>
@@ -126,7 +128,10 @@ export class EdgeRegistry implements EdgesApi {
     const { directory, proposer } = this.#o
     const { secret, key, version, addresses } = value
     const hash = secretHash(secret)
-    const { certificate, ca } = await this.#certify(value, await this.#invited(hash))
+    const invited = await this.#invited(hash)
+    const tooOld = whyTooOld({ name: value.nodeName, version }, this.#o.version)
+    if (tooOld !== null) throw new HoldfastError('conflict', tooOld)
+    const { certificate, ca } = await this.#certify(value, invited)
     const names = addresses.filter((name) => !isOwnMachine.test(name))
     const edgeId = String(
       await proposer.propose('edge.join', { ...systemActor, remote }, { hash, key, version, names }),

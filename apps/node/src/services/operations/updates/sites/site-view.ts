@@ -2,7 +2,8 @@
 import type { EdgeView } from '@holdfast/api/contract/edges'
 import { features } from '@holdfast/api/contract/features'
 import type { SiteUpdateView, SiteView } from '@holdfast/api/contract/site-updates'
-import { compareVersions, isVersion, majorVersion, minorVersion } from '../../../../platform/versions.ts'
+import { isTooOld } from '../../../../platform/version-window.ts'
+import { compareVersions, isVersion } from '../../../../platform/versions.ts'
 import { supports } from '../../../../state/feature-gates.ts'
 import {
   expiredReason,
@@ -14,9 +15,6 @@ import {
   type SiteUpdate,
 } from '../../../../state/site-update.ts'
 import { quotaFraction } from './bundle-sender.ts'
-
-/** The supported gap between nodes: docs/operating/update.md, "Mixed versions". */
-const maxMinorGap = 2
 
 export interface SiteFacts {
   edge: Pick<EdgeView, 'id' | 'name' | 'state' | 'version' | 'isRelay' | 'isGateway' | 'line'>
@@ -98,8 +96,7 @@ function whyNotInstall(
 ): string | null {
   if (update?.state !== 'ready') return 'It has no bundle that is ready to install. Send one first.'
   const { version } = update
-  const majorGap = majorVersion(version) - majorVersion(coreVersion)
-  if (majorGap > 0 || (majorGap === 0 && minorVersion(version) - minorVersion(coreVersion) > maxMinorGap))
+  if (isTooOld(coreVersion, version))
     return `Version ${version} is too far ahead of the core, which runs ${coreVersion}. Update the core first.`
   return isConnected ? null : 'Its link is down.'
 }

@@ -1,0 +1,67 @@
+/** The versions that may run in one facility: docs/operating/update.md, "Mixed versions". The newer node enforces the rule. */
+import type { Alerts } from './alerts.ts'
+import type { Logger } from './logger.ts'
+import { compareVersions, isVersion, majorVersion, minorVersion } from './versions.ts'
+
+const maxMinorGap = 2
+
+export interface NodeVersion {
+  /** Null: the core of an edge node or relay. */
+  name: string | null
+  version: string
+}
+
+/** The oldest version that may run beside this one. */
+export const oldestCompatible = (version: string): string =>
+  `${majorVersion(version)}.${Math.max(0, minorVersion(version) - maxMinorGap)}.0`
+
+/** An unknown version passes, because a single node may have none in its own record. */
+export const isTooOld = (version: string, newer: string): boolean =>
+  isVersion(version) && isVersion(newer) && compareVersions(version, oldestCompatible(newer)) < 0
+
+/** @returns the refusal, which names the update to make; null if the node may run beside the newer version */
+export function whyTooOld({ name, version }: NodeVersion, newer: string): string | null {
+  if (!isTooOld(version, newer)) return null
+  const subject = name === null ? 'The core' : `The node ${name}`
+  return `${subject} runs version ${version}, which is too old to work with ${newer}. Update it to ${oldestCompatible(newer)} or later first.`
+}
+
+/** Checks the nodes that this one meets, and reports the refused ones in the log and in an alert. */
+export class VersionGuard {
+  readonly #version: string
+  readonly #alerts: Pick<Alerts, 'raise' | 'clear'>
+  readonly #logger: Pick<Logger, 'error'>
+  /** By node id. */
+  readonly #refusals = new Map<string, string>()
+
+  constructor(version: string, alerts: Pick<Alerts, 'raise' | 'clear'>, logger: Pick<Logger, 'error'>) {
+    this.#version = version
+    this.#alerts = alerts
+    this.#logger = logger
+  }
+
+  /** @returns the refusal, which lasts until the node passes a check or is forgotten; null if it passes */
+  check(id: string, node: NodeVersion): string | null {
+    const refusal = whyTooOld(node, this.#version)
+    if (refusal === null) this.forget(id)
+    else if (refusal !== this.refusalOf(id)) {
+      this.#logger.error(refusal)
+      this.#refusals.set(id, refusal)
+      this.#report()
+    }
+    return refusal
+  }
+
+  refusalOf(id: string): string | null {
+    return this.#refusals.get(id) ?? null
+  }
+
+  forget(id: string): void {
+    if (this.#refusals.delete(id)) this.#report()
+  }
+
+  #report(): void {
+    if (this.#refusals.size === 0) this.#alerts.clear('version-gap')
+    else this.#alerts.raise('alert', 'version-gap', [...this.#refusals.values()].join(' '))
+  }
+}
