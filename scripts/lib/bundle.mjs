@@ -1,6 +1,6 @@
 // Bundles the daemon into apps/node/dist: plain JavaScript in few files starts faster and in less memory than the
 // TypeScript sources, which every thread would have to strip of its types for itself.
-// node scripts/lib/bundle.mjs [ROOT [DIST]] [--version V [--without COMMAND] [--since COMMAND]]: other-version.mjs
+// node scripts/lib/bundle.mjs [ROOT [DIST]] [--no-sdk]
 import { cpSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -8,12 +8,11 @@ import { build } from 'esbuild'
 import { dispatcher, onlyNodeCommands, withoutNode } from './bundler/node-commands.ts'
 import { plainImports } from './bundler/plain-imports.ts'
 import { pureContract } from './bundler/pure-contract.ts'
-import { otherVersion } from './other-version.mjs'
 import { buildSdk } from './sdk.mjs'
 
-const { values: other, positionals } = parseArgs({
+const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
-  options: { version: { type: 'string' }, without: { type: 'string' }, since: { type: 'string' } },
+  options: { 'no-sdk': { type: 'boolean' } },
 })
 const [root = process.cwd(), dist = join(root, 'apps/node/dist')] = positionals
 const bundle = join(dist, 'bundle')
@@ -70,12 +69,7 @@ const options = {
   // ES modules where a package has both kinds: a CommonJS one imported lazily would hide its names under `default`.
   mainFields: ['module', 'main'],
   alias: { bufferutil: './apps/node/src/platform/websocket-mask.ts' },
-  plugins: [
-    plainImports,
-    pureContract,
-    noCommonKey,
-    ...(other.version === undefined ? [] : [otherVersion(other)]),
-  ],
+  plugins: [plainImports, pureContract, noCommonKey],
   // They carry native binaries. The last 2 are optional parts of ssh2, which are not shipped.
   external: ['better-sqlite3', '@node-rs/argon2', 'cpu-features', '*/sshcrypto.node'],
   // Packages in CommonJS ask for a require that modules do not have.
@@ -103,7 +97,7 @@ try {
     }),
   ])
   writeFileSync(join(bundle, 'main.mjs'), dispatcher)
-  if (other.version === undefined) await buildSdk(root, dist)
+  if (!flags['no-sdk']) await buildSdk(root, dist)
 } catch (error) {
   if (!('errors' in error)) console.error(error.message)
   // esbuild has said what is wrong; its stack says nothing about the sources.

@@ -8,12 +8,19 @@ import { bodiesAt } from '../edge-harness.ts'
 import { eventually, ownerName } from '../harness.ts'
 import { readNodeViews } from '../node-views.ts'
 import { releasesWithinSkew, runBy, useRelease } from './built-releases.ts'
+import type { Release } from './release-build.ts'
 
 const messagesPerStep = 10
 const pauseMs = 100
 const guardMs = 600_000
 
-describe.each(releasesWithinSkew)('from $version', (release) => {
+// CI updates from the previous release.
+for (const release of releasesWithinSkew)
+  describe(`from ${release.version}`, { tags: release === releasesWithinSkew.at(-1) ? [] : ['full'] }, () =>
+    testUpdateFrom(release),
+  )
+
+function testUpdateFrom(release: Release): void {
   const built = useRelease(release)
 
   test('3 nodes are updated one at a time, and no acknowledged write is lost', {
@@ -58,16 +65,15 @@ describe.each(releasesWithinSkew)('from $version', (release) => {
         await api.cluster.revokeInvitation.mutate({ id })
         for (const { node: name, state } of await api.storedFiles.nodes.query()) {
           expect(state).not.toBeNull()
-          if (updated === 1 && supports(release.version, 'nodeManagement')) await readNodeViews(api, name)
+          if (updated === 1) await readNodeViews(api, name)
         }
       }
     }
 
     const recipient = await first.newPerson()
     const duty = await first.newChannel([recipient])
-    /** The 2 versions have different rules for these operations, so an ungated rule would change the state chain. */
+    /** The rules for these operations change between releases, and an ungated change would alter the state chain. */
     const useAlarms = async (updated: number) => {
-      if (!supports(release.version, 'alarms')) return
       const [sender, answerer] = [await first.connect(first.owner), await first.connect(recipient)]
       const ack = { withinMs: 3_600_000, from: 'any' }
       const alarmKey = `boiler-${updated}`
@@ -76,7 +82,8 @@ describe.each(releasesWithinSkew)('from $version', (release) => {
       await sender.say(duty, '118 C', { ack: { ...ack, from: 'all', rollCall: true }, alarmKey })
       await client.perform({ t: 'edit', channel: duty, seq, body: '73 C' })
       answerer.send({ t: 'acknowledge', channel: duty, id: alarmKey, seq, shown })
-      await answerer.next(updated === nodes.length ? 'error' : 'ack', ({ id }) => id === alarmKey)
+      const checksRevision = updated === nodes.length || supports(release.version, 'alarmLifecycle')
+      await answerer.next(checksRevision ? 'error' : 'ack', ({ id }) => id === alarmKey)
       await sender.say(duty, 'Normal', { alarmKey, allClear: true })
       for (const node of nodes)
         await expect
@@ -107,4 +114,4 @@ describe.each(releasesWithinSkew)('from $version', (release) => {
       expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
     }
   })
-})
+}
