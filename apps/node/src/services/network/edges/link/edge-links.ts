@@ -223,7 +223,9 @@ export class EdgeLinks implements Part {
     }
     if (edge.key === null || edge.isRelay) throw notOurs()
     // The messages of every release are imported. `coreCourier` withholds the reply from a node that is too old.
-    this.#o.versionGuard.check(edge.id, { name: edge.name, version: edgeVersionOf(place) })
+    // A node with a link may have been updated since it wrote the file.
+    const version = edge.node === null ? edgeVersionOf(place) : edge.version
+    this.#o.versionGuard.check(edge.id, { name: edge.name, version })
     const socket = new CourierSocket()
     const usage = new LinkUsage(this.#o.clock, () => lineSettings.parse({}))
     const { line } = this.#open(socket, edge, { remote: 'courier', wire: socket, usage })
