@@ -36,6 +36,7 @@ test('only these files pass on a text from elsewhere; add the origin of a new on
     'log/beside/beside-log.ts',
     'machine/setup/setup-file.ts',
     'platform/alerts.ts',
+    'platform/version-window.ts',
     'services/alarms/duty/duty-alerts.ts',
     'services/alarms/intake/input-alerts.ts',
     'services/alarms/runtime/alarm-alerts.ts',

@@ -89,9 +89,7 @@ export class ClusterNode {
   private server: PeerServer | null = null
   private readonly keys: MemberKeys
   private readonly roster: Roster
-  private readonly versions: MemberVersions
-  /** Why this node has not started to take part: another member is too old. */
-  waitsForUpdate: string | null = null
+  readonly versions: MemberVersions
   readonly generations: LaterGeneration
   /** To be told the branch that a client names: it may prove a recovery without this node. */
   shownBranch: (branch: string) => void = () => {}
@@ -100,12 +98,6 @@ export class ClusterNode {
   private core: Authority | null = null
   private hooks: ClusterHooks = { writable: () => {}, unfit: () => {} }
   private readonly monitor = new Job({ name: 'member-monitor', everyMs: tickMs, run: () => this.tick() })
-  private readonly versionCheck = new Job({
-    name: 'member-versions',
-    everyMs: tickMs,
-    runsAtStart: true,
-    run: () => this.checkVersions(),
-  })
   private readonly record: Job
   private recoveryWritten = false
   private divergenceNoted = false
@@ -172,16 +164,7 @@ export class ClusterNode {
       hasState: () => this.log.ownState === 'online',
       membership: folder.membership,
     })
-    this.versions = new MemberVersions({
-      version,
-      versionGuard: options.versionGuard,
-      peers: () =>
-        this.peers().map((peer) => ({
-          ...peer,
-          version: this.core?.directory.nodes.get(peer.nodeId)?.version ?? '',
-        })),
-      clientOf: (peer) => this.clientOf(peer),
-    })
+    this.versions = new MemberVersions(options, this)
     this.generations = new LaterGeneration({
       generation: membership.generation,
       nameOf: (id) => this.roster.member(id)?.name ?? null,
@@ -251,7 +234,7 @@ export class ClusterNode {
 
   /** Complete after `start`. */
   get jobs(): Job[] {
-    return [this.monitor, this.versionCheck, this.record, ...(this.duties?.jobs ?? [])]
+    return [this.monitor, this.versions.job, this.record, ...(this.duties?.jobs ?? [])]
   }
 
   get generation(): string {
@@ -340,17 +323,11 @@ export class ClusterNode {
     this.links.start()
     this.setPeers()
     this.generations.look()
-    if (this.fenced === null) this.takePart()
+    // A recovery continues without the other members.
+    if (this.fenced === null) this.versions.start({ isAlone: this.o.membership.forceNew })
     this.hooks.unfit(this.unfitBecause)
     // What happened before listeners were registered.
     if (!this.log.writable) this.hooks.writable(false, this.log.reason)
-  }
-
-  private takePart(): void {
-    // A recovery continues without the other members.
-    this.waitsForUpdate = this.o.membership.forceNew ? null : this.versions.whyNotStart()
-    if (this.waitsForUpdate === null) this.check.start()
-    else this.log.wait(this.waitsForUpdate)
   }
 
   async stop(): Promise<void> {
@@ -461,11 +438,6 @@ export class ClusterNode {
     this.probe.look()
     if (this.core !== null) this.divergence.look(this.core, this.peers(), this.etcdMembers)
     this.places.keep()
-  }
-
-  private async checkVersions(): Promise<void> {
-    await this.versions.refresh()
-    if (this.waitsForUpdate !== null) this.takePart()
   }
 
   /** Keeps this node's own row up to date, and writes what happened while nothing could be written. */

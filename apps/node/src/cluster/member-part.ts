@@ -70,7 +70,7 @@ export class MemberPart implements Part {
 
   status(): Partial<Status> {
     const { cluster, core } = this.#o
-    const reason = cluster.unfitBecause ?? cluster.waitsForUpdate ?? core.holds.reason
+    const reason = cluster.unfitBecause ?? cluster.versions.waitsBecause ?? core.holds.reason
     return {
       unready: reason === null ? null : { reason },
       readOnly: cluster.log.reason,

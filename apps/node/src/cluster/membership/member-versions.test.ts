@@ -28,15 +28,19 @@ async function cluster(...members: [recorded: string, runs: string | null][]) {
       return Object.assign(other, { peer })
     }),
   )
-  const versions = new MemberVersions({
-    version: own,
-    versionGuard,
-    peers: () =>
-      others.map(({ name, recorded, peer }) => ({ ...peer.address, name, httpsPort: 0, version: recorded })),
-    clientOf: ({ nodeId }) => self.clientOf(others.find(({ peer }) => peer.nodeId === nodeId)!.peer),
-  })
+  const calls: string[] = []
+  const versions = new MemberVersions(
+    { version: own, versionGuard },
+    {
+      nodes: others.map(({ recorded, peer }) => ({ id: peer.nodeId, version: recorded })),
+      peers: () => others.map(({ name, peer }) => ({ ...peer.address, name, httpsPort: 0 })),
+      clientOf: ({ nodeId }) => self.clientOf(others.find(({ peer }) => peer.nodeId === nodeId)!.peer),
+      log: { wait: () => void calls.push('wait') },
+      check: { start: () => void calls.push('start') },
+    },
+  )
   await versions.refresh()
-  return { self, others, versions, alerts, [Symbol.asyncDispose]: () => stack.disposeAsync() }
+  return { calls, self, others, versions, alerts, [Symbol.asyncDispose]: () => stack.disposeAsync() }
 }
 
 const old = '0.2.0'
@@ -101,7 +105,9 @@ test.each<[string, [string, string | null][], boolean]>([
   ],
 ])('%s: members %j, this node starts: %s', async (_, members, starts) => {
   await using nodes = await cluster(...members)
-  expect(nodes.versions.whyNotStart()).toEqual(
+  nodes.versions.start({ isAlone: false })
+  expect(nodes.calls).toEqual([starts ? 'start' : 'wait'])
+  expect(nodes.versions.waitsBecause).toEqual(
     starts ? null : expect.stringMatching(/node2(, which last ran| runs) version 0.2.0.* 0.3.0 or later/),
   )
 })

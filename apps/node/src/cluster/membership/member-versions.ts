@@ -9,33 +9,68 @@
 import * as z from 'zod'
 import type { KnownPeer } from '../../data/membership.ts'
 import type { PeerClient } from '../../peer/peer-client.ts'
+import { Job } from '../../platform/jobs/job.ts'
 import { isTooOld, oldestCompatible, type VersionGuard, whyTooOld } from '../../platform/version-window.ts'
 import { compareVersions, isVersion } from '../../platform/versions.ts'
+import type { NodeRecord } from '../../state/directory.ts'
 
+const refreshMs = 1000
 const askMs = 2000
 const answerSchema = z.object({ version: z.string().max(64) })
 
 export interface MemberVersionsOptions {
   version: string
   versionGuard: Pick<VersionGuard, 'check' | 'forget'>
-  /** The other members, with their recorded versions. */
-  peers: () => (KnownPeer & { version: string })[]
-  clientOf: (peer: KnownPeer) => Pick<PeerClient, 'status' | 'call' | typeof Symbol.dispose>
+}
+
+interface Cluster {
+  nodes: readonly Pick<NodeRecord, 'id' | 'version'>[]
+  peers(): readonly KnownPeer[]
+  clientOf(peer: KnownPeer): PeerClient
+  log: { wait(reason: string): void }
+  /** The next step towards starting etcd. */
+  check: { start(): void }
 }
 
 export class MemberVersions {
+  readonly job = new Job({
+    name: 'member-versions',
+    everyMs: refreshMs,
+    runsAtStart: true,
+    run: async () => {
+      await this.refresh()
+      if (this.waitsBecause !== null) this.start({ isAlone: false })
+    },
+  })
+  /** Why this node has not started its etcd; null: it does not wait for an update. */
+  waitsBecause: string | null = null
   readonly #o: MemberVersionsOptions
+  readonly #cluster: Cluster
   /** The latest answers, by node id. */
   readonly #answers = new Map<string, string>()
 
-  constructor(options: MemberVersionsOptions) {
+  constructor(options: MemberVersionsOptions, cluster: Cluster) {
     this.#o = options
+    this.#cluster = cluster
+  }
+
+  /** Lets this node take part, now or once the members' versions allow it. */
+  start({ isAlone }: { isAlone: boolean }): void {
+    this.waitsBecause = isAlone ? null : this.whyNotStart()
+    if (this.waitsBecause === null) this.#cluster.check.start()
+    else this.#cluster.log.wait(this.waitsBecause)
+  }
+
+  /** The other members, with their recorded versions. */
+  #peers(): (KnownPeer & { version: string })[] {
+    const recorded = new Map(this.#cluster.nodes.map(({ id, version }) => [id, version]))
+    return this.#cluster.peers().map((peer) => ({ ...peer, version: recorded.get(peer.nodeId) ?? '' }))
   }
 
   /** Why this node must not start its etcd; null: it may. */
   whyNotStart(): string | null {
-    const { version: own, peers } = this.#o
-    const others = peers().map((peer) => ({
+    const { version: own } = this.#o
+    const others = this.#peers().map((peer) => ({
       ...peer,
       version: this.#answers.get(peer.nodeId) ?? peer.version,
     }))
@@ -52,7 +87,7 @@ export class MemberVersions {
   /** Asks the members for their versions, as long as one is recorded as too old. */
   async refresh(): Promise<void> {
     const { version: own, versionGuard } = this.#o
-    const peers = this.#o.peers()
+    const peers = this.#peers()
     const asked = peers.some(({ version }) => isTooOld(version, own)) ? peers : []
     for (const id of this.#answers.keys()) {
       if (asked.some(({ nodeId }) => nodeId === id)) continue
@@ -71,7 +106,7 @@ export class MemberVersions {
 
   /** The status has no version before 0.5.0, but every release answers `update.machine`. */
   async #ask(peer: KnownPeer): Promise<string> {
-    using client = this.#o.clientOf(peer)
+    using client = this.#cluster.clientOf(peer)
     const status = answerSchema.safeParse(await client.status({ timeoutMs: askMs })).data
     return (status ?? answerSchema.parse(await client.call('update.machine', {}, { timeoutMs: askMs })))
       .version

@@ -7,6 +7,7 @@ import { acquireLock } from '@holdfast/db'
 import { expect, onTestFinished, test } from 'vitest'
 import { encodeEdgeCode, encodeGrantCode, type FacilityCode } from '../../../cluster/join/join-code.ts'
 import { createLogger } from '../../../platform/logger.ts'
+import { version } from '../../../platform/version.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
 import { createTrust } from '../../../trust/files.ts'
 import { joinAsGateway } from './join-gateway.ts'
@@ -23,8 +24,10 @@ async function startHome(refusals: readonly string[]) {
   const server = createServer({ key: node.key, cert: node.certificate }, (request, response) => {
     const path = request.url?.split('?')[0] ?? ''
     if (path === '/ca.pem') return void response.end(authority.certificate)
-    asked.push(path)
     response.setHeader('content-type', 'application/json')
+    if (path === '/trpc/setup.state')
+      return void response.end(JSON.stringify({ result: { data: { nodeName: 'one', version } } }))
+    asked.push(path)
     if (path === '/trpc/grants.use')
       return void response.end(JSON.stringify({ result: { data: { code: encodeEdgeCode(code) } } }))
     const data = { holdfast: reasons.shift() }
