@@ -20,6 +20,7 @@ import { raftUrl } from '../platform/addresses.ts'
 import type { Clock } from '../platform/clock.ts'
 import { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
+import type { VersionGuard } from '../platform/version-window.ts'
 import type { NodeRecord } from '../state/directory.ts'
 import { interconnectPaths } from '../trust/interconnect.ts'
 import { takeNewPlace } from './join/rejoin.ts'
@@ -27,6 +28,7 @@ import { MemberKeys } from './key-rotation/member-keys.ts'
 import { LeaderTasks } from './leader-tasks.ts'
 import { Attendance } from './membership/attendance.ts'
 import { knownMembers } from './membership/known-members.ts'
+import { MemberVersions } from './membership/member-versions.ts'
 import { OwnAddress } from './membership/own-address.ts'
 import { OwnRow } from './membership/own-row.ts'
 import { Roster, removedText } from './membership/roster.ts'
@@ -51,6 +53,7 @@ export interface ClusterNodeOptions {
   membership: Membership
   config: Config
   version: string
+  versionGuard: VersionGuard
   clock: Clock
   time: FacilityTime
   logger: Logger
@@ -86,6 +89,7 @@ export class ClusterNode {
   private server: PeerServer | null = null
   private readonly keys: MemberKeys
   private readonly roster: Roster
+  readonly versions: MemberVersions
   readonly generations: LaterGeneration
   /** To be told the branch that a client names: it may prove a recovery without this node. */
   shownBranch: (branch: string) => void = () => {}
@@ -160,6 +164,7 @@ export class ClusterNode {
       hasState: () => this.log.ownState === 'online',
       membership: folder.membership,
     })
+    this.versions = new MemberVersions(options, this)
     this.generations = new LaterGeneration({
       generation: membership.generation,
       nameOf: (id) => this.roster.member(id)?.name ?? null,
@@ -229,7 +234,7 @@ export class ClusterNode {
 
   /** Complete after `start`. */
   get jobs(): Job[] {
-    return [this.monitor, this.record, ...(this.duties?.jobs ?? [])]
+    return [this.monitor, this.versions.job, this.record, ...(this.duties?.jobs ?? [])]
   }
 
   get generation(): string {
@@ -289,7 +294,6 @@ export class ClusterNode {
       membership: this.o.membership,
       version: this.o.version,
       httpsPort,
-      commonVersion: () => this.commonVersion,
     })
     this.reportInstallation()
     this.server = new PeerServer({
@@ -298,6 +302,7 @@ export class ClusterNode {
       material: this.keys.forPeers,
       generation: () => this.generation,
       memberOf: (nodeId) => this.roster.member(nodeId),
+      whyTooOld: (nodeId) => this.o.versionGuard.refusalOf(nodeId),
       index: () => this.log.index,
       status: () => this.ownStatus(),
       calls: core.nodeCalls.forMembers,
@@ -318,7 +323,8 @@ export class ClusterNode {
     this.links.start()
     this.setPeers()
     this.generations.look()
-    if (this.fenced === null) this.check.start()
+    // A recovery continues without the other members.
+    if (this.fenced === null) this.versions.start({ isAlone: this.o.membership.forceNew })
     this.hooks.unfit(this.unfitBecause)
     // What happened before listeners were registered.
     if (!this.log.writable) this.hooks.writable(false, this.log.reason)
@@ -410,6 +416,7 @@ export class ClusterNode {
     const { log } = this
     return {
       nodeId: this.nodeId,
+      version: this.o.version,
       state: log.ownState,
       index: log.index,
       revision: log.revision,
