@@ -17,7 +17,7 @@ export const exclusions: Exclusion[] = [
   {
     reason: 'a diagram or sample output',
     pattern:
-      /(topologies|install|client-protocol|single-sign-on)\.md text:| text: <109>|(programs|integrations)\.md json:/,
+      /(topologies|install|client-protocol|single-sign-on)\.md text:| text: <109>|(programs|integrations|outgoing-webhooks)\.md json:/,
     test: null,
   },
   {
@@ -26,6 +26,7 @@ export const exclusions: Exclusion[] = [
     test: 'packages/api/src/client/protocol-doc.test.ts',
   },
   { reason: "runs another chat server's export tools", pattern: / sh: (mmctl|mmetl|zip) /, test: null },
+  { reason: "an excerpt of Holdfast's source code", pattern: /recipes\.md ts:/, test: null },
   { reason: 'builds or tests a checkout', pattern: / sh: npm (start|test|run)\b/, test: null },
   {
     reason: 'installs the command',
@@ -34,7 +35,7 @@ export const exclusions: Exclusion[] = [
   },
   {
     reason: 'needs a container engine',
-    pattern: /containers\.md |update\.md sh: (podman|docker|sed|\$EDITOR) /,
+    pattern: /container(s|-services)\.md |update\.md sh: (podman|docker|sed|\$EDITOR) /,
     test: 'appliance/oci/oci.packages.test.ts',
   },
   {
@@ -54,7 +55,7 @@ export const exclusions: Exclusion[] = [
   },
   {
     reason: 'needs an appliance',
-    pattern: /\/install\.md (sh|json):/,
+    pattern: /\/(install|unattended)\.md (sh|json):/,
     test: 'appliance/test/unattended.release.test.ts',
   },
   {
@@ -64,7 +65,7 @@ export const exclusions: Exclusion[] = [
   },
   {
     reason: 'needs a cluster',
-    pattern: / sh: holdfast cluster /,
+    pattern: / sh: (sudo -u holdfast )?holdfast cluster /,
     test: 'apps/node/src/cli/cluster/cluster.integration.test.ts',
   },
   { reason: 'needs a cloned node on a LAN', pattern: / sh: holdfast copy /, test: integration('copies') },
@@ -113,6 +114,12 @@ export const exclusions: Exclusion[] = [
     pattern: /type="omfwd"/,
     test: integration('intake-syslog-snmp'),
   },
+  {
+    reason: 'needs an ACME server',
+    pattern: / sh: holdfast certificate acme /,
+    test: integration('site-certificate'),
+  },
+  { reason: 'configures nftables', pattern: /firewall\.md text:/, test: null },
   { reason: 'configures Alertmanager', pattern: /webhook_configs:/, test: integration('hooks-alertmanager') },
   {
     reason: 'configures Prometheus; "metric series" sends its request',

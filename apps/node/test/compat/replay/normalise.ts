@@ -15,7 +15,7 @@ const typeOnly = fields(
   // Wording.
   '(error|body|steps|checks).message why found mend description lockReason grant.title',
   // Secrets and digests.
-  'password token nonce thumbprint root note secret approvalCode confirmation branch',
+  'password token nonce thumbprint root note secret approvalCode confirmation branch data.occurrence',
   // Measurements, and properties of the machine.
   'tookMs durationMs remainingMs bytes (data|diskFree|first|day)Bytes sent.\\w+ searchLag body.time platform',
   // Positions in the logs, which depend on timers.
@@ -24,14 +24,14 @@ const typeOnly = fields(
 
 /** These fields must exist. Timing decides their type too. */
 const presenceOnly = fields(
-  'lastSeenAt tokens.usedAt presence (sample|pace).\\w+ history alerts copying deliveredAt laggards',
+  'lastSeenAt tokens.usedAt presence (sample|pace).\\w+ history alerts copying deliveredAt laggards diskEncryption',
 )
 
 const randomTexts: [RegExp, string][] = [
   [/\b([\dA-F]{2}:){31}[\dA-F]{2}\b/g, '<fingerprint>'],
   [/-----BEGIN CERTIFICATE[\s\S]+/g, '<certificates>'],
   [/\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/g, '<uuid>'],
-  [/^(in\.[\w.-]{40,}|kaldvik-1-\d+-\d+|[\w-]{43})$/g, '<generated>'],
+  [/^(in\.[\w.-]{40,}|kaldvik-1-\d+-\d+|(escalation-)?[\w-]{43})$/g, '<generated>'],
   [/^[\w-]{43}\n[\w-]{22}$/g, '<generated with suffix>'],
   [/\bhf_[\w-]+/g, '<token>'],
   [/\bHF\w*-[\w-]{20,}|^([\dA-Z]{4}-){3}[\dA-Z]{4}$/g, '<code>'],
@@ -39,6 +39,8 @@ const randomTexts: [RegExp, string][] = [
   [/\b[\da-f]{12,}\b/g, '<hex>'],
   [/\b[\dA-Z]{26}\b/g, '<ulid>'],
   [/\d{8}T\d{6}Z|(?<=^t=)\d{10}/g, '<time>'],
+  // Jobs are internal, and a job has a time of its last success only once it has run.
+  [/(?<=^holdfast_job_\w+\{name=)[^}]+/g, '<job>'],
   [/(?<=localhost:)\d{5}\b/g, '<port>'],
 ]
 

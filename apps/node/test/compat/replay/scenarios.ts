@@ -69,6 +69,8 @@ export async function runScenario(scenario: Scenario, root: string): Promise<Run
   const env = {
     PATH: `${root}/bin:${dirname(process.execPath)}:/usr/bin:/usr/sbin:${process.env.PATH}`,
     CHECKOUT: root,
+    // It spares each command of this checkout a search for sources that are newer than the bundle.
+    TEST_BUNDLED_ROOT: process.env.TEST_BUNDLED_ROOT,
     REPLAY: import.meta.dirname,
     VERSION: scenario.since,
     FAKETIME: `${offsetSeconds < 0 ? '' : '+'}${offsetSeconds}`,

@@ -5,7 +5,7 @@ if [ $$ != 1 ]; then
 fi
 
 set -e
-hash curl hostname ip jq logger npm openssl python3 zstd
+hash curl hostname ip jq logger npm openssl python3 snmptrap zstd
 # Hides the machine's sockets, and gives every run the same paths and disk size.
 mount -t tmpfs -o size=16g replay /run
 # libfaketime names its shared memory after process ids, which repeat in each namespace.
@@ -26,6 +26,7 @@ export HOME=$PWD TMPDIR=/run/tmp TZ=UTC LANG=C.UTF-8 NODE_ENV=production HOLDFAS
 export LD_PRELOAD=$FAKETIME_LIBRARY DONT_FAKE_MONOTONIC=1 FAKETIME_DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1
 # On a busy machine, an alarm's files would otherwise follow in a second message.
 export HOLDFAST_FILES_WAIT=90
+export SNMP_PERSISTENT_DIR=/run/tmp MIBS=''
 export npm_config_audit=false npm_config_update_notifier=false
 NODE=localhost
 guard_seconds=90
@@ -140,6 +141,9 @@ accounts() { query people.list "{\"text\":\"$1\"}" | jq -c '.rows[] | {name, dis
 # messages CHANNEL [AFTER]: the stored entries. The priority is explicit, so that a raised one is not just an added field.
 messages() { holdfast tail "$1" --since "${2:-0}" --no-follow --json | jq -c '.priority //= "normal"'; }
 
+# entries CHANNEL AFTER: like `messages`, but through the API, which needs less processor time.
+entries() { query messages.page "{\"channel\":\"$1\",\"after\":$2}" | jq -c '.entries[] | .priority //= "normal"'; }
+
 # hook CHANNEL: creates a channel, and sets $URL to a webhook for it.
 hook() {
   mutate channels.create "{\"name\":\"$1\",\"kind\":\"group\"}" > /dev/null && URL=$(holdfast webhook create "$1" --json | jq -er .url)
@@ -165,6 +169,18 @@ servers() {
   background node "$REPLAY/sandbox/servers.ts" "$@"
   retry test -s servers.env && source servers.env || abort 'The servers did not start'
 }
+
+# site_pki CSR: a CA (root.pem, issuing.cer) signs the request as chat.cer, and issues fullchain.pem with key.pem, and wildcard.pfx.
+site_pki() (
+  new() { openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 -x509 "$@"; }
+  server() { new -CA issuing.cer -CAkey issuing.key -subj "/CN=$1" -addext "subjectAltName=DNS:$1" -addext basicConstraints=CA:false -keyout "$2"; }
+  new -subj /CN=Root -keyout root.key -out root.pem &&
+    new -subj /CN=Issuing -CA root.pem -CAkey root.key -keyout issuing.key -out issuing.cer &&
+    openssl x509 -req -in "$1" -CA issuing.cer -CAkey issuing.key -days 365 -copy_extensions copy -out chat.cer &&
+    server chat.example.org key.pem | cat - issuing.cer > fullchain.pem &&
+    server '*.example.org' wildcard.key > wildcard.pem &&
+    openssl pkcs12 -export -in wildcard.pem -inkey wildcard.key -certfile issuing.cer -passout pass: -out wildcard.pfx
+)
 
 # The series of a Prometheus text, as the keys of an object.
 series() { grep '^holdfast_' | sed -E 's/ [^ ]+$//; s/"//g; s/version=[^,}]*/version/' | jq -Rnc '[inputs | {(.): true}] | add'; }
