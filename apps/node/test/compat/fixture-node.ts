@@ -1,10 +1,12 @@
 /** A node of any version on a fixture's clock, driven only through its public interfaces: HTTPS, WebSocket and the command. */
+import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { connect } from 'node:tls'
 import { Secret, TOTP } from 'otpauth'
 import { WebSocket } from 'ws'
 import { freePort } from '../free-ports.ts'
-import { type CallOptions, httpsCaller } from '../https-caller.ts'
+import { type CallOptions, type HttpsCaller, httpsCaller } from '../https-caller.ts'
 import { Daemon, holdfast, type RunOptions } from '../node-process.ts'
 import { RawClient } from '../raw-client.ts'
 import type { Account } from './fixture.ts'
@@ -21,8 +23,14 @@ export interface FixtureContext {
   env?: Record<string, string>
 }
 
-/** The operation kinds of 0.3.0. A node sends a client only the kinds that it lists. */
-const kinds = ['reaction', 'pin', 'preference', 'acknowledgement', 'reminder', 'cancellation']
+/** The operation kinds of 0.3.0 and 0.4.0. A node sends a client only the kinds that it lists. */
+const kinds = [
+  ...['reaction', 'pin', 'preference', 'acknowledgement', 'reminder', 'cancellation'],
+  ...['clearance', 'reopening', 'duty', 'silence'],
+]
+
+/** A TLS handshake costs more than most requests, so this many requests share a connection and its address. */
+const requestsPerConnection = 20
 
 function runOptions({ clock, config, program, env }: FixtureContext): RunOptions {
   return { env: { ...clock.env, ...env, XDG_CONFIG_HOME: config }, ...(program && { program: [program] }) }
@@ -42,7 +50,9 @@ export class FixtureNode implements AsyncDisposable {
   readonly dataDir: string
   readonly #context: FixtureContext
   readonly #daemon: Daemon
-  #requests = 0
+  readonly #callers: HttpsCaller[] = []
+  #addresses = 0
+  #requestsLeft = 0
 
   private constructor(context: FixtureContext, dataDir: string, port: number) {
     this.dataDir = dataDir
@@ -65,12 +75,24 @@ export class FixtureNode implements AsyncDisposable {
   get url(): string {
     return `https://127.0.0.1:${this.port}`
   }
+  get pid(): number {
+    return this.#daemon.pid
+  }
   get log(): string {
     return this.#daemon.log
   }
 
   async ca(): Promise<string> {
     return (await this.#request('/ca.pem', {})).body
+  }
+
+  /** The SHA-256 fingerprint of the certificate that the node serves for a host name. */
+  async fingerprintFor(servername: string): Promise<string> {
+    const socket = connect({ host: '127.0.0.1', port: this.port, servername, rejectUnauthorized: false })
+    await once(socket, 'secureConnect')
+    const { fingerprint256 } = socket.getPeerCertificate()
+    socket.destroy()
+    return fingerprint256
   }
 
   query<T = unknown>(token: string, procedure: string, input?: unknown): Promise<T> {
@@ -116,6 +138,7 @@ export class FixtureNode implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#daemon.end('SIGKILL')
+    for (const caller of this.#callers) caller.close()
   }
 
   async #call<T>(path: string, token: string | null, options: CallOptions): Promise<T> {
@@ -127,17 +150,19 @@ export class FixtureNode implements AsyncDisposable {
 
   /** Rate limits count per address. */
   #nextAddress(): string {
-    return `127.1.0.${(this.#requests++ % 250) + 1}`
+    return `127.1.0.${(this.#addresses++ % 250) + 1}`
   }
 
   /** This process has the machine's clock, by which the certificate may have expired. The command verifies it instead. */
-  async #request(path: string, options: CallOptions) {
-    const localAddress = this.#nextAddress()
-    const caller = httpsCaller({ port: () => this.port, ca: () => '', localAddress })
-    try {
-      return await caller.call(path, { ...options, trustNobody: true })
-    } finally {
-      caller.close()
+  #request(path: string, options: CallOptions) {
+    // Requests without a session, such as sign-ins, have lower rate limits.
+    if (this.#requestsLeft === 0 || !options.headers?.authorization) {
+      this.#callers.push(
+        httpsCaller({ port: () => this.port, ca: () => '', localAddress: this.#nextAddress() }),
+      )
+      this.#requestsLeft = requestsPerConnection
     }
+    this.#requestsLeft -= 1
+    return (this.#callers.at(-1) as HttpsCaller).call(path, { ...options, trustNobody: true })
   }
 }

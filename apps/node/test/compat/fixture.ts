@@ -1,9 +1,10 @@
-/** The format of fixtures/VERSION.tar.gz. Checked-in archives are never rewritten, so this format may only grow. */
+/** The format of the archives in fixtures/. Checked-in archives are never rewritten, so this format may only grow. */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import semver from 'semver'
 
 export interface Account {
   id: string
@@ -59,6 +60,26 @@ export interface Manifest {
   metricsToken?: string
   /** The loopback ports of the external servers in the core's settings. */
   serverPorts?: Record<ServerName, number>
+  /** Since 0.4.0, as is the following field: the token of the program whose heartbeat is missing. */
+  heartbeatToken?: string
+  /** An alert mail that waits for this recipient. */
+  deferredMail?: { to: string; messageId: string }
+}
+
+/** Of fixtures/VERSION-cluster.tar.gz, in which each member's data folder has the member's name. */
+export interface ClusterManifest
+  extends Pick<Manifest, 'version' | 'commit' | 'stoppedAt' | 'accounts' | 'queries'> {
+  /** In this order: the member that applied the whole log, one that received it without applying its end, and one that lacks it. */
+  members: [ClusterMember, ClusterMember, ClusterMember]
+}
+
+export interface ClusterMember {
+  name: string
+  httpsPort: number
+  /** Its other ports, as environment variables. */
+  env: Record<string, string>
+  /** The number of batches that its cluster.db has applied. */
+  appliedIndex: number
 }
 
 export type ServerName = 'ldap' | 'oidc' | 'sftp' | 'mail' | 'webhook' | 'logServer'
@@ -108,24 +129,27 @@ export const fixturePaths = (folder: string) => ({
   courierResponse: join(folder, 'courier-response'),
 })
 
-export const archiveOf = (version: string): string =>
-  join(import.meta.dirname, 'fixtures', `${version}.tar.gz`)
+/** @param name `VERSION` or `VERSION-cluster` */
+export const archiveOf = (name: string): string => join(import.meta.dirname, 'fixtures', `${name}.tar.gz`)
 
-export interface Fixture extends Disposable {
+/** etcd checks certificates by the machine's date, and only those of 0.2.0 and later are valid long before their issue. */
+export const hasClusterFixture = (version: string): boolean => semver.gte(version, '0.2.0')
+
+export interface Fixture<M = Manifest> extends Disposable {
   folder: string
   paths: ReturnType<typeof fixturePaths>
-  manifest: Manifest
+  manifest: M
 }
 
 /** Unpacks a release's fixture into a temporary folder. */
-export async function unpackFixture(version: string): Promise<Fixture> {
+export async function unpackFixture<M = Manifest>(name: string): Promise<Fixture<M>> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-fixture-'))
   const remove = () => rmSync(folder, { recursive: true, force: true })
   try {
     const flags = ['--extract', '--gzip', '--no-same-owner', '--same-permissions']
-    await promisify(execFile)('tar', [...flags, '--file', archiveOf(version), '--directory', folder])
+    await promisify(execFile)('tar', [...flags, '--file', archiveOf(name), '--directory', folder])
     const paths = fixturePaths(folder)
-    const manifest: Manifest = JSON.parse(readFileSync(paths.manifest, 'utf8'))
+    const manifest: M = JSON.parse(readFileSync(paths.manifest, 'utf8'))
     return { folder, paths, manifest, [Symbol.dispose]: remove }
   } catch (error) {
     remove()

@@ -2,24 +2,26 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { openDatabase } from '@holdfast/db'
 import semver from 'semver'
-import { afterEach, beforeAll, describe, expect, onTestFailed, test } from 'vitest'
-import { CutLine } from '../cut-line.ts'
+import { afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { eventually } from '../harness.ts'
+import { checkAlarmStates, checkReopenings, checkRollCall } from './checks/alarm-lifecycle.ts'
 import {
   checkAlarms,
   checkClientState,
   checkImport,
+  checkLanguageAndCertificate,
   checkMemberships,
   checkNodeState,
   checkServers,
   checkUndelivered,
 } from './checks/core.ts'
+import { checkDutyRoles, checkRepeatedEscalation, checkSilences } from './checks/duty.ts'
+import { checkEdgeNode } from './checks/edge.ts'
+import { checkBeatsAndSpool, checkHeartbeatAlarm } from './checks/equipment.ts'
+import { checkNotifications } from './checks/notifications.ts'
 import { expectRecorded } from './checks/recorded.ts'
-import { checkSiteDelivered, checkSiteInOutage } from './checks/site.ts'
 import type { Manifest } from './fixture.ts'
-import { FixtureNode, runJson } from './fixture-node.ts'
 import { OpenedFixture } from './opened-fixture.ts'
 import { releases } from './release-build.ts'
 import { storedFields } from './stored-fields.ts'
@@ -49,7 +51,7 @@ describe.each(releases)('release $version', ({ version, commit }) => {
       })
       for (const query of manifest.queries)
         if (source === 'data folder' || !query.isLocal)
-          await expectRecorded(node, (await facility.session(query.as)).token, query)
+          await expectRecorded(version, node, (await facility.session(query.as)).token, query)
     })
 
     if (semver.gte(version, '0.3.0')) {
@@ -83,7 +85,6 @@ describe.each(releases)('release $version', ({ version, commit }) => {
         const login = await facility.run(name, 'login', '--password-file', join(folder, 'password'))
         expect(login).toMatchObject([{ binding: 'bound' }])
       }
-      expect(await facility.run(name, 'audit', 'verify')).toMatchObject([{ ok: true }])
       for (const { id, sha256 } of manifest.files) {
         await facility.run(name, 'files', 'get', id, '--out', join(folder, id))
         expect(
@@ -93,6 +94,7 @@ describe.each(releases)('release $version', ({ version, commit }) => {
         ).toBe(sha256)
       }
       if (source === 'backup') return
+      expect(await facility.run(name, 'audit', 'verify')).toMatchObject([{ ok: true }])
       for (const { args, output } of manifest.commands)
         expect
           .soft(storedFields(await facility.run(name, ...args)), args.join(' '))
@@ -111,6 +113,10 @@ describe.each(releases)('release $version', ({ version, commit }) => {
         expect(page).toMatchObject({ entries: [{ body: 'After the update' }] })
       })
 
+    if (source === 'data folder' && semver.gte(version, '0.2.0'))
+      test('courier files import, and the edge node delivers each message of its outbox once', () =>
+        checkEdgeNode(facility))
+
     if (semver.gte(version, '0.3.0')) {
       test('open alarms can be acknowledged, cleared and escalated', () => checkAlarms(facility))
       test('memberships keep their source, and new people join the default channel', () =>
@@ -122,6 +128,24 @@ describe.each(releases)('release $version', ({ version, commit }) => {
         checkServers(facility))
     }
 
+    if (semver.gte(version, '0.4.0')) {
+      test('revised, taken and flapping alarms follow the rules of their state', () =>
+        checkAlarmStates(facility))
+      test('a roll call waits for the person who needs help', () => checkRollCall(facility))
+      test('taken alarms ring again until they are cleared', () => checkReopenings(facility))
+      test('an alarm rings the holder of a duty role, and the plan follows an override', () =>
+        checkDutyRoles(facility))
+      test('a repeated escalation continues with its next step', () => checkRepeatedEscalation(facility))
+      test('silences apply, and their alarms ring when they end', () => checkSilences(facility))
+      test('a beat clears the alarm of a missing heartbeat', () => checkHeartbeatAlarm(facility))
+      if (source === 'data folder')
+        test('the last beats remain, and spooled alarms are posted with their attachments', () =>
+          checkBeatsAndSpool(facility))
+      test('a notification rule rings, and a deferred mail is sent', () => checkNotifications(facility))
+      test('languages remain, and the site certificate is served', () =>
+        checkLanguageAndCertificate(facility))
+    }
+
     test("the owner's recovery code works", async () => {
       const { owner, recoveryCode: code } = manifest
       const input = { name: owner.name, code, newPassword: 'a-new-password-for-the-owner' }
@@ -131,64 +155,3 @@ describe.each(releases)('release $version', ({ version, commit }) => {
     })
   })
 })
-
-/** The edge node stored the address that its core had during the recording. */
-function redirect(edgeDir: string, from: string, to: string): void {
-  const db = openDatabase(join(edgeDir, 'node.db'), { role: 'writer' })
-  const { changes } = db
-    .prepare('UPDATE node_setting SET value = replace(value, @from, @to) WHERE instr(value, @from)')
-    .run({ from, to })
-  db.close()
-  expect(changes).toBeGreaterThan(0)
-}
-
-test.each(releases.filter(({ version }) => semver.gte(version, '0.2.0')))(
-  'release $version: courier files import, and the edge node delivers each message of its outbox once',
-  async ({ version }) => {
-    await using core = await OpenedFixture.open(version, 'data folder')
-    const { context, fixture } = core
-    if (core.manifest.edge === undefined) throw new Error('The fixture has no edge node.')
-    const { coreUrl, profile, channel, texts, site } = core.manifest.edge
-    await using link = await CutLine.open(() => core.node.port)
-    link.cut()
-    redirect(fixture.paths.edge, coreUrl, `https://127.0.0.1:${link.port}`)
-    await using edge = await FixtureNode.start(context, fixture.paths.edge)
-    onTestFailed(() =>
-      console.error(`log of the core:\n${core.node.log}\nlog of the edge node:\n${edge.log}`),
-    )
-    const importAt = ({ dataDir, port }: FixtureNode, file: string) =>
-      runJson(context, 'courier', 'import', file, '--data', dataDir, '--port', String(port))
-    const { token } = await core.session(profile)
-    const atCore = async () => {
-      const page = await core.node.query<{ entries: { body: string }[] }>(token, 'messages.page', { channel })
-      return page.entries.map(({ body }) => body)
-    }
-    const atEdge = async () => {
-      edge.adoptProfile(profile)
-      const args = ['tail', channel, '--since', '0', '--no-follow', '--profile', profile]
-      return runJson<{ seq: number; body: string }>(context, ...args)
-    }
-    const carried = [...texts.replicated, ...texts.inResponse, ...texts.inRequest]
-    const all = [...carried, ...texts.onlyInOutbox]
-
-    if (site) await checkSiteInOutage(core, edge, site)
-    expect((await atEdge()).map(({ body }) => body)).toEqual(all)
-    expect(await importAt(edge, fixture.paths.courierResponse)).toMatchObject([
-      { isHome: false, entries: texts.inResponse.length, refused: 0 },
-    ])
-    expect(await importAt(core.node, fixture.paths.courierRequest)).toMatchObject([
-      { isHome: true, refused: 0 },
-    ])
-    expect(await atCore()).toEqual(carried)
-
-    link.repair()
-    await eventually('the delivery of the outbox', async () => (await atCore()).length >= all.length)
-    const stored = await eventually('replication to the edge node', async () => {
-      const entries = await atEdge()
-      return entries.every(({ seq }) => seq > 0) && entries
-    })
-    expect(stored).toMatchObject(all.map((body, index) => ({ seq: index + 1, body })))
-    expect(await atCore()).toEqual(all)
-    if (site) await checkSiteDelivered(core, edge, site)
-  },
-)

@@ -1,13 +1,16 @@
 import { join } from 'node:path'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
+import semver from 'semver'
 import { keepQuiet } from '../node-process.ts'
 import { type Account, type Fixture, type Manifest, unpackFixture } from './fixture.ts'
 import { FixtureClock } from './fixture-clock.ts'
 import { type FixtureContext, FixtureNode, runJson } from './fixture-node.ts'
+import { alarmsIn, perform } from './operations.ts'
 import { StubServers } from './stub-servers.ts'
 
 /** Between the release's last stop and this version's first start. */
-const updateTakesMs = 3_600_000
+export const updateTakesMs = 3_600_000
 
 const contextOf = ({ manifest, paths }: Fixture): FixtureContext => ({
   clock: new FixtureClock(manifest.stoppedAt + updateTakesMs),
@@ -46,6 +49,10 @@ export class OpenedFixture implements AsyncDisposable {
     }
   }
 
+  isAtLeast(version: string): boolean {
+    return semver.gte(this.manifest.version, version)
+  }
+
   account(name: string): Account {
     const account = this.manifest.accounts.find((each) => each.name === name)
     if (account === undefined) throw new Error(`The fixture has no account ${name}.`)
@@ -74,6 +81,18 @@ export class OpenedFixture implements AsyncDisposable {
   async messages(channel: string, as?: string): Promise<Entry[]> {
     const { entries } = await this.query<{ entries: Entry[] }>('messages.page', { channel }, as)
     return entries.filter(({ kind }) => kind === 'text')
+  }
+
+  /** Open and closed alarms as the owner sees them, oldest first. */
+  async alarms(channel: string): Promise<AlarmView[]> {
+    return alarmsIn(this.node, (await this.session()).token, channel)
+  }
+
+  /** Sends an operation as this account, and waits until it is stored. */
+  async perform(name: string, frame: object): Promise<void> {
+    const client = await this.node.connect((await this.session(name)).token)
+    await perform(client, frame)
+    await client.close()
   }
 
   /** Runs this version's command with a profile that the release's command stored. */

@@ -1,13 +1,17 @@
 /** Fields that describe the running node or its current sessions, and so differ after a restart or a restore. */
 const volatile = new Set(['lastSeenAt', 'presence', 'sessions'])
-/** Fields of single procedures that depend on the node's port, its uptime or its background work. */
+/** Fields of single procedures that depend on the answering node, its port, its uptime or its background work. */
 const volatileOf: Record<string, string[]> = {
-  'alarms.list': ['remainingMs'],
-  'alarms.recipients': ['remainingMs', 'reachable'],
+  'alarms.list': ['remainingMs', 'onDuty', 'standby'],
+  'alarms.recipients': ['remainingMs', 'reachable', 'onDuty', 'standby'],
   'auditForwarding.status': ['backlog', 'failure'],
-  'backupTarget.status': ['copying', 'failure'],
+  'backupTarget.status': ['copying', 'failure', 'nodes'],
+  'duty.calendar': ['warnings'],
+  'duty.list': ['now', 'warnings'],
   'oidc.get': ['redirectUris'],
   'pagers.mine': ['url'],
+  'silences.list': ['remainingMs'],
+  'tokens.list': ['state', 'lastBeatAt'],
 }
 /** Lists without a defined order: a node returns them in the order in which it loaded them. */
 const unordered = new Set(['channels'])

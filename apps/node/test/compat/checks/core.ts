@@ -2,6 +2,7 @@
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { AlertConfig, AlertList } from '@holdfast/api/contract/alerts'
 import type { BackupTargetStatus } from '@holdfast/api/contract/backup-target'
+import type { CertificateStatus } from '@holdfast/api/contract/certificate'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import type { SetAsideView } from '@holdfast/api/contract/messages'
 import type { NodeConfigView } from '@holdfast/api/contract/node-config'
@@ -9,7 +10,7 @@ import type { ChartsView } from '@holdfast/api/contract/node-status'
 import { expect } from 'vitest'
 import { basic, parseEvents } from '../../pager-client.ts'
 import type { OpenedFixture } from '../opened-fixture.ts'
-import { alarmsIn, importExport, initialState, perform } from '../operations.ts'
+import { importExport, initialState } from '../operations.ts'
 import { storedFields } from '../stored-fields.ts'
 
 export async function checkClientState(facility: OpenedFixture): Promise<void> {
@@ -28,9 +29,19 @@ export async function checkClientState(facility: OpenedFixture): Promise<void> {
   expect(events).toContainEqual(expect.objectContaining({ event: 'message', actions: expect.any(Array) }))
 }
 
+/** Since 0.4.0. */
+export async function checkLanguageAndCertificate(facility: OpenedFixture): Promise<void> {
+  expect(await facility.query('auth.me', undefined, 'anna')).toMatchObject({
+    language: 'de',
+    browserLanguage: 'fr',
+  })
+  const { certificate } = await facility.query<CertificateStatus>('certificate.status')
+  expect(await facility.node.fingerprintFor('chat.example.org')).toBe(certificate?.fingerprint)
+}
+
 export async function checkNodeState(facility: OpenedFixture): Promise<void> {
   const { node, manifest } = facility
-  const [open] = await alarmsIn(node, (await facility.session()).token, 'alarms')
+  const [open] = await facility.alarms('alarms')
   const { ack, remainingMs } = open ?? expect.unreachable()
   // The stored age is 25 hours.
   expect(Math.round((ack.withinMs - remainingMs) / 3_600_000)).toBe(25)
@@ -47,15 +58,11 @@ export async function checkNodeState(facility: OpenedFixture): Promise<void> {
 }
 
 export async function checkAlarms(facility: OpenedFixture): Promise<void> {
-  const { token } = await facility.session()
-  const alarms = (channel: string) => alarmsIn(facility.node, token, channel)
+  const alarms = (channel: string) => facility.alarms(channel)
   const states = async (channel: string) =>
     (await alarms(channel)).map(({ closed }) => closed?.reason ?? 'open')
-  const acknowledge = async (name: string, alarm: AlarmView | undefined) => {
-    const client = await facility.node.connect((await facility.session(name)).token)
-    await perform(client, { t: 'acknowledge', channel: alarm?.channel, seq: alarm?.seq })
-    await client.close()
-  }
+  const acknowledge = (name: string, alarm: AlarmView | undefined) =>
+    facility.perform(name, { t: 'acknowledge', channel: alarm?.channel, seq: alarm?.seq })
   const clear = (channel: string, alarmKey: string) =>
     facility.mutate('messages.post', { channel, text: 'Normal', alarmKey, allClear: true })
 
@@ -66,9 +73,11 @@ export async function checkAlarms(facility: OpenedFixture): Promise<void> {
     .poll(() => states('alarms'))
     .toEqual(['open', 'acknowledged', 'acknowledged', 'cancelled', 'all-clear', 'all-clear', 'expired'])
 
-  // The alarm of sensor 20 also stands for sensor 21.
+  // In 0.3.0, the alarm of sensor 20 also stands for sensor 21.
   for (const key of ['sensor-20', 'sensor-19']) await clear('flood', key)
-  await expect.poll(async () => (await states('flood')).slice(18)).toEqual(['all-clear', 'open'])
+  await expect
+    .poll(async () => (await states('flood')).slice(18))
+    .toEqual(facility.isAtLeast('0.4.0') ? ['all-clear', 'all-clear', 'open'] : ['all-clear', 'open'])
 
   // Step 2 becomes due, and step 1 is not posted again.
   const steps = [
@@ -106,14 +115,22 @@ export async function checkUndelivered(facility: OpenedFixture): Promise<void> {
     id: await facility.channelId('site-closing'),
     members: ['ben'],
   })
-  const ids = (await undelivered()).map(({ id }) => id)
+  // The release stored the first 3. The edge node's outbox may have added more since the update.
+  const before = await undelivered()
+  const ids = before.slice(0, 3).map(({ id }) => id)
   expect(await facility.mutate('messages.settle', { ids, post: true }, 'ben')).toMatchObject({ refused: [] })
   expect(await facility.messages('site-closing')).toMatchObject([
     { id: ids[0], body: '**Undelivered**', priority: 'high', data: { format: 'markdown' } },
     { id: ids[1], body: 'Undelivered alarm' },
   ])
-  expect((await facility.messages('site-chat')).at(-1)).toMatchObject({ body: 'Undelivered edit' })
-  expect(await undelivered()).toEqual([])
+  // Since 0.4.0 the whole operation is stored, so an alarm stays an alarm and an edit changes its message.
+  const isWhole = facility.isAtLeast('0.4.0')
+  if (isWhole)
+    expect(await facility.alarms('site-closing')).toMatchObject([{ text: 'Undelivered alarm', closed: null }])
+  expect((await facility.messages('site-chat')).at(isWhole ? 2 : -1)).toMatchObject({
+    body: 'Undelivered edit',
+  })
+  expect(await undelivered()).toEqual(before.slice(3))
 }
 
 export async function checkImport(facility: OpenedFixture): Promise<void> {
@@ -136,10 +153,11 @@ export async function checkServers(facility: OpenedFixture): Promise<void> {
   await facility.mutate('ldap.test')
   await facility.mutate('oidc.test')
   const { rules } = await facility.query<AlertConfig>('alerts.config')
-  await expect(facility.mutate('alerts.test', { id: rules[0]?.id })).rejects.toThrow()
+  const ruleId = (name: string) => rules.find((each) => each.name === name)?.id
+  await expect(facility.mutate('alerts.test', { id: ruleId('By mail') })).rejects.toThrow()
   await expect
     .poll(() => facility.servers.contacted)
     .toEqual(new Set(Object.keys(facility.manifest.serverPorts ?? {})))
-  await facility.mutate('alerts.test', { id: rules[1]?.id })
+  await facility.mutate('alerts.test', { id: ruleId('By channel') })
   expect(await facility.messages('equipment')).toHaveLength(2)
 }

@@ -2,6 +2,7 @@
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
+import semver from 'semver'
 
 /** 0.3.0 showed only the first text of a grouped alarm. */
 const groupedTexts: Record<string, string> = {
@@ -34,7 +35,8 @@ const correctedChannel = (channel: ChannelDetail): ChannelDetail => ({
   ),
 })
 
-export function corrected(procedure: string, result: unknown): unknown {
+export function corrected(version: string, procedure: string, result: unknown): unknown {
+  if (semver.gte(version, '0.4.0')) return result
   // A webhook's path and query can hold credentials.
   if (procedure === 'tokens.list')
     return (result as ProgramView[]).map((each) => ({

@@ -1,6 +1,8 @@
 /** Since 0.3.0: the caches and queued operations that generate/site-operations.ts left at the edge node. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { CertificateStatus } from '@holdfast/api/contract/certificate'
+import type { DutyRoleView } from '@holdfast/api/contract/duty'
 import type { SetAsideView } from '@holdfast/api/contract/messages'
 import { expect } from 'vitest'
 import type { SiteManifest } from '../fixture.ts'
@@ -19,7 +21,11 @@ export async function checkSiteInOutage(
   expect
     .soft(storedFields(await initialState(edge, token)))
     .toMatchObject(storedFields(site.initialState) as object)
-  for (const query of site.queries) await expectRecorded(edge, token, query)
+  for (const query of site.queries) await expectRecorded(core.manifest.version, edge, token, query)
+  if (core.isAtLeast('0.4.0')) {
+    const { certificate } = await core.query<CertificateStatus>('certificate.status', { edge: 'pier' })
+    expect(await edge.fingerprintFor('pier.chat.example.org')).toBe(certificate?.fingerprint)
+  }
   expect(await edge.get(`/files/${cachedFile}`, `Bearer ${token}`)).toBe('Cached at the site\n')
 
   const file = join(core.fixture.folder, 'password')
@@ -75,4 +81,25 @@ export async function checkSiteDelivered(
       (await core.query<SetAsideView[]>('messages.setAside', undefined, 'ben')).map(({ body }) => body),
     )
     .toEqual(['**Undelivered**', 'Undelivered alarm', 'Undelivered edit', 'Rejected after the update'])
+  if (core.isAtLeast('0.4.0')) await checkSiteDuty(core)
+}
+
+/** The operations of generate/site-duty.ts. */
+async function checkSiteDuty(core: OpenedFixture): Promise<void> {
+  const channel = 'site-duty'
+  const { roles } = await core.query<{ roles: DutyRoleView[] }>('duty.list')
+  expect(roles.find(({ name }) => name === 'Pier watch')).toMatchObject({ source: 'taken', people: ['ben'] })
+  expect(await core.query('silences.list', { channel })).toMatchObject({
+    silences: [{ alarmKey: 'winch', reason: 'New cable' }],
+  })
+  const alarms = await core.alarms(channel)
+  expect(alarms).toMatchObject([
+    { text: 'To clear', clearedAt: expect.any(Number) },
+    { text: 'Leave the pier', helpRequests: 1, closed: null },
+  ])
+  expect((await core.messages(channel)).at(-1)).toMatchObject({
+    body: 'Only in the thread',
+    target: alarms[0]?.seq,
+    data: { threadOnly: true },
+  })
 }

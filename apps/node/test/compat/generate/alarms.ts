@@ -9,8 +9,8 @@ import { ownerName, type Recording } from './recording.ts'
 const hourMs = 3_600_000
 /** A deadline that passes neither during the recording nor during a test. */
 export const weekMs = 7 * 24 * hourMs
-const soon = { withinMs: 1000, from: 'any' }
-const fromAny = { withinMs: weekMs, from: 'any' }
+export const soon = { withinMs: 1000, from: 'any' }
+export const fromAny = { withinMs: weekMs, from: 'any' }
 const fromAll = { withinMs: weekMs, from: 'all' }
 
 export async function addAlarms(recording: Recording): Promise<void> {
@@ -37,17 +37,19 @@ export async function addAlarms(recording: Recording): Promise<void> {
   const direct = await recording.mutate('channels.direct', { person: 'ben' }, 'anna')
   await anna.say(direct.id, 'Open in a direct conversation', { ack: fromAny })
 
-  // The 21st open alarm of a sender joins the 20th, although their keys differ.
+  // In 0.3.0, the 21st open alarm of a sender joins the 20th, although their keys differ.
   const flood = await recording.addChannel('flood', ['ben'])
   for (let sensor = 1; sensor <= 21; sensor += 1)
     await owner.say(flood, `Sensor ${sensor}`, { ack: fromAny, alarmKey: `sensor-${sensor}` })
-
-  await ageAlarms(recording, 25 * hourMs)
-  await eventually('the expiry', async () => (await alarmsOf(recording, channel)).at(-1)?.closed)
-  await addEscalations(recording)
 }
 
-const alarmsOf = async (recording: Recording, channel: string) =>
+/** Restarts the core. */
+export async function expireAlarm(recording: Recording): Promise<void> {
+  await ageAlarms(recording, 25 * hourMs)
+  await eventually('the expiry', async () => (await alarmsOf(recording, 'alarms')).at(-1)?.closed)
+}
+
+export const alarmsOf = async (recording: Recording, channel: string) =>
   alarmsIn(recording.core, await recording.token(ownerName), channel)
 
 /** Only uptime ages an alarm, so the fixture's clock cannot. */
@@ -62,7 +64,7 @@ async function ageAlarms(recording: Recording, ms: number): Promise<void> {
   await recording.mutate('time.confirm', { at: recording.context.clock.now() })
 }
 
-async function addEscalations(recording: Recording): Promise<void> {
+export async function addEscalations(recording: Recording): Promise<void> {
   const channel = await recording.addChannel('gas', ['ben'])
   const duty = await recording.addChannel('duty', ['anna'])
   await recording.addChannel('chiefs', ['anna'])

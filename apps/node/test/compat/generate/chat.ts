@@ -1,5 +1,6 @@
 /** Since 0.3.0: formatted messages, reactions, preferences, profiles, and the ways to join and leave a channel. */
 import { perform } from '../operations.ts'
+import { changeSettings } from './facility.ts'
 import { ownerName, type Recording } from './recording.ts'
 
 /** A PNG image of 1 pixel. */
@@ -38,6 +39,19 @@ export async function addChat(recording: Recording): Promise<void> {
   const group = await recording.mutate('channels.directGroup', { people: ['ben', 'cleo'] }, 'anna')
   await ben.say(group.id, 'For the 3 of us')
   for (const client of [anna, ben]) await client.close()
+}
+
+/** Since 0.4.0: a member's own channel, thread-only replies, of which anna has 1 unread, and languages. */
+export async function addThreadsAndLanguages(recording: Recording): Promise<void> {
+  await changeSettings(recording, { memberChannels: true })
+  const own = { name: 'mess', kind: 'group', topic: 'By a member', members: ['ben', ownerName] }
+  const { id: channel } = await recording.mutate('channels.createOwn', own, 'anna')
+  await using anna = await recording.client('anna')
+  await using ben = await recording.client('ben')
+  const { seq: reply } = await anna.say(channel, 'Who cooks today?')
+  await ben.say(channel, 'Only in the thread', { reply, threadOnly: true })
+  await ben.say(channel, 'Also in the channel', { reply })
+  await recording.mutate('auth.setLanguage', { language: 'de', browserLanguage: 'fr' }, 'anna')
 }
 
 export async function addMemberships(recording: Recording): Promise<void> {

@@ -60,8 +60,8 @@ export async function recordQueries(recording: Recording): Promise<RecordedQuery
   if (recording.isAtLeast('0.3.0')) {
     await recordChatAndAlarms(record)
     await recordAdministration(record)
-    queries.push(...(await recordLocalQueries(recording)))
   }
+  if (recording.isAtLeast('0.4.0')) await recordDuty(recording, record)
   const { events } = await recording.mutate<{ events: number }>('audit.verify')
   await record('audit.export', { fromSeq: 1, limit: events })
   return queries
@@ -85,6 +85,18 @@ async function recordChatAndAlarms(record: RecordQuery): Promise<void> {
   await record('messages.search', { text: 'winch has:file', filters: true })
 }
 
+async function recordDuty(recording: Recording, record: RecordQuery): Promise<void> {
+  await record('duty.list')
+  await record('duty.calendar', { role: 'Duty electrician', from: recording.date(3), days: 28 })
+  await record('silences.list')
+  for (const channel of ['muster', 'repairs', 'cranes', 'electrical'])
+    await record('alarmPolicy.get', { channel })
+  await record('alarms.list', { state: 'taken' })
+  await record('alarms.report', { from: recording.date(-1), to: recording.date(1) })
+  await record('messages.thread', { channel: 'mess', seq: 1 })
+  await record('certificate.status')
+}
+
 async function recordAdministration(record: RecordQuery): Promise<void> {
   for (const procedure of [
     'identities.list',
@@ -101,7 +113,8 @@ async function recordAdministration(record: RecordQuery): Promise<void> {
     await record('devices.connections', { id })
 }
 
-async function recordLocalQueries(recording: Recording): Promise<RecordedQuery[]> {
+/** Since 0.3.0. */
+export async function recordLocalQueries(recording: Recording): Promise<RecordedQuery[]> {
   const [{ id }] = await recording.query<[{ id: string }]>('imports.list')
   const queries: RecordedQuery[] = []
   for (const [procedure, input] of [

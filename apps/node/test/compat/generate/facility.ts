@@ -1,7 +1,7 @@
 /** The first day of a fixture's facility: settings, people, groups, channels, devices and messages. */
 import { createHash } from 'node:crypto'
 import { newCodeSecret } from '@holdfast/api/contract/factors'
-import { RawClient } from '../../raw-client.ts'
+import type { RawClient } from '../../raw-client.ts'
 import type { Account, Manifest } from '../fixture.ts'
 import { runJson, totpCode } from '../fixture-node.ts'
 import { ownerName, type Recording } from './recording.ts'
@@ -109,14 +109,9 @@ export async function addConversations(recording: Recording): Promise<void> {
   await recording.mutate('channels.join', { id: canteen }, 'anna')
   const direct = (await recording.mutate('channels.direct', { person: 'ben' }, 'anna')).id
 
-  const ca = await recording.core.ca()
   const clients = new Map<string, RawClient>()
   const as = async (name: string) => {
-    if (!clients.has(name)) {
-      const client = await RawClient.open(recording.core.port, ca)
-      await client.authenticate(await recording.token(name))
-      clients.set(name, client)
-    }
+    if (!clients.has(name)) clients.set(name, await recording.connect(name))
     return clients.get(name) as RawClient
   }
   const [anna, ben] = [await as('anna'), await as('ben')]

@@ -4,6 +4,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'
 import { dirname } from 'node:path'
 import ssh2 from 'ssh2'
+import { changeAlerts } from '../mail-relay.ts'
 import { weekMs } from './alarms.ts'
 import { changeSettings } from './facility.ts'
 import type { Recording } from './recording.ts'
@@ -31,10 +32,6 @@ export async function addIntegrations(recording: Recording): Promise<void> {
   await recording.mutate('tokens.create', { name: 'siren', channels, can: ['read'], pushTo, pushCa: ca })
   await recording.mutate('messages.post', { channel, text: 'Queued for the webhook' })
 
-  const changeAlerts = async (procedure: string, input: object) => {
-    const { version } = await recording.query<{ version: number }>('alerts.config')
-    await recording.mutate(procedure, { version, ...input })
-  }
   const relay = {
     host,
     port: serverPorts.mail,
@@ -43,12 +40,12 @@ export async function addIntegrations(recording: Recording): Promise<void> {
     from: 'holdfast@kaldvik.internal',
     user: 'holdfast',
   }
-  await changeAlerts('alerts.setRelay', { relay, password })
+  await changeAlerts(recording, 'alerts.setRelay', { relay, password })
   for (const target of [
     { kind: 'mail', to: ['ops@kaldvik.internal'] },
     { kind: 'channel', channel },
   ])
-    await changeAlerts('alerts.saveRule', {
+    await changeAlerts(recording, 'alerts.saveRule', {
       rule: { name: `By ${target.kind}`, minLevel: 'alert', delaySeconds: 3600, target },
     })
   await recording.mutate('alerts.mute', { node: 'tower-1', code: 'metrics-refused', minutes: 1440 })

@@ -5,9 +5,16 @@ import os from 'node:os'
 // A node stores the use of sessions every 10 minutes, and a simulated day lasts only seconds.
 const flushIntervalMs = 10 * 60_000
 const shortenedMs = 200
-const original = globalThis.setInterval
-globalThis.setInterval = ((callback: () => void, ms?: number, ...args: []) =>
-  original(callback, ms === flushIntervalMs ? shortenedMs : ms, ...args)) as typeof setInterval
+// Before 0.4.0 it uses an interval. Later releases use a timeout, from which they subtract the duration of the previous run.
+const shorten = (ms = 0) => (ms > flushIntervalMs - 10_000 && ms <= flushIntervalMs ? shortenedMs : ms)
+for (const name of ['setInterval', 'setTimeout'] as const)
+  Reflect.set(
+    globalThis,
+    name,
+    new Proxy(globalThis[name], {
+      apply: (start, _, [work, ms, ...args]) => start(work, shorten(ms), ...args),
+    }),
+  )
 
 // A device's platform would otherwise name the kernel of the recording machine.
 os.release = () => '6.12.0'

@@ -2,17 +2,23 @@
  * `record-fixture.ts VERSION COMMIT PROGRAM` runs a release through 12 days of use and packs what it stored.
  * add-release.ts starts it in an isolated network namespace.
  */
-import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { gzipSync } from 'node:zlib'
-import { archiveOf, type Manifest } from '../fixture.ts'
-import { addAlarms, addPagers } from './alarms.ts'
-import { addChat, addMemberships } from './chat.ts'
-import { recordClientState, recordCommands, recordFiles, recordQueries } from './content.ts'
+import type { Manifest } from '../fixture.ts'
+import { addAlarmLifecycle } from './alarm-lifecycle.ts'
+import { addAlarms, addEscalations, addPagers, expireAlarm } from './alarms.ts'
+import { addChat, addMemberships, addThreadsAndLanguages } from './chat.ts'
+import {
+  recordClientState,
+  recordCommands,
+  recordFiles,
+  recordLocalQueries,
+  recordQueries,
+} from './content.ts'
+import { addDutyRoles, addSilences } from './duty.ts'
 import { recordEdgeOutage } from './edge-outage.ts'
+import { addHeartbeats, addSpooledAlarms } from './equipment.ts'
 import {
   addConversations,
   addDevices,
@@ -24,7 +30,10 @@ import {
 } from './facility.ts'
 import { addDirectory, addImport, addSingleSignOn } from './identities.ts'
 import { addIntegrations, serverPorts } from './integrations.ts'
-import { ownerName, Recording } from './recording.ts'
+import { addDeferredMail, addRingingRule } from './notifications.ts'
+import { ownerName, type Recording } from './recording.ts'
+import { addSiteCertificate } from './site-certificates.ts'
+import { writeFixture } from './write-fixture.ts'
 
 const dayMs = 86_400_000
 /** Longer than the default idle timeout of sessions, 7 days. */
@@ -48,19 +57,40 @@ async function useDaily(recording: Recording): Promise<void> {
   }
 }
 
-/** The features of 0.3.0. They are used on the last day, because the identity providers run on the machine's clock. */
+async function useFeaturesOf040(recording: Recording): Promise<Partial<Manifest>> {
+  await addThreadsAndLanguages(recording)
+  await addAlarmLifecycle(recording)
+  const photo = recording.scratchFile('gauge.txt', '118 C\n')
+  await recording.run('anna', 'send', 'plant', 'With a file', '--require-ack', '7d', '--file', photo)
+  await addDutyRoles(recording)
+  await addSilences(recording)
+  await addSpooledAlarms(recording)
+  await addRingingRule(recording)
+  await addSiteCertificate(recording, 'chat.example.org')
+  return { heartbeatToken: await addHeartbeats(recording), deferredMail: await addDeferredMail(recording) }
+}
+
+/** The features since 0.3.0. They are used on the last day, because the identity providers run on the machine's clock. */
 async function useLastDay(recording: Recording): Promise<Partial<Manifest>> {
   const { topic, user, password } = await addPagers(recording)
   await addChat(recording)
   await addMemberships(recording)
   await addAlarms(recording)
+  await expireAlarm(recording)
+  await addEscalations(recording)
+  const later = recording.isAtLeast('0.4.0') ? await useFeaturesOf040(recording) : undefined
   await addImport(recording)
   const [ldap, oidc] = [await addDirectory(recording), await addSingleSignOn(recording)]
   await addIntegrations(recording)
   // Stores a spent one-time code.
   await recording.token('security-1')
   const { token: metricsToken } = await recording.mutate<{ token: string }>('nodeConfig.createMetricsToken')
-  return { pager: { topic, user, password }, metricsToken, serverPorts: { ...serverPorts, ldap, oidc } }
+  return {
+    pager: { topic, user, password },
+    metricsToken,
+    serverPorts: { ...serverPorts, ldap, oidc },
+    ...later,
+  }
 }
 
 async function record(recording: Recording): Promise<Omit<Manifest, 'version' | 'commit'>> {
@@ -87,6 +117,7 @@ async function record(recording: Recording): Promise<Omit<Manifest, 'version' | 
   const commands = await recordCommands(recording)
   const clientState = lastDay && (await recordClientState(recording))
   const queries = await recordQueries(recording)
+  if (lastDay) queries.push(...(await recordLocalQueries(recording)))
   await recording.run(ownerName, 'backup', 'create')
   const ca = await recording.core.ca()
   await recording.stopCore()
@@ -108,40 +139,4 @@ async function record(recording: Recording): Promise<Omit<Manifest, 'version' | 
   }
 }
 
-const [version = '', commit = '', program = ''] = process.argv.slice(2)
-const scratch = mkdtempSync(join(tmpdir(), 'holdfast-fixture-'))
-try {
-  const folder = join(scratch, 'fixture')
-  mkdirSync(folder, { mode: 0o700 })
-  const recording = new Recording({
-    version,
-    program,
-    folder,
-    scratch,
-    startMs: Date.now() - days * dayMs + clockLeadMs,
-  })
-  const manifest: Manifest = { version, commit, ...(await record(recording)) }
-  writeFileSync(recording.paths.manifest, JSON.stringify(manifest, null, 2))
-  // The ballast is only reserved disk space, which a node creates at its start. Logs contain this machine's paths.
-  const flags = [
-    '--create',
-    '--sort=name',
-    '--owner=0',
-    '--group=0',
-    '--numeric-owner',
-    '--exclude=ballast',
-    '--exclude=logs',
-  ]
-  const tar = execFileSync('tar', [...flags, ...readdirSync(folder)], {
-    cwd: folder,
-    maxBuffer: 256 * 1024 ** 2,
-  })
-  writeFileSync(archiveOf(version), gzipSync(tar, { level: 9 }))
-} catch (error) {
-  console.error(error)
-  process.exitCode = 1
-} finally {
-  rmSync(scratch, { recursive: true, force: true })
-}
-// Kills any node that a failed step left running.
-process.exit()
+await writeFixture({ suffix: '', startMs: Date.now() - days * dayMs + clockLeadMs }, record)

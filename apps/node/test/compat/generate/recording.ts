@@ -90,6 +90,17 @@ export class Recording {
     return this.core.connect(await this.token(name))
   }
 
+  /** A connection for `await using`. */
+  async client(name: string): Promise<RawClient & AsyncDisposable> {
+    const client = await this.connect(name)
+    return Object.assign(client, { [Symbol.asyncDispose]: async () => void (await client.close()) })
+  }
+
+  /** The UTC date this many days from now, as YYYY-MM-DD. */
+  date(days: number): string {
+    return new Date(this.context.clock.now() + days * 86_400_000).toISOString().slice(0, 10)
+  }
+
   /** Creates a channel that the owner manages, and returns its id. */
   async addChannel(name: string, members: string[], more: object = {}): Promise<string> {
     return (await this.mutate('channels.create', { name, kind: 'group', members, ...more })).id

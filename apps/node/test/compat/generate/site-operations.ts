@@ -6,6 +6,8 @@ import type { FixtureNode } from '../fixture-node.ts'
 import { initialState, perform } from '../operations.ts'
 import { weekMs } from './alarms.ts'
 import type { Recording } from './recording.ts'
+import { addSiteCertificate } from './site-certificates.ts'
+import { prepareSiteDuty } from './site-duty.ts'
 
 const ack = { withinMs: weekMs, from: 'any' }
 const offlineUser = 'operator-1'
@@ -17,6 +19,7 @@ export class SiteOperations {
   #token = ''
   #channels = { chat: '', alarms: '', closing: '' }
   #cachedFile = ''
+  #dutyFrames: object[] = []
 
   constructor(recording: Recording, edge: FixtureNode) {
     this.#recording = recording
@@ -71,6 +74,9 @@ export class SiteOperations {
     await irina.close()
     this.#token = (await this.#edge.signIn(recording.account('ben'))).token
     await initialState(this.#edge, this.#token)
+    if (!recording.isAtLeast('0.4.0')) return
+    this.#dutyFrames = await prepareSiteDuty(recording, this.#edge, this.#token)
+    await addSiteCertificate(recording, 'pier.chat.example.org', 'pier')
   }
 
   /** A first outage, after which the core rejects 3 messages and an edit. ben discards 1 message. */
@@ -145,6 +151,7 @@ export class SiteOperations {
       ack: { ...ack, from: 'all' },
     })
     await this.#queue({ t: 'remind', channel: alarms, seq: 0, queued: raised })
+    for (const frame of this.#dutyFrames) await this.#queue(frame)
     await this.#queue({ t: 'send', channel: closing, body: 'Rejected after the update' })
     await recording.mutate('channels.removeMembers', { id: closing, members: ['ben'] })
 
@@ -155,6 +162,7 @@ export class SiteOperations {
       ['alarmPolicy.templates'],
       ['messages.setAside'],
       ['profiles.list'],
+      ...(recording.isAtLeast('0.4.0') ? ([['duty.list'], ['silences.list']] as const) : []),
     ] as const)
       queries.push({ as: 'ben', procedure, input, result: await this.#edge.query(token, procedure, input) })
     return {

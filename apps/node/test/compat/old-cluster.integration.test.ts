@@ -1,0 +1,73 @@
+/** A release's stopped cluster, of which 2 members have not applied the end of the log, is updated at once. See README.md. */
+import { execFile } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
+import { afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { expectResult } from './checks/recorded.ts'
+import { hasClusterFixture, type RecordedQuery } from './fixture.ts'
+import { isolated } from './isolation.ts'
+import { releases } from './release-build.ts'
+import type { ClusterReport } from './update-cluster.ts'
+
+const guardMs = 600_000
+
+/** The site of a recipient who has not answered depends on presence, which a member stores only once a minute. */
+function withoutLastSites(query: RecordedQuery): RecordedQuery {
+  if (query.procedure !== 'alarms.recipients') return query
+  const result = query.result as { recipients: AlarmRecipient[] }
+  const recipients = result.recipients.map(({ site, ...each }) =>
+    each.acknowledged ? { ...each, site } : each,
+  )
+  return { ...query, result: { ...result, recipients } }
+}
+
+describe.each(releases.filter(({ version }) => hasClusterFixture(version)))(
+  'a cluster of $version',
+  (release) => {
+    let report: ClusterReport
+    let logs: string
+    beforeAll(async () => {
+      const folder = mkdtempSync(join(tmpdir(), 'holdfast-old-cluster-'))
+      const file = join(folder, 'report.json')
+      try {
+        const command = isolated(join(import.meta.dirname, 'update-cluster.ts'), release.version, file)
+        logs = (await promisify(execFile)(...command)).stderr
+        report = JSON.parse(readFileSync(file, 'utf8'))
+      } finally {
+        rmSync(folder, { recursive: true })
+      }
+      expect(report.manifest).toMatchObject(release)
+    }, guardMs)
+    afterEach(({ task }) => {
+      if (task.result?.state === 'fail') console.error(logs)
+    })
+
+    test('the members that were behind apply the log, and reach the state chain of the release', () => {
+      const [complete, frozen, absent] = report.manifest.members
+      expect(frozen.appliedIndex).toBeLessThan(complete.appliedIndex)
+      expect(absent.appliedIndex).toBeLessThan(frozen.appliedIndex)
+      const chain = report.members[0]?.replica.chain ?? expect.unreachable()
+      expect(report.members.map(({ hasOwnDatabase, replica }) => [hasOwnDatabase, replica.chain])).toEqual(
+        Array(3).fill([true, chain]),
+      )
+      expect(report.view).toMatchObject({ writable: true, voters: 3 })
+      expect(report.view.members.filter(({ chainAgrees }) => chainAgrees === false)).toEqual([])
+      expect(report.auditVerdict).toMatchObject({ ok: true })
+    })
+
+    test('they store the same rows as the member at which the release applied the log', () => {
+      const [complete, ...behind] = report.members
+      for (const { name, replica } of behind)
+        for (const [table, rows] of Object.entries(complete?.replica.tables ?? expect.unreachable()))
+          expect.soft(replica.tables[table], `${table} at ${name}`).toEqual(rows)
+    })
+
+    test('the member that lacked the log returns the recorded content', () => {
+      for (const [index, query] of report.manifest.queries.entries())
+        expectResult(release.version, withoutLastSites(query), report.results[index])
+    })
+  },
+)

@@ -1,0 +1,95 @@
+/**
+ * `update-cluster.ts VERSION REPORT_FILE` starts a release's stopped cluster with this version, and reports the state of each
+ * member. old-cluster.integration.test.ts runs it in a network namespace, because the members' ports are part of their data.
+ */
+import { statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { ClusterView } from '@holdfast/api/contract/cluster'
+import { eventually } from '../harness.ts'
+import { type ClusterManifest, type ClusterMember, unpackFixture } from './fixture.ts'
+import { FixtureClock } from './fixture-clock.ts'
+import { FixtureNode } from './fixture-node.ts'
+import { updateTakesMs } from './opened-fixture.ts'
+import { appliedIndex, type Replica, readReplica } from './replica.ts'
+
+export interface MemberReport {
+  name: string
+  /** False if a snapshot has replaced its cluster.db, which would hide a divergence. */
+  hasOwnDatabase: boolean
+  /** At the same index as the other members. */
+  replica: Replica
+}
+
+export interface ClusterReport {
+  manifest: ClusterManifest
+  members: MemberReport[]
+  /** The results of the manifest's queries at the member that lacked the whole log. */
+  results: unknown[]
+  /** The chain and the state of each member, as that member sees them after a new message. */
+  view: ClusterView
+  auditVerdict: unknown
+}
+
+async function update(version: string): Promise<ClusterReport> {
+  using fixture = await unpackFixture<ClusterManifest>(`${version}-cluster`)
+  await using running = new AsyncDisposableStack()
+  const { manifest, folder, paths } = fixture
+  const [complete, frozen, absent] = manifest.members
+  const clock = new FixtureClock(manifest.stoppedAt + updateTakesMs)
+  const folderOf = ({ name }: ClusterMember) => join(folder, name)
+  const inodeOf = (member: ClusterMember) => statSync(join(folderOf(member), 'cluster.db')).ino
+  const inodes = manifest.members.map(inodeOf)
+  const start = async (member: ClusterMember) => {
+    const context = { clock, config: paths.config, env: member.env }
+    const node = running.use(await FixtureNode.start(context, folderOf(member), member.httpsPort))
+    running.defer(() => console.error(`log of ${member.name}:\n${node.log.slice(-4000)}`))
+    return node
+  }
+
+  // The members that are behind form a quorum, so they must take the missing entries from the Raft log of `frozen`.
+  const [, node] = await Promise.all([start(frozen), start(absent)])
+  await eventually('the replay of the log', async () =>
+    [frozen, absent].every((member) => appliedIndex(folderOf(member)) >= complete.appliedIndex),
+  )
+  await start(complete)
+
+  const tokens = new Map<string, string>()
+  const tokenOf = async (name: string) => {
+    const account = manifest.accounts.find((each) => each.name === name)
+    if (account === undefined) throw new Error(`The fixture has no account ${name}.`)
+    const token = tokens.get(name) ?? (await node.signIn(account)).token
+    tokens.set(name, token)
+    return token
+  }
+  const owner = await eventually('a sign-in', () => tokenOf('olga').catch(() => null))
+  const settled = () =>
+    eventually('3 updated members at the same index', async () => {
+      const view = await node.query<ClusterView>(owner, 'cluster.status')
+      const isUpdated = view.commonVersion !== version
+      return isUpdated && view.members.every(({ state, lag }) => state === 'online' && lag === 0) && view
+    })
+  await settled()
+  await eventually(
+    'the search index',
+    async () => (await node.query<{ lag: number }>(owner, 'messages.search', { text: 'pilot' })).lag === 0,
+  )
+  const results: unknown[] = []
+  for (const { as, procedure, input } of manifest.queries)
+    results.push(await node.query(await tokenOf(as), procedure, input))
+
+  await node.mutate(owner, 'messages.post', { channel: 'harbour', text: 'After the update' })
+  const auditVerdict = await node.mutate(owner, 'audit.verify')
+  const view = await settled()
+  const members = await eventually('3 replicas at the same index', async () => {
+    const reports = manifest.members.map((member, index) => ({
+      name: member.name,
+      hasOwnDatabase: inodeOf(member) === inodes[index],
+      replica: readReplica(folderOf(member)),
+    }))
+    return new Set(reports.map(({ replica }) => replica.index)).size === 1 && reports
+  })
+  return { manifest, members, results, view, auditVerdict }
+}
+
+const [version = '', reportFile = ''] = process.argv.slice(2)
+writeFileSync(reportFile, JSON.stringify(await update(version)))
