@@ -8,7 +8,7 @@ export interface Replica {
   index: number
   /** The state chain after them, in hex. */
   chain: string
-  /** The rows of each table as JSON, sorted. */
+  /** The rows of each table as JSON, sorted. Each node has its own record of migrations, which is omitted. */
   tables: Record<string, string[]>
 }
 
@@ -28,7 +28,10 @@ export const appliedIndex = (dataDir: string): number => read(dataDir, positionO
 
 export const readReplica = (dataDir: string): Replica =>
   read(dataDir, (db) => {
-    const names = db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").pluck().all() as string[]
+    const names = db
+      .prepare("SELECT name FROM sqlite_schema WHERE type = 'table' AND name != '_prisma_migrations'")
+      .pluck()
+      .all() as string[]
     const rowsOf = (name: string) =>
       db
         .prepare(`SELECT * FROM "${name}"`)
