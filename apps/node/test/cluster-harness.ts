@@ -1,4 +1,4 @@
-/** Clusters of real nodes on loopback: `await using cluster = await startCluster(3)`. */
+/** Clusters of real nodes on loopback: `await using cluster = await startCluster(3)`. Most tests share one: see shared-cluster.ts. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
@@ -7,6 +7,7 @@ import type { ClusterView } from '@holdfast/api/contract/cluster'
 import { freePorts } from './free-ports.ts'
 import { eventually, type NodeOptions, startNode, type TestNode } from './harness.ts'
 import { holdfast } from './node-process.ts'
+import { settledThrough } from './settled.ts'
 
 const address = '127.0.0.1'
 
@@ -37,6 +38,9 @@ const isLed = ({ writable, leader }: ClusterView): boolean => writable && leader
 
 const memberAt = ({ members }: ClusterView, { port }: TestNode) =>
   members.find(({ url }) => url?.endsWith(`:${port}`))
+
+/** The name of a node that `startCluster` or `join` has started. */
+export const nameOf = ({ dataDir }: TestNode): string => basename(dataDir)
 
 export class TestNodes implements AsyncDisposable {
   readonly nodes: TestNode[]
@@ -69,39 +73,48 @@ export class TestNodes implements AsyncDisposable {
     return this.api(node).cluster.status.query()
   }
 
-  /** Waits until every running node says that all are online voters at one index. */
-  async settled(nodes: readonly TestNode[] = this.nodes): Promise<void> {
-    const isSettled = (view: ClusterView, first: ClusterView) =>
-      view.writable &&
+  /** Waits until each of these nodes accepts writes, and lists exactly these as its online voters. */
+  async whole(nodes: readonly TestNode[] = this.nodes): Promise<void> {
+    const isWhole = (view: ClusterView) =>
+      isLed(view) &&
       view.voters === nodes.length &&
       view.members.length === nodes.length &&
-      view.members.every((member) => member.state === 'online' && member.lag === 0) &&
-      view.members[0]?.chain === first.members[0]?.chain
-    await this.allSay('every node is up to date', isSettled, nodes)
+      view.members.every((member) => member.state === 'online')
+    await this.allSay('every node is an online voter', isWhole, nodes)
   }
 
-  /** Waits until every node takes part, while people may talk. */
-  async whole(): Promise<void> {
-    await this.allSay(
-      'every node takes part',
-      (view) => view.writable && view.members.every((member) => member.state === 'online'),
-    )
+  /** Waits for `whole`, and then for the barrier in settled.ts. */
+  async settled(nodes: readonly TestNode[] = this.nodes): Promise<void> {
+    await this.whole(nodes)
+    await settledThrough(this.api(nodes[0] as TestNode), nodes)
+  }
+
+  /** The leader, followed by the other nodes. All nodes must be running. */
+  async leaderFirst(): Promise<TestNode[]> {
+    const leader = await eventually('a leader', async () => {
+      const view = await this.view(this.first).catch(() => null)
+      return view && this.nodes.find((node) => memberAt(view, node)?.leader)
+    })
+    return [leader, ...this.others(leader)]
+  }
+
+  /** Ends a node that is no longer a member, and removes it from `nodes`. */
+  async forget(node: TestNode): Promise<void> {
+    this.nodes.splice(this.nodes.indexOf(node), 1)
+    await node[Symbol.asyncDispose]()
   }
 
   /** Waits until each of these nodes says so: one knows what another does only a moment later. */
   async allSay(
     what: string,
-    isSo: (view: ClusterView, first: ClusterView) => boolean,
+    isSo: (view: ClusterView) => boolean,
     nodes: readonly TestNode[] = this.nodes,
   ): Promise<void> {
     await eventually(what, async () => {
-      let first: ClusterView | undefined
       // One after the other: asking them all each time costs half as much again as the idle cluster.
       for (const node of nodes) {
         const view = await this.view(node).catch(() => null)
-        if (view === null) return false
-        first ??= view
-        if (!isSo(view, first)) return false
+        if (view === null || !isSo(view)) return false
       }
       return true
     })
@@ -109,7 +122,7 @@ export class TestNodes implements AsyncDisposable {
 
   /** After a removal, with three voters or more: until then one etcd after the other restarts, and the leader changes. */
   async keysReplaced(): Promise<void> {
-    await this.settled()
+    await this.whole()
     await this.allSay('the keys are replaced', (view) => view.acceptFormerKeys.length === 0 && isLed(view))
   }
 
@@ -133,6 +146,16 @@ export class TestNodes implements AsyncDisposable {
     return this.nodes.filter((each) => each !== node)
   }
 
+  /** Turns the first node into a cluster, and adds nodes up to this size. */
+  async form(size: number): Promise<void> {
+    await this.api(this.first).cluster.create.mutate({ address })
+    await this.allSay('the first node is a cluster', (view) => view.mode === 'cluster' && view.writable)
+    for (let n = 2; n <= size; n += 1) await this.join(`node${n}`)
+    // Not `settled`, whose procedures an earlier release may lack.
+    await this.whole()
+    await this.allSay('no node lags', ({ members }) => members.every(({ lag }) => lag === 0))
+  }
+
   /** Adds a node that was never set up, by an invitation. */
   async join(name: string): Promise<TestNode> {
     const dataDir = join(this.folder, name)
@@ -150,7 +173,7 @@ export class TestNodes implements AsyncDisposable {
   /** Has a stopped node join with the folder that it has, after the cluster continued without it. */
   async joinAgain(node: TestNode, ports = this.ports.get(node)): Promise<void> {
     if (ports === undefined) throw new Error('the node has not joined before')
-    await this.admit(basename(node.dataDir), node.dataDir, ports)
+    await this.admit(nameOf(node), node.dataDir, ports)
     await node.startAgain()
   }
 
@@ -196,13 +219,7 @@ export async function startCluster(size: number, perNode: PerNode = () => ({})):
   })
   const cluster = new TestNodes(folder, [first], perNode)
   try {
-    await first.owner.api.cluster.create.mutate({ address })
-    await eventually('the first node is a cluster', async () => {
-      const view = await cluster.view(first).catch(() => null)
-      return view?.mode === 'cluster' && view.writable && view.voters === 1
-    })
-    for (let n = 2; n <= size; n += 1) await cluster.join(`node${n}`)
-    await cluster.settled()
+    await cluster.form(size)
     return cluster
   } catch (error) {
     await cluster[Symbol.asyncDispose]()

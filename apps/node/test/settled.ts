@@ -1,6 +1,7 @@
 /** The barrier between a test's writes and its assertions. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Api } from '@holdfast/api/client/api'
 import type { NodeStatusView } from '@holdfast/api/contract/node-status'
 import * as z from 'zod'
 import { Journal } from '../src/services/alarms/intake/spool/journal.ts'
@@ -18,9 +19,13 @@ type Status = NodeStatusView['status']
  * @param core a core node whose owner has signed in
  * @param others cluster members and edge nodes of its facility
  */
-export async function settled(core: TestNode, ...others: TestNode[]): Promise<void> {
-  const { api } = core.owner
-  const nodes = await Promise.all([core, ...others].map(async (node) => ({ node, name: await nameOf(node) })))
+export function settled(core: TestNode, ...others: TestNode[]): Promise<void> {
+  return settledThrough(core.owner.api, [core, ...others])
+}
+
+/** Like `settled`. @param api the owner's procedures at a core node */
+export async function settledThrough(api: Api, all: readonly TestNode[]): Promise<void> {
+  const nodes = await Promise.all(all.map(async (node) => ({ node, name: await nameOf(node) })))
   const atEachNode = async (
     what: string,
     isSo: (status: Status, node: TestNode) => boolean | Promise<boolean>,
@@ -43,7 +48,8 @@ export async function settled(core: TestNode, ...others: TestNode[]): Promise<vo
       (await spooledAlarms(node)) === 0 && (home === undefined || (home.isConnected && home.waiting === 0)),
   )
   // The core may have stored more since its status was read.
-  const newest = Math.max((await core.status()).logIndex, ...statuses.map(({ logIndex }) => logIndex))
+  const core = await eventually("the core's status", () => api.overview.status.query().catch(() => null))
+  const newest = Math.max(core.logIndex, ...statuses.map(({ logIndex }) => logIndex))
   // An edge node learns the core's log index only together with a change that concerns it.
   if (statuses.some(({ home }) => home)) await api.profiles.update.mutate({ status: null })
   await atEachNode('replication and indexing', ({ home, logIndex, searchLag, auditEvents }, node) => {
