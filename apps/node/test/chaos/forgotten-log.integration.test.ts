@@ -54,10 +54,7 @@ async function bodies(node: TestNode): Promise<string[]> {
 /** The leader, and the two others. */
 async function roles(): Promise<[TestNode, TestNode, TestNode]> {
   await cluster.settled()
-  const { leader } = await cluster.view(cluster.first)
-  const ids = await Promise.all(cluster.nodes.map(async (node) => (await cluster.view(node)).nodeId))
-  const at = ids.indexOf(leader ?? '')
-  return [0, 1, 2].map((n) => cluster.nodes[(at + n) % 3]) as [TestNode, TestNode, TestNode]
+  return (await cluster.leaderFirst()) as [TestNode, TestNode, TestNode]
 }
 
 /** Waits until `witness` has written down how far the log of `member` goes now: it does so once a second. */
@@ -73,7 +70,7 @@ async function remembers(witness: TestNode, member: TestNode): Promise<void> {
 }
 
 async function allThere(): Promise<void> {
-  await cluster.settled()
+  await cluster.whole()
   // One that came back with a history of its own shows that until it has heard of the others'. Then it restarts.
   const wanted = acknowledged.toSorted().join()
   for (const node of cluster.nodes)
@@ -81,7 +78,7 @@ async function allThere(): Promise<void> {
       'it has what the others have',
       async () => (await bodies(node).catch(() => null))?.toSorted().join() === wanted,
     )
-  await cluster.settled()
+  await cluster.whole()
 }
 
 test(
@@ -106,13 +103,15 @@ test(
 
 const losses = {
   'lost its etcd folder': {
-    keep: () => {},
+    keep: async () => {},
     lose: (node: TestNode) => rmSync(join(node.dataDir, 'etcd'), { recursive: true }),
   },
   'was set back to an earlier state': {
-    keep: (node: TestNode) => {
+    keep: async (node: TestNode) => {
+      await node.stop()
       rmSync(`${node.dataDir}-before`, { recursive: true, force: true })
       cpSync(node.dataDir, `${node.dataDir}-before`, { recursive: true })
+      await node.startAgain()
     },
     lose: (node: TestNode) => {
       rmSync(node.dataDir, { recursive: true })
@@ -126,10 +125,8 @@ for (const [what, { keep, lose }] of Object.entries(losses))
     `a member that ${what} elects nobody with one that is behind, and nothing acknowledged is lost`,
     async () => {
       const [leader, follower, behind] = await roles()
-      await follower.stop()
-      keep(follower)
-      await follower.startAgain()
-      await cluster.settled()
+      await keep(follower)
+      await cluster.whole()
       await say(leader, 20)
       await cluster.settled()
       await remembers(behind, follower)
@@ -158,9 +155,7 @@ test('a loss that only an absent member can prove is found when it returns: what
   const [leader, follower, behind] = await roles()
   const { keep, lose } = losses['was set back to an earlier state']
   await behind.kill('SIGKILL')
-  await follower.stop()
-  keep(follower)
-  await follower.startAgain()
+  await keep(follower)
   await eventually('two write', async () => (await cluster.view(leader)).writable)
   const shared = acknowledged.length
   const before = await leader.raw()

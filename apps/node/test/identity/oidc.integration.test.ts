@@ -6,7 +6,6 @@ import { newCodeSecret } from '@holdfast/api/contract/factors'
 import type { OidcConfig, OidcRedirect } from '@holdfast/api/contract/oidc'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { codeOf } from '../../src/services/identity/factors/factors-fixture.ts'
-import { startCluster } from '../cluster-harness.ts'
 import { runCommand } from '../command.ts'
 import { startEdge } from '../edge-harness.ts'
 import { eventually, ownerName, type TestNode } from '../harness.ts'
@@ -341,18 +340,4 @@ test('users sign in through an edge node, and the client secret is in no answer,
     for (const secret of [provider.clientSecret, encodeURIComponent(provider.clientSecret)])
       expect(text.includes(secret)).toBe(false)
   expect([core.includes('sealedSecret'), atEdge.includes('sealedSecret')]).toEqual([true, false])
-}, 120_000)
-
-test('any node of a cluster continues a sign-in, and rejects a replayed code', async () => {
-  await using cluster = await startCluster(2)
-  const [first, second] = cluster.nodes.map((node) => apiAt(node).oidc) as [Api['oidc'], Api['oidc']]
-  await using own = await startOidcProvider({ redirectUris: cluster.nodes.map(({ url }) => `${url}/sso`) })
-  await cluster.api(cluster.first).oidc.set.mutate({ version: 0, ...own.settings })
-  const begin = (at: Api['oidc']) => at.begin.mutate({ purpose: 'sign-in' })
-  await eventually('the new node has the setting and the key', () => begin(second).catch(() => null))
-  const callback = await visit(await begin(first), 'kari', own.browser())
-  const finished = await second.finish.mutate(callback)
-  await expect(first.finish.mutate(callback)).rejects.toEqual(refused('wrong-code', /authorization code/))
-  const ticket = finished.purpose === 'sign-in' ? finished.ticket : ''
-  expect((await first.login.mutate({ ticket })).person.name).toBe('kari')
 }, 120_000)

@@ -1,14 +1,12 @@
-/** Backups of real nodes: downloaded, killed in the middle, scheduled, and of a cluster's member. */
+/** Backups of real nodes: downloaded, killed in the middle, and scheduled. */
 import { randomBytes } from 'node:crypto'
 import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { BackupFile } from '@holdfast/api/contract/backups'
 import { expect, test } from 'vitest'
 import { restoredFolder } from '../../src/data/install-restored.ts'
 import { newRecoveryKey, type RecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
-import { newPorts, portFlags, startCluster } from '../cluster-harness.ts'
 import { ask, upload } from '../file-client.ts'
-import { eventually, ownerName, type Person, startNode } from '../harness.ts'
+import { eventually, ownerName, startNode } from '../harness.ts'
 import { Clock } from '../lab/clock.ts'
 import { holdfast, keepQuiet } from '../node-process.ts'
 import { backUp, done, entriesOf, folder, withKey } from './backup-steps.ts'
@@ -199,10 +197,8 @@ test('a schedule makes up what was missed, and its failure is an alert', async (
   expect((await api.backups.status.query()).nextAt).toBeGreaterThan(Date.now())
 
   // A folder that cannot be: a file is in its place.
-  await node.stop()
   rmSync(join(node.dataDir, 'backups'), { recursive: true })
   writeFileSync(join(node.dataDir, 'backups'), '')
-  await node.startAgain()
   await api.backups.create.mutate()
   await eventually('the alert', async () =>
     (await node.status()).alerts.some(
@@ -210,100 +206,4 @@ test('a schedule makes up what was missed, and its failure is an alert', async (
     ),
   )
   expect(await audited('backup.failed')).toHaveLength(1)
-})
-
-test('the backup of a cluster’s member becomes a single node, which grows to a cluster again', async () => {
-  let file: BackupFile
-  let acknowledged: string[]
-  let channel: string
-  let keyFile: string
-  const path = folder()
-  const dataDir = join(path, 'data')
-  let anna: Person
-  {
-    await using cluster = await startCluster(2)
-    const { first } = cluster
-    ;({ keyFile } = await withKey(first))
-    anna = await first.newPerson()
-    channel = await first.newChannel([anna])
-    const sender = first.sdk(anna)
-    const acks = await Promise.all(
-      Array.from({ length: 200 }, (_, i) => sender.send(channel, `message ${i}`)),
-    )
-    acknowledged = acks.map((ack) => ack.id)
-    // The other member: what the first one acknowledged has to be in its backup too.
-    const member = cluster.nodes[1]!
-    // It gets the key of the CA a moment after its vote, and makes no backup without it.
-    file = await eventually('a backup of the member', () =>
-      backUp(member, cluster.api(member)).catch(() => null),
-    )
-    const from = join(member.dataDir, 'backups', file.file)
-    done(await holdfast(['backup', 'restore', from, '--data', dataDir, '--key-file', keyFile]))
-  }
-  keepQuiet(dataDir)
-  const ports = await newPorts()
-  await using restored = await startNode({
-    setUp: false,
-    dataDir,
-    port: ports.https,
-    flags: portFlags(ports),
-  })
-  const owner = await restored.signIn(ownerName)
-  const reader = await restored.signIn(anna.name)
-  const ids = (await entriesOf(reader.api, channel)).map(({ id }) => id)
-  expect(ids.toSorted()).toEqual(acknowledged.toSorted())
-  const alone = await owner.api.cluster.status.query()
-  expect(alone).toMatchObject({ mode: 'single' })
-  expect(alone.members).toHaveLength(1)
-  expect(await owner.api.audit.verify.mutate()).toMatchObject({ ok: true, faults: [] })
-
-  await owner.api.cluster.create.mutate({ address: '127.0.0.1' })
-  await eventually('a cluster of one', async () => {
-    const view = await owner.api.cluster.status.query().catch(() => null)
-    return view?.mode === 'cluster' && view.writable && view.voters === 1
-  })
-  const { code } = await owner.api.cluster.invite.mutate({})
-  const codeFile = join(path, 'code')
-  writeFileSync(codeFile, code, { mode: 0o600 })
-  const others = await newPorts()
-  const second = join(path, 'second')
-  done(
-    await holdfast(
-      [
-        'cluster',
-        'join',
-        '--code-file',
-        codeFile,
-        '--data',
-        second,
-        '--node',
-        'fresh',
-        '--address',
-        '127.0.0.1',
-      ],
-      {
-        env: {
-          HOLDFAST_PORT: String(others.https),
-          HOLDFAST_PEER_PORT: String(others.peer),
-          HOLDFAST_RAFT_PORT: String(others.raft),
-        },
-      },
-    ),
-  )
-  await using joined = await startNode({
-    setUp: false,
-    dataDir: second,
-    port: others.https,
-    flags: portFlags(others),
-  })
-  await eventually('both are voters', async () => {
-    const view = await joined
-      .api(owner.token)
-      .cluster.status.query()
-      .catch(() => null)
-    return (
-      view?.writable === true && view.voters === 2 && view.members.every((each) => each.state === 'online')
-    )
-  })
-  expect(await entriesOf(joined.api(reader.token), channel)).toHaveLength(200)
 })

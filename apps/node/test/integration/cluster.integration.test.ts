@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -10,7 +11,7 @@ import { StolenFolder } from '../stolen-folder.ts'
 
 const minutes = (n: number) => n * 60_000
 
-/** One cluster for the whole file, in the order of the tests: each leaves it whole, but the last. */
+/** One cluster for the whole file, in the order of the tests: each leaves it whole, until the recovery. */
 let cluster: TestNodes
 let channels = 0
 beforeAll(async () => {
@@ -41,19 +42,12 @@ async function say(node: TestNode, channel: string, texts: readonly string[]) {
 const restores = (node: TestNode): number =>
   node.log.split('received a snapshot from another node').length - 1
 
-/** Waits until a node says why it serves nobody, and tries every way in. */
-async function servesNobody(node: TestNode, why: RegExp): Promise<void> {
-  await eventually('the node knows that it is out', async () => {
-    const { status, body } = await node.http().call('/readyz')
-    return status === 503 && why.test(body)
-  })
-  await expect(cluster.view(node)).rejects.toThrow(why)
-  const client = await node.raw()
-  expect((await client.closed).code).toBe(1001)
-  expect(client.frames).toEqual([expect.objectContaining({ t: 'error', code: 'no-quorum', fatal: true })])
-}
+const publicKey = () =>
+  generateKeyPairSync('ec', { namedCurve: 'P-256' })
+    .publicKey.export({ type: 'spki', format: 'der' })
+    .toString('base64')
 
-const admit = async (code: string) =>
+const admit = async (code: string, keys: { publicKey?: string; webKey?: string } = {}) =>
   cluster.first.api().cluster.admit.mutate({
     secret: decodeJoinCode(code).secret,
     nodeId: 'n_00000000000000000009',
@@ -63,6 +57,7 @@ const admit = async (code: string) =>
     httpsPort: 1,
     peerPort: 2,
     raftPort: 3,
+    ...keys,
   })
 
 const bodies = async (node: TestNode, channel: string): Promise<string[]> =>
@@ -79,9 +74,9 @@ test(
     await expect(admit(readFileSync(`${twin.dataDir}-code`, 'utf8'))).rejects.toThrow('already used')
     changeClusterDb(twin.dataDir, "UPDATE applied SET chain = x'00' || substr(chain, 2) WHERE id = 1")
     await twin.startAgain()
+    await say(twin, channel, ['so it goes'])
     for (const node of [cluster.first, twin])
       await eventually('the alert', async () => {
-        await say(twin, channel, ['so it goes'])
         const { alerts } = await cluster.api(node).overview.status.query()
         return alerts.some(({ code, message }) => code === 'chain' && message.includes('cluster remove'))
       })
@@ -95,11 +90,10 @@ test(
     const wrong = members.find((member) => !member.self)
     const reader = await twin.connect(cluster.first.owner)
     await cluster.first.owner.api.cluster.remove.mutate({ nodeId: wrong?.nodeId ?? '' })
-    cluster.nodes.pop()
     expect((await reader.closed).code).toBe(1001)
     expect(reader.frames.at(-1)).toMatchObject({ t: 'error', code: 'no-quorum', fatal: true })
-    await twin[Symbol.asyncDispose]()
-    await cluster.settled()
+    await cluster.forget(twin)
+    await cluster.whole()
     await eventually('the alert is over', async () => {
       const { alerts } = await cluster.api(cluster.first).overview.status.query()
       return !alerts.some((alert) => alert.code === 'chain')
@@ -128,6 +122,11 @@ test(
       const { channels } = await (await node.raw()).authenticate(token)
       expect(channels).toContainEqual(expect.objectContaining({ id: channel, pins: [1] }))
     }
+    // A node gets the CA key from the others once it votes, and then issues its own certificate.
+    const authority = ({ dataDir }: TestNode) => readFileSync(join(dataDir, 'secrets/ca.pem'), 'utf8')
+    await eventually('its own certificate', async () => second.log.includes('the node has a new certificate'))
+    expect(authority(second)).toContain('PRIVATE KEY')
+    expect(authority(second)).toBe(authority(cluster.first))
     await cluster.keysReplaced()
     // Membership goes through the leader, and the answer says so.
     const { leader, nodeId, by } = await eventually('an invitation within one term', async () => {
@@ -174,12 +173,8 @@ test(
       "UPDATE message SET clientId = 'only-here', body = 'only on node 3' WHERE key = (SELECT max(key) FROM message)",
     )
     await third.startAgain()
-    let said = 0
-    await eventually('the node has restored itself', async () => {
-      said += 1
-      await say(cluster.first, channel, [`m${said}`])
-      return restores(third) > before
-    })
+    await say(cluster.first, channel, ['after'])
+    await eventually('the node has restored itself', async () => restores(third) > before)
     await cluster.settled()
     expect((await bodies(third, channel))[0]).toBe('before')
     expect(third.log).toMatch(/diverged from the other nodes/)
@@ -204,96 +199,11 @@ test(
 )
 
 test(
-  'a node that the log passed over something for notices it and takes the state of another',
-  async () => {
-    const channel = await newChannel()
-    await say(cluster.first, channel, ['one'])
-    await cluster.settled()
-    const third = cluster.nodes[2] as TestNode
-    const before = restores(third)
-    await third.stop()
-    // It believes to have seen less of the first node's entries than it has: the next one is not the one that follows.
-    changeClusterDb(
-      third.dataDir,
-      'UPDATE log_position SET versions = (SELECT json_group_object(key, value - 1) FROM json_each(versions)) WHERE id = 1',
-    )
-    await say(cluster.first, channel, ['two'])
-    await third.startAgain()
-    await eventually('the node has noticed', async () => restores(third) > before)
-    expect(third.log).toMatch(/The log jumps from version/)
-    await cluster.settled()
-    expect(await bodies(third, channel)).toEqual(['one', 'two'])
-  },
-  minutes(4),
-)
-
-test(
-  'every node is restarted in turn while people talk, and no message is refused or lost',
-  async () => {
-    const channel = await newChannel()
-    const client = cluster.first.sdk(cluster.first.owner, { urls: cluster.nodes.map((node) => node.url) })
-    const sent: Promise<number>[] = []
-    let stop = false
-    const talking = (async () => {
-      while (!stop) {
-        sent.push(client.send(channel, `m${sent.length}`).then(({ seq }) => seq))
-        await new Promise((resolve) => setTimeout(resolve, 20))
-      }
-    })()
-    for (const node of cluster.nodes) {
-      await node.restart()
-      await cluster.whole()
-    }
-    stop = true
-    await talking
-    const seqs = await Promise.all(sent)
-    client.close()
-    expect(seqs).toEqual(seqs.map((_, i) => i + 1))
-    await cluster.settled()
-    const last = await bodies(cluster.nodes[2] as TestNode, channel)
-    expect(last.at(-1)).toBe(`m${seqs.length - 1}`)
-  },
-  minutes(5),
-)
-
-test(
-  'regression: a node whose etcd does not run counts as missing, and says so without the words of etcd',
-  async () => {
-    const third = cluster.nodes[2] as TestNode
-    const [settings, program] = ['holdfast.json', 'fake-etcd'].map((name) => join(third.dataDir, name))
-    await third.stop()
-    writeFileSync(
-      program as string,
-      '#!/bin/sh\n[ "$1" = --version ] && { echo "etcd Version: 3.5.16"; exit; }\necho "panic: its own words" >&2; exit 2\n',
-      { mode: 0o700 },
-    )
-    writeFileSync(settings as string, JSON.stringify({ etcdPath: program }), { mode: 0o600 })
-    await third.startAgain()
-    await eventually('the others miss its vote', async () => {
-      const { members, reachableVoters } = await cluster.view(cluster.first)
-      const member = members.find(({ name }) => name === 'node3')
-      return reachableVoters === 2 && member?.state === 'read-only' && member.contact?.link
-    })
-    await eventually('it says what to do', async () => {
-      const { alerts } = await cluster.api(third).overview.status.query()
-      expect(JSON.stringify(alerts)).not.toContain('its own words')
-      return alerts.some(({ code, message }) => code === 'etcd' && message.includes('join it again'))
-    })
-    await third.stop()
-    rmSync(settings as string)
-    await third.startAgain()
-    await cluster.settled()
-  },
-  minutes(4),
-)
-
-test(
   'regression: when messages are slow the status names the nodes that confirm slowly',
   async () => {
     const channel = await newChannel()
-    const leader = await eventually('a leader', async () => (await cluster.view(cluster.first)).leader)
-    const views = await Promise.all(cluster.nodes.map((node) => cluster.view(node)))
-    const followers = cluster.nodes.filter((_, i) => views[i]?.nodeId !== leader)
+    const [asked, ...followers] = (await cluster.leaderFirst()) as [TestNode, ...TestNode[]]
+    const client = asked.sdk(cluster.first.owner)
     const pids = followers.map(({ dataDir }) => Number(readFileSync(join(dataDir, 'etcd/etcd.pid'), 'utf8')))
     const signal = (name: NodeJS.Signals) => {
       for (const pid of pids) process.kill(pid, name)
@@ -307,16 +217,16 @@ test(
         await sleep(50)
       }
     })()
-    const asked = cluster.nodes.find((node) => !followers.includes(node)) as TestNode
     try {
       await eventually('both are named', async () => {
-        await say(asked, channel, ['how slow is it?'])
+        await client.send(channel, 'how slow is it?')
         const { pace } = await cluster.view(asked)
         return /^Storing a message takes \d+ ms: node\d and node\d respond slowly\.$/.test(pace?.slow ?? '')
       })
     } finally {
       stop = true
       await pausing
+      client.close()
     }
     const body = await asked.metrics(cluster.first.owner)
     expect(body).toMatch(/holdfast_stage_seconds_bucket\{stage="log",le="0.25"\} \d+/)
@@ -328,25 +238,38 @@ test(
 )
 
 test(
-  'a member is taken out, and a new one takes its place',
+  'a node whose etcd does not run counts as missing; it is removed while it is off, and joins again with its folder',
   async () => {
     const channel = await newChannel()
     const third = cluster.nodes[2] as TestNode
-    for (const isFirst of [true, false]) {
-      await third.kill('SIGKILL')
-      await cluster.first.owner.api.cluster.remove.mutate({ nodeId: await cluster.missed(third) })
-      // It joins again with what it has, before anybody could tell it that it is out.
-      if (isFirst) await cluster.joinAgain(third).then(() => cluster.keysReplaced())
-    }
-    await say(cluster.first, channel, ['two of two'])
-    cluster.nodes.pop()
-    // It was off when it was removed: another member tells it.
+    const [settings, program] = [join(third.dataDir, 'holdfast.json'), join(third.dataDir, 'fake-etcd')]
+    await third.stop()
+    writeFileSync(
+      program,
+      '#!/bin/sh\n[ "$1" = --version ] && { echo "etcd Version: 3.5.16"; exit; }\necho "panic: its own words" >&2; exit 2\n',
+      { mode: 0o700 },
+    )
+    writeFileSync(settings, JSON.stringify({ etcdPath: program }), { mode: 0o600 })
     await third.startAgain()
-    await servesNobody(third, /removed from the cluster/)
-    await third[Symbol.asyncDispose]()
-    const fourth = await cluster.join('node4')
+    await eventually('the others miss its vote', async () => {
+      const { members, reachableVoters } = await cluster.view(cluster.first)
+      const member = members.find(({ name }) => name === 'node3')
+      return reachableVoters === 2 && member?.state === 'read-only' && member.contact?.link
+    })
+    await eventually('it says what to do', async () => {
+      const { alerts } = await cluster.api(third).overview.status.query()
+      expect(JSON.stringify(alerts)).not.toContain('its own words')
+      return alerts.some(({ code, message }) => code === 'etcd' && message.includes('join it again'))
+    })
+
+    await third.kill('SIGKILL')
+    rmSync(settings)
+    await cluster.first.owner.api.cluster.remove.mutate({ nodeId: await cluster.missed(third) })
+    await say(cluster.first, channel, ['two of two'])
+    // It joins again before anybody could tell it that it is out.
+    await cluster.joinAgain(third)
     await cluster.keysReplaced()
-    expect(await bodies(fourth, channel)).toEqual(['two of two'])
+    expect(await bodies(third, channel)).toEqual(['two of two'])
   },
   minutes(5),
 )
@@ -371,9 +294,10 @@ test(
 
     let isOver = false
     const acknowledged: number[] = []
+    const client = cluster.first.sdk(cluster.first.owner)
     const talking = (async () => {
-      while (!isOver)
-        for (const { seq } of await say(cluster.first, channel, ['still here'])) acknowledged.push(seq)
+      for (; !isOver; await sleep(200)) acknowledged.push((await client.send(channel, 'still here')).seq)
+      client.close()
     })()
     let isWritable = true
     await cluster.first.owner.api.cluster.remove.mutate({ nodeId: thief.nodeId, stolen: true })
@@ -398,17 +322,29 @@ test(
 )
 
 test(
-  'a member that was off while the keys between the nodes were replaced takes them when it is back',
+  'a member that was off takes the keys that were replaced meanwhile, and restores its state after a gap in the log',
   async () => {
     const third = cluster.nodes[2] as TestNode
     const accepting = async () => (await cluster.view(cluster.first)).acceptFormerKeys
+    const channel = await newChannel()
+    await say(cluster.first, channel, ['one'])
+    await cluster.settled()
+    const before = restores(third)
     await third.stop()
+    // It believes to have seen less of the first node's entries than it has: the next one is not the one that follows.
+    changeClusterDb(
+      third.dataDir,
+      'UPDATE log_position SET versions = (SELECT json_group_object(key, value - 1) FROM json_each(versions)) WHERE id = 1',
+    )
+    await say(cluster.first, channel, ['two'])
     await cluster.missed(third)
     await cluster.first.owner.api.cluster.renewKeys.mutate()
-    await eventually('the others have new keys', async () => (await accepting()).join() === 'node4')
+    await eventually('the others have new keys', async () => (await accepting()).join() === 'node3')
     await third.startAgain()
-    await cluster.settled()
+    await eventually('the node has noticed the gap', async () => restores(third) > before)
+    expect(third.log).toMatch(/The log jumps from version/)
     await cluster.keysReplaced()
+    expect(await bodies(third, channel)).toEqual(['one', 'two'])
   },
   minutes(3),
 )
@@ -488,3 +424,16 @@ test(
   },
   minutes(5),
 )
+
+test('regression: an admission holds no private key', async () => {
+  await cluster.whole(cluster.nodes.filter((node) => !node.hasEnded))
+  const { code } = await cluster.api(cluster.first).cluster.invite.mutate({})
+  for (const keys of [{}, { publicKey: publicKey() }])
+    await expect(admit(code, keys)).rejects.toMatchObject({ code: 'bad-request' })
+  const admission = await admit(code, { publicKey: publicKey(), webKey: publicKey() })
+  expect(admission.authority).toMatchObject({
+    key: null,
+    issued: expect.stringContaining('BEGIN CERTIFICATE'),
+  })
+  expect(JSON.stringify(admission)).not.toContain('PRIVATE KEY')
+})

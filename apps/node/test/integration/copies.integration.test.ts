@@ -2,45 +2,21 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { passes } from '@holdfast/api/client/errors'
 import { defaultDiscoverySettings } from '@holdfast/api/contract/discovery'
 import type { Entry } from '@holdfast/api/contract/frames'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { services } from '../../src/config/config.ts'
 import { discover } from '../../src/services/network/discovery/discover.ts'
-import { newPorts, portFlags, startCluster, type TestNodes } from '../cluster-harness.ts'
+import { newPorts, portFlags, startCluster } from '../cluster-harness.ts'
 import { freePort, freePorts } from '../free-ports.ts'
-import { eventually, type NodeOptions, startNode, type TestNode } from '../harness.ts'
+import { eventually, startNode, type TestNode } from '../harness.ts'
 import { Daemon, holdfast } from '../node-process.ts'
+import { onceThere, startLater } from './copy-steps.ts'
 
 function folder(): string {
   const path = mkdtempSync(join(tmpdir(), 'holdfast-copies-'))
   onTestFinished(() => rmSync(path, { recursive: true, force: true }))
   return path
-}
-
-/**
- * Starts a copy beside a node that runs. The later one gives way, but between two that started within a second the lot decides
- * (services/cluster/copies/order.ts), and a slow answer makes the difference look smaller.
- */
-async function startLater(options: NodeOptions): Promise<TestNode> {
-  await sleep(3000)
-  return await startNode({ setUp: false, ...options })
-}
-
-/** A copy of a member restarts when it gives way. */
-async function onceThere<T>(ask: () => Promise<T>): Promise<T> {
-  const { answer } = await eventually('the copy answers', () =>
-    ask().then(
-      (answer) => ({ answer }),
-      (error) => {
-        if (passes(error)) return null
-        throw error
-      },
-    ),
-  )
-  return answer
 }
 
 test('a data folder that is put back: clients miss nothing that is there, and are told what is gone', async () => {
@@ -198,64 +174,6 @@ test('a second running copy of a member leaves the cluster to the first, and has
   await copy.stop()
   await cluster.joinAgain(copy, ports)
   await eventually('both vote', async () => (await cluster.view(first)).reachableVoters === 2)
-})
-
-describe('a cluster of two', () => {
-  let cluster: TestNodes
-  beforeAll(async () => {
-    cluster = await startCluster(2)
-  })
-  afterAll(() => cluster?.[Symbol.asyncDispose]())
-
-  test('regression: a copy of a member that is started beside it does not take its place among the others', async () => {
-    const member = cluster.nodes[1] as TestNode
-    await member.stop()
-    const dataDir = join(folder(), 'copy')
-    cpSync(member.dataDir, dataDir, { recursive: true })
-    await member.startAgain()
-    await cluster.settled()
-    // The others know by now that the member's log goes further than the copy's.
-    await cluster.first.newChannel([])
-    await cluster.settled()
-    const ports = await newPorts()
-    await using copy = await startLater({ dataDir, port: ports.https, flags: portFlags(ports) })
-    // No beacon tells it: it looks where the others reach the member.
-    await eventually('the copy gives way', async () => {
-      const view = await cluster
-        .api(copy)
-        .copies.get.query()
-        .catch(() => null)
-      return view?.held === true
-    })
-    expect(copy.log).not.toContain('rejoining the cluster')
-    // People are told there what is the matter, and can decide.
-    const { alerts } = await onceThere(() => cluster.api(copy).overview.status.query())
-    expect(alerts.find(({ code }) => code === 'copy')?.message).toContain('give it a new identity')
-    await onceThere(() => cluster.api(copy).copies.renew.mutate())
-    await cluster.settled()
-    expect(member.log).not.toContain('removed')
-  })
-
-  test('a client that is further than the whole cluster raises the alert at every node, and misses nothing that follows', async () => {
-    const { first } = cluster
-    const channel = await first.newChannel([])
-    const sender = first.sdk(first.owner)
-    await sender.send(channel, 'kept')
-    await cluster.settled()
-    const reader = (cluster.nodes[1] as TestNode).sdk(first.owner, { since: { [channel]: 3 } })
-    const undone: unknown[] = []
-    const seen: string[] = []
-    reader.on('branch', (change) => void undone.push(...change.undone))
-    reader.on('entry', ({ body }) => void seen.push(body))
-    for (const node of cluster.nodes)
-      await eventually('the alert', async () => {
-        const { alerts } = await cluster.api(node).overview.status.query()
-        return alerts.some(({ code, message }) => code === 'state-went-back' && message.includes('2 to 3'))
-      })
-    await sender.send(channel, 'second')
-    await eventually('the reader has it', async () => seen.includes('second'))
-    expect(undone).toEqual([{ channel, from: 2, to: 3 }])
-  })
 })
 
 test('where discovery is a process of its own, copies are noticed too, and the one that gives way is found by nobody', {

@@ -105,41 +105,28 @@ test(
 )
 
 test(
-  'while too few nodes can take a file its message waits, others pass it, and it goes when they are back',
+  'a node fetches the files that it missed, and resumes after it is killed during a transfer',
   async () => {
     const { owner } = cluster.first
-    const channel = await newChannel()
     const [first, second, third] = cluster.nodes as [TestNode, TestNode, TestNode]
-    await third.kill('SIGKILL')
-    await cluster.writesWithout(third)
-    const id = await upload(first, owner, content, photo)
-    const client = await first.connect(owner)
-    const sent = client.say(channel, 'the pump', { files: [id] })
-    const { seq } = await client.say(channel, 'on my way')
-    expect(await sent).toMatchObject({ seq: expect.any(Number) })
-    expect(seq).toBeGreaterThan(0)
-    expect(isAt(second, id)).toBe(true)
-    await third.startAgain()
-    await eventually('the third has it too', async () => isAt(third, id))
-  },
-  minutes(4),
-)
-
-test(
-  'a node that is killed while it fetches a file goes on where it was, and has it whole',
-  async () => {
-    const { owner } = cluster.first
-    const third = cluster.nodes[2] as TestNode
+    const channel = await newChannel()
     const large = randomBytes(60_000_000)
     await third.kill('SIGKILL')
     await cluster.writesWithout(third)
-    const id = await upload(cluster.first, owner, large, photo)
+    const small = await upload(first, owner, content, photo)
+    const client = await first.connect(owner)
+    const sent = client.say(channel, 'the pump', { files: [small] })
+    expect((await client.say(channel, 'on my way')).seq).toBeGreaterThan(0)
+    expect(await sent).toMatchObject({ seq: expect.any(Number) })
+    expect(isAt(second, small)).toBe(true)
+
+    const id = await upload(first, owner, large, photo)
     await third.startAgain()
     const part = join(third.dataDir, 'uploads', `${id}.part`)
     await eventually('some of it is there', async () => existsSync(part) || isAt(third, id))
     await third.kill('SIGKILL')
     await third.startAgain()
-    await eventually('it is there', async () => isAt(third, id))
+    await eventually('both are there', async () => isAt(third, id) && isAt(third, small))
     expect(existsSync(part)).toBe(false)
     expect((await ask(third, owner, `/files/${id}`))?.body.equals(large)).toBe(true)
   },

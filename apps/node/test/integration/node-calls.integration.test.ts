@@ -1,25 +1,34 @@
+/** The status and the restart of a single node. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Api } from '@holdfast/api/client/api'
 import { expect, test } from 'vitest'
-import { startCluster } from '../cluster-harness.ts'
-import { startEdge } from '../edge-harness.ts'
-import { eventually, ownerName, startNode, type TestNode } from '../harness.ts'
-import { readNodeViews } from '../node-views.ts'
+import { eventually, type TestNode, testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
+import { restart } from './restart-steps.ts'
 
-const planOf = (api: Api, node: string) =>
-  eventually(`${node} answers`, () => api.nodes.restartPlan.query({ node }).catch(() => null))
-
-async function restart(api: Api, node: string, force = false): Promise<void> {
-  const { startedAt } = await api.nodes.restart.mutate({ node, force })
-  await eventually(`${node} has restarted`, async () => (await planOf(api, node)).startedAt !== startedAt)
-}
+const shared = sharedNode()
 
 const writeSettings = ({ dataDir }: TestNode, settings: object) =>
   writeFileSync(join(dataDir, 'holdfast.json'), JSON.stringify(settings))
 
+test('programs are not counted as people', async () => {
+  const { node } = shared
+  await node.owner.api.people.add.mutate({
+    name: 'ups',
+    displayName: 'UPS',
+    role: 'member',
+    kind: 'service',
+    password: testPassword,
+  })
+  await node.connect(await node.signIn('ups'))
+  await node.connect(node.owner)
+  expect((await node.status()).people).toBe(1)
+  await eventually('both connections are sampled', async () => (await node.status()).sample.connections === 2)
+  expect((await node.status()).sample.peopleOnline).toBe(1)
+})
+
 test('a restart reloads the settings file, and bad settings leave the node running', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { api } = node.owner
   const metricsWith = async (token: string) =>
     (await node.http().call('/metrics', { headers: { authorization: `Bearer ${token}` } })).status
@@ -44,57 +53,4 @@ test('a restart reloads the settings file, and bad settings leave the node runni
   await expect(anna.api.nodes.restart.mutate({})).rejects.toMatchObject({ code: 'forbidden' })
   await api.edges.invite.mutate({ name: 'gate', channels: null, groups: null, isRelay: true })
   await expect(api.nodes.restart.mutate({ node: 'gate' })).rejects.toThrow('is a relay')
-})
-
-test('members and an edge node reach each other, and an offline node is reported', async () => {
-  await using cluster = await startCluster(2)
-  const [first, second] = cluster.nodes as [TestNode, TestNode]
-  await using edge = await startEdge(first)
-  const [atFirst, atSecond] = [cluster.api(first), cluster.api(second)]
-  const { node: secondName, startedAt } = await atSecond.nodes.restartPlan.query({})
-  expect(await planOf(atFirst, secondName)).toMatchObject({ startedAt })
-
-  // One of the members has the link, and the other forwards to it.
-  const pier = await planOf(atFirst, 'pier')
-  expect(pier).toMatchObject({ node: 'pier', warning: null })
-  expect(await planOf(atSecond, edge.id)).toEqual(pier)
-  for (const node of [secondName, 'pier']) {
-    await readNodeViews(atFirst, node)
-    expect(await atFirst.nodeConfig.set.mutate({ node, key: 'logLevel', value: 'info' })).toMatchObject({
-      configured: 'info',
-    })
-    await atFirst.nodeConfig.createMetricsToken.mutate({ node })
-    await atFirst.nodeConfig.revokeMetricsToken.mutate({ node })
-  }
-  expect((await atFirst.storedFiles.nodes.query()).map(({ state }) => state?.files)).toEqual([0, 0])
-
-  const { api: atEdge } = await edge.node.signIn(ownerName)
-  expect(await atEdge.nodes.restartPlan.query({})).toEqual(pier)
-  expect(await planOf(atEdge, secondName)).toMatchObject({ startedAt })
-  expect(await atEdge.nodes.restart.mutate({})).toEqual(pier)
-  await eventually(
-    'pier has restarted',
-    async () => (await planOf(atSecond, 'pier')).startedAt !== pier.startedAt,
-  )
-
-  await edge.node.kill('SIGKILL')
-  await eventually('the outage is reported', () =>
-    atSecond.nodes.restartPlan.query({ node: 'pier' }).then(
-      () => false,
-      (error: Error) => error.message.includes('its link is down'),
-    ),
-  )
-  await expect(atFirst.nodes.restart.mutate({ node: secondName })).rejects.toThrow('The cluster is read-only')
-  await restart(atFirst, secondName, true)
-  await second.kill('SIGKILL')
-  await expect(atFirst.nodes.restartPlan.query({ node: secondName })).rejects.toThrow('it is offline')
-
-  // Without a quorum, only a forced restart works.
-  const { node: firstName } = await atFirst.nodes.restartPlan.query({})
-  await eventually(
-    'the quorum is lost',
-    async () => (await planOf(atFirst, firstName)).warning?.includes('audit log') ?? false,
-  )
-  await atFirst.nodes.restart.mutate({ force: true })
-  await eventually('the warning is logged', async () => first.log.includes('without an audit event'))
 })

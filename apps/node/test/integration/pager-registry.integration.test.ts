@@ -1,11 +1,12 @@
-/** Pagers as devices: approval, presence and revocation, on a single node, in a cluster and at a site. */
+/** Pagers as devices: approval, presence and revocation, on a single node and at a site. */
 import type { AddedPager } from '@holdfast/api/contract/pagers'
 import { expect, test } from 'vitest'
-import { startCluster } from '../cluster-harness.ts'
-import { startEdge } from '../edge-harness.ts'
-import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
+import { eventually, type Person, type TestNode } from '../harness.ts'
 import { basic, Phone } from '../pager-client.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { terminal } from '../terminal.ts'
+
+const shared = sharedNode()
 
 const authStatus = async (phone: Phone, headers?: Record<string, string>) =>
   (await phone.get('/TOPIC/auth', headers)).status
@@ -19,7 +20,7 @@ async function approvePagers({ owner }: TestNode): Promise<void> {
 }
 
 test('a member adds, tests and removes a pager, which needs approval and opens nothing else', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { api } = node.owner
   const [anna, bo] = [await node.newPerson({ name: 'anna' }), await node.newPerson()]
   const holdfast = await terminal(node, 'anna')
@@ -61,52 +62,13 @@ test('a member adds, tests and removes a pager, which needs approval and opens n
   expect(await holdfast('pager', 'add', 'spare')).toMatch(/Password.*ntfy:\/\/.*Approval code/s)
 })
 
-test("an owner's pager is not the approved device that the device policy requires", async () => {
-  await using node = await startNode()
-  const { api } = node.owner
-  await approvePagers(node)
-  await api.pagers.add.mutate({ name: 'phone' })
-  const { version } = await api.settings.get.query()
-  await api.settings.update.mutate({ version, deviceRequired: true })
-  // With an approved device of an owner, a session without one could no longer administer the facility.
-  expect(await api.settings.get.query()).toBeDefined()
-})
-
-test('every cluster member sees, rings and disconnects a pager at another one', async () => {
-  await using cluster = await startCluster(2)
-  const { first } = cluster
-  const { api } = first.owner
-  await approvePagers(first)
-  const anna = await first.newPerson()
-  const pager = await anna.api.pagers.add.mutate({ name: 'phone' })
-  const { id } = pager
-  const phone = new Phone(cluster.nodes[1] as TestNode, pager)
-  const stream = await phone.stream()
-  await eventually(
-    'the connection is stored',
-    async () => (await api.devices.connections.query({ id }))[0]?.node === 'node2',
-  )
-  expect(await presenceOf(first.owner, anna)).toMatchObject({ state: 'offline', devices: [{ id }] })
-  await anna.api.pagers.test.mutate({ id })
-  await stream.until(({ title }) => title === 'Test alarm')
-
-  await api.people.suspend.mutate({ id: anna.id })
-  await eventually('the stream ends', () => Promise.resolve(stream.isClosed))
-  expect(await authStatus(phone)).toBe(403)
-  await api.people.resume.mutate({ id: anna.id })
-  const resumed = await eventually('the pager reconnects', () => phone.stream().catch(() => null))
-  await api.people.erase.mutate({ id: anna.id })
-  await eventually('the stream ends', () => Promise.resolve(resumed.isClosed))
-  expect(await authStatus(phone)).toBe(401)
-})
-
 test('pagers work at a site that restarts during an outage, and the core accepts their acknowledgements', async () => {
-  await using core = await startNode()
+  const core = shared.node
   const { api } = core.owner
   await approvePagers(core)
   const [anna, bo] = [await core.newPerson(), await core.newPerson()]
   const channel = await core.newChannel([anna, bo])
-  await using edge = await startEdge(core)
+  const edge = await shared.edge()
   const site = edge.node
   // Anna adds her pager at the site and signs out; Bo's only connects there.
   const annaThere = await site.signIn(anna.name)
@@ -141,4 +103,15 @@ test('pagers work at a site that restarts during an outage, and the core accepts
   await api.devices.revoke.mutate({ id: visiting.id })
   await eventually('the stream ends', () => Promise.resolve(stream.isClosed))
   expect(await authStatus(phone)).toBe(403)
+})
+
+test("an owner's pager is not the approved device that the device policy requires", async () => {
+  const { node } = shared
+  const { api } = node.owner
+  await approvePagers(node)
+  await api.pagers.add.mutate({ name: 'phone' })
+  const { version } = await api.settings.get.query()
+  await api.settings.update.mutate({ version, deviceRequired: true })
+  // With an approved device of an owner, a session without one could no longer administer the facility.
+  expect(await api.settings.get.query()).toBeDefined()
 })

@@ -8,9 +8,12 @@ import { createInterface } from 'node:readline'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
 import { startCluster } from '../cluster-harness.ts'
-import { eventually, startNode, type TestNode, testPassword } from '../harness.ts'
+import { eventually, type TestNode, testPassword } from '../harness.ts'
 import { pauseProcesses } from '../lab/fault.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { repoRoot } from '../source-files.ts'
+
+const shared = sharedNode({ policy: { deviceApproval: 'manual' } })
 
 const clusterGuardMs = 8 * 60_000
 /** Debian's own, whatever Python stands first in the PATH. */
@@ -92,7 +95,7 @@ class PythonClient implements AsyncDisposable {
 const numbers = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, i) => from + i)
 
 test('it enrols its device, talks with others, and goes on after a crash of the node and its own, with nothing lost or doubled', async () => {
-  await using node = await startNode({ policy: { deviceApproval: 'manual' } })
+  const { node } = shared
   await using ada = new PythonClient()
   const { owner } = node
   const person = await node.newPerson({ name: 'ada' })
@@ -144,12 +147,16 @@ test('it enrols its device, talks with others, and goes on after a crash of the 
 })
 
 test('it asks for what it was too slow for, and goes back with a node that was set back', async () => {
-  await using node = await startNode()
+  const { node } = shared
   await using ada = new PythonClient()
-  const person = await node.newPerson({ name: 'ada' })
+  const person = await node.newPerson()
   const members = [person.id]
-  const { id: channel } = await node.owner.api.channels.create.mutate({ name: 'ops', kind: 'group', members })
-  await ada.login(node, 'ada').done()
+  const { id: channel } = await node.owner.api.channels.create.mutate({
+    name: 'yard',
+    kind: 'group',
+    members,
+  })
+  await ada.login(node, person.name).done()
   const tail = ada.run(['tail'])
   const sdk = node.sdk(node.owner)
   await sdk.send(channel, 'first')
@@ -168,13 +175,13 @@ test('it asks for what it was too slow for, and goes back with a node that was s
   const copy = `${node.dataDir}-before`
   cpSync(node.dataDir, copy, { recursive: true })
   await node.startAgain()
-  for (const text of ['lost', 'lost too']) await ada.send('ops', text)
+  for (const text of ['lost', 'lost too']) await ada.send('yard', text)
   await eventually('it has what will be lost', async () => ada.shown.length >= count + 2)
   await node.kill('SIGKILL')
   rmSync(node.dataDir, { recursive: true })
   renameSync(copy, node.dataDir)
   await node.startAgain()
-  await ada.send('ops', 'another past')
+  await ada.send('yard', 'another past')
   await eventually('it has what is there now', async () => ada.shown.length >= count + 4)
   expect(ada.shown.map(({ t, seq }) => `${t} ${seq}`)).toEqual([
     ...numbers(1, count + 2).map((seq) => `entry ${seq}`),

@@ -2,6 +2,7 @@
  * A cluster of three real nodes is updated while people write: real bundles, real daemons that stop and start, the program
  * that root's unit runs. Only dpkg and systemd are stood in for.
  */
+import { randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,11 +11,13 @@ import { checkBundle } from '@holdfast/api/client/check-bundle'
 import type { RolloutView } from '@holdfast/api/contract/updates'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { BundleWorkshop } from '../../src/machine/bundle/bundle-fixture.ts'
-import { furnishMachine } from '../../src/machine/machine-fixture.ts'
+import { furnishMachine, setInstalled } from '../../src/machine/machine-fixture.ts'
 import { debianArchitecture } from '../../src/machine/release.ts'
 import { startCluster, type TestNodes } from '../cluster-harness.ts'
 import { DebianMachine } from '../debian-machine.ts'
+import { startEdge } from '../edge-harness.ts'
 import { eventually, type TestNode } from '../harness.ts'
+import { kb, patience, receives, staffAt, storedAt } from './site-update-steps.ts'
 
 const minutes = (n: number) => n * 60_000
 const pollMs = 50
@@ -99,7 +102,7 @@ async function withWriter(work: () => Promise<void>): Promise<string[]> {
     for (let n = 0; goesOn; n += 1) {
       await client.send(channel, `${n}`)
       said.push(`${n}`)
-      await sleep(20)
+      await sleep(200)
     }
   })()
   try {
@@ -119,6 +122,41 @@ async function withWriter(work: () => Promise<void>): Promise<string[]> {
   expect(bodies).toEqual(said)
   return said
 }
+
+test('a transfer to a site continues at another member, which has its own copy', {
+  timeout: minutes(4),
+}, async () => {
+  const files = { [`holdfast_0.2.0_${debianArchitecture}.deb`]: '0.2.0', 'root.img': randomBytes(1500 * kb) }
+  const bundle = workshop.bundle('site', { vendor: 'vendor', version: '0.2.0', files })
+  const [first, second] = cluster.nodes as [TestNode, TestNode, TestNode]
+  const paths = furnishMachine(rootOf('pier'), { kind: 'package' }, workshop.path('vendor-ca.pem'))
+  await using edge = await startEdge(first, { env: { HOLDFAST_MACHINE_ROOT: rootOf('pier') } })
+  const { id, node } = edge
+  let api = cluster.api(first)
+  const staff = staffAt(bundle, () => api)
+  await staff.store()
+  for (const member of cluster.nodes)
+    await expect.poll(() => storedAt(member), patience).toEqual(storedAt(first))
+  await staff.fileQuota(id, 500)
+  await staff.send(id)
+  await receives(node, 300 * kb)
+  const followed = (await api.edges.list.query())[0]?.node
+  const lost = cluster.nodes[Number(followed?.slice(-1)) - 1] as TestNode
+  await lost.kill('SIGKILL')
+  api = cluster.api(lost === first ? second : first)
+  await receives(node, 600 * kb)
+  await staff.fileQuota(id, null)
+  await staff.reaches(id, 'ready')
+
+  // Someone installs the version at the machine instead.
+  setInstalled(paths, { kind: 'package' }, '0.2.0')
+  await node.restart()
+  await staff.reaches(id, 'updated')
+
+  await api.edges.remove.mutate({ id })
+  await lost.startAgain()
+  await cluster.settled()
+})
 
 test(
   'all nodes are updated, one after the other, while people write and a leader is killed in the middle; nothing is lost',

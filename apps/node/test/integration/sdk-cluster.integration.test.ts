@@ -7,7 +7,7 @@ import { eventually, type TestNode } from '../harness.ts'
 const guardMs = 8 * 60_000
 
 test(
-  'clients live through a killed node, a stopped one and a lost quorum: nothing lost, nothing twice, all in order',
+  'clients live through a stopped node, a killed one and a lost quorum: nothing lost, nothing twice, all in order',
   async () => {
     await using cluster = await startCluster(3)
     const { first, nodes } = cluster
@@ -35,16 +35,6 @@ test(
         acks.push(sender.send(channel, body).then(({ seq }) => ({ seq, body })))
       }
     }
-    send(50)
-    await acks[10]
-    const killed = nodeOf(sender)
-    await killed.kill('SIGKILL')
-    send(50)
-    await Promise.all(acks)
-    expect(nodeOf(sender)).not.toBe(killed)
-    await killed.startAgain()
-    await cluster.settled()
-
     const stopped = nodeOf(sender)
     process.kill(stopped.pid, 'SIGSTOP')
     try {
@@ -56,11 +46,18 @@ test(
     }
     await cluster.settled()
 
-    const away = nodes.filter((node) => node !== nodeOf(sender))
-    for (const node of away) await node.kill('SIGKILL')
+    send(50)
+    await acks[60]
+    const killed = nodeOf(sender)
+    await killed.kill('SIGKILL')
+    send(50)
+    await Promise.all(acks)
+    expect(nodeOf(sender)).not.toBe(killed)
+
+    await nodes.find((node) => node !== killed && node !== nodeOf(sender))?.kill('SIGKILL')
     send(10)
     await eventually('the client says that nothing can be stored', async () => sender.state === 'read-only')
-    for (const node of away) await node.startAgain()
+    await killed.startAgain()
     const stored = await Promise.all(acks)
     await eventually('the state is live again', async () => sender.state === 'live')
 

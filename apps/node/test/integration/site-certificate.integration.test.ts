@@ -13,8 +13,11 @@ import { eventually, ownerName, startNode, type TestNode, testPassword } from '.
 import { httpsCaller } from '../https-caller.ts'
 import { Daemon, holdfast } from '../node-process.ts'
 import { startPebble } from '../pebble.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { SitePki, servedFingerprint } from '../site-pki.ts'
 import { backUp, done, folder, withKey } from './backup-steps.ts'
+
+const shared = sharedNode()
 
 const name = 'chat.site.test'
 const pki = new SitePki()
@@ -62,7 +65,7 @@ function apiAt(node: TestNode, token: string, siteName = name) {
 }
 
 test('the command requests, imports, refuses and removes, while pinned clients keep working', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const certificate = await commandAt(node)
   expect((await certificate('request https://x')).err).toContain('without https://')
   const requested = pki.sign('requested', (await certificate(`request ${name}`)).out, { days: 20 })
@@ -217,7 +220,7 @@ async function ordered(node: TestNode, edge?: string) {
 }
 
 test('ACME validates by HTTP-01 and TLS-ALPN-01, with an external account binding, and explains failures', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const pebble = await startPebble(pki, { tlsPort: node.port, externalAccountBindingRequired: true })
   const order = async (input: object) => {
     await node.owner.api.certificate.setAcme.mutate({

@@ -1,27 +1,21 @@
 /** A real core updates real edge nodes and relays, with real bundles and the real updater. dpkg and systemd are simulated. */
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { checkBundle } from '@holdfast/api/client/check-bundle'
-import { uploadInParts } from '@holdfast/api/client/upload-parts'
-import type { SiteUpdateState } from '@holdfast/api/contract/site-updates'
-import type { UpdateUpload } from '@holdfast/api/contract/updates'
-import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { BundleWorkshop } from '../../src/machine/bundle/bundle-fixture.ts'
-import { furnishMachine, setInstalled } from '../../src/machine/machine-fixture.ts'
+import { furnishMachine } from '../../src/machine/machine-fixture.ts'
 import { debianArchitecture } from '../../src/machine/release.ts'
 import { bytesOf } from '../../src/platform/partial-file.ts'
-import { startCluster } from '../cluster-harness.ts'
 import { DebianMachine } from '../debian-machine.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
-import { ownerName, startNode, type TestNode } from '../harness.ts'
+import { ownerName, startNode } from '../harness.ts'
 import { terminal } from '../terminal.ts'
+import { copyAt, kb, patience, receives, staffAt, storedAt, upload } from './site-update-steps.ts'
 
 const guardMs = 400_000
-const patience = { timeout: 120_000, interval: 200 }
-const kb = 1024
 
 let workshop: BundleWorkshop
 let home: string
@@ -50,45 +44,6 @@ function newMachine(kind: 'package' | 'container' = 'package') {
   return { root, paths, env: { HOLDFAST_MACHINE_ROOT: root } }
 }
 
-function upload(send: (part: UpdateUpload) => Promise<{ bytes: number }>) {
-  const whole = readFileSync(bundle)
-  const part = async (offset: number) => whole.toString('base64', offset, offset + uploadChunkBytes)
-  return uploadInParts({ size: whole.length, part }, send, {})
-}
-
-function staffAt(api: () => TestNode['owner']['api']) {
-  const site = async (id: string) =>
-    (await api().siteUpdates.list.query()).sites.find((each) => each.id === id)
-  const siteOrNull = (id: string) => site(id).catch(() => null)
-  return {
-    site,
-    store: async () => {
-      // Until a site has reported, the core knows only the version of the program under test.
-      await expect
-        .poll(async () => (await api().siteUpdates.list.query()).sites, patience)
-        .toMatchObject([{ version: '0.1.0' }])
-      await upload((part) => api().siteUpdates.upload.mutate(part))
-      await checkBundle(api().siteUpdates)
-    },
-    send: async (id: string) => {
-      await expect.poll(() => siteOrNull(id), patience).toMatchObject({ whyNotSend: null })
-      const stored = (await api().siteUpdates.list.query()).bundle
-      await api().siteUpdates.send.mutate({ bundle: stored?.id ?? '', sites: [id] })
-    },
-    reaches: (id: string, state: SiteUpdateState) =>
-      expect.poll(() => siteOrNull(id), patience).toMatchObject({ isConnected: true, update: { state } }),
-    fileQuota: (id: string, files: number | null) =>
-      api().edges.line.mutate({ id, line: { hourlyKb: { files } } }),
-    alerts: async () =>
-      (await api().alerts.list.query()).alerts.filter(({ code }) => code.startsWith('site-update-failed')),
-  }
-}
-
-const copyAt = ({ dataDir }: TestNode) => join(dataDir, 'updates/from-core/upload.raucb')
-const receives = (node: TestNode, bytes: number) =>
-  expect.poll(() => bytesOf(copyAt(node)), patience).toBeGreaterThan(bytes)
-const storedAt = ({ dataDir }: TestNode) => readdirSync(join(dataDir, 'updates/for-sites'))
-
 test('the core installs first, then updates an edge node and a relay from the command line', {
   timeout: guardMs,
 }, async () => {
@@ -104,9 +59,9 @@ test('the core installs first, then updates an edge node and a relay from the co
     new DebianMachine(relay.node, atRelay.root),
   ]
   for (const machine of machines) stack.defer(() => machine.stop())
-  const staff = staffAt(() => core.owner.api)
+  const staff = staffAt(bundle, () => core.owner.api)
   const { updates } = core.owner.api
-  await upload((part) => updates.upload.mutate(part))
+  await upload(bundle, (part) => updates.upload.mutate(part))
   await updates.install.mutate({ id: (await checkBundle(updates)).id })
   await expect.poll(() => machines[0]?.phases.at(-1), patience).toBe('confirmed 0.2.0')
   for (const { id } of [edge, relay])
@@ -147,7 +102,7 @@ test.each([
     const channel = await core.newChannel([anna])
     await using site = await startEdge(core, { isRelay, env: newMachine().env })
     const { id, node, line } = site
-    const staff = staffAt(() => core.owner.api)
+    const staff = staffAt(bundle, () => core.owner.api)
     const [writer, reader] = [await core.connect(anna), await node.connect(await node.signIn('anna'))]
     await staff.store()
     await staff.fileQuota(id, 1000)
@@ -199,7 +154,7 @@ test('a damaged transfer and a rollback raise an alert, and queued messages surv
   const machine = new DebianMachine(node, atEdge.root)
   stack.defer(() => machine.stop())
   const { api } = core.owner
-  const staff = staffAt(() => api)
+  const staff = staffAt(bundle, () => api)
   const install = (again: boolean) => api.siteUpdates.install.mutate({ sites: [id], again })
   const alertWith = (text: string) =>
     expect.poll(staff.alerts, patience).toMatchObject([{ message: expect.stringContaining(text) }])
@@ -250,32 +205,4 @@ test('a damaged transfer and a rollback raise an alert, and queued messages surv
       return rows.flatMap(({ action, outcome }) => (outcome === 'refused' ? [action] : [])).sort()
     }, patience)
     .toEqual(['update.site-failed', 'update.site-rolled-back'])
-})
-
-test('a transfer continues at another member, which has its own copy', { timeout: guardMs }, async () => {
-  await using cluster = await startCluster(3, () => ({ env: newMachine().env }))
-  const [first, second] = cluster.nodes as [TestNode, TestNode, TestNode]
-  const atEdge = newMachine()
-  await using edge = await startEdge(first, { env: atEdge.env })
-  const { id, node } = edge
-  let api = cluster.api(first)
-  const staff = staffAt(() => api)
-  await staff.store()
-  for (const member of cluster.nodes)
-    await expect.poll(() => storedAt(member), patience).toEqual(storedAt(first))
-  await staff.fileQuota(id, 500)
-  await staff.send(id)
-  await receives(node, 300 * kb)
-  const followed = (await api.edges.list.query())[0]?.node
-  const lost = cluster.nodes[Number(followed?.slice(-1)) - 1] as TestNode
-  await lost.kill('SIGKILL')
-  api = cluster.api(lost === first ? second : first)
-  await receives(node, 600 * kb)
-  await staff.fileQuota(id, null)
-  await staff.reaches(id, 'ready')
-
-  // Someone installs the version at the machine instead.
-  setInstalled(atEdge.paths, { kind: 'package' }, '0.2.0')
-  await node.restart()
-  await staff.reaches(id, 'updated')
 })

@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest'
 import { startCluster } from '../cluster-harness.ts'
 import { startEdge } from '../edge-harness.ts'
-import { eventually, startNode } from '../harness.ts'
+import { eventually } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
+
+const shared = sharedNode()
 
 test('an edge node tells what it reaches, and of one that is cut off it is known what waits for it', async () => {
-  await using home = await startNode()
+  const home = shared.node
   const anna = await home.newPerson({ name: 'anna' })
   const channel = await home.newChannel([anna])
   const { topology } = home.owner.api
@@ -60,7 +63,7 @@ test('members try every port that they need, also when too few are there to deci
 })
 
 test('two who arrange the nodes do not overwrite each other, and a picture is one', async () => {
-  await using home = await startNode()
+  const home = shared.node
   const { topology } = home.owner.api
   const change = {
     version: 0,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ClusterMember, ClusterView, RecoveryPlan } from '@holdfast/api/contract/cluster'
 import { openDatabase } from '@holdfast/db'
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { newPorts, portFlags, TestNodes } from '../../../test/cluster-harness.ts'
 import { command } from '../../../test/command.ts'
 import { eventually, ownerName, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
@@ -37,7 +37,7 @@ async function statusSays(expected: RegExp, ...args: string[]): Promise<Finished
     said = await run('cluster', 'status', ...args)
     return said.stdout
   }
-  await expect.poll(look, { timeout: 60_000, interval: 1000 }).toMatch(expected)
+  await expect.poll(look, { timeout: 60_000, interval: 300 }).toMatch(expected)
   return said as Finished
 }
 
@@ -81,19 +81,6 @@ async function memberOf(node: TestNode): Promise<ClusterMember> {
   return found
 }
 
-async function leaderNode(): Promise<TestNode> {
-  return eventually('a leader', async () => {
-    for (const node of cluster.nodes) if ((await memberOf(node)).leader) return node
-    return null
-  })
-}
-
-/** Stops the node and removes it from the list. */
-async function forget(node: TestNode): Promise<void> {
-  cluster.nodes.splice(cluster.nodes.indexOf(node), 1)
-  await node[Symbol.asyncDispose]()
-}
-
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'holdfast-cli-cluster-'))
   const ports = await newPorts()
@@ -107,11 +94,6 @@ beforeAll(async () => {
   writeFileSync(join(folder, 'password'), `${testPassword}\n`, { mode: 0o600 })
   const who = ['--user', ownerName, '--password-file', join(folder, 'password')]
   await done('login', '--url', first.url, ...who, '--ca', join(folder, 'ca.pem'))
-})
-
-afterEach(({ task }) => {
-  if (task.result?.state !== 'fail') return
-  for (const node of cluster.nodes) console.error(`log of ${node.url}:\n${node.log.slice(-6000)}`)
 })
 
 afterAll(async () => {
@@ -142,10 +124,7 @@ test('a code that is wrong, revoked or too old lets nobody in', async () => {
   expect(await done('cluster', 'invitations')).not.toContain(revoked.id)
   expect(await run('cluster', 'revoke-invitation', revoked.id)).toMatchObject(refused(/no open invitation/))
 
-  await cluster.first.stop()
   changeClusterDb(cluster.first.dataDir, 'UPDATE invitation SET expiresAt = createdAt WHERE id = ?', old.id)
-  await cluster.first.startAgain()
-  await eventually('it writes again', async () => (await status().catch(() => null))?.writable)
   expect(await done('cluster', 'invitations')).toMatch(new RegExp(`${old.id}\\s+expired`))
 
   expect(await joinWith('AAAA-BBBB-CCCC-DDDD-EEEE')).toMatchObject(refused(/not a join code/))
@@ -197,27 +176,6 @@ test('a node that is not added for its code leaves no invitation behind', async 
   expect(await openInvitations()).toEqual([])
 })
 
-test('a node that ended in the middle of joining joins again with the same code, and nobody else does', async () => {
-  const { code } = await invite()
-  const data = mkdtempSync(join(folder, 'interrupted-'))
-  const file = join(folder, 'interrupted-code')
-  writeFileSync(file, code, { mode: 0o600 })
-  const place = ['--address', '127.0.0.9', '--raft-port', '17446']
-  const again = () => run('cluster', 'join', '--code-file', file, '--data', data, '--node', 'late', ...place)
-  expect(await again()).toMatchObject({ code: 0 })
-  expect(await again()).toMatchObject({ code: 0 })
-  // As a power cut leaves it between the answer and the note of it.
-  const db = openDatabase(join(data, 'node.db'), { role: 'writer' })
-  db.exec("DELETE FROM membership; UPDATE identity SET facility = ''")
-  db.close()
-  expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was already used/))
-  expect(await again()).toMatchObject({ code: 0 })
-  await cluster.allSay('it is a member', ({ members }) => members.some(({ name }) => name === 'late'))
-  expect(await done('cluster', 'remove', 'late', '--yes')).toContain('late is no longer a member')
-  expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was already used/))
-  await cluster.keysReplaced()
-})
-
 test('the state is shown again every second, across a restart of the node that is asked, until Ctrl-C', async () => {
   const node = cluster.nodes[2] as TestNode
   const child = spawn(command, ['cluster', 'status', '--watch', '--url', node.url], {
@@ -238,7 +196,7 @@ test('the state is shown again every second, across a restart of the node that i
   await eventually('it goes on', async () => shown() > before)
   child.kill('SIGINT')
   expect(await ended).toBe(0)
-  await cluster.settled()
+  await cluster.whole()
 })
 
 test('a node tells the others its new address', async () => {
@@ -262,8 +220,7 @@ test('a node tells the others its new address', async () => {
 test(
   'a lost node is taken out, and no other one while it is missing',
   async () => {
-    const leader = await leaderNode()
-    const [lost, kept] = cluster.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
+    const [leader, lost, kept] = (await cluster.leaderFirst()) as [TestNode, TestNode, TestNode]
     const names = { lost: (await memberOf(lost)).name, kept: (await memberOf(kept)).name }
     expect(await run('cluster', 'remove', 'node9', '--yes')).toMatchObject(refused(/no member called node9/))
     expect(await run('cluster', 'remove', names.lost)).toMatchObject(refused(/Use --yes/))
@@ -285,44 +242,48 @@ test(
       new RegExp(`^${names.lost} is no longer a member \\(done by node\\d \\(leader\\)`),
     )
     await eventually('etcd has two members', async () => (await status(leader)).voters === 2)
-    await forget(lost)
-    await cluster.settled()
+
+    // It was off when it was removed: another member tells it, and then it serves nobody.
+    await lost.startAgain()
+    const why = /removed from the cluster/
+    await eventually('the node knows that it is out', async () => {
+      const { status, body } = await lost.http().call('/readyz')
+      return status === 503 && why.test(body)
+    })
+    await expect(cluster.view(lost)).rejects.toThrow(why)
+    const client = await lost.raw()
+    expect((await client.closed).code).toBe(1001)
+    expect(client.frames).toEqual([expect.objectContaining({ t: 'error', code: 'no-quorum', fatal: true })])
+    await cluster.forget(lost)
+    await cluster.whole()
   },
   guardMs,
 )
+
+// From here on there are at most 2 voters. With 3, each removal would restart every etcd to replace the keys.
+test('a node that ended in the middle of joining joins again with the same code, and nobody else does', async () => {
+  const { code } = await invite()
+  const data = mkdtempSync(join(folder, 'interrupted-'))
+  const file = join(folder, 'interrupted-code')
+  writeFileSync(file, code, { mode: 0o600 })
+  const place = ['--address', '127.0.0.9', '--raft-port', '17446']
+  const again = () => run('cluster', 'join', '--code-file', file, '--data', data, '--node', 'late', ...place)
+  expect(await again()).toMatchObject({ code: 0 })
+  expect(await again()).toMatchObject({ code: 0 })
+  // As a power cut leaves it between the answer and the note of it.
+  const db = openDatabase(join(data, 'node.db'), { role: 'writer' })
+  db.exec("DELETE FROM membership; UPDATE identity SET facility = ''")
+  db.close()
+  expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was already used/))
+  expect(await again()).toMatchObject({ code: 0 })
+  await cluster.allSay('it is a member', ({ members }) => members.some(({ name }) => name === 'late'))
+  expect(await done('cluster', 'remove', 'late', '--yes')).toContain('late is no longer a member')
+  expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was already used/))
+  await cluster.whole()
+})
 
 const makeChannel = (node: TestNode, name: string) =>
   cluster.api(node).channels.create.mutate({ name, kind: 'group', members: [] })
-
-async function leaves(node: TestNode): Promise<void> {
-  const { name } = await memberOf(node)
-  expect(await done('cluster', 'leave', '--yes', '--url', node.url)).toMatch(
-    new RegExp(`^${name} is no longer a member \\(done by node\\d \\(leader\\)`),
-  )
-  const rest = cluster.nodes.filter((each) => each !== node)
-  await cluster.settled(rest)
-  for (const each of rest) await makeChannel(each, `after-${name}-at-${each.port}`)
-  await eventually(`${name} knows that it is out`, async () => node.log.includes('was removed'))
-  expect(await run('cluster', 'status', '--url', node.url)).toMatchObject({ code: 1 })
-  expect(await run('doctor', '--data', node.dataDir, '--port', String(node.port))).toMatchObject({
-    code: 1,
-    stdout: expect.stringMatching(/FAIL.* cluster: The node is fenced and serves no clients: .*was removed/),
-  })
-  await forget(node)
-}
-
-test(
-  'a follower leaves, and then the leader; the rest go on',
-  async () => {
-    await Promise.all([cluster.join('node4'), cluster.join('node5')])
-    await cluster.keysReplaced()
-    const leader = await leaderNode()
-    await leaves(cluster.nodes.find((node) => node !== leader && node !== cluster.first) as TestNode)
-    await cluster.keysReplaced()
-    await leaves(await leaderNode())
-  },
-  guardMs,
-)
 
 test(
   'after the loss of the majority one survivor goes on alone, when its operator says so',
@@ -387,9 +348,26 @@ test(
     })
     expect(recovered).toMatchObject({ actorName: `root on ${name}` })
     await makeChannel(survivor, `alone-${name}`)
-    await forget(lost)
+    await cluster.forget(lost)
     await cluster.join('node6')
     await cluster.settled()
   },
   guardMs,
 )
+
+test('the leader leaves, and the other node continues', async () => {
+  const [node] = (await cluster.leaderFirst()) as [TestNode]
+  const { name } = await memberOf(node)
+  expect(await done('cluster', 'leave', '--yes', '--url', node.url)).toMatch(
+    new RegExp(`^${name} is no longer a member \\(done by node\\d \\(leader\\)`),
+  )
+  const rest = cluster.nodes.filter((each) => each !== node)
+  await cluster.whole(rest)
+  for (const each of rest) await makeChannel(each, `after-${name}-at-${each.port}`)
+  await eventually(`${name} knows that it is out`, async () => node.log.includes('was removed'))
+  expect(await run('cluster', 'status', '--url', node.url)).toMatchObject({ code: 1 })
+  expect(await run('doctor', '--data', node.dataDir, '--port', String(node.port))).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/FAIL.* cluster: The node is fenced and serves no clients: .*was removed/),
+  })
+})

@@ -8,9 +8,11 @@ import { createServer, connect as dial, type Server, type Socket } from 'node:ne
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { eventually, ownerName, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
+import { command, runCommand } from '../../../test/command.ts'
+import { eventually, ownerName, type TestNode, testPassword } from '../../../test/harness.ts'
+import { sharedFacility } from '../../../test/shared-facility.ts'
 
-const command = join(import.meta.dirname, '../../../../../bin/holdfast')
+const shared = sharedFacility()
 const deadUrl = 'https://127.0.0.1:1'
 
 /** An address that leads to the node, until it does not. */
@@ -70,6 +72,7 @@ class Relay implements AsyncDisposable {
 
 let node: TestNode
 let home: string
+let channel: string
 
 function start(args: string[]): ChildProcess & { seen: { out: string; err: string } } {
   const child = spawn(command, args, { env: { ...process.env, XDG_CONFIG_HOME: home } })
@@ -79,11 +82,7 @@ function start(args: string[]): ChildProcess & { seen: { out: string; err: strin
   return Object.assign(child, { seen })
 }
 
-async function holdfast(...args: string[]): Promise<{ code: number | null; out: string; err: string }> {
-  const child = start(args)
-  const code = await new Promise<number | null>((resolve) => child.on('close', resolve))
-  return { code, ...child.seen }
-}
+const holdfast = (...args: string[]) => runCommand(args, { env: { XDG_CONFIG_HOME: home } })
 
 /** Another address of the node, shut at first: who tries two at once may get through to either. */
 async function spareRelay(): Promise<Relay> {
@@ -104,19 +103,14 @@ function urlsOf(profile: string): string[] {
 
 beforeAll(async () => {
   home = mkdtempSync(join(tmpdir(), 'holdfast-failover-'))
-  node = await startNode()
+  node = shared.node
   writeFileSync(join(home, 'ca.pem'), node.ca)
   writeFileSync(join(home, 'password'), `${testPassword}\n`, { mode: 0o600 })
   expect(await login('setup', node.url)).toMatchObject({ code: 0 })
-  expect(await holdfast('channel', 'create', 'ops', '--kind', 'group', '--profile', 'setup')).toMatchObject({
-    code: 0,
-  })
+  channel = await node.newChannel([])
 })
 
-afterAll(async () => {
-  await node[Symbol.asyncDispose]()
-  rmSync(home, { recursive: true, force: true })
-})
+afterAll(() => rmSync(home, { recursive: true, force: true }))
 
 test('a login is told several nodes, and puts the one that answered first', async () => {
   const done = await login('several', deadUrl, node.url)
@@ -132,11 +126,21 @@ test('every command goes on at the next node when the first is dead or silent, a
   expect(urlsOf('two')).toEqual([relay.url, spare.url])
   spare.isShut = false
   relay.silence()
-  expect(await holdfast('send', 'ops', 'hello', '--profile', 'two')).toMatchObject({ code: 0, err: '' })
+  expect(await holdfast('send', channel, 'hello', '--profile', 'two')).toMatchObject({ code: 0, err: '' })
   expect(urlsOf('two')).toEqual([spare.url, relay.url])
   expect(await login('three', relay.url, node.url)).toMatchObject({ code: 0 })
   expect(await holdfast('status', '--profile', 'three')).toMatchObject({ code: 0, err: '' })
-  expect(await holdfast('person', 'add', 'sigrid', '--role', 'member', '--profile', 'three')).toMatchObject({
+  expect(
+    await holdfast(
+      'person',
+      'add',
+      `added-by-${relay.url.split(':').at(-1)}`,
+      '--role',
+      'member',
+      '--profile',
+      'three',
+    ),
+  ).toMatchObject({
     code: 0,
   })
 })
@@ -145,9 +149,9 @@ test.each(['silent', 'closed'])('tail goes on when its node is %s, and says so i
   const relay = await Relay.to(node.port)
   await using spare = await spareRelay()
   expect(await login(how, relay.url, spare.url)).toMatchObject({ code: 0 })
-  const tail = start(['tail', 'ops', '--lines', '0', '--json', '--profile', how])
+  const tail = start(['tail', channel, '--lines', '0', '--json', '--profile', how])
   try {
-    const send = (text: string) => holdfast('send', 'ops', text, '--profile', 'setup')
+    const send = (text: string) => holdfast('send', channel, text, '--profile', 'setup')
     await eventually('tail follows', async () => {
       await send('before')
       return tail.seen.out.includes('before')

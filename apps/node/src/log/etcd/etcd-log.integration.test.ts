@@ -1,73 +1,77 @@
-import { expect, test } from 'vitest'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { TestCluster, type TestEtcdNode, until } from './etcd-fixture.ts'
 import { joiningInMs } from './etcd-log.ts'
 
-test('what three nodes write at once is in one order everywhere, each once, with equal chains', async () => {
-  await using cluster = await TestCluster.start(3)
-  await cluster.populate()
-  const sends = cluster.nodes.flatMap((node, n) =>
-    Array.from({ length: 300 }, (_, i) => node.send(`m${n}-${i}`)),
-  )
-  const seqs = await Promise.all(sends)
-  expect(new Set(seqs).size).toBe(900)
-  await cluster.settled()
-  const [first, ...others] = cluster.nodes.map((node) => node.messages())
-  expect(first).toHaveLength(900)
-  for (const messages of others) expect(messages).toEqual(first)
-  expect(new Set(cluster.nodes.map((node) => node.log.chain)).size).toBe(1)
-  // One origin's messages keep the order in which it proposed them.
-  for (let n = 0; n < 3; n += 1)
-    expect(first?.filter((id) => id.startsWith(`m${n}-`))).toEqual(
-      Array.from({ length: 300 }, (_, i) => `m${n}-${i}`),
-    )
-})
-
-test('regression: a member that is to hand over, and leads no more, has done so', async () => {
-  await using cluster = await TestCluster.start(3)
-  const leader = cluster.nodes.find(({ log }) => log.leads)
-  const follower = cluster.nodes.find(({ log }) => !log.leads)
-  const [target] = (await follower?.log.client.members()) ?? []
-  await expect(follower?.log.client.moveLeader(target?.id ?? '')).resolves.toBeUndefined()
-  expect(leader?.log.leads).toBe(true)
-})
-
-test('the end of any etcd loses nothing and doubles nothing', async () => {
-  await using cluster = await TestCluster.start(3)
-  await cluster.populate()
-  const acknowledged = new Set<string>()
-  let stop = false
-  const writers = cluster.nodes.map(async (node, n) => {
-    for (let i = 0; !stop; i += 1) {
-      const id = `w${n}-${i}`
-      // A client asks again with the same id until it is told.
-      for (let told = false; !told && !stop; ) {
-        told = await node.send(id).then(
-          () => true,
-          () => false,
-        )
-        if (told) acknowledged.add(id)
-        else await new Promise((resolve) => setTimeout(resolve, 20))
-      }
-    }
+describe('a cluster that stays intact', () => {
+  let cluster: TestCluster
+  beforeAll(async () => {
+    cluster = await TestCluster.start(3)
+    await cluster.populate()
+    return () => cluster[Symbol.asyncDispose]()
   })
-  for (const node of cluster.nodes) {
-    const before = acknowledged.size
-    process.kill(node.log.etcdPid as number, 'SIGKILL')
-    await until('writing goes on', () => acknowledged.size > before + 200)
-    await until('its etcd is back', () => node.log.writable)
-  }
-  stop = true
-  await Promise.all(writers)
-  await cluster.settled()
-  const lists = cluster.nodes.map((node) => node.messages())
-  for (const list of lists) {
-    expect(list).toEqual(lists[0])
-    expect(new Set(list).size).toBe(list.length)
-    const have = new Set(list)
-    expect([...acknowledged].filter((id) => !have.has(id))).toEqual([])
-  }
-  expect(new Set(cluster.nodes.map((node) => node.log.chain)).size).toBe(1)
-}, 120_000)
+
+  test('what three nodes write at once is in one order everywhere, each once, with equal chains', async () => {
+    const sends = cluster.nodes.flatMap((node, n) =>
+      Array.from({ length: 300 }, (_, i) => node.send(`m${n}-${i}`)),
+    )
+    const seqs = await Promise.all(sends)
+    expect(new Set(seqs).size).toBe(900)
+    await cluster.settled()
+    const [first, ...others] = cluster.nodes.map((node) => node.messages())
+    expect(first).toHaveLength(900)
+    for (const messages of others) expect(messages).toEqual(first)
+    expect(new Set(cluster.nodes.map((node) => node.log.chain)).size).toBe(1)
+    // One origin's messages keep the order in which it proposed them.
+    for (let n = 0; n < 3; n += 1)
+      expect(first?.filter((id) => id.startsWith(`m${n}-`))).toEqual(
+        Array.from({ length: 300 }, (_, i) => `m${n}-${i}`),
+      )
+  })
+
+  test('regression: a member that is to hand over, and leads no more, has done so', async () => {
+    const leader = cluster.nodes.find(({ log }) => log.leads)
+    const follower = cluster.nodes.find(({ log }) => !log.leads)
+    const [target] = (await follower?.log.client.members()) ?? []
+    await expect(follower?.log.client.moveLeader(target?.id ?? '')).resolves.toBeUndefined()
+    expect(leader?.log.leads).toBe(true)
+  })
+
+  test('the end of any etcd loses nothing and doubles nothing', async () => {
+    const acknowledged = new Set<string>()
+    let stop = false
+    const writers = cluster.nodes.map(async (node, n) => {
+      for (let i = 0; !stop; i += 1) {
+        const id = `w${n}-${i}`
+        // A client asks again with the same id until it is told.
+        for (let told = false; !told && !stop; ) {
+          told = await node.send(id).then(
+            () => true,
+            () => false,
+          )
+          if (told) acknowledged.add(id)
+          else await new Promise((resolve) => setTimeout(resolve, 20))
+        }
+      }
+    })
+    for (const node of cluster.nodes) {
+      const before = acknowledged.size
+      process.kill(node.log.etcdPid as number, 'SIGKILL')
+      await until('writing goes on', () => acknowledged.size > before + 200)
+      await until('its etcd is back', () => node.log.writable)
+    }
+    stop = true
+    await Promise.all(writers)
+    await cluster.settled()
+    const lists = cluster.nodes.map((node) => node.messages())
+    for (const list of lists) {
+      expect(list).toEqual(lists[0])
+      expect(new Set(list).size).toBe(list.length)
+      const have = new Set(list)
+      expect([...acknowledged].filter((id) => !have.has(id))).toEqual([])
+    }
+    expect(new Set(cluster.nodes.map((node) => node.log.chain)).size).toBe(1)
+  }, 120_000)
+})
 
 test('a node that was away catches up by the log, and by another node when the log was cut', async () => {
   await using cluster = await TestCluster.start(3)

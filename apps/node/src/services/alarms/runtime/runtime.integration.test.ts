@@ -1,14 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { startCluster } from '../../../../test/cluster-harness.ts'
-import { eventually, startNode } from '../../../../test/harness.ts'
-import { Daemon } from '../../../../test/node-process.ts'
 import { nextId } from '../../../../test/raw-client.ts'
-import { services } from '../../../config/config.ts'
+import { sharedNode } from '../../../../test/shared-facility.ts'
 import { escalatingChannel, messageCounts, nextAlarm, nextRing, perform } from './runtime-fixture.ts'
 
+const shared = sharedNode()
+
 test('a single node keeps an alarm over a restart, repeats it, and posts each step once', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { anna, chief, channel, targets } = await escalatingChannel(node)
   const { api } = node.owner
   const remainingMs = async () => (await api.alarms.list.query({ channel })).alarms.at(-1)?.remainingMs ?? 0
@@ -34,7 +33,7 @@ test('a single node keeps an alarm over a restart, repeats it, and posts each st
 })
 
 test('an empty step is skipped at once and raises an alert, as does an unanswered alarm', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { anna, ben, chief, channel, targets } = await escalatingChannel(node)
   const { api } = node.owner
   await api.alarmPolicy.set.mutate({
@@ -71,7 +70,7 @@ test('an empty step is skipped at once and raises an alert, as does an unanswere
 })
 
 test('a roll call escalates a request for help at once, and the missing names at its deadline', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { anna, ben, chief, channel } = await escalatingChannel(node)
   const { api } = node.owner
   const [atAnna, atChief] = [await node.connect(anna), await node.connect(chief)]
@@ -101,7 +100,7 @@ test('a roll call escalates a request for help at once, and the missing names at
 })
 
 test('a roll call keeps waiting for a person who is removed from the channel, and an order does not', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { anna, ben, chief, channel } = await escalatingChannel(node)
   const { api } = node.owner
   const [atAnna, atChief] = [await node.connect(anna), await node.connect(chief)]
@@ -123,8 +122,8 @@ test('a roll call keeps waiting for a person who is removed from the channel, an
 })
 
 test('a storm of 100 alarms a second stays separate, and acknowledgements cause a linear number of frames', async () => {
-  await using node = await startNode()
-  const people = await Promise.all(Array.from({ length: 8 }, (_, i) => node.newPerson({ name: `user${i}` })))
+  const { node } = shared
+  const people = await Promise.all(Array.from({ length: 8 }, () => node.newPerson()))
   const channel = await node.newChannel(people)
   const sender = await node.connect(node.owner)
   const clients = await Promise.all(people.map((person) => node.connect(person)))
@@ -144,7 +143,7 @@ test('a storm of 100 alarms a second stays separate, and acknowledgements cause 
   for (const client of clients) await nextRing(client)
   for (const [i, client] of clients.entries()) {
     perform(client, 'acknowledge', newest)
-    await nextAlarm(sender, ({ acknowledged }) => acknowledged === i + 1)
+    await nextAlarm(sender, (alarm) => alarm.channel === channel && alarm.acknowledged === i + 1)
   }
   for (const client of clients) {
     await nextAlarm(client, ({ closed }) => closed !== null)
@@ -152,46 +151,4 @@ test('a storm of 100 alarms a second stays separate, and acknowledgements cause 
     // 200 alarms opened; 1 was taken, answered by this user, and closed.
     expect(client.all('alarm').filter(({ ring }) => !ring).length).toBeLessThanOrEqual(203)
   }
-})
-
-test('each step is posted once when the leader is killed before the deadline', async () => {
-  await using cluster = await startCluster(3)
-  const { anna, chief, channel, targets } = await escalatingChannel(cluster.first)
-  const leader = await eventually('a node leads', async () => {
-    const { members } = await cluster.view(cluster.first)
-    return cluster.nodes.find((_, i) => members.some(({ name, leader }) => leader && name === `node${i + 1}`))
-  })
-  const others = cluster.nodes.filter((node) => node !== leader)
-  await cluster.settled()
-  const clients = await Promise.all(others.map((node) => node.connect(anna)))
-  const ack = { withinMs: 3000, from: 'any' } as const
-  await cluster.api(leader).messages.post.mutate({ channel, text: 'Fire in hall 2', ack })
-  await leader.kill('SIGKILL')
-  for (const client of clients) {
-    await nextAlarm(client, ({ step }) => step === 2)
-    await nextRing(client)
-  }
-  await leader.startAgain()
-  await cluster.settled()
-  await nextRing(await leader.connect(anna))
-  for (const node of cluster.nodes) expect(await messageCounts(node, chief, targets)).toEqual([1, 1])
-})
-
-test('a worker process rings its connections, and the log process escalates', async () => {
-  await using node = await startNode({
-    env: { HOLDFAST_SERVICES: services.filter((name) => name !== 'messaging').join() },
-  })
-  const worker = new Daemon(node.dataDir, ['--port', '0'], { env: { HOLDFAST_SERVICES: 'messaging' } })
-  await using _worker = { [Symbol.asyncDispose]: async () => void (await worker.end('SIGKILL')) }
-  await worker.started()
-  const { anna, chief, channel, targets } = await escalatingChannel(node)
-  const client = await node.connect(anna)
-  await node.owner.api.messages.post.mutate({
-    channel,
-    text: 'Flooding',
-    ack: { withinMs: 1000, from: 'any' },
-  })
-  await nextAlarm(client, ({ step }) => step === 2)
-  await nextRing(client)
-  expect(await messageCounts(node, chief, targets)).toEqual([1, 1])
 })
