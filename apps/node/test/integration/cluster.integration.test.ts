@@ -11,7 +11,10 @@ import { StolenFolder } from '../stolen-folder.ts'
 
 const minutes = (n: number) => n * 60_000
 
-/** One cluster for the whole file, in the order of the tests: each leaves it whole, until the recovery. */
+/**
+ * One cluster for the whole file, in the order of the tests. It has 3 nodes until the recovery, then 2, then 1. The removal from
+ * a cluster of 2 comes last, because a third voter would then restart every etcd to replace the keys.
+ */
 let cluster: TestNodes
 let channels = 0
 beforeAll(async () => {
@@ -64,45 +67,6 @@ const bodies = async (node: TestNode, channel: string): Promise<string[]> =>
   (await cluster.api(node).messages.page.query({ channel, limit: 200 })).entries.map((entry) => entry.body)
 
 test(
-  'of two nodes that differ both say so and serve, and no node is taken in until a person has decided',
-  async () => {
-    const channel = await newChannel()
-    const twin = await cluster.join('twin')
-    await cluster.settled()
-    await twin.stop()
-    // Refusing a used invitation needs no quorum.
-    await expect(admit(readFileSync(`${twin.dataDir}-code`, 'utf8'))).rejects.toThrow('already used')
-    changeClusterDb(twin.dataDir, "UPDATE applied SET chain = x'00' || substr(chain, 2) WHERE id = 1")
-    await twin.startAgain()
-    await say(twin, channel, ['so it goes'])
-    for (const node of [cluster.first, twin])
-      await eventually('the alert', async () => {
-        const { alerts } = await cluster.api(node).overview.status.query()
-        return alerts.some(({ code, message }) => code === 'chain' && message.includes('cluster remove'))
-      })
-    const { members } = await cluster.view(cluster.first)
-    expect(members.find((member) => !member.self)).toMatchObject({ state: 'online', chainAgrees: false })
-    const { code } = await cluster.api(cluster.first).cluster.invite.mutate({})
-    await expect(admit(code)).rejects.toMatchObject({
-      code: 'busy',
-      message: expect.stringContaining('states have diverged'),
-    })
-    const wrong = members.find((member) => !member.self)
-    const reader = await twin.connect(cluster.first.owner)
-    await cluster.first.owner.api.cluster.remove.mutate({ nodeId: wrong?.nodeId ?? '' })
-    expect((await reader.closed).code).toBe(1001)
-    expect(reader.frames.at(-1)).toMatchObject({ t: 'error', code: 'no-quorum', fatal: true })
-    await cluster.forget(twin)
-    await cluster.whole()
-    await eventually('the alert is over', async () => {
-      const { alerts } = await cluster.api(cluster.first).overview.status.query()
-      return !alerts.some((alert) => alert.code === 'chain')
-    })
-  },
-  minutes(4),
-)
-
-test(
   'a single node becomes a cluster of three and keeps everything; every node serves everything',
   async () => {
     const channel = await newChannel()
@@ -127,7 +91,6 @@ test(
     await eventually('its own certificate', async () => second.log.includes('the node has a new certificate'))
     expect(authority(second)).toContain('PRIVATE KEY')
     expect(authority(second)).toBe(authority(cluster.first))
-    await cluster.keysReplaced()
     // Membership goes through the leader, and the answer says so.
     const { leader, nodeId, by } = await eventually('an invitation within one term', async () => {
       const { leader, nodeId, term } = await cluster.view(third)
@@ -415,6 +378,7 @@ test(
       })
     // It joins again as it is, and its messages are given back to their senders.
     await Promise.all([second.stop(), third.stop()])
+    await cluster.forget(third)
     await first.startAgain()
     await cluster.joinAgain(second)
     await eventually('the message is set aside', async () =>
@@ -425,8 +389,46 @@ test(
   minutes(5),
 )
 
+test(
+  'of two nodes that differ both say so and serve, and no node is taken in until a person has decided',
+  async () => {
+    const channel = await newChannel()
+    const twin = cluster.nodes[1] as TestNode
+    await cluster.settled()
+    await twin.stop()
+    // Refusing a used invitation needs no quorum.
+    await expect(admit(readFileSync(`${twin.dataDir}-code`, 'utf8'))).rejects.toThrow('already used')
+    changeClusterDb(twin.dataDir, "UPDATE applied SET chain = x'00' || substr(chain, 2) WHERE id = 1")
+    await twin.startAgain()
+    await say(twin, channel, ['so it goes'])
+    for (const node of [cluster.first, twin])
+      await eventually('the alert', async () => {
+        const { alerts } = await cluster.api(node).overview.status.query()
+        return alerts.some(({ code, message }) => code === 'chain' && message.includes('cluster remove'))
+      })
+    const { members } = await cluster.view(cluster.first)
+    expect(members.find((member) => !member.self)).toMatchObject({ state: 'online', chainAgrees: false })
+    const { code } = await cluster.api(cluster.first).cluster.invite.mutate({})
+    await expect(admit(code)).rejects.toMatchObject({
+      code: 'busy',
+      message: expect.stringContaining('states have diverged'),
+    })
+    const wrong = members.find((member) => !member.self)
+    const reader = await twin.connect(cluster.first.owner)
+    await cluster.first.owner.api.cluster.remove.mutate({ nodeId: wrong?.nodeId ?? '' })
+    expect((await reader.closed).code).toBe(1001)
+    expect(reader.frames.at(-1)).toMatchObject({ t: 'error', code: 'no-quorum', fatal: true })
+    await cluster.forget(twin)
+    await cluster.whole()
+    await eventually('the alert is over', async () => {
+      const { alerts } = await cluster.api(cluster.first).overview.status.query()
+      return !alerts.some((alert) => alert.code === 'chain')
+    })
+  },
+  minutes(4),
+)
+
 test('regression: an admission holds no private key', async () => {
-  await cluster.whole(cluster.nodes.filter((node) => !node.hasEnded))
   const { code } = await cluster.api(cluster.first).cluster.invite.mutate({})
   for (const keys of [{}, { publicKey: publicKey() }])
     await expect(admit(code, keys)).rejects.toMatchObject({ code: 'bad-request' })
