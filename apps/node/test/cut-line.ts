@@ -8,6 +8,8 @@ export class CutLine implements AsyncDisposable {
   readonly #sockets = new Set<Socket>()
   readonly #target: () => number
   #isCut = false
+  /** Connections that wait for the repair; null: they are reset instead. */
+  #held: Socket[] | null = null
   #bytesLeft = Number.POSITIVE_INFINITY
   bytes = 0
   /** Bandwidth in each direction, behind an unlimited queue. */
@@ -35,7 +37,14 @@ export class CutLine implements AsyncDisposable {
 
   cut(): void {
     this.#isCut = true
-    for (const socket of this.#sockets) socket.resetAndDestroy()
+    for (const socket of [...this.#sockets, ...(this.#held ?? [])]) socket.resetAndDestroy()
+    this.#held = null
+  }
+
+  /** As `cut`, but new connections wait for the repair, so the client has no backoff to wait for afterwards. */
+  hold(): void {
+    this.cut()
+    this.#held = []
   }
 
   /** As a cable that is pulled: nothing arrives, and nobody is told. */
@@ -52,6 +61,8 @@ export class CutLine implements AsyncDisposable {
     this.#isCut = false
     for (const socket of this.#sockets) socket.resume()
     this.#bytesLeft = Number.POSITIVE_INFINITY
+    for (const near of this.#held ?? []) if (!near.destroyed) this.#accept(near)
+    this.#held = null
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -63,7 +74,8 @@ export class CutLine implements AsyncDisposable {
   #accept(near: Socket): void {
     near.on('error', ignore)
     if (this.#isCut) {
-      near.resetAndDestroy()
+      if (this.#held) this.#held.push(near)
+      else near.resetAndDestroy()
       return
     }
     const far = tcp({ host: '127.0.0.1', port: this.#target(), noDelay: true })

@@ -26,14 +26,25 @@ export async function settled(core: TestNode, ...others: TestNode[]): Promise<vo
     isSo: (status: Status, node: TestNode) => boolean | Promise<boolean>,
   ) => {
     const statuses: Status[] = []
-    for (const { node, name } of nodes)
+    for (const { node, name } of nodes) {
+      let seen = ''
+      const look = async () => {
+        // The call fails while the node starts, or its link is down.
+        const view = await api.nodeStatus.get.query({ node: name }).catch(String)
+        if (typeof view === 'string') {
+          seen = view
+          return false
+        }
+        const { home, logIndex, searchLag, auditEvents } = view.status
+        seen = JSON.stringify({ home, logIndex, searchLag, auditEvents })
+        return (await isSo(view.status, node)) && view.status
+      }
       statuses.push(
-        await eventually(`${what} at ${name}`, async () => {
-          // The call fails while the node starts, or its link is down.
-          const view = await api.nodeStatus.get.query({ node: name }).catch(() => null)
-          return view !== null && (await isSo(view.status, node)) && view.status
+        await eventually(`${what} at ${name}`, look).catch((error: Error) => {
+          throw new Error(`${error.message}; the last status: ${seen}`)
         }),
       )
+    }
     return statuses
   }
 

@@ -2,29 +2,35 @@
  * Nodes that several tests use. Prefer them in this order: `sharedFacility`, `sharedNode`, and `startNode` only for a test that needs
  * an empty facility, or leaves a node unusable.
  */
-import { afterAll, afterEach, beforeAll } from 'vitest'
+import type { FacilitySettings } from '@holdfast/api/contract/settings'
+import { afterAll, afterEach, beforeAll, onTestFinished } from 'vitest'
 import { endHosts } from './command-pool.ts'
-import { startEdge, type TestEdge } from './edge-harness.ts'
+import { type EdgeOptions, startEdge, type TestEdge } from './edge-harness.ts'
 import { type NodeOptions, startNode, type TestNode } from './harness.ts'
 import { withoutCounting } from './queue/counts.ts'
 import { settled } from './settled.ts'
 
 export interface Shared {
   readonly node: TestNode
-  /** The node's edge node "pier", which replicates everything. It starts on first use, and its link is repaired after each test. */
+  /**
+   * The node's edge node "pier", which by default replicates everything. It starts on first use, and its link is repaired after
+   * each test. Call it after creating people and channels: it waits until the site has them.
+   */
   edge(): Promise<TestEdge>
 }
 
 class Facility implements AsyncDisposable {
   readonly node: TestNode
+  readonly #edgeOptions: () => EdgeOptions
   #edge: Promise<TestEdge> | undefined
 
-  constructor(node: TestNode) {
+  constructor(node: TestNode, edgeOptions: () => EdgeOptions = () => ({})) {
     this.node = node
+    this.#edgeOptions = edgeOptions
   }
 
   async edge(): Promise<TestEdge> {
-    this.#edge ??= startEdge(this.node)
+    this.#edge ??= startEdge(this.node, this.#edgeOptions())
     const edge = await this.#edge
     await settled(this.node, edge.node)
     return edge
@@ -50,11 +56,14 @@ class Facility implements AsyncDisposable {
   }
 }
 
-/** One node for all tests of a file or suite, which may change its settings and restart it. */
-export function sharedNode(options: NodeOptions = {}): Shared {
+/**
+ * One node for all tests of a file or suite, which may change its settings and restart it.
+ * @param edgeOptions is called when its edge node starts, so it can name channels that a `beforeAll` has created
+ */
+export function sharedNode(options: NodeOptions = {}, edgeOptions?: () => EdgeOptions): Shared {
   let facility: Facility | undefined
   beforeAll(async () => {
-    facility = new Facility(await startNode(options))
+    facility = new Facility(await startNode(options), edgeOptions)
   })
   afterEach(() => facility?.repairLink())
   afterAll(() => facility?.[Symbol.asyncDispose]())
@@ -69,7 +78,7 @@ let isKept = false
 
 /**
  * The facility that the files of a worker pass on. A test creates its own people and channels, without fixed names, and asserts
- * only on those. It neither stops a node nor changes the owner or a setting of the facility.
+ * only on those. It leaves the nodes running and the owner unchanged, and changes settings only with `changeSettings`.
  */
 export function sharedFacility(): Shared {
   beforeAll(async () => {
@@ -85,6 +94,28 @@ export function sharedFacility(): Shared {
     () => ofWorker,
     (started) => withoutCounting(() => started.edge()),
   )
+}
+
+let names = 0
+
+/** A name for a program, group or channel that no other test of this worker uses. */
+export function uniqueName(prefix: string): string {
+  names += 1
+  return `${prefix}${names}`
+}
+
+/** Changes settings of the facility until the test ends. */
+export async function changeSettings(
+  { owner }: TestNode,
+  changes: Partial<Omit<FacilitySettings, 'version'>>,
+): Promise<void> {
+  const { get, update } = owner.api.settings
+  const before = await get.query()
+  await update.mutate({ version: before.version, ...changes })
+  onTestFinished(async () => {
+    const previous = Object.entries(before).filter(([key]) => key in changes)
+    await update.mutate({ version: (await get.query()).version, ...Object.fromEntries(previous) })
+  })
 }
 
 /** Ends the worker's facility unless this file has used it: idle nodes use processor time too. */
