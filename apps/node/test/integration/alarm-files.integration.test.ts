@@ -1,13 +1,13 @@
 /** An alarm's attachments in its view, on pagers and in escalations. */
 import { expect, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
+import { cutLink } from '../edge-harness.ts'
 import { upload } from '../file-client.ts'
 import { eventually } from '../harness.ts'
 import { Phone } from '../pager-client.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility } from '../shared-facility.ts'
 import { terminal } from '../terminal.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const ack = { withinMs: 600_000, from: 'any' } as const
 const photo = { name: 'valve.jpg', type: 'image/jpeg' }
 const voiceNote = { name: 'Voice note (3 s).webm', type: 'audio/webm' }
@@ -22,7 +22,7 @@ test("an alarm has its own files and its sender's later ones, which pagers and e
   const { node } = shared
   const [bo, dina] = [await node.newPerson(), await node.newPerson()]
   const channel = await node.newChannel([bo])
-  const run = await terminal(node, node.owner.name)
+  const run = await terminal(node, node.owner.name, '--no-device')
   await run('channel', 'escalation', channel, '--step', `@${dina.name}`)
   const pager = await bo.api.pagers.add.mutate({ name: 'Phone' })
   await node.owner.api.devices.approve.mutate({ id: pager.id })
@@ -46,13 +46,11 @@ test("an alarm has its own files and its sender's later ones, which pagers and e
 
 test('an alarm that is queued at a site has its files there, and at the core afterwards', async () => {
   const { node } = shared
-  const channel = await node.newChannel([await node.newPerson()])
-  await using edge = await startEdge(node)
-  const sender = await eventually('the site is ready', () =>
-    edge.node.signIn(node.owner.name).catch(() => null),
-  )
-  edge.line.cut()
-  await eventually('the link is down', () => edge.node.log.includes('the link to the core is down'))
+  const person = await node.newPerson()
+  const channel = await node.newChannel([person, await node.newPerson()])
+  const edge = await shared.edge()
+  const sender = await edge.node.signIn(person.name)
+  await cutLink(edge)
   const files = [await attach(edge.node, sender, photo)]
   const stored = edge.node.sdk(sender).send(channel, 'Close this valve', { ack, files })
   const hasPhoto = async (person) => (await filesOfAlarms(person, channel)).flat().includes(photo.name)

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import Database from 'better-sqlite3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
+import { cutLink, startEdge } from '../edge-harness.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import { terminal } from '../terminal.ts'
 
@@ -129,7 +129,7 @@ test('an edge node gets the policies of its channels only, and uses them during 
   expect(keys()).toContain('alarms.sender')
   expect(keys()).not.toContain(`alarms.policy.${office}`)
 
-  edge.line.cut()
+  await cutLink(edge)
   await eventually('the site lists the templates', async () => {
     const listed = await atSite.api.alarmPolicy.templates.query().catch(() => null)
     return listed?.templates.map(({ channelName }) => channelName).join() === 'later,pier'

@@ -2,23 +2,29 @@
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
+import { afterEach, beforeAll, expect, test } from 'vitest'
 import { upload } from '../file-client.ts'
 import { serverPassword, serverUser, startSamba, startSshd } from '../file-servers.ts'
-import { eventually, ownerName, startNode, type TestNode, testPassword } from '../harness.ts'
+import { eventually, ownerName, type TestNode, testPassword } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { Volume } from '../volume.ts'
 import { backUp, done, folder, withKey } from './backup-steps.ts'
 
 const login = { host: '127.0.0.1', user: serverUser, password: serverPassword }
 
-async function withAttachment(node: TestNode): Promise<string> {
-  const { keyFile } = await withKey(node)
+const shared = sharedNode()
+
+beforeAll(async () => {
+  const { node } = shared
   const file = await upload(node, node.owner, randomBytes(1_500_000), { name: 'plan.bin' })
   await (await node.connect(node.owner)).say(await node.newChannel([]), 'the plan', { files: [file] })
-  return keyFile
-}
+})
+afterEach(async () => {
+  const { status, set } = shared.node.owner.api.backupTarget
+  const { version, target } = await status.query()
+  if (target !== null) await set.mutate({ version, target: null })
+})
 
 const copied = ({ owner: { api } }: TestNode, file: string) =>
   eventually('the copy', async () => {
@@ -32,68 +38,10 @@ const copyAlert = async (node: TestNode) =>
 const verify = async (file: string, keyFile: string) =>
   done(await holdfast(['backup', 'verify', file, '--no-record', '--key-file', keyFile]))
 
-test.each(['smb', 'sftp'] as const)('%s: copies survive a full and an unreachable target', async (kind) => {
-  using volume = new Volume(join(folder(), 'volume'), 16)
-  const place = join(volume.path, 'site a')
-  mkdirSync(place)
-  writeFileSync(join(place, 'other.hfbackup'), 'not ours')
-  await using server = await (kind === 'smb' ? startSamba(folder(), volume.path) : startSshd(folder()))
-  await using node = await startNode()
-  const { api } = node.owner
-  const keyFile = await withAttachment(node)
-  const { settings } = await api.backups.status.query()
-  expect(settings.schedule).toEqual({ kind: 'daily', at: '02:30' })
-  await api.backups.configure.mutate({ version: settings.version, keep: 1, schedule: { kind: 'off' } })
-  const first = await backUp(node)
-
-  const common = { ...login, port: server.port }
-  const target =
-    kind === 'smb'
-      ? { kind, ...common, share: 'backups', folder: 'site a' }
-      : { kind, ...common, folder: place }
-  const problem = async (change: object) =>
-    (await api.backupTarget.test.mutate({ target: { ...target, ...change } })).problem
-  expect(await problem({})).toBeNull()
-  expect(await problem({ password: 'wrong' })).toContain('rejected the user name or password')
-  expect(await problem({ folder: `${target.folder}/none` })).toContain('Create it first')
-  if (kind === 'smb') {
-    expect(await problem({ share: 'none' })).toContain('no share named none')
-    expect(await problem({ share: 'archive' })).toContain('lacks permission')
-  } else expect(await problem({ hostKey: `SHA256:${'A'.repeat(43)}` })).toContain('is pinned')
-
-  const saved = await api.backupTarget.set.mutate({ version: 0, target })
-  await copied(node, first.file)
-  expect((await api.backups.status.query()).lastCopy?.location).toMatch(new RegExp(`^${kind}://.*/site a$`))
-  await expect(api.backupTarget.set.mutate({ version: 0, target: null })).rejects.toThrow('Someone else')
-  expect(await problem({ password: undefined })).toBeNull()
-  await expect(problem({ password: undefined, user: 'other' })).rejects.toThrow('password: is required')
-
-  volume.fill(200_000)
-  const second = await backUp(node)
-  expect((await eventually('the alert', () => copyAlert(node))).message).toContain('The target is full')
-  expect(readdirSync(place).toSorted()).toEqual(['other.hfbackup', first.file])
-
-  await server.stop()
-  await expect(api.backupTarget.set.mutate({ version: 1, target })).rejects.toThrow('refused the connection')
-  await api.backupTarget.retry.mutate()
-  await expect.poll(async () => (await copyAlert(node))?.message).toContain('refused the connection')
-  expect((await api.backupTarget.status.query()).target).toEqual(saved.target)
-
-  volume.clear()
-  await server.restart()
-  await api.backupTarget.retry.mutate()
-  await copied(node, second.file)
-  expect(await copyAlert(node)).toBeUndefined()
-  expect(readdirSync(place).toSorted()).toEqual(['other.hfbackup', second.file])
-  expect(await verify(join(place, second.file), keyFile)).toContain('Restored with 1 file')
-  const audit = await api.audit.search.query({ action: 'backup.target-changed' })
-  expect(audit.rows).toHaveLength(1)
-  expect(JSON.stringify([audit, saved]) + node.log).not.toContain('%word')
-})
-
+// It comes first, because a new target would receive a copy of the newest backup.
 test('the command sets up SFTP with the facility’s SSH key, and pins the host key', async () => {
   await using server = await startSshd(folder())
-  await using node = await startNode()
+  const { node } = shared
   const [place, home] = [folder(), folder()]
   const run = (...args: string[]) => holdfast(args, { env: { HOME: home, XDG_CONFIG_HOME: home } })
   writeFileSync(join(home, 'password'), testPassword, { mode: 0o600 })
@@ -114,16 +62,85 @@ test('the command sets up SFTP with the facility’s SSH key, and pins the host 
   expect(done(await run('backup', 'target', 'test'))).toContain('works')
 })
 
+test('the first recovery key turns daily backups on', async () => {
+  await withKey(shared.node)
+  const { settings } = await shared.node.owner.api.backups.status.query()
+  expect(settings.schedule).toEqual({ kind: 'daily', at: '02:30' })
+})
+
+test.each(['smb', 'sftp'] as const)('%s: copies survive a full and an unreachable target', async (kind) => {
+  using volume = new Volume(join(folder(), 'volume'), 16)
+  const place = join(volume.path, 'site a')
+  mkdirSync(place)
+  writeFileSync(join(place, 'other.hfbackup'), 'not ours')
+  await using server = await (kind === 'smb' ? startSamba(folder(), volume.path) : startSshd(folder()))
+  const { node } = shared
+  const { api } = node.owner
+  const { keyFile } = await withKey(node)
+  const { settings } = await api.backups.status.query()
+  await api.backups.configure.mutate({ version: settings.version, keep: 1, schedule: { kind: 'off' } })
+  const first = await backUp(node)
+
+  const common = { ...login, port: server.port }
+  const target =
+    kind === 'smb'
+      ? { kind, ...common, share: 'backups', folder: 'site a' }
+      : { kind, ...common, folder: place }
+  const problem = async (change: object) =>
+    (await api.backupTarget.test.mutate({ target: { ...target, ...change } })).problem
+  expect(await problem({})).toBeNull()
+  expect(await problem({ password: 'wrong' })).toContain('rejected the user name or password')
+  expect(await problem({ folder: `${target.folder}/none` })).toContain('Create it first')
+  if (kind === 'smb') {
+    expect(await problem({ share: 'none' })).toContain('no share named none')
+    expect(await problem({ share: 'archive' })).toContain('lacks permission')
+  } else expect(await problem({ hostKey: `SHA256:${'A'.repeat(43)}` })).toContain('is pinned')
+
+  const changes = async () => (await api.audit.search.query({ action: 'backup.target-changed' })).rows
+  const earlierChanges = (await changes()).length
+  const { version } = await api.backupTarget.status.query()
+  const saved = await api.backupTarget.set.mutate({ version, target })
+  await copied(node, first.file)
+  expect((await api.backups.status.query()).lastCopy?.location).toMatch(new RegExp(`^${kind}://.*/site a$`))
+  await expect(api.backupTarget.set.mutate({ version, target: null })).rejects.toThrow('Someone else')
+  expect(await problem({ password: undefined })).toBeNull()
+  await expect(problem({ password: undefined, user: 'other' })).rejects.toThrow('password: is required')
+
+  volume.fill(200_000)
+  const second = await backUp(node)
+  expect((await eventually('the alert', () => copyAlert(node))).message).toContain('The target is full')
+  expect(readdirSync(place).toSorted()).toEqual(['other.hfbackup', first.file])
+
+  await server.stop()
+  await expect(api.backupTarget.set.mutate({ version: version + 1, target })).rejects.toThrow(
+    'refused the connection',
+  )
+  await api.backupTarget.retry.mutate()
+  await expect.poll(async () => (await copyAlert(node))?.message).toContain('refused the connection')
+  expect((await api.backupTarget.status.query()).target).toEqual(saved.target)
+
+  volume.clear()
+  await server.restart()
+  await api.backupTarget.retry.mutate()
+  await copied(node, second.file)
+  expect(await copyAlert(node)).toBeUndefined()
+  expect(readdirSync(place).toSorted()).toEqual(['other.hfbackup', second.file])
+  expect(await verify(join(place, second.file), keyFile)).toContain('Restored with 1 file')
+  const audit = await changes()
+  expect(audit).toHaveLength(earlierChanges + 1)
+  expect(JSON.stringify([audit, saved]) + node.log).not.toContain('%word')
+})
+
 test('an edge node receives a copy that can be restored', async () => {
-  await using node = await startNode()
-  const keyFile = await withAttachment(node)
-  await using edge = await startEdge(node, { name: 'quay' })
+  const { node } = shared
+  const { keyFile } = await withKey(node)
+  const edge = await shared.edge()
   const { api } = node.owner
   const self = await api.backupTarget.test.mutate({ target: { kind: 'node', node: 'node1' } })
   expect(self.problem).toContain('its own backup target')
-  const target = { kind: 'node', node: 'quay' } as const
+  const target = { kind: 'node', node: edge.name } as const
   await expect.poll(async () => (await api.backupTarget.test.mutate({ target })).problem).toBeNull()
-  await api.backupTarget.set.mutate({ version: 0, target })
+  await api.backupTarget.set.mutate({ version: (await api.backupTarget.status.query()).version, target })
   const { file } = await backUp(node)
   await copied(node, file)
   const copy = join(edge.node.dataDir, 'backups', `copy-${file}`)

@@ -3,12 +3,13 @@ import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { login } from '@holdfast/api/client/login'
 import { createNodeFetch } from '@holdfast/api/client/node'
 import { expect, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
+import { cutLink } from '../edge-harness.ts'
 import { ask, upload } from '../file-client.ts'
-import { eventually, type Person, testPassword } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { type Person, testPassword } from '../harness.ts'
+import { settled } from '../settled.ts'
+import { sharedFacility, uniqueName } from '../shared-facility.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const forbidden = expect.objectContaining({ code: 'forbidden' })
 const bodies = async (person: Person, channel: string) =>
   (await person.api.messages.page.query({ channel })).entries.map(({ body }) => body)
@@ -37,7 +38,7 @@ test.each(['installer', 'operator', 'security'] as const)(
 test('helpdesk reads no private channel through a group', async () => {
   const { node } = shared
   const [helpdesk, anna] = [await node.newPerson({ role: 'helpdesk' }), await node.newPerson()]
-  const { id } = await node.owner.api.groups.create.mutate({ name: 'crew', members: [anna.id] })
+  const { id } = await node.owner.api.groups.create.mutate({ name: uniqueName('crew'), members: [anna.id] })
   const channel = await node.newChannel([])
   await node.owner.api.channels.addMembers.mutate({ id: channel, groups: [id] })
   await expect(helpdesk.api.groups.addMembers.mutate({ id, members: [helpdesk.id] })).rejects.toEqual(
@@ -124,28 +125,25 @@ test('regression: what waited at a site when the password was set is closed like
   }
   // Regression: only what had waited before the first of two resets was closed.
   const anna = await reset(`${testPassword} hers`)
-  await using edge = await startEdge(node)
+  const edge = await shared.edge()
   const client = await edge.node.connect(anna)
-  const cuts = () => edge.node.log.split('the link to the core is down').length
-  const cut = async () => {
-    const before = cuts()
-    edge.line.cut()
-    await eventually('the line is cut', async () => cuts() > before)
-  }
   await client.say(channel, 'stored')
-  await cut()
+  await cutLink(edge)
   await new Promise((resolve) => {
     const writer = edge.node.sdk(anna)
     writer.on('pending', resolve)
     writer.send(channel, 'waits').catch(() => {})
   })
   const entered = await reset(`${testPassword} chosen`)
+  const events = async () =>
+    (await node.owner.api.audit.search.query({ action: 'message.set-aside' })).rows.length
+  const earlierEvents = await events()
   edge.line.repair()
-  const events = () => node.owner.api.audit.search.query({ action: 'message.set-aside' })
-  await eventually('it is set aside', async () => (await events()).rows.length > 0)
+  await settled(node, edge.node)
+  expect(await events()).toBeGreaterThan(earlierEvents)
   expect(await entered.api.messages.setAside.query()).toEqual([])
   await (await edge.node.connect(entered)).say(channel, 'here')
-  await cut()
+  await cutLink(edge)
   expect(await edge.node.api(entered.token).messages.setAside.query()).toEqual([])
   await node.owner.api.people.confirm.mutate(await asSeen(anna))
   expect(await entered.api.messages.setAside.query()).toMatchObject([{ body: 'waits' }])

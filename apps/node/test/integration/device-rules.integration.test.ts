@@ -2,34 +2,37 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { createNodeFetch } from '@holdfast/api/client/node'
-import { expect, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
+import { expect, onTestFinished, test } from 'vitest'
+import { addEdge, cutLink } from '../edge-harness.ts'
 import { freePorts } from '../free-ports.ts'
 import { eventually } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility, uniqueName } from '../shared-facility.ts'
 import { tempFolder, terminal } from '../terminal.ts'
 
 const run = promisify(execFile)
 const here = '127.0.0.1'
-const shared = sharedNode()
+const shared = sharedFacility()
 
 test('a rule opens and clears alarms at a site, and the core stores their outcome', async () => {
   const { node: core } = shared
   const { api } = core.owner
-  const ann = await core.signIn((await core.newPerson()).name)
+  const ann = await core.newPerson()
   const [channel, office] = [await core.newChannel([ann]), await core.newChannel([ann])]
-  const holdfast = await terminal(core, core.owner.name)
+  const [program, tool] = [uniqueName('switch'), uniqueName('tool')]
+  const holdfast = await terminal(core, core.owner.name, '--no-device')
   const device = ['--channels', channel, '--can', 'post,device', '--from', here]
-  await holdfast('token', 'create', 'switch', ...device, '--require-ack', '10m', '--min-priority', 'high')
+  await holdfast('token', 'create', program, ...device, '--require-ack', '10m', '--min-priority', 'high')
+  // Another test may give its device the same address.
+  onTestFinished(async () => void (await api.tokens.setNetworks.mutate({ program, networks: ['127.2.0.1'] })))
   const { token } = await api.tokens.create.mutate({
-    name: 'tool',
+    name: tool,
     channels: [channel, office],
     can: ['post'],
   })
-  await expect(holdfast('token', 'alarm-rule', 'tool', '--require-ack', '1m')).rejects.toThrow('not a device')
+  await expect(holdfast('token', 'alarm-rule', tool, '--require-ack', '1m')).rejects.toThrow('not a device')
   const [syslogPort = '', snmpPort = '', mqttPort = ''] = (await freePorts(3)).map(String)
   const flags = ['--syslog-port', syslogPort, '--snmp-port', snmpPort, '--mqtt-port', mqttPort]
-  await using edge = await startEdge(core, { channels: [channel], flags })
+  const edge = await addEdge(core, { channels: [channel], flags })
   const annAtSite = await edge.node.signIn(ann.name)
 
   const folder = tempFolder()
@@ -54,7 +57,7 @@ test('a rule opens and clears alarms at a site, and the core stores their outcom
   await inform('1.3.6.1.2.1.33.2.4', '1.3.6.1.2.1.33.1.6.2.1.2.1', 'o', '1.3.6.1.2.1.33.1.6.3.2')
   expect(await alarms()).toEqual([['UPS on battery', 'all-clear']])
 
-  expect(await holdfast('token', 'alarm-rule', 'switch', '--require-ack', '5m')).toContain('5m, from any')
+  expect(await holdfast('token', 'alarm-rule', program, '--require-ack', '5m')).toContain('5m, from any')
   // The edge node receives the rule before this message.
   expect(await publish({ topic: office, message: 'forwarded to the core' })).toBe(200)
   const { id } = await api.messages.post.mutate({ channel, text: 'sync' })
@@ -63,8 +66,7 @@ test('a rule opens and clears alarms at a site, and the core stores their outcom
     (await reader.history(channel)).entries.some((entry) => entry.id === id),
   )
   const atSite = await terminal(edge.node, ann.name)
-  edge.line.cut()
-  await eventually('the outage', () => edge.node.log.includes('the link to the core is down'))
+  await cutLink(edge)
 
   await link('down', '1')
   await link('down', '2')
@@ -98,6 +100,7 @@ test('a rule opens and clears alarms at a site, and the core stores their outcom
     ['ntfy', undefined],
     [expect.stringContaining('stopped'), 'acknowledged'],
   ])
-  await holdfast('token', 'alarm-rule', 'switch', '--remove')
-  expect(await api.tokens.list.query()).toMatchObject([{ alarmRule: null }, { alarmRule: null }])
+  await holdfast('token', 'alarm-rule', program, '--remove')
+  const programs = (await api.tokens.list.query()).filter(({ name }) => name === program || name === tool)
+  expect(programs).toMatchObject([{ alarmRule: null }, { alarmRule: null }])
 })

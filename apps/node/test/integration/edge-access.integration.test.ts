@@ -2,22 +2,23 @@
 import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { login } from '@holdfast/api/client/login'
 import { createNodeFetch } from '@holdfast/api/client/node'
+import type { HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
-import { SoftPasskey } from '../../src/services/identity/factors/passkey-fixture.ts'
-import { startEdge } from '../edge-harness.ts'
-import { eventually, startNode, testPassword } from '../harness.ts'
+import { eventually, testPassword } from '../harness.ts'
+import { changeSettings, sharedFacility, uniqueName } from '../shared-facility.ts'
+
+const shared = sharedFacility()
 
 test('regression: a second factor that is asked of a group is asked at an edge node, which knows no groups', async () => {
-  await using home = await startNode()
+  const home = shared.node
   const anna = await home.newPerson()
   const channel = await home.newChannel([anna])
-  await using edge = await startEdge(home)
+  const edge = await shared.edge()
   const talking = await edge.node.connect(anna)
-  const { groups, settings, messages } = home.owner.api
-  const crew = await groups.create.mutate({ name: 'crew', members: [anna.id] })
-  const { version } = await settings.get.query()
-  await settings.update.mutate({ version, factorRules: { [crew.id]: 'factor' }, factorGraceDays: 0 })
+  const { groups, messages } = home.owner.api
+  const crew = await groups.create.mutate({ name: uniqueName('crew'), members: [anna.id] })
+  await changeSettings(home, { factorRules: { [crew.id]: 'factor' }, factorGraceDays: 0 })
   await eventually('the end of her time', async () => (await anna.api.auth.me.query()).factorDue?.isOver)
   const owner = await edge.node.connect(home.owner)
   await messages.post.mutate({ channel, text: 'later' })
@@ -28,10 +29,10 @@ test('regression: a second factor that is asked of a group is asked at an edge n
 })
 
 test('regression: somebody who has got another role goes on writing at an edge node', async () => {
-  await using home = await startNode()
+  const home = shared.node
   const anna = await home.newPerson()
   const channel = await home.newChannel([anna])
-  await using edge = await startEdge(home)
+  const edge = await shared.edge()
   const before = await edge.node.connect(anna)
   const { seq } = await before.say(channel, 'as a member')
   await home.owner.api.people.setRole.mutate({ id: anna.id, role: 'operator' })
@@ -41,7 +42,8 @@ test('regression: somebody who has got another role goes on writing at an edge n
 })
 
 test('regression: a session ends with a device that it has shown at an edge node, also when it came there without one before', async () => {
-  await using home = await startNode({ policy: { deviceApproval: 'auto' } })
+  const home = shared.node
+  await changeSettings(home, { deviceApproval: 'auto' })
   const anna = await home.newPerson()
   const channel = await home.newChannel([anna])
   const deviceKey = await deviceKeyOf(await generateKeyPair({ extractable: true }))
@@ -50,7 +52,7 @@ test('regression: a session ends with a device that it has shown at an edge node
     fetch: createNodeFetch({ ca: home.ca }),
     device: { name: 'tablet', platform: 'test' },
   })
-  await using edge = await startEdge(home)
+  const edge = await shared.edge()
   await (await edge.node.connect(anna)).say(channel, 'without a device')
   const shown = await edge.node.raw()
   const { nonce } = await shown.next('hello')
@@ -63,66 +65,29 @@ test('regression: a session ends with a device that it has shown at an edge node
 })
 
 test('regression: home judges and audits a password also when it comes in one batch with a call for the edge node itself', async () => {
-  await using home = await startNode()
-  const { name } = await home.newPerson()
-  await using edge = await startEdge(home)
+  const home = shared.node
+  const { id, name } = await home.newPerson()
+  const edge = await shared.edge()
   const { body } = await edge.node.http().call('/trpc/local.courierExport,auth.login?batch=1', {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ 0: {}, 1: { name, password: 'a guess' } }),
   })
   expect(JSON.parse(body)[1].error.data.holdfast).toBe('wrong-credentials')
-  const { rows } = await home.owner.api.audit.search.query({})
+  const { rows } = await home.owner.api.audit.search.query({ target: id })
   expect(rows.filter(({ action }) => action.includes('failed'))).toHaveLength(1)
 })
 
-test('regression: a token that is bound to networks is not good from elsewhere through an edge node that is within them', async () => {
-  await using home = await startNode()
-  const channel = await home.newChannel([])
-  await using edge = await startEdge(home, { env: { HOLDFAST_TRUSTED_PROXIES: '127.0.0.0/8' } })
-  const networks = ['127.0.0.0/8', '10.1.0.0/16']
-  const { token } = await home.owner.api.tokens.create.mutate({
-    name: 'ups',
-    channels: [channel],
-    can: ['post'],
-    networks,
-  })
-  const statusFrom = async (address: string) => {
-    const headers = { authorization: `Bearer ${token}`, 'x-forwarded-for': address }
-    const body = JSON.stringify({ channel, text: 'on battery' })
-    return (await edge.node.http().call('/api/v1/messages.post', { method: 'POST', headers, body })).status
-  }
-  expect([await statusFrom('10.1.0.5'), await statusFrom('10.9.0.5')]).toEqual([200, 403])
-})
-
-test('regression: an edge node cannot sign in past its line with a passkey that was shown to it', async () => {
-  await using home = await startNode()
-  await using pier = await startEdge(home)
-  await using dock = await startEdge(home, { name: 'dock' })
-  const anna = await home.newPerson()
-  const device = new SoftPasskey()
-  const host = 'pier.testbed.internal'
-  const page = { origin: `https://${host}` }
-  const passkey = device.create(await anna.api.factors.newPasskey.mutate({ host }), page)
-  await anna.api.factors.addPasskey.mutate({ name: 'laptop', passkey })
-  const show = async () => device.show(await home.api().factors.passkeyRequest.mutate({ host }), page)
-  const { terminals } = pier.node.api()
-  const { code, secret, host: named } = await terminals.ask.mutate()
-  // The terminal sends its person to the page of the site.
-  expect(named).toBe(host)
-  await terminals.confirm.mutate({ code, passkey: await show() })
-  const { ticket = '' } = (await terminals.answer.mutate({ secret })) ?? {}
-  const tokens: string[] = []
-  for (const factor of [
-    { kind: 'passkey', passkey: await show() },
-    { kind: 'ticket', ticket },
-  ] as const) {
-    for (const node of [home, dock.node])
-      await expect(node.api().auth.loginWithPasskey.mutate({ factor })).rejects.toThrow('valid only there')
-    const { token = '' } = await pier.node.api().auth.loginWithPasskey.mutate({ factor })
-    expect(await home.api(token).auth.me.query()).toMatchObject({ personId: anna.id })
-    tokens.push(token)
-  }
-  await home.owner.api.edges.remove.mutate({ id: pier.id, isLost: true })
-  for (const token of tokens) await expect(home.api(token).auth.me.query()).rejects.toThrow('sign in')
+test("somebody's wrong passwords at an edge node hold up nobody else there", async () => {
+  const home = shared.node
+  const { name } = await home.newPerson()
+  const edge = await shared.edge()
+  // Each API of the harness comes from an address of its own.
+  const guessing = edge.node.api()
+  const guess = (n: number) => guessing.auth.login.mutate({ name: `nobody${n}`, password: 'wrong-password' })
+  const codes = await Promise.all(
+    Array.from({ length: 25 }, (_, n) => guess(n).then(String, ({ code }: HoldfastError) => code)),
+  )
+  expect(codes).toContain('rate-limited')
+  expect(await edge.node.signIn(name)).toMatchObject({ name })
 })

@@ -8,7 +8,7 @@ import type { Ability } from '@holdfast/api/contract/policy'
 import { connect } from '@holdfast/api/sdk/node'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { hashToken } from '../../src/trust/tokens.ts'
-import { courierWith, startEdge, type TestEdge } from '../edge-harness.ts'
+import { courierWith, cutLink, startEdge, type TestEdge } from '../edge-harness.ts'
 import { ask } from '../file-client.ts'
 import { freePorts } from '../free-ports.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
@@ -138,8 +138,7 @@ test('during an outage, every input shows its alarm at the site, and the core st
   await shows('first', queued(hook(token, { text: 'first', id: 'a1' })))
   // The answer did not wait until the silent link was given up.
   expect(edge.node.log).not.toContain('the link to the core is down')
-  edge.line.cut()
-  await eventually('the link is down', () => edge.node.log.includes('the link to the core is down'))
+  await cutLink(edge)
   expect(await hook(token, { text: 'first', id: 'a1' })).toMatchObject({
     status: 200,
     ok: true,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { perform } from '../../src/services/alarms/runtime/runtime-fixture.ts'
-import { startEdge } from '../edge-harness.ts'
+import { cutLink, startEdge } from '../edge-harness.ts'
 import { eventually, startNode, type TestNode } from '../harness.ts'
 import { Volume } from '../volume.ts'
 
@@ -32,15 +32,7 @@ async function startSite(options: { dataDir?: string } = {}) {
     (await core.owner.api.messages.page.query({ channel })).entries.flatMap(
       ({ body }) => new RegExp(`^(\\w+): ${code} on pier`).exec(body)?.[1] ?? [],
     )
-  const cut = async () => {
-    edge.line.cut()
-    await eventually(
-      'the outage',
-      async () =>
-        edge.node.log.lastIndexOf('link to the core is down') > edge.node.log.lastIndexOf('replicating from'),
-    )
-  }
-  return Object.assign(stack.move(), { core, edge, client, local, central, openAlarm, posts, cut })
+  return Object.assign(stack.move(), { core, edge, client, local, central, openAlarm, posts })
 }
 
 test('a full disk rings at a disconnected site and is stored once; a quota delays no alert', async () => {
@@ -49,7 +41,7 @@ test('a full disk rings at a disconnected site and is stored once; a quota delay
   const { core, edge, client, local, central, posts } = site
   const severe = async (channel: string) =>
     (await posts(channel, 'disk')).filter((word) => word !== 'Warning')
-  await site.cut()
+  await cutLink(edge)
   volume.fill(0)
   await client.next('alarm', ({ alarm }) => alarm.text.startsWith('Alert: disk on pier'))
   edge.line.repair()
@@ -81,7 +73,7 @@ test('an outage rings on both sides, and neither a restart nor the merge repeats
   const outage = 'site-disconnected'
   const rings = (node: TestNode) =>
     expect.poll(() => openAlarm(node, outage), { timeout: 90_000 }).toBeDefined()
-  await site.cut()
+  await cutLink(edge)
   await edge.node.http().call('/metrics', {})
   for (const node of [edge.node, core]) await rings(node)
   for (const code of [outage, 'metrics-refused']) {

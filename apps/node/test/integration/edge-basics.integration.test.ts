@@ -1,16 +1,19 @@
 import { expect, test } from 'vitest'
-import { bodiesAt, startEdge } from '../edge-harness.ts'
-import { eventually, type Person, startNode } from '../harness.ts'
+import { bodiesAt } from '../edge-harness.ts'
+import { eventually, type Person } from '../harness.ts'
+import { sharedFacility } from '../shared-facility.ts'
+
+const shared = sharedFacility()
 
 test('people use the facility through an edge node as they would at home', async () => {
-  await using home = await startNode()
-  const [anna, ben] = [await home.newPerson({ name: 'anna' }), await home.newPerson({ name: 'ben' })]
+  const home = shared.node
+  const [anna, ben] = [await home.newPerson(), await home.newPerson()]
   const channel = await home.newChannel([anna, ben])
   const atHome = await home.connect(ben)
   await atHome.say(channel, 'before the edge')
-  await using edge = await startEdge(home)
+  const edge = await shared.edge()
   // Home checks the password, and opens the session.
-  const annaThere = await edge.node.signIn('anna')
+  const annaThere = await edge.node.signIn(anna.name)
   const atEdge = await edge.node.connect(annaThere)
   const { entries } = await atEdge.history(channel)
   expect(entries.map(({ body }) => body)).toContain('before the edge')
@@ -34,7 +37,7 @@ test('people use the facility through an edge node as they would at home', async
   await atEdge.edit(channel, seq, 'from the edge, changed')
   await atHome.next('entry', ({ kind, body }) => kind === 'edit' && body === 'from the edge, changed')
   // What is no message goes home as it came.
-  const { id } = await annaThere.api.channels.direct.mutate({ person: 'ben' })
+  const { id } = await annaThere.api.channels.direct.mutate({ person: ben.name })
   expect(await home.connect(anna).then((client) => client.say(id, 'hello'))).toMatchObject({ seq: 1 })
   expect(await home.owner.api.edges.list.query()).toMatchObject([
     { name: 'pier', state: 'connected', node: 'node1' },
@@ -42,16 +45,16 @@ test('people use the facility through an edge node as they would at home', async
 })
 
 test('while the line is cut messages wait at the edge, also when it is killed, and are stored in their order', async () => {
-  await using home = await startNode()
-  const ben = await home.newPerson({ name: 'ben' })
-  const anna = await home.newPerson({ name: 'anna' })
+  const home = shared.node
+  const ben = await home.newPerson()
+  const anna = await home.newPerson()
   const channel = await home.newChannel([anna, ben])
-  await using edge = await startEdge(home)
-  const [annaThere, benThere] = [await edge.node.signIn('anna'), await edge.node.signIn('ben')]
+  const edge = await shared.edge()
+  const [annaThere, benThere] = [await edge.node.signIn(anna.name), await edge.node.signIn(ben.name)]
   const client = await edge.node.connect(annaThere)
   const other = await edge.node.connect(benThere)
   await client.say(channel, 'connected')
-  edge.line.cut()
+  edge.line.hold()
   await client.next('notice', ({ code }) => code === 'home')
   for (const body of ['one', 'two', 'three']) {
     client.send({ t: 'send', channel, id: `cut-${body}`, body, priority: 'high' })

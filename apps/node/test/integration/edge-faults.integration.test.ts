@@ -1,26 +1,29 @@
 /** What becomes of an edge node when more than its line fails. */
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { HoldfastError } from '@holdfast/api/contract/errors'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { newRecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
-import { bodiesAt, expectMerged, startEdge, type TestEdge } from '../edge-harness.ts'
+import { bodiesAt, connectAtSite, cutLink, expectMerged, startEdge, type TestEdge } from '../edge-harness.ts'
+import { cases } from '../effort.ts'
 import { upload } from '../file-client.ts'
 import { eventually, ownerName, type Person, startNode, type TestNode } from '../harness.ts'
 import { Clock } from '../lab/clock.ts'
 import { holdfast } from '../node-process.ts'
 import type { RawClient } from '../raw-client.ts'
+import { settled } from '../settled.ts'
+import { sharedNode } from '../shared-facility.ts'
+import { tempFolder } from '../terminal.ts'
 import { Volume } from '../volume.ts'
 
+const shared = sharedNode()
 const mib = 1024 * 1024
 const dayMs = 86_400_000
 
 /** Somebody who is connected to an edge node whose line is then cut. */
 async function cutOff(edge: TestEdge, name: string): Promise<RawClient> {
-  const client = await edge.node.connect(await edge.node.signIn(name))
-  edge.line.cut()
-  await client.next('notice', ({ code }) => code === 'home')
+  const client = await connectAtSite(edge, { name })
+  await cutLink(edge)
   return client
 }
 
@@ -37,29 +40,19 @@ const setAsideOf = ({ api }: Person, many: number): Promise<string[]> =>
     return all.length >= many && all.map(({ body }) => body).toSorted()
   })
 
-function folder(): string {
-  const path = mkdtempSync(join(tmpdir(), 'holdfast-faults-'))
-  onTestFinished(() => rmSync(path, { recursive: true, force: true }))
-  return path
-}
-
 const allAt = async (node: TestNode, person: Person, channel: string): Promise<string[]> =>
   (await bodiesAt(node, person, channel)).map((each) => each.split(' ').slice(1).join(' '))
 
 test('one message among thousands that home refuses is kept for its sender, and holds up no other; nor does a kill in the middle', async () => {
-  await using home = await startNode()
+  const home = shared.node
   // The budget of a person would make her write for most of a minute.
-  const [anna, ben] = [
-    await home.newPerson({ name: 'anna', kind: 'service' }),
-    await home.newPerson({ name: 'ben' }),
-  ]
+  const [anna, ben] = [await home.newPerson({ kind: 'service' }), await home.newPerson()]
   const [kept, left] = [await home.newChannel([anna, ben]), await home.newChannel([anna, ben])]
-  await using edge = await startEdge(home)
-  const client = await edge.node.connect(await edge.node.signIn('anna'))
+  const edge = await shared.edge()
+  const client = await connectAtSite(edge, anna)
   await client.say(kept, 'connected')
-  edge.line.cut()
-  await client.next('notice', ({ code }) => code === 'home')
-  const many = 10_000
+  await cutLink(edge)
+  const many = 500 * cases(20, 4)
   for (let n = 0; n < many; n += 250) {
     const bodies = Array.from({ length: 250 }, (_, i) => String(n + i))
     if (n === many / 2) bodies[0] = 'refused'
@@ -82,12 +75,12 @@ test('one message among thousands that home refuses is kept for its sender, and 
 })
 
 test('an edge node with a full disk says so, and keeps what it has acknowledged', async () => {
-  await using home = await startNode()
-  const anna = await home.newPerson({ name: 'anna' })
+  const home = shared.node
+  const anna = await home.newPerson()
   const channel = await home.newChannel([anna])
   using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-edge-')), 96)
-  await using edge = await startEdge(home, { dataDir: volume.dataDir })
-  const client = await cutOff(edge, 'anna')
+  await using edge = await startEdge(home, { name: 'dock', channels: [channel], dataDir: volume.dataDir })
+  const client = await cutOff(edge, anna.name)
   const kept: string[] = []
   let sent = 0
   const send = async (): Promise<string | null> => {
@@ -117,27 +110,28 @@ test('an edge node with a full disk says so, and keeps what it has acknowledged'
   await expectMerged(home, edge, channel)
 })
 
-test('a copy of an edge node doubles nothing, and is found', { tags: 'full' }, async () => {
-  await using home = await startNode()
-  const anna = await home.newPerson({ name: 'anna' })
+test('a copy of an edge node doubles nothing, and is found', async () => {
+  const home = shared.node
+  const anna = await home.newPerson()
   const channel = await home.newChannel([anna])
-  await using edge = await startEdge(home)
-  const client = await cutOff(edge, 'anna')
-  for (const id of ['one', 'two', 'three']) {
-    client.send({ t: 'send', channel, id, body: id })
-    await client.next('pending', (pending) => pending.id === id)
+  const edge = await shared.edge()
+  const client = await cutOff(edge, anna.name)
+  for (const body of ['one', 'two', 'three']) await leave(client, channel, body)
+  // As in a snapshot of a virtual machine, the original is paused while its disk is copied.
+  const copy = tempFolder()
+  process.kill(edge.node.pid, 'SIGSTOP')
+  try {
+    cpSync(edge.node.dataDir, copy, { recursive: true, filter: (path) => !statSync(path).isSocket() })
+  } finally {
+    process.kill(edge.node.pid, 'SIGCONT')
   }
-  await edge.node.stop()
-  const copy = folder()
-  cpSync(edge.node.dataDir, copy, { recursive: true })
-  edge.line.repair()
-  await edge.node.startAgain()
   await using other = await startNode({ dataDir: copy, setUp: false })
+  edge.line.repair()
   await eventually('the copy is found', async () =>
     (await home.status()).alerts.some(({ code }) => code === 'edge-copy'),
   )
   await other.stop()
-  await eventually('all are at home', async () => (await allAt(home, anna, channel)).length >= 3)
+  await settled(home, edge.node)
   await expectMerged(home, edge, channel)
   expect(await allAt(home, anna, channel)).toEqual(['one', 'two', 'three'])
 })
@@ -148,7 +142,7 @@ test('an edge node whose clock is ninety days ahead changes no time at home, and
   await using home = await startNode()
   const anna = await home.newPerson({ name: 'anna' })
   const channel = await home.newChannel([anna])
-  const clock = new Clock(join(folder(), 'clock'))
+  const clock = new Clock(join(tempFolder(), 'clock'))
   await using edge = await startEdge(home, { env: clock.env })
   const client = await cutOff(edge, 'anna')
   clock.jump(90 * dayMs)
@@ -175,7 +169,7 @@ test('an edge node whose clock is ninety days ahead changes no time at home, and
 test('after ninety days away an edge node goes on, and what waited in a session that has run out is set aside', {
   tags: 'full',
 }, async () => {
-  const clock = new Clock(join(folder(), 'clock'))
+  const clock = new Clock(join(tempFolder(), 'clock'))
   await using home = await startNode({ env: clock.env })
   const channel = await home.newChannel([await home.newPerson({ name: 'anna' })])
   await using edge = await startEdge(home, { env: clock.env })
@@ -191,31 +185,61 @@ test('after ninety days away an edge node goes on, and what waited in a session 
   await expectMerged(home, edge, channel)
 })
 
+test('regression: what home has revoked meanwhile wins over what waits, also when its person has another session there', async () => {
+  const home = shared.node
+  const [anna, ben] = [await home.newPerson(), await home.newPerson()]
+  const channel = await home.newChannel([anna, ben])
+  const edge = await shared.edge()
+  const auditEvents = async () =>
+    (await home.owner.api.audit.search.query({ action: 'message.set-aside' })).rows.length
+  const earlierEvents = await auditEvents()
+  const stolen = await edge.node.signIn(anna.name)
+  const thief = await edge.node.connect(stolen)
+  const suspended = await connectAtSite(edge, ben)
+  const own = await cutOff(edge, anna.name)
+  await leave(thief, channel, 'of a thief')
+  await leave(suspended, channel, 'of ben')
+  await leave(own, channel, 'of anna')
+  await home.api(stolen.token).auth.logout.mutate()
+  await home.owner.api.people.suspend.mutate({ id: ben.id })
+  edge.line.repair()
+  await own.next('entry', ({ body }) => body === 'of anna')
+  expect(await allAt(home, anna, channel)).toEqual(['of anna'])
+  expect(await setAsideOf(anna, 1)).toEqual(['of a thief'])
+  await own.next('pending', ({ body, refused }) => body === 'of ben' && refused === true)
+  expect(await auditEvents()).toBe(earlierEvents + 2)
+})
+
+// It comes last, because it replaces the file's core.
 test('regression: a home that is restored from a backup gives back what a site wrote since, and none of it reaches another channel', async () => {
-  await using home = await startNode()
-  const anna = await home.newPerson({ name: 'anna' })
+  const home = shared.node
+  const [anna, dora, eli] = [await home.newPerson(), await home.newPerson(), await home.newPerson()]
   const channel = await home.newChannel([anna])
-  await using edge = await startEdge(home)
-  const client = await edge.node.connect(await edge.node.signIn('anna'))
+  const edge = await shared.edge()
+  const [client, doraAtSite] = [await connectAtSite(edge, anna), await edge.node.signIn(dora.name)]
   await client.say(channel, 'in the backup')
   const { backups } = home.owner.api
   const { secret, ...key } = await newRecoveryKey()
   await backups.setKey.mutate({ version: 0, ...key })
   await backups.create.mutate()
   const { file } = await eventually('the backup', async () => (await backups.list.query()).files[0])
-  const later = await home.newChannel([anna, await home.newPerson({ name: 'ben' })])
+  const newcomer = await home.newPerson()
+  const later = await home.newChannel([anna, newcomer])
   const plan = await upload(home, anna, Buffer.from('plan'), { name: 'plan.txt' })
   await client.say(channel, 'after the backup', { files: [plan] })
-  const ben = await edge.node.connect(await edge.node.signIn('ben'))
+  const ben = await connectAtSite(edge, newcomer)
   await ben.say(later, 'of a later person')
   await client.edit(channel, 1, 'edited')
   await client.say(later, 'in a later channel')
-  edge.line.cut()
-  await client.next('notice', ({ code }) => code === 'home')
+  const direct = await doraAtSite.api.channels.direct.mutate({ person: eli.id })
+  await (await edge.node.connect(doraAtSite)).say(direct.id, 'in a later conversation', {
+    format: 'markdown',
+  })
+  await cutLink(edge)
   await leave(client, later, 'waiting')
   await leave(ben, later, 'waiting too')
   await home.stop()
-  const [dataDir, keyFile] = [folder(), join(folder(), 'key')]
+  const [dataDir, keyFile] = [tempFolder(), join(tempFolder(), 'key')]
   writeFileSync(keyFile, secret, { mode: 0o600 })
   const words = [
     'backup',
@@ -229,16 +253,17 @@ test('regression: a home that is restored from a backup gives back what a site w
   expect(await holdfast(words)).toMatchObject({ code: 0 })
   await using restored = await startNode({ dataDir, port: home.port, setUp: false })
   await restored.start({ signInOwner: true })
-  // These get the numbers of the person and the channel that are no more.
+  // These get the numbers of the lost person and channels.
   const members = [anna.id, (await restored.newPerson({ name: 'carl' })).id]
   const { id: other } = await restored.owner.api.channels.create.mutate({
     name: 'other',
     kind: 'group',
     members,
   })
+  await restored.owner.api.channels.direct.mutate({ person: eli.id })
   await restored.owner.api.messages.post.mutate({ channel, text: 'restored' })
   edge.line.repair()
-  expect(await setAsideOf(await restored.signIn('anna'), 4)).toEqual([
+  expect(await setAsideOf(await restored.signIn(anna.name), 4)).toEqual([
     'after the backup',
     'edited',
     'in a later channel',
@@ -251,18 +276,33 @@ test('regression: a home that is restored from a backup gives back what a site w
     return lines.length >= 2 && lines
   })
   expect(unreturned.map((line) => JSON.parse(line))).toMatchObject([
-    { from: 'ben', text: 'waiting too' },
-    { from: 'ben', text: 'of a later person' },
+    { from: newcomer.name, text: 'waiting too' },
+    { from: newcomer.name, text: 'of a later person' },
   ])
   await eventually('the audit log says where they are', async () =>
     JSON.stringify(await restored.owner.api.audit.search.query({})).includes('unreturned.jsonl'),
   )
-  expect(JSON.stringify(await (await restored.signIn('anna')).api.messages.setAside.query())).toContain(
+  expect(JSON.stringify(await (await restored.signIn(anna.name)).api.messages.setAside.query())).toContain(
     'send its files again',
   )
   await eventually('home says what it has lost', async () =>
     (await restored.status()).alerts.some(({ code }) => code === 'state-went-back'),
   )
+
+  // An undelivered direct message names its addressee, and is posted in the conversation that the restore has lost.
+  const { messages } = (await restored.signIn(dora.name)).api
+  const { id, ...undelivered } = await eventually(
+    'the direct message returns',
+    async () => (await messages.setAside.query())[0],
+  )
+  expect(undelivered).toMatchObject({ body: 'in a later conversation', channelTitle: direct.title })
+  expect(await messages.settle.mutate({ ids: [id], post: true })).toEqual({ refused: [] })
+  expect((await messages.page.query({ channel: direct.id })).entries).toMatchObject([
+    { data: { format: 'markdown' } },
+  ])
+  const addressee = await edge.node.signIn(eli.name)
+  await expect.poll(() => bodiesAt(edge.node, addressee, direct.id)).toEqual(['1 in a later conversation'])
+
   await expectMerged(restored, edge, channel)
   const there = await edge.node.signIn(ownerName)
   expect(await allAt(edge.node, there, other)).toEqual([])
@@ -271,40 +311,4 @@ test('regression: a home that is restored from a backup gives back what a site w
     'the site finds what is there now',
     async () => (await there.api.messages.search.query({ text: 'restored' })).hits.length === 1,
   )
-})
-
-test('regression: what home has revoked meanwhile wins over what waits, also when its person has another session there', async () => {
-  await using home = await startNode()
-  const [anna, ben] = [await home.newPerson({ name: 'anna' }), await home.newPerson({ name: 'ben' })]
-  const channel = await home.newChannel([anna, ben])
-  await using edge = await startEdge(home)
-  const stolen = await edge.node.signIn('anna')
-  const thief = await edge.node.connect(stolen)
-  const suspended = await edge.node.connect(await edge.node.signIn('ben'))
-  const own = await cutOff(edge, 'anna')
-  await leave(thief, channel, 'of a thief')
-  await leave(suspended, channel, 'of ben')
-  await leave(own, channel, 'of anna')
-  await home.api(stolen.token).auth.logout.mutate()
-  await home.owner.api.people.suspend.mutate({ id: ben.id })
-  edge.line.repair()
-  await own.next('entry', ({ body }) => body === 'of anna')
-  expect(await allAt(home, anna, channel)).toEqual(['of anna'])
-  expect(await setAsideOf(anna, 1)).toEqual(['of a thief'])
-  await own.next('pending', ({ body, refused }) => body === 'of ben' && refused === true)
-  expect((await home.owner.api.audit.search.query({ action: 'message.set-aside' })).rows).toHaveLength(2)
-})
-
-test("somebody's wrong passwords at an edge node hold up nobody else there", async () => {
-  await using home = await startNode()
-  await home.newPerson({ name: 'anna' })
-  await using edge = await startEdge(home)
-  // Each API of the harness comes from an address of its own.
-  const guessing = edge.node.api()
-  const guess = (n: number) => guessing.auth.login.mutate({ name: `nobody${n}`, password: 'wrong-password' })
-  const codes = await Promise.all(
-    Array.from({ length: 25 }, (_, n) => guess(n).then(String, ({ code }: HoldfastError) => code)),
-  )
-  expect(codes).toContain('rate-limited')
-  expect(await edge.node.signIn('anna')).toMatchObject({ name: 'anna' })
 })

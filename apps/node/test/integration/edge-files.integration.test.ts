@@ -1,36 +1,40 @@
 /** Files at an edge node: the cache, and files that are sent during an outage. */
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
-import { courierWith, startEdge } from '../edge-harness.ts'
+import { expect, it } from 'vitest'
+import { addEdge, courierWith, cutLink, limitLink } from '../edge-harness.ts'
 import { announce, ask, upload } from '../file-client.ts'
-import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
-import { holdfast } from '../node-process.ts'
-import { tempFolder } from '../terminal.ts'
+import { eventually, type Person, type TestNode } from '../harness.ts'
+import { changeSettings, sharedFacility } from '../shared-facility.ts'
+import { caFile, tempFolder, terminal } from '../terminal.ts'
 
+const shared = sharedFacility()
 const mb = 1024 ** 2
 
-async function site(cacheMb: number) {
-  const core = await startNode()
-  onTestFinished(() => core[Symbol.asyncDispose]())
-  const members = [await core.newPerson({ name: 'ann' }), await core.newPerson({ name: 'bo' })]
-  await core.newPerson({ name: 'cy' })
-  const channel = await core.newChannel(members)
-  const edge = await startEdge(core, { env: { HOLDFAST_FILE_CACHE_MB: String(cacheMb) } })
-  onTestFinished(async () => edge[Symbol.asyncDispose]())
+/** @param cacheMb starts an edge node with this cache size; by default the shared one serves */
+async function site(cacheMb?: number) {
+  const core = shared.node
+  const people = [await core.newPerson(), await core.newPerson(), await core.newPerson()] as const
+  const channel = await core.newChannel(people.slice(0, 2))
+  const edge =
+    cacheMb === undefined
+      ? await shared.edge()
+      : await addEdge(core, { channels: [channel], env: { HOLDFAST_FILE_CACHE_MB: String(cacheMb) } })
   const { node, line } = edge
-  const [ann, bo, cy] = [await node.signIn('ann'), await node.signIn('bo'), await node.signIn('cy')]
+  const [ann, bo, cy] = [
+    await node.signIn(people[0].name),
+    await node.signIn(people[1].name),
+    await node.signIn(people[2].name),
+  ]
   const cut = async () => {
     const client = await node.connect(bo)
-    line.cut()
-    await client.next('notice', ({ code }) => code === 'home')
+    await cutLink(edge)
     return client
   }
   const pathOf = (id: string) => join(node.dataDir, 'file-cache', 'files', id)
   const post = (files: string[]) => core.api(ann.token).messages.post.mutate({ channel, text: 'see', files })
-  return { core, node, line, channel, ann, bo, cy, cut, pathOf, post }
+  return { core, edge, node, line, channel, ann, bo, cy, cut, pathOf, post }
 }
 
 async function expectContent(node: TestNode, person: Person, id: string, content: Buffer): Promise<void> {
@@ -40,7 +44,7 @@ async function expectContent(node: TestNode, person: Person, id: string, content
 }
 
 it('serves prefetched, downloaded and uploaded files during an outage, to members only', async () => {
-  const { core, node, line, channel, ann, bo, cy, cut, pathOf, post } = await site(24)
+  const { core, node, line, channel, ann, bo, cy, cut, pathOf, post } = await site()
   const [small, large, own] = [Buffer.from('valve '.repeat(1000)), randomBytes(5.5 * mb), randomBytes(mb)]
   const smallId = await upload(core, ann, small, { name: 'small.txt' })
   const largeId = await upload(core, ann, large, { name: 'large.bin' })
@@ -84,8 +88,7 @@ it('queues files during an outage, through a crash and a courier, and delivers o
   )
   const listener = await cut()
   expect((await ask(node, bo, `/files/${cached[0]}`))?.status).toBe(200)
-  const { version } = await core.owner.api.settings.get.query()
-  await core.owner.api.settings.update.mutate({ version, refusedFileTypes: 'exe' })
+  await changeSettings(core, { refusedFileTypes: 'exe' })
 
   const [photo, thumbnail] = [randomBytes(2 * mb - 5000), randomBytes(3000)]
   const path = await announce(node, ann, { name: 'p.jpg', size: thumbnail.length }, thumbnail)
@@ -115,9 +118,7 @@ it('queues files during an outage, through a crash and a courier, and delivers o
   })
   await listener.next('pending', (frame) => frame.id === 'm2')
 
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-courier-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  expect(await courierWith(join(folder, 'out'))('export', node)).toEqual({ entries: 0, withFiles: 2 })
+  expect(await courierWith(join(tempFolder(), 'out'))('export', node)).toEqual({ entries: 0, withFiles: 2 })
   sender.send({ t: 'send', channel, id: 'm3', body: 'is it bad?' })
   await listener.next('pending', (frame) => frame.id === 'm3')
 
@@ -146,10 +147,8 @@ it('queues files during an outage, through a crash and a courier, and delivers o
 })
 
 it('forwards the text of an alarm and its all-clear while its photo waits for the file quota', async () => {
-  const { core, node, line, channel, ann, bo, cut } = await site(24)
-  const [edge] = await core.owner.api.edges.list.query()
-  const setQuota = (files: number | null) =>
-    core.owner.api.edges.line.mutate({ id: edge?.id ?? '', line: { hourlyKb: { files } } })
+  const { core, edge, node, line, channel, ann, bo, cut } = await site()
+  const setQuota = (files: number | null) => limitLink(core, edge, { files })
   await setQuota(1)
   const listener = await cut()
   const photo = randomBytes(2 * mb)
@@ -176,14 +175,8 @@ it('forwards the text of an alarm and its all-clear while its photo waits for th
   expect(files).toMatchObject({ from: ann.id, target: alarm?.seq, files: [{ id }] })
 
   // With the link up, the command line sends the text first.
-  const folder = tempFolder()
-  const [ca, password] = [join(folder, 'ca.pem'), join(folder, 'password')]
-  writeFileSync(ca, node.ca)
-  writeFileSync(password, testPassword, { mode: 0o600 })
-  const run = (...args: string[]) => holdfast(args, { env: { XDG_CONFIG_HOME: folder } })
-  await run('login', '--url', node.url, '--user', 'ann', '--password-file', password, '--ca', ca)
-  const { code, stdout } = await run('send', channel, 'Smoke', '--priority', 'urgent', '--file', ca)
-  expect(code).toBe(0)
+  const run = await terminal(node, ann.name)
+  const stdout = await run('send', channel, 'Smoke', '--priority', 'urgent', '--file', caFile(node))
   expect((await stored(5)).slice(3)).toMatchObject([
     { body: 'Smoke\n\n1 file follows: ca.pem', seq: Number(stdout) },
     { target: Number(stdout), files: [{ name: 'ca.pem' }] },

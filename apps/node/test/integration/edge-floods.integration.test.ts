@@ -1,28 +1,34 @@
-/** Unauthenticated clients cannot exhaust the link of an edge node. These tests count its bytes. */
+/** Clients at an edge node by address: unauthenticated ones cannot exhaust its link, and a token keeps its networks. */
 import { randomBytes } from 'node:crypto'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
-import { startNode, testPassword } from '../harness.ts'
+import { limitLink } from '../edge-harness.ts'
+import { testPassword } from '../harness.ts'
 import { RawClient } from '../raw-client.ts'
+import { settled } from '../settled.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const hourKb = 300
 const hourBytes = hourKb * 1024
 const madeUpToken = () => randomBytes(32).toString('base64url')
 
-/** A site whose line has a bound, and whose clients come from the address that they name. */
-async function startSite() {
-  await using stack = new AsyncDisposableStack()
-  const home = stack.use(await startNode())
+const shared = sharedNode({}, () => ({ env: { HOLDFAST_TRUSTED_PROXIES: '127.0.0.0/8' } }))
+
+/** A site whose link has a cap, and whose clients come from the address that they name. All tests together stay below the cap. */
+async function cappedSite() {
+  const home = shared.node
   const anna = await home.newPerson()
   const channel = await home.newChannel([anna])
-  const edge = stack.use(await startEdge(home, { env: { HOLDFAST_TRUSTED_PROXIES: '127.0.0.0/8' } }))
+  const edge = await shared.edge()
   // An unknown token could not be looked up once the quota for unauthenticated clients is exhausted.
   await edge.node.metrics(home.owner)
-  await home.owner.api.edges.line.mutate({ id: edge.id, line: { hourlyKb: { text: hourKb } } })
   const client = await edge.node.connect(anna)
-  // Its answer comes behind the bound.
-  await client.say(channel, 'before')
+  // The first write after a raised cap refills the quotas.
+  for (const text of [hourKb - 1, hourKb]) {
+    await limitLink(home, edge, { text })
+    await settled(home, edge.node)
+    await client.say(channel, 'before')
+  }
   const post = async (from: string, path: string, input: object, more: Record<string, string> = {}) => {
     const headers = { 'content-type': 'application/json', 'x-forwarded-for': from, ...more }
     const body = JSON.stringify(input)
@@ -33,11 +39,11 @@ async function startSite() {
   const signIn = (from: string, name: string) => post(from, 'auth.login', { name, password: testPassword })
   const before = edge.line.bytes
   const lineBytes = () => edge.line.bytes - before
-  return Object.assign(stack.move(), { home, edge, anna, channel, client, post, signIn, lineBytes })
+  return { home, edge, anna, channel, client, post, signIn, lineBytes }
 }
 
 test('regression: unauthenticated clients leave most of the hourly cap to signed-in users', async () => {
-  await using site = await startSite()
+  const site = await cappedSite()
   const { post, lineBytes, client, channel, anna } = site
   for (let i = 0; i < 3; i++) await post('10.0.0.9', 'auth.login', { name: 'a'.repeat(900_000) })
   expect(lineBytes()).toBeLessThan(8 * 1024)
@@ -54,7 +60,7 @@ test('regression: unauthenticated clients leave most of the hourly cap to signed
 })
 
 test('regression: lookups of invented tokens stop at the quota, and sessions known at the site continue', async () => {
-  await using site = await startSite()
+  const site = await cappedSite()
   const { home, edge, post, lineBytes } = site
   const closeOf = async (from: string) => {
     const client = await RawClient.open(edge.node.port, edge.node.ca, {
@@ -66,6 +72,9 @@ test('regression: lookups of invented tokens stop at the quota, and sessions kno
   }
   const statusOf = (from: string, token = madeUpToken()) =>
     post(from, 'auth.logout', {}, { authorization: `Bearer ${token}` })
+  const refusals = async () =>
+    Number(/budget="allLineHour"\} (\d+)/.exec(await edge.node.metrics(home.owner))?.[1])
+  const earlierRefusals = await refusals()
   expect(await statusOf('10.0.0.8')).toBe(401)
   const codes: number[] = []
   for (let i = 0; i < 250; i++) codes.push(await closeOf('10.0.0.9'))
@@ -74,6 +83,25 @@ test('regression: lookups of invented tokens stop at the quota, and sessions kno
   for (let i = 0; i < 3; i++) statuses.push(await statusOf('10.0.0.8'))
   expect(statuses).toContain(429)
   expect(lineBytes()).toBeLessThan(hourBytes / 4)
-  expect(await edge.node.metrics(home.owner)).toMatch(/budget="allLineHour"\} [1-9]/)
+  expect(await refusals()).toBeGreaterThan(earlierRefusals)
   expect(await statusOf('10.0.0.9', site.anna.token)).toBe(200)
+})
+
+test('regression: a token that is bound to networks is not good from elsewhere through an edge node that is within them', async () => {
+  const home = shared.node
+  const channel = await home.newChannel([])
+  const edge = await shared.edge()
+  const networks = ['127.0.0.0/8', '10.1.0.0/16']
+  const { token } = await home.owner.api.tokens.create.mutate({
+    name: 'ups',
+    channels: [channel],
+    can: ['post'],
+    networks,
+  })
+  const statusFrom = async (address: string) => {
+    const headers = { authorization: `Bearer ${token}`, 'x-forwarded-for': address }
+    const body = JSON.stringify({ channel, text: 'on battery' })
+    return (await edge.node.http().call('/api/v1/messages.post', { method: 'POST', headers, body })).status
+  }
+  expect([await statusFrom('10.1.0.5'), await statusFrom('10.9.0.5')]).toEqual([200, 403])
 })

@@ -1,10 +1,14 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
-import { eventually, ownerName, startNode, type TestNode, testPassword } from '../harness.ts'
+import { expect, test } from 'vitest'
+import { connectAtSite, cutLink } from '../edge-harness.ts'
+import { ownerName, type TestNode } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
+import { settled } from '../settled.ts'
+import { sharedFacility } from '../shared-facility.ts'
+import { tempFolder, terminal } from '../terminal.ts'
+
+const shared = sharedFacility()
 
 /** The files of a data folder that contain a text. */
 function filesWith({ dataDir }: TestNode, text: string): string[] {
@@ -16,18 +20,20 @@ function filesWith({ dataDir }: TestNode, text: string): string[] {
       return false
     }
   }
-  return readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).filter(contains)
+  // The ballast is large and empty.
+  return readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).filter(
+    (name) => name !== 'ballast' && contains(name),
+  )
 }
 
 test('deleted and replaced text leaves the disks of the edge node and the core', async () => {
-  await using core = await startNode()
-  const channel = await core.newChannel([await core.newPerson({ name: 'anna' })])
-  await using edge = await startEdge(core)
-  const anna = await edge.node.signIn('anna')
-  const client = await edge.node.connect(anna)
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
+  const edge = await shared.edge()
+  const client = await connectAtSite(edge, anna)
   await client.say(channel, 'keptword')
-  edge.line.cut()
-  await client.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   // The long text fills overflow pages.
   const bodies = ['a qzsecretone', 'b qzsecrettwo '.repeat(1000), 'c qzsecretthree']
   for (const [i, body] of bodies.entries()) client.send({ t: 'send', channel, id: `m${i}`, body })
@@ -35,51 +41,41 @@ test('deleted and replaced text leaves the disks of the edge node and the core',
   edge.line.repair()
   await client.next('entry', ({ seq }) => seq === 4)
   const found = (node: TestNode) => filesWith(node, 'zsecret')
+  await settled(core, edge.node)
   for (const node of [core, edge.node])
-    await eventually('the text is indexed', () => found(node).some((name) => name.startsWith('search.db')))
+    expect(found(node)).toContainEqual(expect.stringMatching(/^search\.db/))
 
   await client.remove(channel, 2)
   await client.remove(channel, 3)
   await client.edit(channel, 4, 'corrected')
   await expect
-    .poll(() => [found(core), found(edge.node)], { timeout: 90_000, interval: 500 })
+    .poll(() => [found(core), found(edge.node)], { timeout: 90_000, interval: 2000 })
     .toEqual([[], []])
   expect(filesWith(edge.node, 'keptword')).toEqual(expect.arrayContaining(['cluster.db', 'search.db']))
 }, 150_000)
 
 test('status, tail and courier inform people at both ends of a link that is down', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-operator-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const [password, ca, file] = [join(folder, 'password'), join(folder, 'ca.pem'), join(folder, 'courier')]
-  await using core = await startNode()
-  const [anna, ben] = [await core.newPerson({ name: 'anna' }), await core.newPerson({ name: 'ben' })]
+  const file = join(tempFolder(), 'courier')
+  const core = shared.node
+  const [anna, ben] = [await core.newPerson(), await core.newPerson()]
   const channel = await core.newChannel([anna, ben])
   await (await core.connect(ben)).say(channel, 'written at the core')
-  await using edge = await startEdge(core)
-  writeFileSync(password, testPassword, { mode: 0o600 })
-  writeFileSync(ca, core.ca)
-  const signIn = async ({ url }: TestNode, user: string) => {
-    const run = (...args: string[]) => holdfast(args, { env: { XDG_CONFIG_HOME: join(folder, user) } })
-    const login = ['--url', url, '--user', user, '--password-file', password, '--ca', ca, '--no-device']
-    expect(await run('login', ...login)).toMatchObject({ code: 0 })
-    return run
-  }
-  const [owner, member] = [await signIn(core, ownerName), await signIn(edge.node, 'anna')]
+  const edge = await shared.edge()
+  const { result: owner } = await terminal(core, ownerName, '--no-device')
+  const { result: member } = await terminal(edge.node, anna.name, '--no-device')
   expect(await member('status')).toMatchObject({
     code: 0,
-    stdout: 'Link: connected to the core, 0 messages queued\n',
+    out: 'Link: connected to the core, 0 messages queued\n',
   })
-  expect((await owner('status')).stdout).not.toContain('Disconnected')
+  expect((await owner('status')).out).not.toContain('Disconnected')
 
-  edge.line.cut()
+  await cutLink(edge)
   await member('send', channel, 'queued')
-  expect((await member('status')).stdout).toMatch(
-    /^Link: disconnected from the core since .*, 1 message queued/,
-  )
-  expect((await owner('status')).stdout).toMatch(/^Disconnected: +pier \(for /m)
+  expect((await member('status')).out).toMatch(/^Link: disconnected from the core since .*, 1 message queued/)
+  expect((await owner('status')).out).toMatch(/^Disconnected: +pier \(for /m)
   // docs/operating/restore.md recommends this for saving messages that a restored core has lost.
   const saved = await member('tail', channel, '--since', '0', '--no-follow', '--json')
-  expect(saved).toMatchObject({ code: 0, stdout: expect.stringContaining('"body":"written at the core"') })
+  expect(saved).toMatchObject({ code: 0, out: expect.stringContaining('"body":"written at the core"') })
   expect(await member('export', '--channel', channel)).toMatchObject({ code: 1 })
 
   const courier = (verb: string, { dataDir, port }: TestNode) =>

@@ -1,11 +1,12 @@
 /** One user at a site cannot exhaust its link. These tests count its bytes. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
-import { bodiesAt, startEdge } from '../edge-harness.ts'
-import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
+import { addEdge, bodiesAt, cutLink, limitLink } from '../edge-harness.ts'
+import { eventually, ownerName, testPassword } from '../harness.ts'
 import type { RawClient } from '../raw-client.ts'
+import { sharedNode, uniqueName } from '../shared-facility.ts'
 
 const hourKb = 500
 const hourBytes = hourKb * 1024
@@ -13,20 +14,33 @@ const hourBytes = hourKb * 1024
 const noise = (length: number) => randomBytes(length).toString('base64').slice(0, length)
 const times = <T>(count: number, each: (i: number) => T) => Array.from({ length: count }, (_, i) => each(i))
 
-/** A site whose line has a bound. Mallory does her worst there, Anna goes on there, and Ben is at home. */
-async function startSite() {
-  await using stack = new AsyncDisposableStack()
-  const home = stack.use(await startNode())
+const env = { HOLDFAST_TRUSTED_PROXIES: '127.0.0.0/8' }
+/** The group whose members' channels the site replicates. */
+let crew = ''
+const shared = sharedNode({}, () => ({ groups: [crew], env }))
+
+beforeAll(async () => {
+  crew = (await shared.node.owner.api.groups.create.mutate({ name: 'crew' })).id
+})
+
+/**
+ * A site whose link has a cap. Mallory is its heavy user, Anna works normally there, and Ben is at the core.
+ * A link counts the traffic of the last hour, so the tests that need room below the cap come first or get a new edge node.
+ */
+async function siteWith({ capKb = hourKb as number | null, isNew = false } = {}) {
+  const home = shared.node
   const [mallory, anna, ben] = [await home.newPerson(), await home.newPerson(), await home.newPerson()]
   const channel = await home.newChannel([mallory, anna, ben])
-  const crew = await home.owner.api.groups.create.mutate({ name: 'crew', members: [mallory.id, anna.id] })
-  const env = { HOLDFAST_TRUSTED_PROXIES: '127.0.0.0/8' }
-  const edge = stack.use(await startEdge(home, { groups: [crew.id], env }))
-  const bound = (text: number | null) =>
-    home.owner.api.edges.line.mutate({ id: edge.id, line: { hourlyKb: { text } } })
-  // An unknown token could not be looked up once the quota for unauthenticated clients is exhausted.
-  await edge.node.metrics(home.owner)
-  await bound(hourKb)
+  const { groups } = home.owner.api
+  const group = isNew ? (await groups.create.mutate({ name: uniqueName('crew') })).id : crew
+  await groups.addMembers.mutate({ id: group, members: [mallory.id, anna.id] })
+  const edge = isNew ? await addEdge(home, { groups: [group], env }) : await shared.edge()
+  const bound = (text: number | null) => limitLink(home, edge, { text })
+  const refusals = async (budget: string) =>
+    Number(new RegExp(`budget="${budget}"} (\\d+)`).exec(await edge.node.metrics(home.owner))?.[1])
+  // This also looks up the owner's token, which is impossible once the quota for unauthenticated clients is exhausted.
+  const earlier = { lineCalls: await refusals('lineCalls'), allLineHour: await refusals('allLineHour') }
+  await bound(capKb)
   const [hers, annas, bens] = [
     await edge.node.connect(mallory),
     await edge.node.connect(anna),
@@ -47,21 +61,17 @@ async function startSite() {
   }
   const before = edge.line.bytes
   /** Messages pass both ways, so do calls, and the line has carried little in both directions together. */
-  const expectOthersGoOn = async (budget: string | null) => {
+  const expectOthersGoOn = async (budget: keyof typeof earlier | null) => {
     // It may be `pending` before, when home is slow.
     await annas.say(channel, 'from the site')
     await (await home.connect(ben)).say(channel, 'from home')
     await annas.next('entry', ({ body }) => body === 'from home')
     await edge.node.api(anna.token).messages.post.mutate({ channel, text: 'by a call' })
     expect(edge.line.bytes - before).toBeLessThan(hourBytes / 2)
-    if (budget) expect(await edge.node.metrics(home.owner)).toMatch(new RegExp(`budget="${budget}"} [1-9]`))
+    if (budget) expect(await refusals(budget)).toBeGreaterThan(earlier[budget])
   }
-  const cut = async () => {
-    edge.line.cut()
-    await hers.next('notice', ({ code }) => code === 'home')
-  }
-  const all = { home, edge, mallory, ben, channel, hers, annas, bens, bound, cut, call, expectOthersGoOn }
-  return Object.assign(stack.move(), all)
+  const isOverQuota = async () => (await refusals('lineCalls')) > earlier.lineCalls
+  return { home, edge, mallory, ben, channel, hers, annas, bens, bound, call, isOverQuota, expectOthersGoOn }
 }
 
 /** Whether an entry was stored, waits at the site, or was refused. */
@@ -73,20 +83,22 @@ const answerTo = (client: RawClient, id: string) =>
   ).then(({ t }) => t)
 
 test('the calls of the pages for staff fit into a quota, and come from the core', async () => {
-  await using site = await startSite()
+  const site = await siteWith()
   const { api } = await site.edge.node.signIn(ownerName)
   await Promise.all([
     ...[api.auth.me.query(), api.overview.status.query(), api.people.list.query({})],
     ...[api.channels.list.query({}), api.devices.list.query({}), api.notices.list.query()],
     ...[api.edges.list.query(), api.topology.get.query(), api.settings.get.query()],
   ])
-  expect(site.edge.node.log).not.toContain('lineCalls')
+  expect(await site.isOverQuota()).toBe(false)
 })
 
-test('regression: large calls of one member are refused, and she still sends urgent messages, reads and signs out', async () => {
-  await using site = await startSite()
+test('regression: large calls of one member are refused, and she still sends urgent messages, reads and signs out; a raised cap lifts the refusal at once', async () => {
+  const site = await siteWith()
   const { call, channel, hers, edge, mallory } = site
-  const post = (length: number) => call('/trpc/messages.post', { channel, text: noise(length) })
+  const otherSession = await edge.node.signIn(mallory.name)
+  const post = (length: number, { token } = mallory) =>
+    call('/trpc/messages.post', { channel, text: noise(length) }, token)
   for (let i = 0; i < 6; i++) await post(900_000)
   const statuses = []
   for (let i = 0; i < 30 && statuses.at(-1) !== 429; i++) statuses.push(await post(20_000))
@@ -97,12 +109,16 @@ test('regression: large calls of one member are refused, and she still sends urg
   const api = edge.node.api(mallory.token)
   expect(await api.auth.me.query()).toBeTruthy()
   await api.auth.logout.mutate()
+
+  await site.bound(2 * hourKb)
+  await site.annas.say(channel, 'behind the bound')
+  expect(await post(20_000, otherSession)).toBe(200)
 })
 
 test('regression: large answers, asked for 6 at a time as a browser does, do not use up the hour', {
   tags: 'full',
 }, async () => {
-  await using site = await startSite()
+  const site = await siteWith({ isNew: true })
   const { home, mallory, call } = site
   const archive = await home.newChannel([mallory])
   const atHome = await home.connect(mallory)
@@ -114,7 +130,7 @@ test('regression: large answers, asked for 6 at a time as a browser does, do not
 })
 
 test('regression: live data ends before the quota does, and is then refused', { tags: 'full' }, async () => {
-  await using site = await startSite()
+  const site = await siteWith({ isNew: true })
   const { edge, mallory, call, channel } = site
   const open = () =>
     new WebSocket(`wss://127.0.0.1:${edge.node.port}/trpc`, {
@@ -139,7 +155,7 @@ test('regression: live data ends before the quota does, and is then refused', { 
 })
 
 test('regression: signing in again and again does not use up the hour', { tags: 'full' }, async () => {
-  await using site = await startSite()
+  const site = await siteWith({ isNew: true })
   const { name } = site.mallory
   const input = { name, password: testPassword, padding: noise(7000) }
   const statuses = []
@@ -152,11 +168,11 @@ test('regression: signing in again and again does not use up the hour', { tags: 
 test.each([false, true])(
   "one member's messages wait beyond her quota in order, and other channels continue (outage: %s)",
   async (isCut) => {
-    await using site = await startSite()
+    const site = await siteWith({ isNew: isCut })
     const { home, edge, mallory, hers, annas, ben } = site
     const channel = await home.newChannel([mallory, ben])
     await hers.next('channel', (frame) => frame.channel.id === channel)
-    if (isCut) await site.cut()
+    if (isCut) await cutLink(edge)
     // A short one would fit where a long one before it did not.
     const bodies = times(120, (i) => `m${i} ${noise(i % 2 === 0 ? 14_000 : 10)}`)
     for (const [i, body] of bodies.entries()) hers.send({ t: 'send', channel, id: `m${i}`, body })
@@ -167,7 +183,7 @@ test.each([false, true])(
       edge.line.repair()
       await annas.next('ack', ({ id }) => id === 'behind')
     }
-    await eventually('she is over her quota', async () => edge.node.log.includes('lineCalls'))
+    await eventually('she is over her quota', site.isOverQuota)
     await site.expectOthersGoOn('lineCalls')
 
     await site.bound(null)
@@ -179,45 +195,10 @@ test.each([false, true])(
   },
 )
 
-test('a backfill stops at the hourly cap, urgent messages pass both ways, and it ends when the cap is removed', async () => {
-  await using site = await startSite()
-  const { home, edge, mallory, ben, channel, hers, annas, bens, bound } = site
-  const history = await home.newChannel([ben], 'open')
-  for (let i = 0; i < 20; i++)
-    await bens.say(history, noise(30_000), { priority: i === 18 ? 'urgent' : 'normal' })
-  await bens.say(history, 'the last one')
-  // The site has heard from the core since, so that urgent message is history.
-  await annas.say(channel, 'later')
-  await bound(50)
-  await mallory.api.channels.join.mutate({ id: history })
-  await eventually('the cap is reached', async () => {
-    const [view] = await home.owner.api.edges.list.query()
-    return (view?.sent?.text ?? 0) >= 50 * 1024
-  })
-  await annas.say(channel, 'fire at the site', { priority: 'urgent' })
-  await bens.say(channel, 'fire at the core', { priority: 'urgent' })
-  await annas.next('entry', ({ body }) => body === 'fire at the core')
-  expect((await bodiesAt(edge.node, mallory, history)).length).toBeLessThan(19)
-
-  await bound(null)
-  await hers.next('entry', ({ body }) => body === 'the last one')
-  expect(await bodiesAt(edge.node, mallory, history)).toEqual(await bodiesAt(home, mallory, history))
-})
-
-test('a raised cap lifts the refusal of calls at once', async () => {
-  await using site = await startSite()
-  const { call, channel, annas, bound } = site
-  const post = () => call('/trpc/messages.post', { channel, text: noise(20_000) })
-  await eventually('she is refused', async () => (await post()) === 429)
-  await bound(2 * hourKb)
-  await annas.say(channel, 'behind the bound')
-  expect(await post()).toBe(200)
-})
-
 test('regression: many short edits do not each come back with the text of a long one', {
   tags: 'full',
 }, async () => {
-  await using site = await startSite()
+  const site = await siteWith({ isNew: true })
   const { hers, channel } = site
   const { seq } = await hers.say(channel, 'first')
   const edit = (id: string, body: string) => ({ t: 'edit', channel, id, seq, body })
@@ -227,7 +208,7 @@ test('regression: many short edits do not each come back with the text of a long
 })
 
 test("an exhausted quota raises alerts, and a program's alarms for an unreplicated channel pass it", async () => {
-  await using site = await startSite()
+  const site = await siteWith({ capKb: null })
   const { home, ben, annas, call, bound } = site
   const { tokens, alerts } = home.owner.api
   const channel = await home.newChannel([ben])
@@ -255,4 +236,29 @@ test("an exhausted quota raises alerts, and a program's alarms for an unreplicat
 
   await bound(null)
   await expect.poll(quotaAlerts).toEqual([])
+})
+
+test('a backfill stops at the hourly cap, urgent messages pass both ways, and it ends when the cap is removed', async () => {
+  const site = await siteWith({ capKb: null })
+  const { home, edge, mallory, ben, channel, hers, annas, bens, bound } = site
+  const history = await home.newChannel([ben], 'open')
+  for (let i = 0; i < 20; i++)
+    await bens.say(history, noise(30_000), { priority: i === 18 ? 'urgent' : 'normal' })
+  await bens.say(history, 'the last one')
+  // The site has heard from the core since, so that urgent message is history.
+  await annas.say(channel, 'later')
+  const sentKb = async () =>
+    ((await home.owner.api.edges.list.query()).find(({ id }) => id === edge.id)?.sent?.text ?? 0) / 1024
+  const capKb = Math.ceil(await sentKb()) + 50
+  await bound(capKb)
+  await mallory.api.channels.join.mutate({ id: history })
+  await eventually('the cap is reached', async () => (await sentKb()) >= capKb)
+  await annas.say(channel, 'fire at the site', { priority: 'urgent' })
+  await bens.say(channel, 'fire at the core', { priority: 'urgent' })
+  await annas.next('entry', ({ body }) => body === 'fire at the core')
+  expect((await bodiesAt(edge.node, mallory, history)).length).toBeLessThan(19)
+
+  await bound(null)
+  await hers.next('entry', ({ body }) => body === 'the last one')
+  expect(await bodiesAt(edge.node, mallory, history)).toEqual(await bodiesAt(home, mallory, history))
 })

@@ -1,18 +1,16 @@
 /** A copy of a channel's messages: of all that was asked for, for those who read it, and the audit log knows. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ExportFormat, exportMessages } from '@holdfast/api/client/export-messages'
 import type { MessagesExport } from '@holdfast/api/contract/messages'
 import Papa from 'papaparse'
-import { expect, onTestFinished, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
-import { eventually, ownerName, type Person, testPassword } from '../harness.ts'
-import { holdfast } from '../node-process.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { expect, test } from 'vitest'
+import { eventually, ownerName, type Person } from '../harness.ts'
+import { sharedFacility, uniqueName } from '../shared-facility.ts'
+import { terminal } from '../terminal.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 
 async function take(person: Person, wanted: MessagesExport & { format: ExportFormat }): Promise<string> {
   let text = ''
@@ -76,33 +74,17 @@ test('nobody exports what they do not read, whatever their role', async () => {
 test('the command names former members, marks saved CSV files, and refuses a reversed range', async () => {
   const { node } = shared
   const { api } = node.owner
-  const [left, erased] = [await node.newPerson({ name: 'jörg' }), await node.newPerson()]
+  const [left, erased] = [await node.newPerson({ name: uniqueName('jörg') }), await node.newPerson()]
   await api.people.update.mutate({ id: left.id, displayName: 'Jörg "Müller"' })
   const channel = await node.newChannel([left, erased])
   for (const person of [left, erased]) await person.api.messages.post.mutate({ channel, text: 'bye' })
   await api.channels.removeMembers.mutate({ id: channel, members: [left.id] })
   await api.people.erase.mutate({ id: erased.id })
 
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-export-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const [ca, password, out] = [join(folder, 'ca.pem'), join(folder, 'password'), join(folder, 'out.csv')]
-  writeFileSync(ca, node.ca)
-  writeFileSync(password, testPassword, { mode: 0o600 })
-  const run = (...args: string[]) => holdfast(args, { env: { XDG_CONFIG_HOME: folder } })
-  await run(
-    'login',
-    '--url',
-    node.url,
-    '--ca',
-    ca,
-    '--no-device',
-    '--user',
-    ownerName,
-    '--password-file',
-    password,
-  )
+  const { result: run, configHome } = await terminal(node, ownerName, '--no-device')
+  const out = join(configHome, 'out.csv')
   const exported = (...args: string[]) => run('export', '--channel', channel, ...args)
-  const { stdout } = await exported()
+  const { out: stdout } = await exported()
   expect(stdout).toMatch(/^seq,/)
   expect(Papa.parse<string[]>(stdout.trim()).data.map(([, , from]) => from)).toEqual([
     'from',
@@ -113,9 +95,9 @@ test('the command names former members, marks saved CSV files, and refuses a rev
   expect(readFileSync(out, 'utf8')).toBe(stdout)
   await exported('--out', `${out}.bom`, '--bom')
   expect(readFileSync(`${out}.bom`, 'utf8')).toBe(`\ufeff${stdout}`)
-  expect(await exported('--to', '2099-02-31')).toMatchObject({ code: 0, stdout })
-  expect((await exported('--bom')).stdout).toBe(`\ufeff${stdout}`)
-  expect(await exported('--from', '2026-03-02', '--to', '2026-03-01')).toMatchObject({ code: 2, stdout: '' })
+  expect(await exported('--to', '2099-02-31')).toMatchObject({ code: 0, out: stdout })
+  expect((await exported('--bom')).out).toBe(`\ufeff${stdout}`)
+  expect(await exported('--from', '2026-03-02', '--to', '2026-03-01')).toMatchObject({ code: 2, out: '' })
   await expect(api.messages.export.mutate({ channel, from: 2, to: 1 })).rejects.toMatchObject({
     code: 'bad-request',
   })
@@ -129,14 +111,14 @@ test('an erased name leaves the notices and the search, at the core and at an ed
   const { node } = shared
   const { api } = node.owner
   const [operator, kaja] = [await node.newPerson({ role: 'operator' }), await node.newPerson()]
-  await node.newPerson({ name: 'reader' })
+  const { name } = await node.newPerson()
   await api.people.update.mutate({ id: kaja.id, displayName: 'Kaja Lindqvist' })
-  await using edge = await startEdge(node)
-  const reader = await edge.node.signIn('reader')
+  const edge = await shared.edge()
+  const reader = await edge.node.signIn(name)
   const channel = await node.newChannel([reader])
   await operator.api.channels.addMembers.mutate({ id: channel, members: [kaja.id] })
   const finds = (person: Person, text: string) => async () =>
-    (await person.api.messages.search.query({ text })).hits.length === 1
+    (await person.api.messages.search.query({ text, channel })).hits.length === 1
   for (const person of [node.owner, reader])
     await eventually('the notice is found', finds(person, 'Lindqvist'))
   await api.people.erase.mutate({ id: kaja.id })

@@ -1,10 +1,9 @@
 /** Gotify's requests at the core and at an edge node. They follow the source of proxmox-notify; Proxmox itself does not run here. */
 import { expect, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
 import { eventually, type TestNode } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility, uniqueName } from '../shared-facility.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const body = JSON.stringify({
   title: 'backup failed',
   message: '```\n100 err\n```',
@@ -18,8 +17,9 @@ async function post(node: Pick<TestNode, 'http'>, path: string, headers: Record<
   return { status: answer.status, ...JSON.parse(answer.body) }
 }
 
-async function webhook(name: string) {
+async function webhook() {
   const { node } = shared
+  const name = uniqueName('pve')
   const channel = await node.newChannel([])
   const { token } = await node.owner.api.tokens.create.mutate({ name, channels: [channel], can: ['post'] })
   const entries = async () => (await node.owner.api.messages.page.query({ channel })).entries
@@ -28,7 +28,7 @@ async function webhook(name: string) {
 }
 
 test('the token may be in the path, a header or the query, and the answer has the format of Gotify', async () => {
-  const { url, token, proxmox, entries } = await webhook('pve')
+  const { url, token, proxmox, entries } = await webhook()
   for (const [path, headers] of [
     [`${url}/message`, proxmox],
     [`${url}//message`, { 'x-gotify-key': token }],
@@ -45,7 +45,7 @@ test('the token may be in the path, a header or the query, and the answer has th
 })
 
 test('a wrong token or server URL is explained', async () => {
-  const { url, token, proxmox } = await webhook('pbs')
+  const { url, token, proxmox } = await webhook()
   expect(await post(shared.node, `${url}/message`, { 'x-gotify-key': 'wrong' })).toMatchObject({
     status: 401,
     errorCode: 401,
@@ -55,8 +55,8 @@ test('a wrong token or server URL is explained', async () => {
 })
 
 test('an edge node accepts the request, and queues it during an outage', async () => {
-  const { url, token, entries } = await webhook('pve-site')
-  await using edge = await startEdge(shared.node)
+  const { url, token, entries } = await webhook()
+  const edge = await shared.edge()
   const send = () => post(edge.node, `${url}/message`, { 'x-gotify-key': token })
   expect(await send()).toMatchObject({ status: 200 })
   await eventually('the core has the message', async () => (await entries()).length === 1)

@@ -7,7 +7,7 @@ import Database from 'better-sqlite3'
 import { HOTP, Secret } from 'otpauth'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
-import { startEdge } from '../edge-harness.ts'
+import { cutLink, startEdge } from '../edge-harness.ts'
 import { eventually, ownerName, testPassword } from '../harness.ts'
 import { type Slapd, startSlapd } from '../identity/slapd.ts'
 import { connectDirectory, directoryUsers } from '../identity/test-directory.ts'
@@ -195,7 +195,7 @@ test('an edge node signs directory users in, also during an outage, until the co
   await expect(core.login('emil', password)).rejects.toMatchObject(wrong)
   await eventually("the removal of emil's password", async () => String(cached()) === 'edda-lund')
 
-  edge.line.cut()
+  await cutLink(edge)
   await edge.node.restart()
   expect(await signIn('Edda Lund')).toContain('edda-lund')
   for (const name of ['HALL\\Edda Lund', 'edda lund@hall.internal'])

@@ -5,7 +5,7 @@ import type { SiteSignIn } from '@holdfast/api/contract/offline-sign-in'
 import Database from 'better-sqlite3'
 import { expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
-import { bodiesAt, courierWith, startEdge } from '../edge-harness.ts'
+import { bodiesAt, courierWith, cutLink, startEdge } from '../edge-harness.ts'
 import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
 
 test("staff sign in during an outage with a member's rights, within the lease, as the list predicted", async () => {
@@ -64,14 +64,13 @@ test("staff sign in during an outage with a member's rights, within the lease, a
     await run(name, 'logout')
   }
   const annaThere = await edge.node.signIn('anna')
-  const watcher = await edge.node.connect(annaThere)
+  await edge.node.connect(annaThere)
   await core.owner.api.people.update.mutate({ id: ben.id, displayName: 'Benjamin' })
   const expected = { anna: ['no-device'], ben: ['no-password'], ida: [], [ownerName]: [] }
   const before = await site()
   expect([before.status, before.leaseHours, obstacles(before)]).toEqual(['current', 100, expected])
 
-  edge.line.cut()
-  await watcher.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   await core.restart()
   expect(obstacles(await site())).toEqual(expected)
   expect(await run('admin', 'edge', 'users')).toMatch(/2 users can sign in .* 100 hours.*\n.*last known list/)

@@ -8,11 +8,12 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { leftBy } from '../../src/data/left-messages.ts'
 import { newRecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
 import { isAlarmOperation } from '../../src/state/alarms/alarm-access.ts'
-import { courierWith, startEdge, type TestEdge } from '../edge-harness.ts'
+import { courierWith, cutLink, startEdge, type TestEdge } from '../edge-harness.ts'
 import { upload } from '../file-client.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
 import { type OperationCase, operationCases } from '../operation-cases.ts'
+import { settled } from '../settled.ts'
 import { receiveWebhook } from '../webhook-receiver.ts'
 
 const [all = []] = fc.sample(operationCases, 1)
@@ -80,24 +81,15 @@ async function prepare(cases: OperationCase[]): Promise<Script> {
     )
     steps.push({ by: ann, frame: { ...each, ...used, channel, id: `${channel}.${n}` } })
   }
-  const { seq } = await post(ann, 'ready')
-  const client = await edge.node.connect(ann)
-  await eventually('replication', async () => {
-    client.send({ t: 'history', id: 'head', channel, limit: 1 })
-    await client.ping()
-    return client.all('page').at(-1)?.entries.at(-1)?.seq === seq
-  })
-  await client.close()
+  await post(ann, 'ready')
+  await settled(core, edge.node)
   return { channel, steps }
 }
 
 async function run({ steps }: Script, path: 'core' | 'link' | 'outage'): Promise<void> {
   const node = path === 'core' ? core : edge.node
   const [anns, bos] = [await node.connect(ann), await node.connect(bo)]
-  if (path === 'outage') {
-    edge.line.cut()
-    await anns.next('notice', ({ code }) => code === 'home')
-  }
+  if (path === 'outage') await cutLink(edge)
   for (const { by, frame } of steps) {
     const client = by === ann ? anns : bos
     client.send(frame)
@@ -195,7 +187,8 @@ test('queued at a site', async () => {
   const script = await prepare(all)
   await run(script, 'outage')
   edge.line.repair()
-  await expect.poll(() => resultOf(script), { interval: 300 }).toEqual(direct.all)
+  await settled(core, edge.node)
+  expect(await resultOf(script)).toEqual(direct.all)
 })
 
 test('courier', async () => {

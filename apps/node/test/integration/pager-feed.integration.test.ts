@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
+import { cutLink } from '../edge-harness.ts'
 import { eventually, type Person, type TestNode } from '../harness.ts'
 import { type NtfyEvent, Phone, visibleAfter } from '../pager-client.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { changeSettings, sharedFacility } from '../shared-facility.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const ack = { withinMs: 20_000, from: 'all' } as const
 type Post = Parameters<Person['api']['messages']['post']['mutate']>[0]
 
@@ -239,10 +239,7 @@ test('the edit of an urgent message rings, live and in a poll', async () => {
 
 test('another node limits and clears the chat on a phone; an alarm taken at a site does not ring at the core', async () => {
   const { node, person, channel, pager, post, phone } = await setUp()
-  await using edge = await startEdge(node, { name: 'dock' })
-  const sender = await eventually('the site is ready', () =>
-    edge.node.signIn(node.owner.name).catch(() => null),
-  )
+  const edge = await shared.edge()
   const atSite = new Phone(edge.node, pager)
   const first = await atSite.stream()
   for (let n = 0; n < 8; n++) await post(`@channel ${n}`)
@@ -258,10 +255,9 @@ test('another node limits and clears the chat on a phone; an alarm taken at a si
   reader.markRead(channel, seq)
   await eventually('read messages are cleared', () => chat().length === 0)
 
-  const [site, client] = [await atSite.stream(), edge.node.sdk(sender)]
+  const [site, client] = [await atSite.stream(), edge.node.sdk(node.owner)]
   await client.send(channel, 'before the outage')
-  edge.line.cut()
-  await eventually('the link is down', () => edge.node.log.includes('the link to the core is down'))
+  await cutLink(edge)
   const stored = ['Taken', 'Open'].map((text) => client.send(channel, text, { ack: slow }))
   await atSite.press(await site.until('Taken'))
   stored.push(client.send(channel, 'Stay out', { alarmKey: 'gas', allClear: true }))
@@ -283,7 +279,7 @@ test('a test rings, a fifth stream replaces the oldest, and the policy leaves th
   await person.api.pagers.test.mutate({ id: pager.id })
   await live!.until(({ title }) => title === 'Test alarm')
 
-  await setPolicy(node, { pagerText: false })
+  await changeSettings(node, { pagerText: false })
   await post('Secret', { ack })
   await live!.until(({ title }) => title === 'Reminder: Alarm')
   expect(JSON.stringify([live!.events, await phone.poll()])).not.toMatch(/Secret|olga|#channel/i)
@@ -291,12 +287,11 @@ test('a test rings, a fifth stream replaces the oldest, and the policy leaves th
   const withoutText = live!.rings.at(-1)!
   await post('Evacuate', { ack: { ...slow, from: 'all', rollCall: true } })
   const call = await live!.until(titled(/^Roll call/))
-  await setPolicy(node, { pagerAckWithoutText: false })
+  await changeSettings(node, { pagerAckWithoutText: false })
   for (const event of [withoutText, call])
     expect(await phone.press(event)).toMatchObject({ status: 403, error: expect.stringContaining('policy') })
   expect(await phone.press(call, call.actions![1]!.headers)).toMatchObject({ status: 200 })
   await live!.until(({ title, actions }) => title === 'Reminder: Alarm' && actions === undefined)
-  await setPolicy(node, { pagerText: true, pagerAckWithoutText: true })
 })
 
 test('an all-clear reaches the taker, a roll call and an absent pager, silently unless it is urgent', async () => {
@@ -346,18 +341,14 @@ test('an escalation target outside the channel is told of an all-clear without i
 
 test("a site rings during an outage, only once, and resumes with the core's older messages", async () => {
   const { node, person, channel, pager, post } = await setUp()
-  await using edge = await startEdge(node)
-  const sender = await eventually('the site is ready', () =>
-    edge.node.signIn(node.owner.name).catch(() => null),
-  )
+  const edge = await shared.edge()
   const phone = new Phone(edge.node, pager)
   const [live, away] = [await phone.stream(), await phone.stream()]
-  const client = edge.node.sdk(sender)
+  const client = edge.node.sdk(node.owner)
   await client.send(channel, 'before the outage', { priority: 'urgent' })
   await live.until('before the outage')
 
-  edge.line.cut()
-  await eventually('the link is down', () => edge.node.log.includes('the link to the core is down'))
+  await cutLink(edge)
   await post('at the core', { priority: 'urgent' })
   const stored = client.send(channel, 'at the site', { ack: { ...ack, withinMs: 600_000 } })
   const alarm = await away.until('at the site')
@@ -386,14 +377,12 @@ test("a site rings during an outage, only once, and resumes with the core's olde
 })
 
 test('an alarm that ended during an outage does not wake a pager at the site afterwards', async () => {
-  const { node, pager, post } = await setUp()
-  await using edge = await startEdge(node, { name: 'quay' })
-  await eventually('the site is ready', () => edge.node.signIn(node.owner.name).catch(() => null))
+  const { pager, post } = await setUp()
+  const edge = await shared.edge()
   const live = await new Phone(edge.node, pager).stream()
   await post('before the outage', { priority: 'urgent' })
   await live.until('before the outage')
-  edge.line.cut()
-  await eventually('the link is down', () => edge.node.log.includes('the link to the core is down'))
+  await cutLink(edge)
   await post('Pump', { ack, alarmKey: 'pump' })
   await post('Pump runs', { allClear: true, alarmKey: 'pump' })
   await post('Fire', { ack })
@@ -401,8 +390,3 @@ test('an alarm that ended during an outage does not wake a pager at the site aft
   const [ended, open] = [await live.until('Pump'), await live.until('Fire')]
   expect([ended.priority, ended.actions, open.priority]).toEqual([2, undefined, 5])
 })
-
-async function setPolicy({ owner }: TestNode, policy: object): Promise<void> {
-  const { version } = await owner.api.settings.get.query()
-  await owner.api.settings.update.mutate({ version, ...policy })
-}

@@ -1,27 +1,36 @@
 /** A pager at an edge node that replicates only some of its owner's channels. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
-import { eventually, startNode } from '../harness.ts'
+import { beforeAll, expect, test } from 'vitest'
+import { connectAtSite, cutLink } from '../edge-harness.ts'
+import { eventually } from '../harness.ts'
 import { type NtfyEvent, Phone } from '../pager-client.ts'
+import { sharedNode } from '../shared-facility.ts'
 
 const ack = { withinMs: 600_000, from: 'any' } as const
 const titled = (start: string, text: string) => (event: NtfyEvent) =>
   Boolean(event.title?.startsWith(start) && event.message?.includes(text))
 
+/** The site's channels: 1 for each test, because its scope is fixed by the invitation. */
+const replicated: string[] = []
+let used = 0
+const shared = sharedNode({ policy: { deviceApproval: 'auto' } }, () => ({ channels: replicated }))
+
+beforeAll(async () => {
+  for (let i = 0; i < 3; i++) replicated.push(await shared.node.newChannel([]))
+})
+
 async function setUp() {
-  const core = await startNode({ policy: { deviceApproval: 'auto' } })
-  onTestFinished(() => core[Symbol.asyncDispose]())
-  const [ann, bo] = [await core.newPerson({ name: 'ann' }), await core.newPerson({ name: 'bo' })]
-  const [local, remote] = [await core.newChannel([ann, bo]), await core.newChannel([ann, bo])]
-  const edge = await startEdge(core, { channels: [local] })
-  onTestFinished(async () => edge[Symbol.asyncDispose]())
+  const core = shared.node
+  const [ann, bo] = [await core.newPerson(), await core.newPerson()]
+  const [local, remote] = [replicated[used++]!, await core.newChannel([ann, bo])]
+  await core.owner.api.channels.addMembers.mutate({ id: local, members: [ann.id, bo.id] })
+  const edge = await shared.edge()
   const pager = await ann.api.pagers.add.mutate({ name: 'Phone' })
   const { api } = core.owner
   const post = (text: string, fields = {}) =>
     api.messages.post.mutate({ channel: remote, text, priority: 'urgent', ...fields })
-  const chat = await edge.node.connect(await edge.node.signIn('bo'))
+  const chat = await connectAtSite(edge, bo)
   return { core, api, edge, ann, bo, chat, local, remote, pager, post, phone: new Phone(edge.node, pager) }
 }
 
@@ -122,8 +131,7 @@ test('during an outage the site escalates to it, and afterwards it gets the miss
   await post('Evacuate', { channel: local, ack: { ...ack, from: 'all', rollCall: true } })
   const rollCall = await stream.until('Evacuate')
 
-  edge.line.cut()
-  await chat.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   expect((await phone.press(pump)).status).toBe(503)
   await phone.press({ ...rollCall, actions: rollCall.actions.slice(1) })
   await stream.until(titled('Your request has reached only this site', 'Evacuate'))

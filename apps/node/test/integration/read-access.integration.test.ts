@@ -1,17 +1,22 @@
-/** Roles without the chat, hidden history and removed edge nodes, on the paths that deliver messages. */
-import { expect, onTestFinished, test } from 'vitest'
-import { startEdge } from '../edge-harness.ts'
-import { eventually, startNode } from '../harness.ts'
+/** Roles without the chat and hidden history, on the paths that deliver messages. */
+import { expect, test } from 'vitest'
+import { cutLink } from '../edge-harness.ts'
+import { eventually } from '../harness.ts'
 import { Phone } from '../pager-client.ts'
 import { nextId } from '../raw-client.ts'
+import { changeSettings, sharedFacility } from '../shared-facility.ts'
+
+const shared = sharedFacility()
 
 async function setUp() {
-  const core = await startNode({ policy: { deviceApproval: 'auto' } })
-  onTestFinished(() => core[Symbol.asyncDispose]())
-  const [anna, ben] = [await core.newPerson({ name: 'anna' }), await core.newPerson({ name: 'ben' })]
+  const core = shared.node
+  await changeSettings(core, { deviceApproval: 'auto' })
+  const [anna, ben] = [await core.newPerson(), await core.newPerson()]
   const channel = await core.newChannel([anna, ben])
   const { api } = core.owner
-  const alerts = async () => JSON.stringify((await api.overview.status.query()).alerts)
+  const { name } = await api.channels.get.query({ id: channel })
+  const alerts = async () =>
+    JSON.stringify((await api.alerts.list.query()).alerts.filter(({ code }) => code.split(':')[1] === name))
   return { core, api, anna, ben, channel, alerts }
 }
 
@@ -20,7 +25,7 @@ const ack = { withinMs: 1000, from: 'any' } as const
 test.each(['auditor', 'installer'] as const)(
   'the role %s stops pagers, roll calls and escalations',
   async (role) => {
-    const { core, api, anna, channel, alerts } = await setUp()
+    const { core, api, anna, ben, channel, alerts } = await setUp()
     const phone = new Phone(core, await anna.api.pagers.add.mutate({ name: 'Phone' }))
     const stream = await phone.stream()
     await api.alarmPolicy.set.mutate({ channel, steps: [{ people: [anna.id] }] })
@@ -39,7 +44,7 @@ test.each(['auditor', 'installer'] as const)(
     const rollCall = { withinMs: 600_000, from: 'all', rollCall: true } as const
     const { seq } = await api.messages.post.mutate({ channel, text: 'Muster', ack: rollCall })
     expect((await api.alarms.recipients.query({ channel, seq })).recipients).toMatchObject([
-      { person: 'ben' },
+      { person: ben.name },
     ])
     await expect.poll(alerts).toContain('escalation-empty')
   },
@@ -47,10 +52,10 @@ test.each(['auditor', 'installer'] as const)(
 
 test('an edit of a hidden message has no content, live, in pages and at an edge node', async () => {
   const { core, anna, ben, channel } = await setUp()
-  const operator = await core.newPerson({ name: 'otto', role: 'operator' })
+  const operator = await core.newPerson({ role: 'operator' })
   const { seq } = await anna.api.messages.post.mutate({ channel, text: 'secret 1' })
   await operator.api.channels.addMembers.mutate({ id: channel, members: [operator.id] })
-  await using edge = await startEdge(core)
+  const edge = await shared.edge()
   const connect = async (person: typeof anna) => [await core.connect(person), await edge.node.connect(person)]
   const [operators, members, author] = [
     await connect(operator),
@@ -59,8 +64,9 @@ test('an edit of a hidden message has no content, live, in pages and at an edge 
   ]
   const isEdit = ({ kind }: { kind: string }) => kind === 'edit'
 
-  author.send({ t: 'edit', channel, id: nextId(), seq, body: 'secret 2 @otto' })
-  for (const client of members) expect((await client.next('entry', isEdit)).body).toBe('secret 2 @otto')
+  author.send({ t: 'edit', channel, id: nextId(), seq, body: `secret 2 @${operator.name}` })
+  for (const client of members)
+    expect((await client.next('entry', isEdit)).body).toBe(`secret 2 @${operator.name}`)
   for (const client of operators) {
     expect(await client.next('entry', isEdit)).toMatchObject({ target: seq, body: '' })
     const { entries } = await client.history(channel)
@@ -70,8 +76,7 @@ test('an edit of a hidden message has no content, live, in pages and at an edge 
   expect((await operator.api.messages.search.query({ text: 'secret' })).hits).toEqual([])
   expect((await operator.api.messages.mentions.query({})).mentions).toEqual([])
 
-  edge.line.cut()
-  await author.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   author.send({ t: 'edit', channel, id: nextId(), seq, body: 'secret 3' })
   expect((await members[1]!.next('pending')).body).toBe('secret 3')
   for (const client of [operators[1]!, await edge.node.connect(operator)])
@@ -80,8 +85,8 @@ test('an edit of a hidden message has no content, live, in pages and at an edge 
 
 test('an operator’s escalation step is announced, and carries only alarms that the operator may read', async () => {
   const { core, api, anna, ben, channel, alerts } = await setUp()
-  const operator = await core.newPerson({ name: 'otto', role: 'operator' })
-  const outsider = await core.newPerson({ name: 'xena' })
+  const operator = await core.newPerson({ role: 'operator' })
+  const outsider = await core.newPerson()
   const raise = (text: string) => anna.api.messages.post.mutate({ channel, text, ack })
   const escalated = async () =>
     (await outsider.api.alarms.list.query()).alarms.map(({ text }) => text.split('\n')[0])
@@ -93,7 +98,9 @@ test('an operator’s escalation step is announced, and carries only alarms that
   await operator.api.channels.addMembers.mutate({ id: channel, members: [operator.id] })
   const steps = [{ people: [operator.id, outsider.id, ben.id] }]
   await operator.api.alarmPolicy.set.mutate({ channel, steps })
-  expect(await notices()).toEqual([expect.stringMatching(/outside this channel: xena\./i)])
+  expect(await notices()).toEqual([
+    expect.stringMatching(new RegExp(`outside this channel: ${outsider.name}\\.`, 'i')),
+  ])
   await raise('Later')
   await expect.poll(escalated).toEqual(['Later'])
 
@@ -113,29 +120,5 @@ test('an operator’s escalation step is announced, and carries only alarms that
     entries
       .filter(({ kind }) => kind === 'notice')
       .map(({ body }) => /: (.*?)\./.exec(body)?.[1]?.toLowerCase()),
-  ).toEqual(['erased person', 'otto, erased person', 'ben'])
-})
-
-test('a removed edge node closes pagers and serves no history or files, also after a restart', async () => {
-  const { core, api, anna, channel } = await setUp()
-  await using edge = await startEdge(core)
-  const phone = new Phone(edge.node, await anna.api.pagers.add.mutate({ name: 'Phone' }))
-  const streams = [await phone.stream(), await phone.socket()]
-  const client = await edge.node.connect(anna)
-  const expectRefusals = async () => {
-    const why = 'no longer accepts'
-    await expect(phone.poll()).rejects.toThrow(why)
-    await expect(edge.node.api(anna.token).messages.page.query({ channel })).rejects.toThrow(why)
-    const file = await phone.get('/files/f_00000000000000000000', { authorization: `Bearer ${anna.token}` })
-    expect(file.body).toContain(why)
-    await (await edge.node.raw()).closed
-  }
-
-  await api.edges.remove.mutate({ id: edge.id })
-  await client.closed
-  await eventually('the end of both streams', () => streams.every(({ isClosed }) => isClosed))
-  await expectRefusals()
-  edge.line.cut()
-  await edge.node.restart()
-  await expectRefusals()
+  ).toEqual(['erased person', `${operator.name}, erased person`, ben.name])
 })

@@ -7,7 +7,7 @@ import { promisify } from 'node:util'
 import { connect } from '@holdfast/api/sdk/node'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
-import { startEdge } from '../edge-harness.ts'
+import { cutLink, startEdge } from '../edge-harness.ts'
 import { upload } from '../file-client.ts'
 import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
 
@@ -148,8 +148,7 @@ test('during an outage an edge node applies the filters to stored and queued mes
   await using edge = await startEdge(node)
   const [annaThere, benThere] = [await edge.node.signIn('anna'), await edge.node.signIn('ben')]
   const client = await edge.node.connect(benThere)
-  edge.line.cut()
-  await client.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   // Until the outage, the core answers searches from its own index.
   await eventually('the edge node has indexed', async () => (await find('pump', annaThere)).length === 3)
   client.send({ t: 'send', channel: ops, id: 'queued', body: 'valve queued' })

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import Database from 'better-sqlite3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { undeliveredFilesSql } from '../../src/state/apply/set-aside.ts'
-import { startEdge, type TestEdge } from '../edge-harness.ts'
+import { cutLink, startEdge, type TestEdge } from '../edge-harness.ts'
 import { ask, upload } from '../file-client.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import type { RawClient } from '../raw-client.ts'
@@ -31,8 +31,7 @@ async function refuse(channel: string, count: number, write: (client: RawClient)
   const client = await edge.node.connect(ann)
   const { id } = await messages.post.mutate({ channel, text: 'sync' })
   await eventually('replication', () => JSON.stringify(client.frames).includes(id))
-  edge.line.cut()
-  await client.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   await write(client)
   await channels.archive.mutate({ id: channel })
   edge.line.repair()

@@ -4,10 +4,13 @@ import { promisify } from 'node:util'
 import { operationKinds } from '@holdfast/api/contract/protocol'
 import { connect } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
-import { startEdge } from '../../../test/edge-harness.ts'
-import { type Person, startNode, type TestNode } from '../../../test/harness.ts'
+import { cutLink } from '../../../test/edge-harness.ts'
+import type { Person, TestNode } from '../../../test/harness.ts'
+import { changeSettings, sharedFacility } from '../../../test/shared-facility.ts'
 import { repoRoot } from '../../../test/source-files.ts'
 import { caFile, terminal } from '../../../test/terminal.ts'
+
+const shared = sharedFacility()
 
 /** A connection that names every kind of operation. */
 async function device(node: TestNode, { token }: Person) {
@@ -18,12 +21,13 @@ async function device(node: TestNode, { token }: Person) {
 }
 
 test('preferences reach every device of their user and nobody else, also during an outage', async () => {
-  await using core = await startNode({ policy: { deviceApproval: 'auto' } })
-  const [anna, ben] = [await core.newPerson({ name: 'anna' }), await core.newPerson({ name: 'ben' })]
+  const core = shared.node
+  await changeSettings(core, { deviceApproval: 'auto' })
+  const [anna, ben] = [await core.newPerson(), await core.newPerson()]
   const channel = await core.newChannel([anna, ben])
-  await using edge = await startEdge(core)
-  const holdfast = await terminal(edge.node, 'anna')
-  const [annaAtSite, benAtSite] = [await edge.node.signIn('anna'), await edge.node.signIn('ben')]
+  const edge = await shared.edge()
+  const holdfast = await terminal(edge.node, anna.name)
+  const [annaAtSite, benAtSite] = [await edge.node.signIn(anna.name), await edge.node.signIn(ben.name)]
   const [phone, laptop] = [await device(edge.node, annaAtSite), await device(core, anna)]
   const others = [await device(edge.node, benAtSite), await device(core, ben)]
   const level = (client: typeof phone, notify: string) =>
@@ -42,8 +46,7 @@ test('preferences reach every device of their user and nobody else, also during 
     expect(await client.next('preferences', (frame) => 'quietHours' in frame)).toMatchObject({ quietHours })
   }
 
-  edge.line.cut()
-  await phone.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   const queued = await holdfast('channel', 'notify', channel, 'none', '--json')
   expect(JSON.parse(queued)).toEqual({ channel, level: 'none', pending: true })
   expect(await phone.next('pending')).toMatchObject({ kind: 'preference', data: { notify: 'none' } })
@@ -63,7 +66,7 @@ test('preferences reach every device of their user and nobody else, also during 
 })
 
 test('both SDKs set and read the level', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const channel = await node.newChannel([node.owner])
   const ca = caFile(node)
   const { token } = node.owner

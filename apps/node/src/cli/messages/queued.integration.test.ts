@@ -1,34 +1,38 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { bodiesAt, courierWith, startEdge } from '../../../test/edge-harness.ts'
-import { eventually, startNode } from '../../../test/harness.ts'
+import { bodiesAt, connectAtSite, courierWith, cutLink } from '../../../test/edge-harness.ts'
+import { eventually } from '../../../test/harness.ts'
+import { changeSettings, sharedFacility } from '../../../test/shared-facility.ts'
 import { tempFolder, terminal } from '../../../test/terminal.ts'
 
+const shared = sharedFacility()
+
 test('queued messages are answered, edited, pinned and withdrawn during an outage', async () => {
-  await using core = await startNode({ policy: { deviceApproval: 'auto' } })
-  const people = await Promise.all(['anna', 'ben', 'cy'].map((name) => core.newPerson({ name })))
-  const [annaAtCore, , cyAtCore] = people
-  if (!annaAtCore || !cyAtCore) throw new Error('the people were not created')
-  const channel = await core.newChannel(people)
-  const members = people.map(({ id }) => id)
-  const news = await core.owner.api.channels.create.mutate({ name: 'news', kind: 'announcement', members })
-  await core.owner.api.messages.post.mutate({ channel: news.id, text: 'Storm warning' })
-  await using edge = await startEdge(core)
-  const [anna, ben] = [await terminal(edge.node, 'anna'), await terminal(edge.node, 'ben')]
-  const cy = await edge.node.signIn('cy')
-  const site = await edge.node.connect(cy)
+  const core = shared.node
+  await changeSettings(core, { deviceApproval: 'auto' })
+  const [annaAtCore, benAtCore, cyAtCore] = [
+    await core.newPerson(),
+    await core.newPerson(),
+    await core.newPerson(),
+  ]
+  const people = [annaAtCore, benAtCore, cyAtCore]
+  const [channel, news] = [await core.newChannel(people), await core.newChannel(people, 'announcement')]
+  await core.owner.api.messages.post.mutate({ channel: news, text: 'Storm warning' })
+  const edge = await shared.edge()
+  const [anna, ben] = [await terminal(edge.node, annaAtCore.name), await terminal(edge.node, benAtCore.name)]
+  const cy = await edge.node.signIn(cyAtCore.name)
+  await edge.node.connect(cy)
   await anna('send', channel, 'stored')
   await anna('send', channel, 'pinned before')
   await anna('pin', channel, '2')
   const remote = await core.connect(cyAtCore)
-  edge.line.cut()
-  await site.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   // A session opened during the outage signs its writes.
   await anna.login()
 
   await expect(ben('edit', channel, '1', 'mine')).rejects.toThrow(/own messages|author/)
-  await expect(ben('pin', 'news', '1')).rejects.toThrow(/pin|post/)
+  await expect(ben('pin', news, '1')).rejects.toThrow(/pin|post/)
   await expect(ben('pin', channel, '9')).rejects.toThrow('There is no message 9')
   await expect(ben('send', channel, 'hi', '--reply', 'typo')).rejects.toThrow('ID of a queued message')
   await anna('send', channel, 'valve 3', '--id', 'valve')
@@ -43,11 +47,13 @@ test('queued messages are answered, edited, pinned and withdrawn during an outag
   await anna('send', channel, 'secret', '--id', 'oops')
   await anna('edit', channel, 'oops', 'secret, edited')
   await anna('delete', channel, 'oops')
+  // The message leaves the outbox just after its deletion is confirmed.
+  await expect.poll(() => ben('tail', channel, '--no-follow')).not.toContain('secret')
   await edge.node.kill('SIGKILL')
   await edge.node.startAgain()
   await expect(anna('send', channel, 'secret', '--id', 'oops')).rejects.toThrow('withdrawn')
   const tail = await ben('tail', channel, '--no-follow')
-  expect(tail).toContain('anna (queued valve)  valve 3')
+  expect(tail).toContain(`${annaAtCore.name} (queued valve)  valve 3`)
   expect(tail).toContain('(reply to valve) on my way')
   expect(tail).not.toContain('secret')
 
@@ -69,15 +75,15 @@ test('queued messages are answered, edited, pinned and withdrawn during an outag
 })
 
 test('a withdrawn message that a courier has already taken ends as an ordinary deletion', async () => {
-  await using core = await startNode({ policy: { deviceApproval: 'auto' } })
-  const person = await core.newPerson({ name: 'anna' })
+  const core = shared.node
+  await changeSettings(core, { deviceApproval: 'auto' })
+  const person = await core.newPerson()
   const channel = await core.newChannel([person])
-  await using edge = await startEdge(core)
-  const anna = await terminal(edge.node, 'anna')
+  const edge = await shared.edge()
+  const anna = await terminal(edge.node, person.name)
   await anna('send', channel, 'before')
-  const site = await edge.node.connect(await edge.node.signIn('anna'))
-  edge.line.cut()
-  await site.next('notice', ({ code }) => code === 'home')
+  const site = await connectAtSite(edge, person)
+  await cutLink(edge)
   await anna('send', channel, 'too late', '--id', 'late')
   const courier = courierWith(join(tempFolder(), 'courier'))
   await courier('export', edge.node)
@@ -90,20 +96,22 @@ test('a withdrawn message that a courier has already taken ends as an ordinary d
 })
 
 test('repeating a queued message with a file uploads nothing, and the message is delivered', async () => {
-  await using core = await startNode({ policy: { deviceApproval: 'auto' } })
-  const person = await core.newPerson({ name: 'anna' })
+  const core = shared.node
+  await changeSettings(core, { deviceApproval: 'auto' })
+  const person = await core.newPerson()
   const channel = await core.newChannel([person])
-  await using edge = await startEdge(core)
-  const anna = await terminal(edge.node, 'anna')
-  const site = await edge.node.connect(await edge.node.signIn('anna'))
-  edge.line.cut()
-  await site.next('notice', ({ code }) => code === 'home')
+  const edge = await shared.edge()
+  const anna = await terminal(edge.node, person.name)
+  const site = await connectAtSite(edge, person)
+  await cutLink(edge)
   await anna('logout')
   await anna.login()
   const file = join(tempFolder(), 'leak.txt')
   writeFileSync(file, 'x'.repeat(1024 ** 2))
+  const cachedFiles = () => readdirSync(join(edge.node.dataDir, 'file-cache', 'files')).length
+  const before = cachedFiles()
   for (let i = 0; i < 2; i++) await anna('send', channel, 'the leak', '--file', file, '--id', 'leak')
-  expect(readdirSync(join(edge.node.dataDir, 'file-cache', 'files'))).toHaveLength(1)
+  expect(cachedFiles()).toBe(before + 1)
   edge.line.repair()
   expect(await site.next('entry')).toMatchObject({ body: 'the leak', files: [{ name: 'leak.txt' }] })
 

@@ -1,16 +1,20 @@
 import { expect, test } from 'vitest'
-import { startEdge } from '../../../test/edge-harness.ts'
-import { eventually, startNode } from '../../../test/harness.ts'
+import { connectAtSite, cutLink } from '../../../test/edge-harness.ts'
+import { eventually } from '../../../test/harness.ts'
+import { sharedFacility } from '../../../test/shared-facility.ts'
 import { terminal } from '../../../test/terminal.ts'
 
+const shared = sharedFacility()
+
 test('reactions work at the core and during an outage, and are neither unread nor lost', async () => {
-  await using core = await startNode()
-  const people = [await core.newPerson({ name: 'anna' }), await core.newPerson({ name: 'ben' })]
+  const core = shared.node
+  const people = [await core.newPerson(), await core.newPerson()]
+  const [annaName, benName] = people.map(({ name }) => name)
   const channel = await core.newChannel(people)
-  await using edge = await startEdge(core)
+  const edge = await shared.edge()
   const [anna, ben] = [
-    await terminal(core, 'anna', '--no-device'),
-    await terminal(edge.node, 'ben', '--no-device'),
+    await terminal(core, annaName, '--no-device'),
+    await terminal(edge.node, benName, '--no-device'),
   ]
   const reactions = async (run) =>
     (await run('reactions', channel, '1', '--json')).split('\n').filter(Boolean).map(JSON.parse)
@@ -18,20 +22,19 @@ test('reactions work at the core and during an outage, and are neither unread no
   expect(await anna('reactions', channel, '1')).toBe('This message has no reactions.\n')
   await anna('react', channel, '1', '👍')
   await ben('react', channel, '1', ':thumbsup:')
-  expect(await ben('reactions', channel, '1')).toBe('👍  2  anna, ben\n')
+  expect(await ben('reactions', channel, '1')).toBe(`👍  2  ${annaName}, ${benName}\n`)
   await expect(anna('react', channel, '1', 'yes please')).rejects.toThrow('Use one emoji')
   await expect(anna('react', channel, '2', '👍')).rejects.toThrow('There is no message 2')
   await expect(anna('reactions', channel, '9')).rejects.toThrow('There is no message 9')
 
-  const oldClient = await edge.node.connect(await edge.node.signIn('ben'))
-  edge.line.cut()
-  await oldClient.next('notice', ({ code }) => code === 'home')
+  const oldClient = await connectAtSite(edge, people[1])
+  await cutLink(edge)
   expect(await ben('react', channel, '1', '👀')).toContain('Queued at this site')
   await ben('react', channel, '1', '👍', '--remove')
   await expect(ben('react', channel, '9', '👍')).rejects.toThrow('There is no message 9')
   const expected = [
-    { emoji: '👍', count: 1, people: ['anna'] },
-    { emoji: '👀', count: 1, people: ['ben'] },
+    { emoji: '👍', count: 1, people: [annaName] },
+    { emoji: '👀', count: 1, people: [benName] },
   ]
   expect(await reactions(ben)).toEqual(expected)
   expect(await ben('tail', channel, '--no-follow')).toContain('(queued)  reacted with 👀 to message 1')

@@ -1,25 +1,23 @@
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { connect } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
-import { runCommand } from '../../../test/command.ts'
-import { startEdge } from '../../../test/edge-harness.ts'
-import { eventually, startNode, testPassword } from '../../../test/harness.ts'
+import { cutLink } from '../../../test/edge-harness.ts'
+import { changeSettings, sharedFacility } from '../../../test/shared-facility.ts'
 import { repoRoot } from '../../../test/source-files.ts'
+import { caFile, terminal } from '../../../test/terminal.ts'
 
+const shared = sharedFacility()
 const python = `
 import holdfast, sys
 url, token, ca, channel = sys.argv[1:]
 print([message.seq for message in holdfast.Client(url, token, ca).thread(channel, 4)])`
 
 test('the command line and both SDKs read a whole thread, also at an edge node during an outage', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-thread-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  await using core = await startNode({ policy: { deviceApproval: 'auto' } })
-  const [anna, eve] = [await core.newPerson({ name: 'anna' }), await core.newPerson()]
+  const core = shared.node
+  await changeSettings(core, { deviceApproval: 'auto' })
+  const [anna, eve] = [await core.newPerson(), await core.newPerson()]
   const channel = await core.newChannel([anna])
   const client = core.sdk(anna)
   await client.send(channel, 'Pump 3 is hot')
@@ -37,40 +35,26 @@ test('the command line and both SDKs read a whole thread, also at an edge node d
     'There is no message 999',
   )
 
-  const [password, ca] = [join(folder, 'password'), join(folder, 'ca.pem')]
-  writeFileSync(password, testPassword, { mode: 0o600 })
-  writeFileSync(ca, core.ca)
   const program = await connect({ url: core.url, ca: core.ca, token: anna.token })
   onTestFinished(() => program.close())
   expect((await program.thread(channel, 4)).map(({ seq }) => seq)).toEqual(expected)
   const { stdout } = await promisify(execFile)(
     '/usr/bin/python3',
-    ['-B', '-c', python, core.url, anna.token, ca, channel],
+    ['-B', '-c', python, core.url, anna.token, caFile(core), channel],
     { cwd: join(repoRoot, 'packages/api/src/sdk') },
   )
   expect(JSON.parse(stdout)).toEqual(expected)
 
-  await using edge = await startEdge(core)
-  const run = async (...args: string[]) => {
-    const { code, out, err } = await runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
-    expect(code, err).toBe(0)
-    return out
-  }
-  await run('login', '--url', edge.node.url, '--ca', ca, '--user', 'anna', '--password-file', password)
-  const site = await edge.node.connect(await edge.node.signIn('anna'))
-  await eventually(
-    'the backfill',
-    async () => (await site.history(channel, { before: 2 })).entries.length > 0,
-  )
-  edge.line.cut()
-  await site.next('notice', ({ code }) => code === 'home')
+  const edge = await shared.edge()
+  const run = await terminal(edge.node, anna.name)
+  await cutLink(edge)
   await run('send', channel, 'On my way', '--reply', '3', '--id', 'way')
   await run('send', channel, 'Me too', '--reply', 'way')
   await run('send', channel, 'Pizza', '--reply', '2')
   const lines = (await run('thread', channel, '4', '--json')).trim().split('\n')
   const entries = lines.map((line) => JSON.parse(line) as { seq?: number })
   expect(entries.map(({ seq }) => seq)).toEqual([...expected, undefined, undefined])
-  expect(entries[1]).toMatchObject({ body: 'How hot, exactly?', fromName: 'anna', target: 1 })
+  expect(entries[1]).toMatchObject({ body: 'How hot, exactly?', fromName: anna.name, target: 1 })
   expect(entries.slice(-2)).toMatchObject([{ body: 'On my way', pending: true }, { body: 'Me too' }])
   expect(await run('thread', channel, '2')).toMatch(/^ +2 .*Lunch\?\n.*\(reply to 2\) Pizza\n$/)
 })

@@ -3,15 +3,15 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { connect } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
-import { startEdge } from '../../../../test/edge-harness.ts'
+import { cutLink } from '../../../../test/edge-harness.ts'
 import { eventually } from '../../../../test/harness.ts'
 import { nextId } from '../../../../test/raw-client.ts'
-import { sharedNode } from '../../../../test/shared-facility.ts'
+import { sharedFacility, uniqueName } from '../../../../test/shared-facility.ts'
 import { repoRoot } from '../../../../test/source-files.ts'
 import { caFile, terminal } from '../../../../test/terminal.ts'
 import { escalatingChannel, nextAlarm, perform } from '../runtime/runtime-fixture.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const ack = { withinMs: 3_600_000, from: 'any' } as const
 const raise = (channel: string) =>
   shared.node.owner.api.messages.post.mutate({ channel, text: 'Pump 3 is hot', ack })
@@ -32,7 +32,10 @@ test('the command reports on readable channels, and a channel named "report" kee
   ])
   await expect(node.api(ann.token).alarms.report.query({ channel: foreign })).rejects.toThrow('channel')
 
-  await node.owner.api.channels.create.mutate({ name: 'report', kind: 'group', members: [ann.id] })
+  const { channels } = node.owner.api
+  const { id } = await channels.create.mutate({ name: 'report', kind: 'group', members: [ann.id] })
+  // The name changes the meaning of the command for the owner too.
+  onTestFinished(async () => void (await channels.update.mutate({ id, name: uniqueName('report') })))
   await raise('report')
   const { out, err } = await asAnn.result('alarms', 'report', '--json')
   expect(JSON.parse(out)).toMatchObject({ channelName: 'report', text: 'Pump 3 is hot' })
@@ -47,8 +50,16 @@ test('both SDKs report to a program that may read', async () => {
   const { node } = shared
   const channel = await node.newChannel([])
   const { tokens } = node.owner.api
-  const { token } = await tokens.create.mutate({ name: 'wallboard', channels: [channel], can: ['read'] })
-  const sensor = await tokens.create.mutate({ name: 'sensor', channels: [channel], can: ['post'] })
+  const { token } = await tokens.create.mutate({
+    name: uniqueName('wallboard'),
+    channels: [channel],
+    can: ['read'],
+  })
+  const sensor = await tokens.create.mutate({
+    name: uniqueName('sensor'),
+    channels: [channel],
+    can: ['post'],
+  })
   await raise(channel)
   const program = await connect({ url: node.url, ca: node.ca, token })
   onTestFinished(() => program.close())
@@ -69,12 +80,11 @@ print(json.dumps(holdfast.Client(url, token, ca=ca).alarm_report(from_=first, to
 test('during an outage, a site counts its queue and marks the report as partial', async () => {
   const { node: core } = shared
   const { anna, ben, channel } = await escalatingChannel(core)
-  await using edge = await startEdge(core)
+  const edge = await shared.edge()
   const [sender, recipient] = [await edge.node.connect(anna), await edge.node.connect(ben)]
   await raise(channel)
   const stored = await nextAlarm(recipient, ({ text }) => text === 'Pump 3 is hot')
-  edge.line.cut()
-  await sender.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   await raise(channel)
   perform(recipient, 'acknowledge', stored)
   await nextAlarm(recipient, ({ closed }) => closed !== null)

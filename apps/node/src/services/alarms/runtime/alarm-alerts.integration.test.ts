@@ -1,16 +1,18 @@
 import { expect, test } from 'vitest'
 import { runCommand } from '../../../../test/command.ts'
-import { startEdge } from '../../../../test/edge-harness.ts'
-import { startNode } from '../../../../test/harness.ts'
+import { cutLink } from '../../../../test/edge-harness.ts'
 import { nextId } from '../../../../test/raw-client.ts'
+import { sharedFacility } from '../../../../test/shared-facility.ts'
 import { nextAlarm } from './runtime-fixture.ts'
 
+const shared = sharedFacility()
+
 test('during an outage, a site judges only queued alarms, updates and requests for help', async () => {
-  await using core = await startNode()
+  const core = shared.node
   const [anna, ben] = [await core.newPerson(), await core.newPerson()]
   const create = async () => core.newChannel([anna, ben])
   const [stored, queued, updated, help] = [await create(), await create(), await create(), await create()]
-  await using edge = await startEdge(core)
+  const edge = await shared.edge()
   const [sender, recipient] = [await edge.node.connect(anna), await edge.node.connect(ben)]
   const send = async (channel: string, body: string, withinMs: number, from = 'any') => {
     sender.send({ t: 'send', channel, id: nextId(), body, ack: { withinMs, from }, alarmKey: 'gas' })
@@ -22,8 +24,7 @@ test('during an outage, a site judges only queued alarms, updates and requests f
   const openAtSite = async () => (await edge.node.api(ben.token).alarms.list.query()).alarms
   await expect.poll(async () => (await openAtSite()).filter(({ seq }) => seq > 0)).toHaveLength(3)
   const seq = (await openAtSite()).find(({ channel }) => channel === help)?.seq
-  edge.line.cut()
-  await sender.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
 
   await send(queued, 'Gas in hall 4', 1000)
   await send(updated, 'Fire in hall 2', 1000)

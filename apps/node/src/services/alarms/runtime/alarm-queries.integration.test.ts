@@ -1,8 +1,10 @@
 import type { Priority } from '@holdfast/api/contract/names'
 import { expect, test } from 'vitest'
-import { startEdge } from '../../../../test/edge-harness.ts'
-import { eventually, type Person, startNode, type TestNode } from '../../../../test/harness.ts'
+import { addEdge, cutLink } from '../../../../test/edge-harness.ts'
+import { eventually, type Person, type TestNode } from '../../../../test/harness.ts'
+import { sharedFacility } from '../../../../test/shared-facility.ts'
 
+const shared = sharedFacility()
 const any = { withinMs: 600_000, from: 'any' } as const
 const all = { ...any, from: 'all' } as const
 let made = 0
@@ -26,12 +28,8 @@ const alarmOf = async ({ api }: Person, channel: string, seq: number) =>
   (await api.alarms.list.query({ channel, seqs: [seq] })).alarms[0]
 
 test('alarms are acknowledged, grouped, cleared and audited, and survive a restart', async () => {
-  await using node = await startNode()
-  const [anna, ben, outsider] = [
-    await node.newPerson({ name: 'anna' }),
-    await node.newPerson({ name: 'ben' }),
-    await node.newPerson(),
-  ]
+  const { node } = shared
+  const [anna, ben, outsider] = [await node.newPerson(), await node.newPerson(), await node.newPerson()]
   const { owner } = node
   const channel = await node.newChannel([anna, ben], 'announcement')
   const post = async (fields = {}) =>
@@ -75,7 +73,7 @@ test('alarms are acknowledged, grouped, cleared and audited, and survive a resta
     closed: { reason: 'acknowledged' },
   })
   expect(await byOwner('remind', first)).toMatchObject({ code: 'conflict' })
-  const { rows: events } = await owner.api.audit.search.query({ action: 'alarm.' })
+  const { rows: events } = await owner.api.audit.search.query({ action: 'alarm.', target: channel })
   expect(events.map(({ action }) => action).sort()).toEqual(
     ['acknowledged', 'acknowledged', 'closed', 'opened', 'reminded'].map((name) => `alarm.${name}`),
   )
@@ -97,12 +95,12 @@ test('alarms are acknowledged, grouped, cleared and audited, and survive a resta
     return answer.recipients[1]?.received && answer
   })
   expect(recipients).toMatchObject([
-    { person: 'anna', acknowledged: true, read: true, reachable: 'chat' },
-    { person: 'ben', acknowledged: false, acknowledgedAt: null, read: false },
+    { person: anna.name, acknowledged: true, read: true, reachable: 'chat' },
+    { person: ben.name, acknowledged: false, acknowledgedAt: null, read: false },
   ])
 
   await node.restart()
-  const open = async () => (await node.owner.api.alarms.list.query()).alarms
+  const open = async () => (await node.owner.api.alarms.list.query({ channel })).alarms
   expect(await open()).toMatchObject([{ seq: rollCall, acknowledged: 1, mine: null, canManage: true }])
   const again = await operator(node, ben, channel)
   expect(await node.owner.api.alarms.unreachable.query({ channel })).toMatchObject({
@@ -115,7 +113,7 @@ test('alarms are acknowledged, grouped, cleared and audited, and survive a resta
 })
 
 test('the frame of a reminder differs from that of a repeat', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const anna = await node.newPerson()
   const channel = await node.newChannel([anna])
   const [atAnna, byOwner] = [await node.connect(anna), await operator(node, node.owner, channel)]
@@ -127,7 +125,7 @@ test('the frame of a reminder differs from that of a repeat', async () => {
 })
 
 test('a member who has muted the channel is unreachable for an alarm below urgent', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const [anna, ben] = [await node.newPerson(), await node.newPerson()]
   const channel = await node.newChannel([anna, ben])
   const [atAnna] = [await node.connect(anna), await node.connect(ben)]
@@ -142,26 +140,22 @@ test('a member who has muted the channel is unreachable for an alarm below urgen
 })
 
 test('a site has the alarms of its channels, and queues acknowledgements during an outage', async () => {
-  await using core = await startNode({ policy: { deviceApproval: 'auto' } })
-  const people = [
-    await core.newPerson({ name: 'anna' }),
-    await core.newPerson({ name: 'ben' }),
-    await core.newPerson({ name: 'cara' }),
-  ] as const
+  const core = shared.node
+  const people = [await core.newPerson(), await core.newPerson(), await core.newPerson()] as const
   const channel = await core.newChannel(people)
   const post = async () =>
     (await people[0].api.messages.post.mutate({ channel, text: 'Muster', ack: all })).seq
   const byCara = await operator(core, people[2], channel)
   const copied = await post()
   await byCara('acknowledge', copied)
-  await using edge = await startEdge(core)
-  const [anna, ben] = [await edge.node.signIn('anna'), await edge.node.signIn('ben')]
+  // A new edge node, because the initial sync copies the alarms separately.
+  const edge = await addEdge(core, { channels: [channel] })
+  const [anna, ben] = [await edge.node.signIn(people[0].name), await edge.node.signIn(people[1].name)]
   const [byAnna, byBen] = [await operator(edge.node, anna, channel), await operator(edge.node, ben, channel)]
   const live = await post()
   await byBen('acknowledge', live)
 
-  edge.line.cut()
-  await byBen.client.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   expect((await ben.api.alarms.list.query()).alarms).toMatchObject([
     { seq: live, text: 'Muster', recipients: 3, acknowledged: 1, mine: 'acknowledged' },
     { seq: copied, acknowledged: 1, mine: 'waiting' },
@@ -176,15 +170,15 @@ test('a site has the alarms of its channels, and queues acknowledgements during 
     (await api.alarms.recipients.query({ channel, ...target })).recipients.filter((each) => each.acknowledged)
   for (const target of [queued, { seq: copied }])
     await eventually('the queued acknowledgement', async () =>
-      (await answered(anna, target)).some(({ person }) => person === 'ben'),
+      (await answered(anna, target)).some(({ person }) => person === ben.name),
     )
 
   edge.line.repair()
   await byBen.client.next('pending', (frame) => frame.applied === true && frame.queued !== undefined)
-  expect(await answered(people[0], queued)).toMatchObject([{ person: 'ben', site: 'pier' }])
+  expect(await answered(people[0], queued)).toMatchObject([{ person: ben.name, site: edge.name }])
   expect(await answered(people[0], { seq: copied })).toMatchObject([
-    { person: 'ben', site: 'pier' },
-    { person: 'cara' },
+    { person: ben.name, site: edge.name },
+    { person: people[2].name },
   ])
   await byAnna.client.ping()
   expect(byAnna.client.all('pending').filter(({ kind }) => kind !== 'text')).toEqual([])

@@ -1,30 +1,25 @@
 import { expect, test } from 'vitest'
-import { startEdge, type TestEdge } from '../../../../test/edge-harness.ts'
-import { eventually, type Person, startNode } from '../../../../test/harness.ts'
+import { cutLink, type TestEdge } from '../../../../test/edge-harness.ts'
+import type { Person } from '../../../../test/harness.ts'
 import { nextId } from '../../../../test/raw-client.ts'
+import { settled } from '../../../../test/settled.ts'
+import { sharedFacility } from '../../../../test/shared-facility.ts'
 import { escalatingChannel, messageCounts, nextAlarm, nextRing, perform } from './runtime-fixture.ts'
 
+const shared = sharedFacility()
 const openAt = async ({ node }: TestEdge, { token }: Person) =>
   (await node.api(token).alarms.list.query()).alarms
 
-async function drained({ node }: TestEdge, { token }: Person): Promise<void> {
-  await eventually('the outbox is empty', async () => {
-    const client = await node.raw()
-    const { home } = await client.authenticate(token)
-    await client.close()
-    return home?.isConnected && home.waiting === 0
-  })
-}
-
 test('a site repeats and escalates during an outage, and each step is stored once afterwards', async () => {
-  await using core = await startNode()
+  const core = shared.node
   const { anna, chief, channel, targets } = await escalatingChannel(core)
-  await using edge = await startEdge(core)
+  const edge = await shared.edge()
   const [atAnna, atChief] = [await edge.node.connect(anna), await edge.node.connect(chief)]
   const ack = { withinMs: 3000, from: 'any' } as const
   await core.owner.api.messages.post.mutate({ channel, text: 'Crane 1 overload', ack })
   const alarm = await nextAlarm(atAnna, ({ text }) => text === 'Crane 1 overload')
-  edge.line.cut()
+  const logLength = edge.node.log.length
+  edge.line.hold()
 
   expect(await nextRing(atAnna)).toMatchObject({ id: alarm.id, remainingMs: 0 })
   for (const target of targets)
@@ -35,20 +30,19 @@ test('a site repeats and escalates during an outage, and each step is stored onc
   expect(await openAt(edge, chief)).toEqual([])
 
   edge.line.repair()
-  await drained(edge, anna)
+  await settled(core, edge.node)
   expect(await messageCounts(core, chief, targets)).toEqual([1, 1])
-  expect((await core.owner.api.alarms.list.query()).alarms).toEqual([])
-  expect(edge.node.log).not.toContain('rejected')
+  for (const { api } of [anna, chief]) expect((await api.alarms.list.query()).alarms).toEqual([])
+  expect(edge.node.log.slice(logLength)).not.toContain('rejected')
 })
 
 test('alarms are raised, escalated and answered wholly during an outage, across a restart of the edge node', async () => {
-  await using core = await startNode()
+  const core = shared.node
   const { anna, ben, chief, channel, targets } = await escalatingChannel(core)
-  await using edge = await startEdge(core)
+  const edge = await shared.edge()
   const [sender, recipient] = [await edge.node.connect(anna), await edge.node.connect(ben)]
   await edge.node.connect(chief)
-  edge.line.cut()
-  await sender.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   const send = (body: string, fields: object) =>
     sender.send({ t: 'send', channel, id: nextId(), body, ...fields })
   const ack = { withinMs: 3_600_000, from: 'any' }
@@ -82,7 +76,7 @@ test('alarms are raised, escalated and answered wholly during an outage, across 
   expect(recipients.filter(({ acknowledged }) => acknowledged)).toMatchObject([{ personId: ben.id }])
 
   edge.line.repair()
-  await drained(edge, anna)
+  await settled(core, edge.node)
   expect(await messageCounts(core, chief, targets)).toEqual([1, 1])
   expect((await ben.api.alarms.list.query({ channel, state: 'all' })).alarms).toMatchObject([
     { text: 'Gas leak', step: 2, takenBy: { person: ben.id }, closed: { reason: 'acknowledged' } },
@@ -93,11 +87,12 @@ test('alarms are raised, escalated and answered wholly during an outage, across 
 })
 
 test('an alarm rings again at the site if the author of its queued acknowledgement has lost access', async () => {
-  await using core = await startNode()
+  const core = shared.node
   const [suspended, removed, other] = [await core.newPerson(), await core.newPerson(), await core.newPerson()]
   const channel = await core.newChannel([suspended, removed, other])
-  await using edge = await startEdge(core)
-  const [atOther, { api }] = [await edge.node.connect(other), core.owner]
+  const edge = await shared.edge()
+  const { api } = core.owner
+  await edge.node.connect(other)
   const takers = []
   for (const person of [suspended, removed]) {
     const client = await edge.node.connect(person)
@@ -109,8 +104,7 @@ test('an alarm rings again at the site if the author of its queued acknowledgeme
     })
     takers.push({ client, alarm: await nextAlarm(client, ({ text }) => text === person.id) })
   }
-  edge.line.cut()
-  await atOther.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   for (const { client, alarm } of takers) perform(client, 'acknowledge', alarm)
   await expect.poll(() => openAt(edge, other)).toEqual([])
   await api.people.suspend.mutate({ id: suspended.id })

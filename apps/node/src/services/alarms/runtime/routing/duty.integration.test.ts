@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest'
-import { startEdge } from '../../../../../test/edge-harness.ts'
-import { startNode } from '../../../../../test/harness.ts'
+import { cutLink } from '../../../../../test/edge-harness.ts'
 import { nextId } from '../../../../../test/raw-client.ts'
+import { sharedFacility, uniqueName } from '../../../../../test/shared-facility.ts'
 import { messageCounts, nextAlarm, nextRing, perform } from '../runtime-fixture.ts'
 
+const shared = sharedFacility()
 const ack = { withinMs: 3_600_000, from: 'any' }
 
 async function team(core) {
@@ -23,7 +24,7 @@ async function team(core) {
 }
 
 test('an alarm follows the holder, rings everyone at its deadline, and escalates to a role repeatedly', async () => {
-  await using core = await startNode()
+  const core = shared.node
   const { api } = core.owner
   const { anna, ben, channel, role, send } = await team(core)
   const chiefs = await team(core)
@@ -71,7 +72,7 @@ test('an alarm follows the holder, rings everyone at its deadline, and escalates
 })
 
 test('a holder who has muted the channel is rung', async () => {
-  await using core = await startNode()
+  const core = shared.node
   const { anna, channel, role, send } = await team(core)
   const atAnna = await core.connect(anna)
   await send(atAnna, { t: 'takeDuty', role })
@@ -83,10 +84,10 @@ test('a holder who has muted the channel is rung', async () => {
 })
 
 test('a silence ends with a ring for the faults that are still active', async () => {
-  await using core = await startNode()
+  const core = shared.node
   const { anna, channel, send } = await team(core)
   const { program, token } = await core.owner.api.tokens.create.mutate({
-    name: 'pump',
+    name: uniqueName('pump'),
     channels: [channel],
     can: ['post'],
   })
@@ -122,16 +123,15 @@ test('a silence ends with a ring for the faults that are still active', async ()
 })
 
 test('a site takes a role, silences a key and rings again during an outage, and the core agrees afterwards', async () => {
-  await using core = await startNode()
+  const core = shared.node
   const { anna, ben, channel, role, send } = await team(core)
   await core.owner.api.alarmPolicy.set.mutate({ channel, clearWithinMs: 1000 })
-  await using edge = await startEdge(core)
+  const edge = await shared.edge()
   const [atOwner, atAnna, atBen] = await Promise.all(
     [core.owner, anna, ben].map((each) => edge.node.connect(each)),
   )
   const site = edge.node.api(ben.token)
-  edge.line.cut()
-  await atAnna.next('notice', ({ code }) => code === 'home')
+  await cutLink(edge)
   await send(await core.connect(ben), { t: 'takeDuty', role })
   await send(atOwner, { t: 'silence', key: 'door', forMs: 3_600_000, reason: 'Painting' }, 'pending')
   await send(atOwner, { t: 'send', body: 'Door', ack, alarmKey: 'door' }, 'pending')
@@ -147,7 +147,7 @@ test('a site takes a role, silences a key and rings again during an outage, and 
 
   await edge.node.restart()
   const stateAt = async (api) => [
-    (await api.duty.list.query()).roles[0].people,
+    (await api.duty.list.query()).roles.find(({ id }) => id === role).people,
     (await api.alarms.list.query({ state: 'all' })).alarms,
   ]
   const expected = [
