@@ -19,7 +19,7 @@ import {
   symlinkSync,
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { pinnedNode, root, toolEnv } from '../../scripts/lib/prepare.mjs'
+import { bundleDaemon, pinnedNode, root, toolEnv } from '../../scripts/lib/prepare.mjs'
 import { must, StepError } from '../../scripts/lib/run.mjs'
 
 const product = 'usr/lib/holdfast'
@@ -48,11 +48,14 @@ export async function stage({ to, epochSeconds, etcd = null, units = true }) {
     return join(to, path)
   }
   // Built from scratch: the checkout's own bundle keeps chunks of older builds.
-  await must(pinnedNode, ['scripts/lib/bundle.mjs', root, into(`${product}/app`)], {
+  await must(pinnedNode, ['scripts/lib/bundle.mjs', root, into(`${product}/app`), '--no-sdk'], {
     cwd: root,
     env: toolEnv(),
     advice: 'fix the error above, then run this again',
   })
+  // The SDK takes most of a build's time, and each build replaces it whole.
+  await bundleDaemon()
+  cpSync(join(root, 'apps/node/dist/sdk'), into(`${product}/app/sdk`), { recursive: true })
   for (const { name, files } of nativePackages) {
     const from = join(root, 'node_modules', name)
     if (!existsSync(from)) throw new StepError(`the package ${name} is not installed: run npm ci`)

@@ -91,7 +91,7 @@ function npmEnv() {
 export const runNode = (...args) =>
   must(pinnedNode, args, { cwd: root, env: toolEnv(), advice: 'fix the error above, then run this again' })
 
-async function bundleDaemon() {
+export async function bundleDaemon() {
   await whenChanged({
     name: 'daemon',
     sources: [
