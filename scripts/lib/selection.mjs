@@ -52,10 +52,8 @@ export const fullOnly = [
   'apps/node/test/compat/edge-update.integration.test.ts',
   'apps/node/test/compat/node-jobs.integration.test.ts',
   'apps/node/test/compat/old-command.integration.test.ts',
-  'apps/node/test/compat/old-edge-alarms.integration.test.ts',
   'apps/node/test/compat/old-sdk.integration.test.ts',
   'apps/node/test/compat/relay-gateway-update.integration.test.ts',
-  'apps/node/test/compat/rolling-update.integration.test.ts',
   'apps/node/test/integration/npm-install.integration.test.ts',
   // It needs 2 more browsers.
   'apps/admin/e2e/browsers/core-story.spec.ts',
