@@ -2,7 +2,8 @@
  * Nodes that several tests use. Prefer them in this order: `sharedFacility`, `sharedNode`, and `startNode` only for a test that needs
  * an empty facility, or leaves a node unusable.
  */
-import { afterAll, afterEach, beforeAll } from 'vitest'
+import type { FacilitySettings } from '@holdfast/api/contract/settings'
+import { afterAll, afterEach, beforeAll, onTestFinished } from 'vitest'
 import { endHosts } from './command-pool.ts'
 import { startEdge, type TestEdge } from './edge-harness.ts'
 import { type NodeOptions, startNode, type TestNode } from './harness.ts'
@@ -69,7 +70,7 @@ let isKept = false
 
 /**
  * The facility that the files of a worker pass on. A test creates its own people and channels, without fixed names, and asserts
- * only on those. It neither stops a node nor changes the owner or a setting of the facility.
+ * only on those. It leaves the nodes running and the owner unchanged, and changes settings only with `changeSettings`.
  */
 export function sharedFacility(): Shared {
   beforeAll(async () => {
@@ -85,6 +86,28 @@ export function sharedFacility(): Shared {
     () => ofWorker,
     (started) => withoutCounting(() => started.edge()),
   )
+}
+
+let names = 0
+
+/** A name for a program, group or channel that no other test of this worker uses. */
+export function uniqueName(prefix: string): string {
+  names += 1
+  return `${prefix}${names}`
+}
+
+/** Changes settings of the facility until the test ends. */
+export async function changeSettings(
+  { owner }: TestNode,
+  changes: Partial<Omit<FacilitySettings, 'version'>>,
+): Promise<void> {
+  const { get, update } = owner.api.settings
+  const before = await get.query()
+  await update.mutate({ version: before.version, ...changes })
+  onTestFinished(async () => {
+    const previous = Object.entries(before).filter(([key]) => key in changes)
+    await update.mutate({ version: (await get.query()).version, ...Object.fromEntries(previous) })
+  })
 }
 
 /** Ends the worker's facility unless this file has used it: idle nodes use processor time too. */
