@@ -35,6 +35,7 @@ const quickIntegration = [
   'apps/node/test/integration/sdk.integration.test.ts',
   // A crash and a restore.
   'apps/node/test/chaos/kill.integration.test.ts',
+  'apps/node/test/integration/restarts.integration.test.ts',
   'apps/node/test/integration/restore.integration.test.ts',
   // The data of earlier releases.
   'apps/node/test/compat/old-data.integration.test.ts',

@@ -1,10 +1,11 @@
 /** The API for programs in any language, by a client that is made from its own description. */
 import { procedureKinds } from '@holdfast/api/router/openapi'
-import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js'
+import { Ajv2020 } from 'ajv/dist/2020.js'
 import { expect, test } from 'vitest'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility, uniqueName } from '../shared-facility.ts'
+import { reusedPeople } from './pair.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 
 interface Description {
   openapi: string
@@ -20,8 +21,12 @@ interface Operation {
   schema: object | null
   // biome-ignore lint/suspicious/noExplicitAny: programs in other languages have no types either
   call: (input?: object) => Promise<any>
-  isAnswer: ValidateFunction
+  /** The differences between an answer and its schema. */
+  faultsOf: (answer: object) => unknown[]
 }
+
+/** Each validator runs once at most, so optimizing its code would not pay. */
+const newAjv = () => new Ajv2020({ strict: false, validateFormats: false, code: { optimize: false } })
 
 /** A function for each operation of the description, and its schemas. */
 async function generate(token: string): Promise<Map<string, Operation>> {
@@ -30,7 +35,7 @@ async function generate(token: string): Promise<Map<string, Operation>> {
   const description = JSON.parse(answer.body) as Description
   const { openapi, servers, paths } = description
   expect(openapi).toBe('3.1.0')
-  const ajv = new Ajv2020({ strict: false, validateFormats: false }).addSchema(description, 'api')
+  const ajv = newAjv().addSchema(description, 'api')
   const operations = Object.entries(paths).map(([path, { post }]) => {
     const schema = post.requestBody?.content['application/json'].schema ?? null
     const call = async (input?: object) => {
@@ -42,7 +47,8 @@ async function generate(token: string): Promise<Map<string, Operation>> {
       return { status, ...JSON.parse(body) }
     }
     const place = `api#/paths/~1${post.operationId}/post/responses/200/content/application~1json/schema`
-    return [post.operationId, { schema, call, isAnswer: ajv.compile({ $ref: place }) }] as const
+    const faultsOf = (answer: object) => (ajv.validate({ $ref: place }, answer) ? [] : (ajv.errors ?? []))
+    return [post.operationId, { schema, call, faultsOf }] as const
   })
   return new Map(operations)
 }
@@ -50,8 +56,11 @@ async function generate(token: string): Promise<Map<string, Operation>> {
 test('a client made from the description posts, reads and gets clear refusals', async () => {
   const { node } = shared
   const channel = await node.newChannel([])
-  const owner = await generate(node.owner.token)
-  const made = await owner.get('tokens.create')?.call({ name: 'plc', channels: [channel], can: ['post'] })
+  // Creating a token needs a recent sign-in.
+  const owner = await generate((await node.signIn(node.owner.name)).token)
+  const made = await owner
+    .get('tokens.create')
+    ?.call({ name: uniqueName('plc'), channels: [channel], can: ['post'] })
   expect(made).toMatchObject({ status: 200, result: { token: expect.stringMatching(/^hf_/) } })
   const plc = await generate(made?.result.token)
   const message = { channel, text: 'Pump 3 is hot', id: 'pump-3' }
@@ -72,9 +81,11 @@ test('a client made from the description posts, reads and gets clear refusals', 
 
 test('each schema of the description is one, and takes what the node takes', async () => {
   const operations = await generate(shared.node.owner.token)
-  const ajv = new Ajv2020({ strict: false, validateFormats: false })
-  for (const [name, { schema }] of operations)
+  const ajv = newAjv()
+  for (const [name, { schema, faultsOf }] of operations) {
     if (schema) expect(() => ajv.compile(schema), name).not.toThrow()
+    expect(() => faultsOf({}), name).not.toThrow()
+  }
   const valid = ajv.compile(operations.get('messages.post')?.schema ?? {})
   expect(valid({ channel: 'alarms', text: 'hot', priority: 'urgent' })).toBe(true)
   expect(valid({ channel: 'alarms', text: 'hot', priority: 'hot' })).toBe(false)
@@ -83,8 +94,8 @@ test('each schema of the description is one, and takes what the node takes', asy
 
 test('the node answers what the description says', async () => {
   const { node } = shared
-  const operations = await generate(node.owner.token)
-  const channel = await node.newChannel([await node.newPerson()])
+  const operations = await generate((await node.signIn(node.owner.name)).token)
+  const channel = await node.newChannel([(await reusedPeople(node)).anna])
   const inputs: Record<string, object> = {
     'messages.post': { channel, text: 'Pump 3 is hot' },
     'messages.page': { channel },
@@ -97,11 +108,11 @@ test('the node answers what the description says', async () => {
   const wrong: string[] = []
   let answers = 0
   for (const name of new Set([...Object.keys(inputs), ...queries])) {
-    const { call, isAnswer } = operations.get(name)!
+    const { call, faultsOf } = operations.get(name)!
     const { status, ...answer } = await call(inputs[name])
     if (status !== 200) continue
     answers += 1
-    if (!isAnswer(answer)) wrong.push(`${name}: ${JSON.stringify(isAnswer.errors)}`)
+    for (const fault of faultsOf(answer)) wrong.push(`${name}: ${JSON.stringify(fault)}`)
   }
   expect(wrong).toEqual([])
   expect(answers).toBeGreaterThan(35)

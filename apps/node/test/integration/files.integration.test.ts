@@ -1,42 +1,28 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import {
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setImmediate as turn } from 'node:timers/promises'
-import { download, uploadStack } from '@holdfast/api/client/node-files'
+import { uploadStack } from '@holdfast/api/client/node-files'
 import { upload as sendFile } from '@holdfast/api/client/upload'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { bytesOf } from '../../src/platform/partial-file.ts'
 import { command, runCommand } from '../command.ts'
+import { CutLine } from '../cut-line.ts'
 import { announce, ask, begunDownload, patch, upload } from '../file-client.ts'
-import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { eventually, type TestNode, testPassword } from '../harness.ts'
+import { sharedFacility } from '../shared-facility.ts'
+import { tempFolder } from '../terminal.ts'
+import { pair, reusedPeople } from './pair.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const content = randomBytes(700_000)
 const photo = { name: 'pump.jpg', type: 'image/jpeg' }
 const stored = (dataDir: string) => readdirSync(join(dataDir, 'files'))
 
-async function pair() {
-  const { node } = shared
-  const [anna, ben] = [await node.newPerson(), await node.newPerson()]
-  const channel = await node.newChannel([anna, ben])
-  return { node, anna, ben, channel, a: await node.connect(anna), b: await node.connect(ben) }
-}
-
 test('a message carries a file to everybody in the channel and to nobody else', async () => {
-  const { node, anna, ben, channel, a, b } = await pair()
+  const { node, anna, ben, channel, a, b } = await pair(shared.node)
   const id = await upload(node, anna, content, photo)
   expect((await ask(node, ben, `/files/${id}`))?.status).toBe(404)
   const { seq } = await a.say(channel, 'the pump', { files: [id] })
@@ -50,7 +36,7 @@ test('a message carries a file to everybody in the channel and to nobody else', 
   })
   const part = await ask(node, ben, `/files/${id}`, { headers: { range: 'bytes=65530-65545' } })
   expect(part).toMatchObject({ status: 206, body: content.subarray(65530, 65546) })
-  const eve = await node.newPerson()
+  const { eve } = await reusedPeople(node)
   expect((await ask(node, eve, `/files/${id}`))?.status).toBe(404)
   expect((await ask(node, { token: 'none' }, `/files/${id}`))?.status).toBe(401)
   expect((await b.history(channel, { limit: 1 })).entries[0]?.files).toEqual(entry.files)
@@ -61,7 +47,7 @@ test('a message carries a file to everybody in the channel and to nobody else', 
 })
 
 test('a small file can come with its announcement; what breaks off then leaves nothing', async () => {
-  const { node, anna } = await pair()
+  const { node, anna } = await pair(shared.node)
   const begin = (size: number, body: Uint8Array, more: Partial<Parameters<typeof ask>[3]> = {}) =>
     ask(node, anna, '/files/uploads', {
       method: 'POST',
@@ -105,7 +91,7 @@ test('a small file can come with its announcement; what breaks off then leaves n
 })
 
 test('who asks for it is told the digest of the whole content', async () => {
-  const { node, anna } = await pair()
+  const { node, anna } = await pair(shared.node)
   const id = await upload(node, anna, content, photo)
   const digestOf = async (headers: Record<string, string>) =>
     (await ask(node, anna, `/files/${id}`, { method: 'HEAD', headers }))?.headers['repr-digest']
@@ -117,7 +103,7 @@ test('who asks for it is told the digest of the whole content', async () => {
 })
 
 test('on the disk nothing of it can be read, and it goes with its message', async () => {
-  const { node, anna, channel, a } = await pair()
+  const { node, anna, channel, a } = await pair(shared.node)
   const text = Buffer.from('SECRET PLAN '.repeat(1000))
   const id = await upload(node, anna, text, { name: 'plan.txt', type: 'text/plain' })
   const { seq } = await a.say(channel, 'plan.txt', { files: [id] })
@@ -129,7 +115,7 @@ test('on the disk nothing of it can be read, and it goes with its message', asyn
 })
 
 test('a file can be taken out of its message, which everybody sees', async () => {
-  const { node, anna, ben, channel, a, b } = await pair()
+  const { node, anna, ben, channel, a, b } = await pair(shared.node)
   const id = await upload(node, anna, content, photo)
   const { seq } = await a.say(channel, 'the pump', { files: [id] })
   await expect(ben.api.files.remove.mutate({ id })).rejects.toMatchObject({ code: 'forbidden' })
@@ -140,7 +126,7 @@ test('a file can be taken out of its message, which everybody sees', async () =>
 })
 
 test('the SDK goes on with an upload that was begun before', async () => {
-  const { node, anna } = await pair()
+  const { node, anna } = await pair(shared.node)
   const path = await announce(node, anna, { ...photo, size: content.length })
   await patch(node, anna, path, { from: 0, body: content.subarray(0, 600_000) })
   const progress: number[] = []
@@ -155,98 +141,6 @@ test('the SDK goes on with an upload that was begun before', async () => {
   expect(path.endsWith(id)).toBe(true)
   expect(Math.min(...progress)).toBeGreaterThanOrEqual(600_000)
   expect((await ask(node, anna, `/files/${id}`))?.body.equals(content)).toBe(true)
-})
-
-test('an upload that breaks off goes on where it stopped, also after the node was killed', async () => {
-  await using node = await startNode()
-  const { owner } = node
-  const path = await announce(node, owner, { ...photo, size: content.length })
-  const offset = async () => {
-    const answer = await ask(node, owner, path, { method: 'HEAD' })
-    return Number(answer?.headers['upload-offset'])
-  }
-  await patch(node, owner, path, { from: 0, body: content, cutAfter: 300_000 })
-  const cut = await offset()
-  expect(cut).toBeGreaterThan(0)
-  expect(cut).toBeLessThanOrEqual(300_000)
-  await patch(node, owner, path, { from: cut, body: content.subarray(cut), cutAfter: 200_000 })
-  await node.kill('SIGKILL')
-  await node.startAgain()
-  const later = await offset()
-  expect(later).toBeGreaterThanOrEqual(Math.floor(cut / 65536) * 65536)
-  expect((await patch(node, owner, path, { from: later, body: content.subarray(later) }))?.status).toBe(204)
-  expect(await offset()).toBe(content.length)
-  expect((await ask(node, owner, `/files/${path.split('/').at(-1)}`))?.body.equals(content)).toBe(true)
-})
-
-test('an upload that nobody continues is given up, and none that goes on or has become a file', async () => {
-  await using node = await startNode()
-  const { owner } = node
-  const [path, other] = [
-    await announce(node, owner, { ...photo, size: content.length }),
-    await announce(node, owner, { ...photo, size: content.length }),
-  ]
-  await patch(node, owner, path, { from: 0, body: content.subarray(0, 300_000) })
-  const told = (await ask(node, owner, path, { method: 'HEAD' }))?.headers
-  expect(told?.['upload-metadata']).toMatch(/^filename [\w+/=]+,filetype [\w+/=]+$/)
-  const expires = told?.['upload-expires']
-  expect(Date.parse(String(expires))).toBeGreaterThan(Date.now())
-  const file = await upload(node, owner, content, photo)
-  await node.stop()
-  const recordOf = (of: string) => join(node.dataDir, 'uploads', `${of.split('/').at(-1)}.json`)
-  const change = (of: string, more: object, to = of) =>
-    writeFileSync(
-      recordOf(to),
-      JSON.stringify({ ...JSON.parse(readFileSync(recordOf(of), 'utf8')), ...more }),
-    )
-  change(path, { expiresAt: 1 })
-  change(other, { expiresAt: Date.now() + 3600_000 })
-  // As a process leaves it that is killed just when the log has taken the file.
-  change(path, { id: file }, file)
-  await node.startAgain()
-  const id = other.split('/').at(-1) ?? ''
-  await eventually('its room is free', async () =>
-    readdirSync(join(node.dataDir, 'uploads')).every((name) => name.startsWith(id)),
-  )
-  expect((await ask(node, owner, path, { method: 'HEAD' }))?.status).toBe(404)
-  expect((await ask(node, owner, `/files/${file}`))?.body.equals(content)).toBe(true)
-  const continued = await patch(node, owner, other, { from: 0, body: content.subarray(0, 300_000) })
-  expect(Date.parse(String(continued?.headers['upload-expires']))).toBeGreaterThan(Date.now() + 23 * 3600_000)
-})
-
-test('what a node took is whole after a power cut, and a download goes on where it was', async () => {
-  await using node = await startNode()
-  const { owner } = node
-  const film = randomBytes(30_000_000)
-  const id = await upload(node, owner, film, photo)
-  const taken = new Map<string, Buffer>()
-  const sending = Array.from({ length: 8 }, async () => {
-    for (;;) {
-      const small = randomBytes(20_000)
-      const path = await announce(node, owner, { name: 'small', size: small.length }, small).catch(() => null)
-      if (path === null) return
-      taken.set(path.replace('/uploads', ''), small)
-    }
-  })
-  const access = { urls: [node.url], ca: node.ca, token: owner.token }
-  const content = download({ ...access, id })
-  const parts = [(await content.next()).value as Buffer]
-  await eventually('some are there', async () => taken.size > 50)
-  await node.kill('SIGKILL')
-  await Promise.all(sending)
-  // A power cut takes what the system had not written yet: of small files that may be the content or the name, too.
-  for (const [n, path] of [...taken.keys()].entries()) {
-    const there = join(node.dataDir, path)
-    if (n % 2 === 0) truncateSync(there, 0)
-    else rmSync(there)
-  }
-  await node.startAgain()
-  for await (const part of content) parts.push(part)
-  expect(Buffer.concat(parts).equals(film)).toBe(true)
-  for (const [path, small] of taken) expect((await ask(node, owner, path))?.body.equals(small)).toBe(true)
-  // What it had begun is no file.
-  const { files } = await node.status()
-  expect(files?.count).toBeLessThanOrEqual(taken.size + 1 + sending.length)
 })
 
 test('two clients that finish one upload make one file, which is what both sent', async () => {
@@ -268,7 +162,7 @@ test('two clients that finish one upload make one file, which is what both sent'
 })
 
 test('regression: asking for the upload of somebody else does not interrupt it', async () => {
-  const { node, anna, ben } = await pair()
+  const { node, anna, ben } = await pair(shared.node)
   const path = await announce(node, anna, { ...photo, size: content.length })
   const begun = (goOn: () => void) => void ask(node, ben, path, { method: 'HEAD' }).then(goOn)
   expect((await patch(node, anna, path, { from: 0, body: content, begun }))?.status).toBe(204)
@@ -288,7 +182,7 @@ test('what does not fit is refused, and the upload stays as it was', async () =>
   expect(await refused({ from: 0, body: ten, headers: { 'upload-checksum': 'sha1 AAAA' } })).toBe(460)
   expect(await refused({ from: 0, body: ten, headers: { 'content-type': 'text/plain' } })).toBe(415)
   expect(await refused({ from: 0, body: ten, headers: { 'tus-resumable': '0.2.2' } })).toBe(412)
-  const other = await node.newPerson()
+  const { eve: other } = await reusedPeople(node)
   expect((await ask(node, other, path, { method: 'HEAD' }))?.status).toBe(404)
   expect((await patch(node, other, path, { from: 0, body: ten }))?.status).toBe(404)
   const asJava = { method: 'POST', headers: { 'x-http-method-override': 'PATCH' } }
@@ -297,7 +191,8 @@ test('what does not fit is refused, and the upload stays as it was', async () =>
 })
 
 test('one person has at most 20 unfinished uploads, however many begin at once', async () => {
-  const { node, anna } = await pair()
+  const { node } = shared
+  const anna = await node.newPerson()
   const begin = () => announce(node, anna, { name: 'x', size: 10 })
   const begun = await Promise.allSettled(Array.from({ length: 30 }, begin))
   const paths = begun.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []))
@@ -310,7 +205,7 @@ test('one person has at most 20 unfinished uploads, however many begin at once',
 })
 
 test('an upload of which a part is missing is not finished by who says that it is whole', async () => {
-  const { node, anna } = await pair()
+  const { node, anna } = await pair(shared.node)
   const path = await announce(node, anna, { name: 'x', size: 10 })
   const nothing = { from: 10, body: new Uint8Array() }
   expect((await patch(node, anna, path, nothing))?.status).toBe(409)
@@ -351,28 +246,31 @@ test('an upload ends with its session', async () => {
   expect((await patch(node, anna, path, { from: 0, body: content }))?.status).toBe(401)
 })
 
-test('a download ends with its session', async () => {
-  const { node, ben, channel, a, anna } = await pair()
-  const id = await upload(node, anna, randomBytes(30_000_000), photo)
+test('regression: a download ends with its session, and with the membership that allowed it', async () => {
+  const { node, anna, ben, channel, a } = await pair(shared.node)
+  // More than the socket buffers hold.
+  const id = await upload(node, anna, Buffer.alloc(20_000_000), photo)
   await a.say(channel, 'the pump', { files: [id] })
-  const download = await begunDownload(node, ben, `/files/${id}`)
-  await node.owner.api.people.endSessions.mutate({ id: ben.id })
-  expect(await download.rest()).toBe('cut')
-})
-
-test('regression: a download ends with the membership that allowed it', async () => {
-  const { node, anna, ben, channel, a } = await pair()
-  const id = await upload(node, anna, randomBytes(30_000_000), photo)
-  await a.say(channel, 'the pump', { files: [id] })
-  const download = await begunDownload(node, ben, `/files/${id}`)
+  const leaving = await node.newPerson()
+  await node.owner.api.channels.addMembers.mutate({ id: channel, members: [leaving.id] })
+  const ofLeaving = await begunDownload(node, leaving, `/files/${id}`)
+  await node.owner.api.people.endSessions.mutate({ id: leaving.id })
+  expect(await ofLeaving.rest()).toBe('cut')
+  const ofBen = await begunDownload(node, ben, `/files/${id}`)
   await node.owner.api.channels.removeMembers.mutate({ id: channel, members: [ben.id] })
-  expect(await download.rest()).toBe('cut')
+  expect(await ofBen.rest()).toBe('cut')
 })
 
-/** The command on a machine of its own, signed in with a session bound to a device. */
-async function terminal({ url, ca }: { url: string; ca: string }) {
-  const home = mkdtempSync(join(tmpdir(), 'holdfast-files-'))
+const slowBytesPerSecond = 500_000
+/** Takes 20 s on the slow link. */
+const videoBytes = 10_000_000
+
+/** The command of a new person on a machine of its own, with a link that can be slowed down. */
+async function terminal(node: TestNode) {
+  const home = tempFolder()
   const env = { XDG_CONFIG_HOME: home }
+  const link = await CutLine.open(() => node.port)
+  onTestFinished(() => link[Symbol.asyncDispose]())
   const file = (name: string, bytes: string | Buffer) => {
     writeFileSync(join(home, name), bytes, { mode: 0o600 })
     return join(home, name)
@@ -383,42 +281,39 @@ async function terminal({ url, ca }: { url: string; ca: string }) {
     expect({ code, err }).toMatchObject({ code: 0 })
     return out.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]))
   }
-  /** Begins a command and ends it with a signal as soon as `when` holds. @returns its exit code, null: the signal's */
+  /** Starts a command on the slow link, and sends it a signal as soon as `when` holds. @returns its exit code; null if it was killed */
   const interrupt = async (args: string[], signal: NodeJS.Signals, when: () => boolean) => {
+    link.bytesPerSecond = slowBytesPerSecond
     const child = spawn(command, args, { env: { ...process.env, ...env }, stdio: 'ignore' })
     const ended = once(child, 'exit')
-    while (child.exitCode === null && !when()) await turn()
+    await eventually('the transfer', async () => child.exitCode !== null || when())
     child.kill(signal)
-    return (await ended)[0] as number | null
+    const [code] = await ended
+    link.bytesPerSecond = Number.POSITIVE_INFINITY
+    return code as number | null
   }
+  const person = await node.newPerson()
   const secret = file('password', testPassword)
-  const access = ['--user', ownerName, '--password-file', secret, '--ca', file('ca.pem', ca)]
-  expect(await holdfast('login', '--url', url, ...access)).toMatchObject({ code: 0 })
-  return {
-    home,
-    file,
-    holdfast,
-    json,
-    interrupt,
-    [Symbol.asyncDispose]: async () => rmSync(home, { recursive: true }),
-  }
+  const access = ['--user', person.name, '--password-file', secret, '--ca', file('ca.pem', node.ca)]
+  expect(await holdfast('login', '--url', `https://127.0.0.1:${link.port}`, ...access)).toMatchObject({
+    code: 0,
+  })
+  return { person, channel: await node.newChannel([person]), home, file, holdfast, json, interrupt }
 }
 
 test('the command sends, lists, saves and deletes files', async () => {
-  await using machine = await terminal(shared.node)
-  const { home, file, holdfast, json } = machine
-  await json('channel', 'create', 'plans')
+  const { channel, home, file, holdfast, json } = await terminal(shared.node)
   const plan = file('plan.pdf', Buffer.alloc(200_000, 'plan'))
   const before = stored(shared.node.dataDir)
   // Nothing stays of a message that cannot be sent.
   for (const wrong of [[join(home, 'none')], ['--reply', '99']])
-    expect(await holdfast('send', 'plans', '--file', plan, ...wrong)).toMatchObject({ code: 1 })
+    expect(await holdfast('send', channel, '--file', plan, ...wrong)).toMatchObject({ code: 1 })
   await eventually('its files are gone', async () =>
     stored(shared.node.dataDir).every((id) => before.includes(id)),
   )
-  await json('send', 'plans', '--file', plan)
-  await json('send', 'plans', 'two of them', '--file', plan, file('empty', ''))
-  const files = await json('files', 'list', 'plans')
+  await json('send', channel, '--file', plan)
+  await json('send', channel, 'two of them', '--file', plan, file('empty', ''))
+  const files = await json('files', 'list', channel)
   expect(files).toMatchObject([
     { name: 'plan.pdf', size: 200_000, type: 'application/pdf', seq: 2 },
     { name: 'empty', size: 0, seq: 2 },
@@ -446,7 +341,7 @@ test('the command sends, lists, saves and deletes files', async () => {
   expect(statSync(pipe).isFIFO()).toBe(true)
   expect((await piped).equals(readFileSync(plan))).toBe(true)
   await json('files', 'delete', id)
-  expect(await json('files', 'list', 'plans')).toHaveLength(2)
+  expect(await json('files', 'list', channel)).toHaveLength(2)
   expect(await holdfast('files', 'get', id, '--out', '-')).toMatchObject({ code: 1 })
   expect(await holdfast('files', 'get', id, '--out', copy)).toMatchObject({ code: 1 })
   expect(readdirSync(home).filter((name) => name.startsWith('copy.pdf'))).toEqual([])
@@ -454,12 +349,10 @@ test('the command sends, lists, saves and deletes files', async () => {
 
 test('regression: a download that was interrupted leaves nothing in the next file of that name', async () => {
   const { node } = shared
-  await using machine = await terminal(node)
-  const { home, json, interrupt } = machine
-  const channel = await node.newChannel([node.owner])
-  const client = await node.connect(node.owner)
-  const big = await upload(node, node.owner, Buffer.alloc(60_000_000, 'big'), photo)
-  const other = await upload(node, node.owner, content, photo)
+  const { person, channel, home, json, interrupt } = await terminal(node)
+  const client = await node.connect(person)
+  const big = await upload(node, person, Buffer.alloc(videoBytes, 'big'), photo)
+  const other = await upload(node, person, content, photo)
   await client.say(channel, 'both', { files: [big, other] })
   const copy = join(home, 'plan.pdf')
   const parts = () => readdirSync(home).filter((name) => name.endsWith('.part'))
@@ -472,21 +365,19 @@ test('regression: a download that was interrupted leaves nothing in the next fil
 
 test('regression: an upload that is interrupted is cancelled at the node, and one that is killed goes on', async () => {
   const { node } = shared
-  await using machine = await terminal(node)
-  const { home, json, interrupt } = machine
-  await json('channel', 'create', 'films')
+  const { channel, home, json, interrupt } = await terminal(node)
   const film = join(home, 'film.mp4')
   writeFileSync(film, '')
-  truncateSync(film, 200_000_000)
+  truncateSync(film, videoBytes)
   const uploads = () => readdirSync(join(node.dataDir, 'uploads'))
   const before = uploads()
   const hasBegun = () => uploads().length > before.length
-  const code = await interrupt(['send', 'films', '--file', film], 'SIGINT', hasBegun)
+  const code = await interrupt(['send', channel, '--file', film], 'SIGINT', hasBegun)
   expect({ code, uploads: uploads() }).toEqual({ code: 130, uploads: before })
   const begun = () => uploads().find((name) => !before.includes(name) && !name.includes('.')) ?? ''
   const hasContent = () => begun() !== '' && bytesOf(join(node.dataDir, 'uploads', begun())) > 100_000
-  await interrupt(['send', 'films', '--file', film], 'SIGKILL', hasContent)
+  await interrupt(['send', channel, '--file', film], 'SIGKILL', hasContent)
   const id = begun()
-  await json('send', 'films', '--file', film)
-  expect(await json('files', 'list', 'films')).toMatchObject([{ id, size: 200_000_000 }])
+  await json('send', channel, '--file', film)
+  expect(await json('files', 'list', channel)).toMatchObject([{ id, size: videoBytes }])
 })

@@ -1,26 +1,17 @@
-/** Alarms by plain requests: each arrives once, and whatever is wrong with one gets a clear answer. */
-import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { promisify } from 'node:util'
 import { hookAddress } from '@holdfast/api/contract/tokens'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { hookMessage } from '../../src/http/hook-formats/message.ts'
 import { eventually } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
-import { repoRoot } from '../source-files.ts'
+import { changeSettings, sharedFacility, uniqueName } from '../shared-facility.ts'
 
-const shared = sharedNode()
-let hooks = 0
+const shared = sharedFacility()
 
 /** A channel with a webhook: its path, and how to post there. */
 async function hook() {
   const { node } = shared
-  hooks += 1
   const channel = await node.newChannel([])
   const made = await node.owner.api.tokens.create.mutate({
-    name: `hook${hooks}`,
+    name: uniqueName('hook'),
     channels: [channel],
     can: ['post'],
   })
@@ -117,26 +108,6 @@ test("a monitor's long text is cut, and a refused post is logged with its sender
   expect(line).toMatch(/"address":"127\..*not valid JSON/)
 })
 
-test('an alarm that is sent until it is answered arrives once, also through a kill of the node', async () => {
-  const { node } = shared
-  const { post, texts } = await hook()
-  const insist = (n: number) =>
-    eventually(`alarm ${n}`, async () => {
-      const answer = await post(`alarm ${n}`, { query: `?id=alarm-${n}` }).catch(() => null)
-      return answer?.status === 200 && answer
-    })
-  const alarms = Array.from({ length: 40 }, (_, n) => insist(n))
-  await Promise.race(alarms)
-  await node.kill('SIGKILL')
-  await node.startAgain()
-  const answers = await Promise.all(alarms)
-  const again = await Promise.all(Array.from({ length: 40 }, (_, n) => insist(n)))
-  expect(again.map(({ seq }) => seq)).toEqual(answers.map(({ seq }) => seq))
-  expect(again.every(({ duplicate }) => duplicate === true)).toBe(true)
-  const bodies = (await texts()).map(({ body }) => body)
-  expect(bodies.toSorted()).toEqual(Array.from({ length: 40 }, (_, n) => `alarm ${n}`).toSorted())
-})
-
 test('what is wrong is said in one line, and the node takes the next message', async () => {
   const { node } = shared
   const { post, path, token, program, channel } = await hook()
@@ -171,26 +142,11 @@ test('what is wrong is said in one line, and the node takes the next message', a
 
 test('a flood of one program is held up, and others are not', async () => {
   const { node } = shared
-  const { version } = await node.owner.api.settings.get.query()
-  await node.owner.api.settings.update.mutate({ version, serviceBudget: 1 })
+  await changeSettings(node, { serviceBudget: 1 })
   const [loud, quiet] = [await hook(), await hook()]
   const flood = async () => {
     while ((await loud.post('flood')).status !== 429);
   }
   await Promise.all(Array.from({ length: 20 }, flood))
   expect(await quiet.post('calm')).toMatchObject({ status: 200 })
-})
-
-test('examples/alarm.sh posts its alarm once, though the node is away when it begins', async () => {
-  const { node } = shared
-  const { path, texts } = await hook()
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-alarm-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  writeFileSync(join(folder, 'ca.pem'), node.ca)
-  await node.stop()
-  const script = join(repoRoot, 'examples/alarm.sh')
-  const posting = promisify(execFile)(script, ['Pump 3 is hot', `${node.url}${path}`], { cwd: folder })
-  await node.startAgain()
-  expect((await posting).stdout).toContain('"seq"')
-  expect(await texts()).toEqual([{ body: 'Pump 3 is hot', priority: 'urgent', isByProgram: true }])
 })

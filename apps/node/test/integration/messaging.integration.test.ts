@@ -4,24 +4,17 @@ import { describe, expect, test } from 'vitest'
 import { eventually, type Person } from '../harness.ts'
 import { checkMemberPages } from '../member-pages.ts'
 import { nextId, type RawClient } from '../raw-client.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility } from '../shared-facility.ts'
+import { pair, reusedPeople } from './pair.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const bodies = (entries: readonly Entry[]) => entries.map((entry) => entry.body)
-
-/** Two people in a channel of the owner, connected. */
-async function pair(kind: 'group' | 'open' | 'announcement' = 'group') {
-  const { node } = shared
-  const [anna, ben] = [await node.newPerson(), await node.newPerson()]
-  const channel = await node.newChannel([anna, ben], kind)
-  return { node, anna, ben, channel, a: await node.connect(anna), b: await node.connect(ben) }
-}
 
 const refusedWith = (code: string) => expect.objectContaining({ code })
 
 describe('delivery', () => {
   test('everybody connected gets the same entries in the same order, each once', async () => {
-    const { node, anna, ben, channel, a, b } = await pair()
+    const { node, anna, ben, channel, a, b } = await pair(shared.node)
     const phone = await node.connect(ben)
     const both = [a, b].flatMap((client, who) =>
       Array.from({ length: 40 }, (_, i) => client.say(channel, `${who}-${i}`)),
@@ -38,8 +31,8 @@ describe('delivery', () => {
   })
 
   test('nobody outside gets anything, and cannot ask for it', async () => {
-    const { node, channel, a } = await pair()
-    const eve = await node.newPerson()
+    const { node, channel, a } = await pair(shared.node)
+    const { eve } = await reusedPeople(node)
     const e = await node.connect(eve)
     await a.say(channel, 'for us')
     await e.ping()
@@ -60,7 +53,7 @@ describe('delivery', () => {
   })
 
   test('the same id is stored once; in another channel it is a conflict', async () => {
-    const { node, anna, ben, channel, a, b } = await pair()
+    const { node, anna, ben, channel, a, b } = await pair(shared.node)
     const other = await node.newChannel([anna])
     const id = nextId()
     const first = await a.say(channel, 'once', { id })
@@ -78,7 +71,7 @@ describe('delivery', () => {
   })
 
   test('text of any kind comes out as it went in', async () => {
-    const { channel, a, b } = await pair()
+    const { channel, a, b } = await pair(shared.node)
     for (const body of [
       '"quotes" \\ and / slashes',
       '😀 é ü 漢字 \u202e',
@@ -94,7 +87,7 @@ describe('delivery', () => {
 })
 
 test('suspended people are not added to a channel, and it says who', async () => {
-  const { node, ben, channel } = await pair()
+  const { node, ben, channel } = await pair(shared.node)
   const carl = await node.newPerson()
   await node.owner.api.people.suspend.mutate({ id: carl.id })
   const refused = { code: 'conflict', message: expect.stringContaining(carl.name) }
@@ -106,7 +99,7 @@ test('suspended people are not added to a channel, and it says who', async () =>
 
 describe('pinned messages', () => {
   test('everybody in the channel sees at once what is pinned, and that it ends with the message', async () => {
-    const { anna, channel, a, b } = await pair()
+    const { anna, channel, a, b } = await pair(shared.node)
     await a.say(channel, 'the code of the gate is 4711')
     await anna.api.messages.pin.mutate({ channel, seq: 1, pinned: true })
     const changed = () => b.next('channel', (frame) => frame.change === 'updated')
@@ -116,21 +109,21 @@ describe('pinned messages', () => {
   })
 
   test('members of an announcement channel cannot pin, and nobody outside can', async () => {
-    const { node, ben, channel } = await pair('announcement')
+    const { node, ben, channel } = await pair(shared.node, { kind: 'announcement' })
     const pin = { channel, seq: 1, pinned: true }
     await expect(ben.api.messages.pin.mutate(pin)).rejects.toEqual(refusedWith('forbidden'))
-    const eve = await node.newPerson()
+    const { eve } = await reusedPeople(node)
     await expect(eve.api.messages.pin.mutate(pin)).rejects.toEqual(refusedWith('not-member'))
   })
 })
 
 test('members and receipts come in pages that agree with the whole lists', async () => {
-  await checkMemberPages(await pair())
+  await checkMemberPages(await pair(shared.node, { areNew: true }))
 })
 
 describe('resume', () => {
   test('a client that was away gets exactly what it missed, including edits and deletions', async () => {
-    const { node, ben, channel, a, b } = await pair()
+    const { node, ben, channel, a, b } = await pair(shared.node)
     for (const body of ['one', 'two', 'three']) await a.say(channel, body)
     await b.next('entry', (entry) => entry.seq === 3)
     await b.close()
@@ -158,40 +151,17 @@ describe('resume', () => {
   })
 
   test('a deleted text is nowhere, not even in the edit that once carried it', async () => {
-    const { node, channel, a } = await pair()
+    const { node, channel, a } = await pair(shared.node)
     await a.say(channel, 'first secret')
     await a.edit(channel, 1, 'second secret')
     await a.remove(channel, 1)
     const { entries } = await node.owner.api.messages.page.query({ channel })
     expect(bodies(entries)).toEqual(['', '', ''])
   })
-
-  test('the SDK brings every entry once and in order over restarts of the node', async () => {
-    const { node, anna, ben, channel } = await pair()
-    const speaker = node.sdk(anna)
-    const listener = node.sdk(ben, { begin: 'oldest' })
-    const heard: string[] = []
-    listener.on('entry', (entry) => {
-      if (entry.channel === channel) heard.push(entry.body)
-    })
-    await Promise.all([speaker.live(), listener.live()])
-    const said: string[] = []
-    for (let round = 0; round < 3; round++) {
-      const words = Array.from({ length: 30 }, (_, i) => `${round}-${i}`)
-      said.push(...words)
-      const sent = words.map((word) => speaker.send(channel, word))
-      if (round < 2) await node.restart()
-      await Promise.all(sent)
-    }
-    await eventually('all are heard', async () => heard.length >= said.length)
-    expect(heard).toEqual(said)
-    speaker.close()
-    listener.close()
-  })
 })
 
 test('history is read in pages from either end', async () => {
-  const { channel, a } = await pair()
+  const { channel, a } = await pair(shared.node)
   await Promise.all(Array.from({ length: 25 }, (_, i) => a.say(channel, `m${i + 1}`)))
   const numbers = (entries: readonly Entry[]) => entries.map((entry) => entry.seq)
   const newest = await a.history(channel, { limit: 10 })
@@ -211,7 +181,7 @@ test('history is read in pages from either end', async () => {
 
 describe('what may be changed', () => {
   test('only the author edits; author, manager and owner delete; never twice, never what is no message', async () => {
-    const { node, channel, a, b } = await pair()
+    const { node, channel, a, b } = await pair(shared.node)
     const owner = await node.connect(node.owner)
     await a.say(channel, 'mine')
     expect(await b.refused({ t: 'edit', channel, seq: 1, body: 'x' })).toMatchObject({ code: 'forbidden' })
@@ -231,7 +201,7 @@ describe('what may be changed', () => {
   })
 
   test('in an announcement channel posters and managers write, the others read', async () => {
-    const { node, ben, channel, a, b } = await pair('announcement')
+    const { node, ben, channel, a, b } = await pair(shared.node, { kind: 'announcement' })
     const state = (client: RawClient) => client.all('ready')[0]?.channels.find((each) => each.id === channel)
     expect(state(a)?.mayPost).toBe(false)
     expect(await a.refused({ t: 'send', channel, body: 'me too' })).toMatchObject({ code: 'forbidden' })
@@ -244,7 +214,7 @@ describe('what may be changed', () => {
   })
 
   test('an archived channel is read-only until it is unarchived', async () => {
-    const { node, channel, a, b } = await pair()
+    const { node, channel, a, b } = await pair(shared.node)
     const kept = await a.say(channel, 'last words', { id: 'kept-1' })
     await node.owner.api.channels.archive.mutate({ id: channel })
     await b.next('channel', (f) => f.change === 'updated' && f.channel.archived && !f.channel.mayPost)
@@ -266,7 +236,7 @@ describe('what may be changed', () => {
 
 describe('who is in', () => {
   test('an open channel can be joined and left by oneself, live', async () => {
-    const { node, channel, a } = await pair('open')
+    const { node, channel, a } = await pair(shared.node, { kind: 'open' })
     const cara = await node.newPerson()
     const c = await node.connect(cara)
     await a.say(channel, 'before')
@@ -284,7 +254,7 @@ describe('who is in', () => {
   })
 
   test('a group channel cannot be joined; only its managers change who is in it', async () => {
-    const { node, anna, ben, channel } = await pair()
+    const { node, anna, ben, channel } = await pair(shared.node)
     const cara = await node.newPerson()
     await expect(cara.api.channels.join.mutate({ id: channel })).rejects.toEqual(refusedWith('forbidden'))
     const add = (by: Person) => by.api.channels.addMembers.mutate({ id: channel, members: [cara.id] })
@@ -297,7 +267,7 @@ describe('who is in', () => {
 
   test('members by group come and go with the group, live', async () => {
     const { node } = shared
-    const [anna, ben] = [await node.newPerson(), await node.newPerson()]
+    const { anna, ben } = await reusedPeople(node)
     const { api } = node.owner
     const group = await api.groups.create.mutate({ name: `crew-${nextId()}`, members: [anna.id] })
     const { id } = await api.channels.create.mutate({
@@ -324,7 +294,7 @@ describe('who is in', () => {
   })
 
   test('two people have one direct channel, whichever of them opens it; one can have one with oneself', async () => {
-    const { node, anna, ben, a, b } = await pair()
+    const { node, anna, ben, a, b } = await pair(shared.node, { areNew: true })
     const made = await anna.api.channels.direct.mutate({ person: ben.name })
     expect((await ben.api.channels.direct.mutate({ person: anna.id })).id).toBe(made.id)
     expect(await b.next('channel')).toMatchObject({
@@ -349,10 +319,11 @@ describe('who is in', () => {
 
 describe('marks, typing, presence', () => {
   test('delivered and read marks move up only, reach the others, and are kept', async () => {
-    const { node, anna, ben, channel, a, b } = await pair()
+    const { node, anna, ben, channel, a, b } = await pair(shared.node)
     for (const body of ['1', '2', '3']) await a.say(channel, body)
     b.send({ t: 'mark', channel, delivered: 3, read: 2 })
-    const ofBen = (frame: { person: string }) => frame.person === ben.id
+    const ofBen = (frame: { channel: string; person: string }) =>
+      frame.channel === channel && frame.person === ben.id
     expect(await a.next('marks', ofBen)).toMatchObject({ channel, delivered: 3, read: 2 })
     b.send({ t: 'mark', channel, read: 1 }, { t: 'mark', channel, read: 999 })
     expect(await a.next('marks', ofBen)).toMatchObject({ delivered: 3, read: 3 })
@@ -382,11 +353,11 @@ describe('marks, typing, presence', () => {
   })
 
   test("one's own messages are read, unless something unread lies before them", async () => {
-    const { anna, ben, channel, a, b } = await pair()
+    const { anna, ben, channel, a, b } = await pair(shared.node)
     await a.say(channel, '1')
     await a.say(channel, '2')
-    const readOf = (person: string, read: number) => (f: { person: string; read: number }) =>
-      f.person === person && f.read === read
+    const readOf = (person: string, read: number) => (f: { channel: string; person: string; read: number }) =>
+      f.channel === channel && f.person === person && f.read === read
     await a.next('marks', readOf(anna.id, 2))
     // Ben has not read Anna's messages, so sending one does not mark them as read.
     await b.say(channel, '3')
@@ -398,7 +369,7 @@ describe('marks, typing, presence', () => {
   })
 
   test('unread counts are of messages of others after the read mark, without edits and deletions', async () => {
-    const { node, anna, ben, channel, a, b } = await pair()
+    const { node, anna, ben, channel, a, b } = await pair(shared.node)
     const unreadOf = async (person: Person) => {
       const client = await node.raw()
       const { channels } = await client.authenticate(person.token)
@@ -417,7 +388,7 @@ describe('marks, typing, presence', () => {
     await b.say(channel, 'my own words')
     expect(await unreadOf(ben)).toBe(3)
     b.send({ t: 'mark', channel, read: 2 })
-    await a.next('marks', (marks) => marks.person === ben.id && marks.read === 2)
+    await a.next('marks', (marks) => marks.channel === channel && marks.person === ben.id && marks.read === 2)
     expect(await unreadOf(ben)).toBe(1)
     // Beyond the bound, the count says only that there are many.
     for (let i = 0; i < limits.unreadMessages + 1; i++) await a.say(channel, `more ${i}`)
@@ -429,8 +400,8 @@ describe('marks, typing, presence', () => {
   })
 
   test('typing reaches the others of the channel and nobody else', async () => {
-    const { node, anna, channel, a, b } = await pair()
-    const outside = await node.connect(await node.newPerson())
+    const { node, anna, channel, a, b } = await pair(shared.node)
+    const outside = await node.connect((await reusedPeople(node)).eve)
     a.send({ t: 'typing', channel })
     expect(await b.next('typing')).toEqual({ t: 'typing', channel, person: anna.id })
     for (const client of [a, outside]) {
@@ -441,8 +412,8 @@ describe('marks, typing, presence', () => {
     expect(await outside.next('error')).toMatchObject({ code: 'not-member' })
   })
 
-  test('presence tells online, away and offline, and last seen survives a restart', async () => {
-    const { node, anna, ben, a, b } = await pair()
+  test('presence tells online, away and offline, and the time last seen', async () => {
+    const { node, anna, ben, a, b } = await pair(shared.node, { areNew: true })
     b.send({ t: 'watch', presence: true })
     const stateOf = async (state: string) => {
       const frame = await b.next('presence', (f) =>
@@ -462,7 +433,6 @@ describe('marks, typing, presence', () => {
     const left = await stateOf('offline')
     expect(left?.devices).toEqual([])
     expect(left?.lastSeenAt).toBeGreaterThanOrEqual(leftAfter)
-    await node.restart()
     const list = await ben.api.presence.list.query()
     expect(list.find((p) => p.person === anna.id)).toMatchObject({
       state: 'offline',
@@ -472,7 +442,7 @@ describe('marks, typing, presence', () => {
 })
 
 test('search finds what is there now: not what was edited away, deleted or is not the reader’s', async () => {
-  const { node, anna, channel, a } = await pair()
+  const { node, anna, channel, a } = await pair(shared.node)
   const other = await node.newChannel([])
   const owner = await node.connect(node.owner)
   const word = `zebra${Date.now()}`

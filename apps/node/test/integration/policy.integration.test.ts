@@ -97,26 +97,21 @@ test('the policy table has a row for every procedure and frame, and no others', 
 
 describe('procedures over HTTP', () => {
   test.each(overHttp.filter(({ path }) => !isPublic(path)))(
-    '$path without a session',
+    '$path refuses a missing session, an invented token and every role outside its row',
     async ({ path, kind }) => {
-      const answer = await call(path, kind)
-      expect([answer.status, refusal(answer)]).toEqual([401, 'unauthenticated'])
+      const outcome = async (token?: string) => {
+        const answer = await call(path, kind, token)
+        return [answer.status, refusal(answer)]
+      }
+      const refused = refusedRoles(path)
+      const tokens = [undefined, 'A'.repeat(43), ...refused.map((role) => people.get(role)?.token)]
+      expect(await Promise.all(tokens.map(outcome)), `no session, an invented token, ${refused}`).toEqual([
+        [401, 'unauthenticated'],
+        [401, 'session-ended'],
+        ...refused.map(() => [403, 'forbidden']),
+      ])
     },
   )
-
-  test.each(overHttp.filter(({ path }) => !isPublic(path)))(
-    '$path with a made-up token',
-    async ({ path, kind }) => {
-      const answer = await call(path, kind, 'A'.repeat(43))
-      expect([answer.status, refusal(answer)]).toEqual([401, 'session-ended'])
-    },
-  )
-
-  const cases = overHttp.flatMap(({ path, kind }) => refusedRoles(path).map((role) => ({ path, kind, role })))
-  test.each(cases)('$path as $role', async ({ path, kind, role }) => {
-    const answer = await call(path, kind, people.get(role)?.token)
-    expect([answer.status, refusal(answer)]).toEqual([403, 'forbidden'])
-  })
 
   test('a role that is allowed gets past the policy, to the check of the input', async () => {
     for (const role of roles.filter((each) => allowed('people.add', each))) {

@@ -3,39 +3,13 @@ import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { login } from '@holdfast/api/client/login'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { expect, test, vi } from 'vitest'
-import { startNode, testPassword } from '../harness.ts'
+import { testPassword } from '../harness.ts'
+import { changeSettings, sharedFacility } from '../shared-facility.ts'
 
-test('a node that is killed and comes back: every send is stored once, everybody gets everything in order', async () => {
-  await using node = await startNode()
-  const [anna, ben] = [await node.newPerson(), await node.newPerson()]
-  const channel = await node.newChannel([anna, ben])
-  const backoff = { baseMs: 20, maxMs: 200 }
-  const sender = node.sdk(anna, { backoff })
-  const reader = node.sdk(ben, { backoff, begin: 'oldest' })
-  const seen: Entry[] = []
-  reader.on('entry', (entry) => {
-    seen.push(entry)
-  })
-  const sends = Array.from({ length: 300 }, (_, i) => sender.send(channel, `message ${i}`))
-  await sends[20]
-  for (let i = 0; i < 3; i++) {
-    await node.kill('SIGKILL')
-    sends.push(...Array.from({ length: 100 }, (_, j) => sender.send(channel, `message ${300 + i * 100 + j}`)))
-    await node.startAgain()
-    await sends.at(-1)
-  }
-  const acks = await Promise.all(sends)
-  const head = Math.max(...acks.map((ack) => ack.seq))
-  while ((reader.positions()[channel] ?? 0) < head) await new Promise((resolve) => setTimeout(resolve, 20))
-  expect(head).toBe(600)
-  expect(seen.map((entry) => entry.seq)).toEqual(Array.from({ length: 600 }, (_, i) => i + 1))
-  expect(seen.map((entry) => entry.body)).toEqual(Array.from({ length: 600 }, (_, i) => `message ${i}`))
-  for (const [i, ack] of acks.entries())
-    expect(seen[ack.seq - 1]).toMatchObject({ id: ack.id, body: `message ${i}` })
-})
+const shared = sharedFacility()
 
 test('a slow application gets everything, though the node leaves entries out for it', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const [anna, ben] = [await node.newPerson(), await node.newPerson()]
   const channel = await node.newChannel([anna, ben])
   const reader = node.sdk(ben, { begin: 'oldest' })
@@ -60,13 +34,14 @@ test('a slow application gets everything, though the node leaves entries out for
 })
 
 test('a device: enrolled at the first login, bound after approval, cut off and stopped by revocation', async () => {
-  await using node = await startNode({ policy: { deviceApproval: 'manual' } })
-  const person = await node.newPerson({ name: 'dora' })
+  const { node } = shared
+  await changeSettings(node, { deviceApproval: 'manual' })
+  const person = await node.newPerson()
   const { fetch } = node.http()
   const key = await deviceKeyOf(await generateKeyPair({ extractable: false }))
   const options = {
     urls: [node.url],
-    name: 'dora',
+    name: person.name,
     password: testPassword,
     deviceKey: key,
     device: { name: 'tablet' },
@@ -94,28 +69,37 @@ test('a device: enrolled at the first login, bound after approval, cut off and s
 })
 
 test('a device whose clock is a day wrong signs in, calls and connects all the same', async () => {
-  await using node = await startNode({ policy: { deviceApproval: 'auto' } })
-  const person = await node.newPerson({ name: 'emil' })
+  const { node } = shared
+  await changeSettings(node, { deviceApproval: 'auto' })
+  const person = await node.newPerson()
   const { fetch } = node.http()
   const deviceKey = await deviceKeyOf(await generateKeyPair({ extractable: false }))
   vi.useFakeTimers({ toFake: ['Date'] })
   try {
     vi.setSystemTime(Date.now() - 86_400_000)
     const plain = await deviceKey.proof({ htm: 'POST', htu: `${node.url}/trpc/auth.login` })
-    await expect(node.login('emil', testPassword, plain)).rejects.toMatchObject({ code: 'proof-invalid' })
-    const done = await login({ urls: [node.url], name: 'emil', password: testPassword, deviceKey, fetch })
+    await expect(node.login(person.name, testPassword, plain)).rejects.toMatchObject({
+      code: 'proof-invalid',
+    })
+    const done = await login({
+      urls: [node.url],
+      name: person.name,
+      password: testPassword,
+      deviceKey,
+      fetch,
+    })
     expect(done.binding).toBe('bound')
-    expect(await node.api(done.token, deviceKey).auth.me.query()).toMatchObject({ name: 'emil' })
+    expect(await node.api(done.token, deviceKey).auth.me.query()).toMatchObject({ name: person.name })
     const client = node.sdk({ ...person, token: done.token }, { deviceKey })
     await client.live()
-    expect(client.person?.name).toBe('emil')
+    expect(client.person?.name).toBe(person.name)
   } finally {
     vi.useRealTimers()
   }
 })
 
 test('direct channels, presence and marks reach the other side', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const [anna, ben] = [await node.newPerson(), await node.newPerson()]
   const [a, b] = [node.sdk(anna), node.sdk(ben)]
   await Promise.all([a.live(), b.live()])
