@@ -7,22 +7,21 @@ import { connect } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
 import { command } from '../command.ts'
 import { testPassword } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility, uniqueName } from '../shared-facility.ts'
 import { repoRoot } from '../source-files.ts'
 import { caFile, terminal } from '../terminal.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 
 async function crew() {
   const { node } = shared
-  const member = async () => node.signIn((await node.newPerson()).name)
-  const [sender, ann, bo] = [await member(), await member(), await member()]
+  const [sender, ann, bo] = [await node.newPerson(), await node.newPerson(), await node.newPerson()]
   return { node, sender, ann, bo, channel: await node.newChannel([sender, ann, bo]) }
 }
 
 test('send, ack, acks and alarms', async () => {
   const { node, sender, ann, bo, channel } = await crew()
-  const [asSender, asAnn] = await Promise.all([terminal(node, sender.name), terminal(node, ann.name)])
+  const [asSender, asAnn] = [await terminal(node, sender.name), await terminal(node, ann.name)]
   const { out, err } = await asSender.result(
     'send',
     channel,
@@ -98,7 +97,7 @@ test('at a terminal, ack confirms an updated text and acknowledges only that rev
 test('the TypeScript and Python SDKs', async () => {
   const { node, ann, bo, channel } = await crew()
   const { token } = await node.owner.api.tokens.create.mutate({
-    name: 'plc',
+    name: uniqueName('plc'),
     channels: [channel],
     can: ['read', 'post'],
   })

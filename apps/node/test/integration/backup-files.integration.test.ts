@@ -9,11 +9,14 @@ import { newRecoveryKey } from '../../src/services/operations/backup/recovery-ke
 import { ask, upload } from '../file-client.ts'
 import { eventually, startNode } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { Volume } from '../volume.ts'
 import { backUp, done, folder as newFolder, withKey } from './backup-steps.ts'
 
+const shared = sharedNode()
+
 test('regression: a backup survives new keys, deletions and a crash; verify fails once it lacks a file', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { keyFile } = await withKey(node)
   const { owner } = node
   const content = randomBytes(700_000)
@@ -86,13 +89,14 @@ test('a key rotation without space to copy linked files raises an alert, and fin
 })
 
 test('a backup has its files although both keys are replaced while it runs', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { api } = node.owner
   const first = await withKey(node)
   const file = await upload(node, node.owner, randomBytes(1000), { name: 'plan.bin' })
   await (await node.connect(node.owner)).say(await node.newChannel([]), 'the plan', { files: [file] })
+  const logged = node.log.length
   const backup = backUp(node)
-  await eventually('the snapshot', async () => String(node.log).includes('created a database snapshot'))
+  await eventually('the snapshot', async () => node.log.includes('created a database snapshot', logged))
   const [second] = await Promise.all([withKey(node), api.files.renewKey.mutate()])
   const made = await backup
   // A backup that finished before the replacement has the first key.

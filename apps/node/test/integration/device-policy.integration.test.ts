@@ -2,18 +2,19 @@
 import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { login } from '@holdfast/api/client/login'
 import { createNodeFetch } from '@holdfast/api/client/node'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { announce, ask, upload } from '../file-client.ts'
-import { eventually, startNode, testPassword } from '../harness.ts'
+import { eventually, testPassword } from '../harness.ts'
+import { changeSettings, sharedNode } from '../shared-facility.ts'
 
+const shared = sharedNode()
 const refusedWith = (code: string) => expect.objectContaining({ code })
 
 test('regression: where devices are required, a password alone reads no message over HTTP', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const anna = await node.newPerson()
   const channel = await node.newChannel([anna])
-  const { version } = await node.owner.api.settings.get.query()
-  await node.owner.api.settings.update.mutate({ version, deviceRequired: true, deviceApproval: 'auto' })
+  await changeSettings(node, { deviceRequired: true, deviceApproval: 'auto' })
   await expect(anna.api.messages.page.query({ channel })).rejects.toEqual(refusedWith('device-required'))
   await expect(anna.api.messages.search.query({ text: 'x' })).rejects.toEqual(refusedWith('device-required'))
   await expect(anna.api.messages.marks.query({ channel })).rejects.toEqual(refusedWith('device-required'))
@@ -38,13 +39,12 @@ test('regression: where devices are required, a password alone reads no message 
 })
 
 test('regression: where devices are required, a password alone gets no file and sends none', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const anna = await node.newPerson()
   const channel = await node.newChannel([anna])
   const id = await upload(node, anna, Buffer.from('the plan'), { name: 'plan.txt' })
   await (await node.connect(anna)).say(channel, 'plan.txt', { files: [id] })
-  const { version } = await node.owner.api.settings.get.query()
-  await node.owner.api.settings.update.mutate({ version, deviceRequired: true, deviceApproval: 'auto' })
+  await changeSettings(node, { deviceRequired: true, deviceApproval: 'auto' })
   expect((await ask(node, anna, `/files/${id}`))?.headers['holdfast-error']).toBe('device-required')
   await expect(announce(node, anna, { name: 'x', size: 1 })).rejects.toThrow('403')
   await expect(anna.api.files.list.query({ channel })).rejects.toEqual(refusedWith('device-required'))
@@ -63,13 +63,56 @@ test('regression: where devices are required, a password alone gets no file and 
   await expect(announce(node, anna, { name: 'x', size: 1 })).rejects.toThrow('403')
 })
 
+test('where devices are demanded, talk without one is refused', async () => {
+  const { node } = shared
+  const anna = await node.newPerson()
+  const open = await node.connect(anna)
+  await changeSettings(node, { deviceRequired: true, deviceApproval: 'auto' })
+  // Regression: the policy reaches open connections in the same commit.
+  await expect(open.ping()).rejects.toThrow('the connection was closed')
+  expect(open.all('error').at(-1)).toMatchObject({ code: 'device-required', fatal: true })
+  const client = await node.raw()
+  await client.next('hello')
+  client.send({ t: 'auth', token: anna.token })
+  expect(await client.next('error')).toMatchObject({ code: 'device-required', fatal: true })
+  const deviceKey = await deviceKeyOf(await generateKeyPair({ extractable: true }))
+  using fetch = createNodeFetch({ ca: node.ca })
+  const done = await login({
+    urls: [node.url],
+    name: anna.name,
+    password: testPassword,
+    deviceKey,
+    device: { name: 'desk' },
+    fetch,
+  })
+  expect(done.binding).toBe('bound')
+  const other = await node.raw()
+  const { nonce } = await other.next('hello')
+  const proof = await deviceKey.proof({ htm: 'GET', htu: `${node.url}/client/v1`, nonce, token: done.token })
+  other.send({ t: 'auth', token: done.token, proof })
+  expect((await other.next('ready')).device).toBe(done.session.deviceId)
+})
+
+test('where devices are required, a program needs only its token', async () => {
+  const { node } = shared
+  const channel = await node.newChannel([])
+  const { token } = await node.owner.api.tokens.create.mutate({
+    name: 'plc',
+    channels: [channel],
+    can: ['read', 'post'],
+  })
+  await changeSettings(node, { deviceRequired: true })
+  const client = await node.raw()
+  await client.authenticate(token)
+  expect(await client.say(channel, 'still here')).toMatchObject({ seq: 1 })
+})
+
 test('regression: helpdesk cannot revoke a device of an owner, nor give itself a password', async () => {
-  await using node = await startNode()
-  const { version } = await node.owner.api.settings.get.query()
-  await node.owner.api.settings.update.mutate({ version, deviceApproval: 'auto' })
+  const { node } = shared
+  await changeSettings(node, { deviceApproval: 'auto' })
   const fetch = createNodeFetch({ ca: node.ca })
   const deviceKey = await deviceKeyOf(await generateKeyPair({ extractable: true }))
-  await login({
+  const { device } = await login({
     urls: [node.url],
     name: node.owner.name,
     password: testPassword,
@@ -78,10 +121,10 @@ test('regression: helpdesk cannot revoke a device of an owner, nor give itself a
     device: { name: 'desk', platform: 'test' },
   })
   const helper = await node.newPerson({ role: 'helpdesk' })
-  const [device] = (await node.owner.api.devices.list.query({})).rows
-  await expect(helper.api.devices.revoke.mutate({ id: device?.id ?? '' })).rejects.toEqual(
-    refusedWith('forbidden'),
-  )
+  const id = device?.id ?? ''
+  // The next test starts without a device of an owner.
+  onTestFinished(async () => void (await node.owner.api.devices.revoke.mutate({ id })))
+  await expect(helper.api.devices.revoke.mutate({ id })).rejects.toEqual(refusedWith('forbidden'))
   await expect(
     helper.api.people.setPassword.mutate({
       id: helper.id,
@@ -90,8 +133,9 @@ test('regression: helpdesk cannot revoke a device of an owner, nor give itself a
   ).rejects.toEqual(refusedWith('forbidden'))
 })
 
+/** This test is the last, because it locks out the owner's session. */
 test('regression: where devices are required, a password alone governs nothing, once an owner has a device', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { api, name } = node.owner
   const { version } = await api.settings.get.query()
   await api.settings.update.mutate({ version, deviceRequired: true, deviceApproval: 'auto' })

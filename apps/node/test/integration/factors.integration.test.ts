@@ -7,8 +7,10 @@ import { HOTP, Secret } from 'otpauth'
 import { expect, test } from 'vitest'
 import { SoftPasskey } from '../../src/services/identity/factors/passkey-fixture.ts'
 import { runCommand } from '../command.ts'
-import { eventually, ownerName, type Person, startNode, testPassword } from '../harness.ts'
+import { eventually, type Person, testPassword } from '../harness.ts'
+import { changeSettings, sharedFacility, uniqueName } from '../shared-facility.ts'
 
+const shared = sharedFacility()
 /** The name of the node in the domain that is made from the facility's name. */
 const host = 'node1.testbed.internal'
 const page = { origin: `https://${host}` }
@@ -27,7 +29,7 @@ async function addApp({ api }: Person): Promise<(ahead: number) => { kind: 'code
 }
 
 test('what is asked of a role has its time; then nothing else works, and from then on the password alone does not', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const anna = await node.newPerson({ role: 'operator' })
   const talking = await node.connect(anna)
   const { settings } = node.owner.api
@@ -36,7 +38,7 @@ test('what is asked of a role has its time; then nothing else works, and from th
   await expect(settings.update.mutate({ version, factorRules: mistyped })).rejects.toEqual(
     refused('not-found'),
   )
-  await settings.update.mutate({ version, factorRules: { operator: 'factor' }, factorGraceDays: 0 })
+  await changeSettings(node, { factorRules: { operator: 'factor' }, factorGraceDays: 0 })
   await eventually('the end of her time', async () => {
     const { factorDue } = await anna.api.auth.me.query()
     return factorDue?.isOver ? true : null
@@ -59,44 +61,41 @@ test('what is asked of a role has its time; then nothing else works, and from th
 })
 
 test('the helpdesk resets factors by two, and a code of the recovery kit stands for a lost one', async () => {
-  await using node = await startNode()
-  await addApp(node.owner)
-  const [code = ''] = node.recoveryCodes
+  const { node } = shared
+  const owner = await node.newPerson({ role: 'owner' })
+  const [code = ''] = (await owner.api.auth.renewRecoveryCodes.mutate({ password: testPassword }))
+    .recoveryCodes
+  await addApp(owner)
   const entered = await node.api().auth.login.mutate({
-    name: ownerName,
+    name: owner.name,
     password: testPassword,
     factor: { kind: 'recovery-code', code },
   })
-  const owner = node.api(entered.token)
-  const people = []
-  for (const [name, role] of [
-    ['anna', 'member'],
-    ['ben', 'helpdesk'],
-    ['cara', 'helpdesk'],
-  ] as const) {
-    await owner.people.add.mutate({ name, role, password: testPassword })
-    people.push(await node.signIn(name))
-  }
-  const [anna, ben, cara] = people as [Person, Person, Person]
+  const anna = await node.newPerson()
+  const ben = await node.newPerson({ role: 'helpdesk' })
+  const name = uniqueName('cara')
+  await node.api(entered.token).people.add.mutate({ name, role: 'helpdesk', password: testPassword })
+  const cara = await node.signIn(name)
   await addApp(anna)
   const { id } = anna
   expect(await ben.api.people.resetFactors.mutate({ id })).toEqual({ isDone: false })
   await expect(ben.api.people.resetFactors.mutate({ id })).rejects.toEqual(refused('conflict'))
-  await expect(node.signIn('anna')).rejects.toEqual(refused('code-needed'))
+  await expect(node.signIn(anna.name)).rejects.toEqual(refused('code-needed'))
   expect(await cara.api.people.resetFactors.mutate({ id })).toEqual({ isDone: true })
-  const again = await node.signIn('anna')
+  const again = await node.signIn(anna.name)
   expect((await again.api.notices.list.query()).map(({ kind }) => kind)).toContain('factors-reset')
 })
 
 test('a passkey signs in alone, also at a terminal, and is asked for again before what gives power', async () => {
-  await using node = await startNode()
-  const { factors } = node.owner.api
+  const { node } = shared
+  const owner = await node.newPerson({ role: 'owner' })
+  const { factors } = owner.api
   const device = new SoftPasskey()
   const passkey = device.create(await factors.newPasskey.mutate({ host }), page)
   expect(await factors.addPasskey.mutate({ name: 'laptop', passkey })).toMatchObject({
     site: 'testbed.internal',
   })
-  await expect(node.signIn(ownerName)).rejects.toEqual(refused('passkey-needed'))
+  await expect(node.signIn(owner.name)).rejects.toEqual(refused('passkey-needed'))
   const show = async () => device.show(await node.api().factors.passkeyRequest.mutate({ host }), page)
   const shown = { kind: 'passkey', passkey: await show() } as const
   const { token = '' } = await node.api().auth.loginWithPasskey.mutate({ factor: shown })
@@ -119,5 +118,5 @@ test('a passkey signs in alone, also at a terminal, and is asked for again befor
   const { code, out, err } = await terminal
   rmSync(home, { recursive: true })
   expect([code, err]).toEqual([0, expect.stringContaining(`https://${host}:${node.port}/terminal`)])
-  expect(JSON.parse(out)).toMatchObject({ person: { name: ownerName } })
+  expect(JSON.parse(out)).toMatchObject({ person: { name: owner.name } })
 })

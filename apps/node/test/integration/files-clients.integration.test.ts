@@ -5,17 +5,16 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { runCommand } from '../command.ts'
 import { ask } from '../file-client.ts'
-import { eventually, ownerName, testPassword } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { eventually, testPassword } from '../harness.ts'
+import { changeSettings, sharedFacility } from '../shared-facility.ts'
 import { folder } from './backup-steps.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 
 test('a page of an allowed origin may read and send the headers that resume an upload', async () => {
   const { node } = shared
   const origin = 'https://wall.internal'
-  const { version } = await node.owner.api.settings.get.query()
-  await node.owner.api.settings.update.mutate({ version, allowedOrigins: origin })
+  await changeSettings(node, { allowedOrigins: origin })
   const answer = await ask(node, node.owner, '/files/uploads', { method: 'OPTIONS', headers: { origin } })
   expect(answer?.headers['access-control-allow-headers']?.split(',')).toContain('upload-checksum')
   expect(answer?.headers['access-control-expose-headers']?.split(',')).toEqual(
@@ -25,6 +24,7 @@ test('a page of an allowed origin may read and send the headers that resume an u
 
 test('regression: the command copes with unusual names, a GPS location and a file that shrinks', async () => {
   const { node } = shared
+  const person = await node.newPerson()
   const home = folder()
   const holdfast = (...args: string[]) => runCommand(args, { env: { XDG_CONFIG_HOME: home } })
   const file = (name: string, content: string) => {
@@ -33,10 +33,10 @@ test('regression: the command copes with unusual names, a GPS location and a fil
     return path.toString()
   }
   const access = ['--password-file', file('password', testPassword), '--ca', file('ca.pem', node.ca)]
-  expect(await holdfast('login', '--url', node.url, '--user', ownerName, ...access)).toMatchObject({
+  expect(await holdfast('login', '--url', node.url, '--user', person.name, ...access)).toMatchObject({
     code: 0,
   })
-  const channel = await node.newChannel([node.owner])
+  const channel = await node.newChannel([person])
   const paths = [
     file('Prüfung.txt', 'passed'),
     file('.env', 'A=1'),
@@ -54,7 +54,8 @@ test('regression: the command copes with unusual names, a GPS location and a fil
 
   const log = file('pump.log', '')
   truncateSync(log, 200_000_000)
-  const uploads = () => readdirSync(join(node.dataDir, 'uploads'))
+  const others = readdirSync(join(node.dataDir, 'uploads'))
+  const uploads = () => readdirSync(join(node.dataDir, 'uploads')).filter((name) => !others.includes(name))
   let isOver = false
   const sending = holdfast('send', channel, '--file', log).finally(() => {
     isOver = true

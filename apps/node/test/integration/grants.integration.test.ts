@@ -7,9 +7,9 @@ import { expect, onTestFinished, test } from 'vitest'
 import { decodeGrantCode } from '../../src/cluster/join/join-code.ts'
 import { runCommand } from '../command.ts'
 import { testPassword } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility } from '../shared-facility.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 
 test('anyone who has the code makes the call that was granted, once, and it is the owner who made it', async () => {
   const { node } = shared
@@ -52,13 +52,13 @@ test('the command makes, lists and revokes grants; a script needs nothing but th
   const secret = file('password', testPassword)
   const who = ['--url', node.url, '--user', node.owner.name, '--password-file', secret]
   await holdfast('owner', 'login', ...who, '--ca', file('ca.pem', node.ca), '--no-device')
-  await node.newPerson({ name: 'hugo' })
+  const { name } = await node.newPerson()
   const made = await holdfast(
     'owner',
     'grant',
     'create',
     'set-role',
-    'hugo',
+    name,
     'auditor',
     '--uses',
     '2',
@@ -69,7 +69,7 @@ test('the command makes, lists and revokes grants; a script needs nothing but th
   const use = () => holdfast('nobody', 'grant', 'use', '--code-file', file('code', code))
   expect(await use()).toMatchObject({ code: 0, out: 'Done.\n' })
   const listed = await holdfast('owner', 'grant', 'list')
-  expect(listed.out).toMatch(/Give hugo the role Auditor.*1 of 2/)
+  expect(listed.out).toMatch(new RegExp(`Give ${name} the role Auditor.*1 of 2`))
   expect(await holdfast('owner', 'grant', 'revoke', grant.id)).toMatchObject({ code: 0 })
   expect(await use()).toMatchObject({ code: 1, err: expect.stringContaining('no such script approval') })
 })

@@ -8,14 +8,18 @@ import { hookAddress } from '@holdfast/api/contract/tokens'
 import { expect, onTestFinished, test } from 'vitest'
 import { freePort } from '../free-ports.ts'
 import { eventually } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility, uniqueName } from '../shared-facility.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 
 async function webhook(name: string) {
   const { node } = shared
   const channel = await node.newChannel([])
-  const { token } = await node.owner.api.tokens.create.mutate({ name, channels: [channel], can: ['post'] })
+  const { token } = await node.owner.api.tokens.create.mutate({
+    name: uniqueName(name),
+    channels: [channel],
+    can: ['post'],
+  })
   /** Waits for a message that contains the text. */
   const message = (text: string) =>
     eventually(`${text} by ${name}`, async () => {

@@ -1,9 +1,9 @@
 /** People whose password was set by somebody else must choose their own before they can do anything. */
 import { expect, test } from 'vitest'
 import { testPassword } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility } from '../shared-facility.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const refused = expect.objectContaining({ code: 'must-change-password' })
 
 test('nothing but the change is allowed, over HTTP and the client protocol', async () => {

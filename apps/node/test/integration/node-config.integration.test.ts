@@ -68,10 +68,12 @@ test('the command line lists every setting with its source, and changes one', as
   })
   expect(rows.filter(({ restartPending }) => restartPending)).toHaveLength(1)
 
-  await node.restart()
-  expect(await setting('hstsSeconds')).toMatchObject({ value: 60, restartPending: false })
   await holdfast('node', 'unset', 'hstsSeconds')
-  expect(await setting('hstsSeconds')).toMatchObject({ value: 60, source: 'default', restartPending: true })
+  expect(await setting('hstsSeconds')).toMatchObject({
+    value: null,
+    source: 'default',
+    restartPending: false,
+  })
   const audit = JSON.stringify(await node.owner.api.audit.search.query({ action: 'settings.node-changed' }))
   expect(audit).toMatch(/hstsSeconds.{1,20}(before\W+null\W+after\W+60|after\W+60\W+before\W+null)/)
 })
@@ -174,12 +176,16 @@ test.each(inputKeys)('%s releases its port and opens it again', async (key) => {
   }
 })
 
-test('an input port that is in use at the start raises an alert, and the node starts', async () => {
+test('a restart applies pending settings, and an input port that is in use raises an alert', async () => {
   const port = await freePort()
   await set('smtpPort', port)
+  await set('hstsSeconds', 60)
   await node.stop()
   await occupy(port)
   await node.startAgain()
+  expect(await setting('hstsSeconds')).toMatchObject({ value: 60, restartPending: false })
+  await set('hstsSeconds', null)
+  expect(await setting('hstsSeconds')).toMatchObject({ value: 60, source: 'default', restartPending: true })
   const alerts = async () => (await node.status()).alerts.map(({ code }) => code)
   expect(await input('smtpPort')).toMatchObject({ state: 'failed', error: expect.stringContaining('in use') })
   expect(await alerts()).toContain('input-port')

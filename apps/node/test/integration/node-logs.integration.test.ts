@@ -16,7 +16,7 @@ function newFolder(): string {
   return folder
 }
 
-test('a support bundle has no secrets or message text, even at the trace level, and is audited', async () => {
+test('logs and charts survive a restart; a support bundle is audited and has no secrets or message text, even at the trace level', async () => {
   const tokenFile = join(newFolder(), 'token')
   const planted = {
     metricsToken: 'planted-metrics-token-0123456789abcdef',
@@ -41,8 +41,12 @@ test('a support bundle has no secrets or message text, even at the trace level, 
     body: `{"password": ${planted.wrongPassword}}`,
   })
   expect(malformed.status).toBe(400)
-  // The lines of the first run must survive in the bundle.
+  // The charts survive a restart, and so do the lines of the first run in the bundle.
+  const latencies = async () =>
+    (await api.nodeStatus.charts.query({ range: 'day' })).series.ackP50Ms.filter(Boolean)
+  const before = await eventually('a sample', async () => (await latencies()).length > 0 && latencies())
   await node.restart()
+  expect(await latencies()).toEqual(before)
 
   const { text } = await createSupportBundle(api, { node: 'node1' })
   const bundle = JSON.parse(text)
@@ -62,17 +66,6 @@ test('a support bundle has no secrets or message text, even at the trace level, 
   expect(forbidden.filter((secret) => text.includes(secret))).toEqual([])
   const { rows } = await api.audit.search.query({ action: 'settings.support-bundle' })
   expect(rows).toMatchObject([{ detail: { node: 'node1' } }])
-})
-
-test('the charts survive a restart', async () => {
-  await using node = await startNode()
-  const latencies = async () =>
-    (await node.owner.api.nodeStatus.charts.query({ range: 'day' })).series.ackP50Ms.filter(Boolean)
-  await node.sdk(node.owner).send(await node.newChannel([]), 'measured')
-  await eventually('the sample', async () => (await latencies()).length > 0)
-  const before = await latencies()
-  await node.restart()
-  expect(await latencies()).toEqual(before)
 })
 
 test('on a full disk the log leaves the reserve alone and resumes later; a read-only mount is detected', async () => {

@@ -4,11 +4,11 @@ import { describe, expect, test } from 'vitest'
 import { freePort } from '../free-ports.ts'
 import { eventually } from '../harness.ts'
 import { basic, type NtfyEvent, ntfyProgram, Phone, parseEvents } from '../pager-client.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility } from '../shared-facility.ts'
 import { caFile, tempFolder } from '../terminal.ts'
 
 describe('the ntfy program', () => {
-  const shared = sharedNode()
+  const shared = sharedFacility()
 
   async function setUp() {
     const { node } = shared

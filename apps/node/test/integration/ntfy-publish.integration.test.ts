@@ -8,13 +8,13 @@ import { createNodeFetch } from '@holdfast/api/client/node'
 import { expect, onTestFinished, test } from 'vitest'
 import { freePort } from '../free-ports.ts'
 import { eventually } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { sharedFacility, uniqueName } from '../shared-facility.ts'
 import { repoRoot } from '../source-files.ts'
 import { caFile, tempFolder } from '../terminal.ts'
 
 const run = promisify(execFile)
 const ntfy = join(repoRoot, '.tools/conda/bin/ntfy')
-const shared = sharedNode()
+const shared = sharedFacility()
 const basic = (password: string) => `Basic ${btoa(`tool:${password}`)}`
 
 async function topic(name: string) {
@@ -88,8 +88,9 @@ async function startNtfy(name: string, password: string): Promise<string> {
 }
 
 test('the answers equal those of the ntfy server', async () => {
-  const { token } = await topic('pumps')
-  const reference = await startNtfy('pumps', token)
+  const pumps = uniqueName('pumps')
+  const { token } = await topic(pumps)
+  const reference = await startNtfy(pumps, token)
   const authorization = basic(token)
   const post = (body: string, headers = {}) => ({
     method: 'POST',
@@ -105,24 +106,24 @@ test('the answers equal those of the ntfy server', async () => {
     markdown: true,
   }
   const requests: [string, RequestInit][] = [
-    ['/pumps', post(' hot\n')],
-    ['/pumps', { ...post('hot', { t: 'T', prio: 'max', ta: 'a, b', md: 'yes' }), method: 'PUT' }],
+    [`/${pumps}`, post(' hot\n')],
+    [`/${pumps}`, { ...post('hot', { t: 'T', prio: 'max', ta: 'a, b', md: 'yes' }), method: 'PUT' }],
     [
-      '/pumps?title=query&p=2&m=unused',
+      `/${pumps}?title=query&p=2&m=unused`,
       post('hot', { 'x-title': '=?UTF-8?B?S8O8aGx1bmc=?=', priority: 'u=3, i' }),
     ],
     [
-      '/pumps',
+      `/${pumps}`,
       post('', { 'x-message': 'a\\nb', title: '=?utf-8?Q?K=C3=BChl_3?=', 'content-type': 'text/markdown' }),
     ],
-    ['/', post(JSON.stringify({ topic: 'pumps', ...all }))],
-    ['/pumps/trigger', { headers: { authorization } }],
-    ['/pumps/send?message=hot&tags=a', { headers: { authorization } }],
-    [`/pumps/publish?m=hot&auth=${Buffer.from(authorization).toString('base64url')}`, {}],
-    ['/pumps', { method: 'POST', body: 'no credential' }],
-    ['/pumps', post('hot', { authorization: basic('wrong') })],
+    ['/', post(JSON.stringify({ topic: pumps, ...all }))],
+    [`/${pumps}/trigger`, { headers: { authorization } }],
+    [`/${pumps}/send?message=hot&tags=a`, { headers: { authorization } }],
+    [`/${pumps}/publish?m=hot&auth=${Buffer.from(authorization).toString('base64url')}`, {}],
+    [`/${pumps}`, { method: 'POST', body: 'no credential' }],
+    [`/${pumps}`, post('hot', { authorization: basic('wrong') })],
     ['/other', post('hot')],
-    ['/pumps?priority=9', post('hot')],
+    [`/${pumps}?priority=9`, post('hot')],
     ['/', post('{')],
     ['/', post('{"message": "no topic"}')],
   ]
@@ -144,7 +145,7 @@ test('the answers equal those of the ntfy server', async () => {
 })
 
 test('an invalid topic is refused with the rule for topics', async () => {
-  const headers = { authorization: `Bearer ${(await topic('cranes')).token}` }
+  const headers = { authorization: `Bearer ${(await topic(uniqueName('cranes'))).token}` }
   for (const name of ['a'.repeat(65), 'pump.3', 'T%C3%BCr'])
     for (const [method, path] of [
       ['POST', `/${name}`],
@@ -161,18 +162,21 @@ test('an invalid topic is refused with the rule for topics', async () => {
 })
 
 test("sessions, cookies and other sites cannot publish, and the node's own paths keep their answers", async () => {
-  const { token, messages } = await topic('gates')
+  const gates = uniqueName('gates')
+  const { token, messages } = await topic(gates)
   const { token: session } = shared.node.owner
   const status = async (path: string, headers: Record<string, string>, method = 'POST') =>
     (await ask(path, { method, headers })).status
   const authorization = `Bearer ${token}`
-  expect(await status('/gates', { cookie: `__Host-holdfast=${session}` })).toBe(403)
-  expect(await status('/gates', { authorization: `Bearer ${session}` })).toBe(403)
-  expect(await status('/gates', { authorization: basic(token), origin: 'https://other.internal' })).toBe(403)
-  expect(await status('/gates/trigger', { authorization }, 'HEAD')).toBe(404)
+  expect(await status(`/${gates}`, { cookie: `__Host-holdfast=${session}` })).toBe(403)
+  expect(await status(`/${gates}`, { authorization: `Bearer ${session}` })).toBe(403)
+  expect(await status(`/${gates}`, { authorization: basic(token), origin: 'https://other.internal' })).toBe(
+    403,
+  )
+  expect(await status(`/${gates}/trigger`, { authorization }, 'HEAD')).toBe(404)
   expect(await status('/healthz', { authorization })).toBe(405)
   expect(await status('/', {})).toBe(405)
   expect(await messages()).toEqual([])
-  expect(await status(`/gates/trigger?auth=${token}`, {}, 'GET')).toBe(200)
+  expect(await status(`/${gates}/trigger?auth=${token}`, {}, 'GET')).toBe(200)
   expect(await messages()).toMatchObject([{ body: 'triggered' }])
 })

@@ -1,6 +1,7 @@
 /** Messages that nodes send to other servers: each once, in order, also when that server was away. */
 import { createHash, createHmac } from 'node:crypto'
-import { createServer, type IncomingHttpHeaders, type Server } from 'node:http'
+import { once } from 'node:events'
+import { createServer, type IncomingHttpHeaders, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Readable } from 'node:stream'
 import { hookAddress } from '@holdfast/api/contract/tokens'
@@ -10,6 +11,11 @@ import { eventually } from '../harness.ts'
 import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
+
+const hasFailed = (program: string) =>
+  shared.node.log
+    .split('\n')
+    .some((line) => line.includes('could not deliver a message') && line.includes(`"program":"${program}"`))
 
 /** Another server; it answers with `status` and remembers what it took. */
 class Pager {
@@ -73,7 +79,7 @@ test('each message is sent once and in order, also after the other server or the
   await eventually('five messages', async () => pager.taken.length === 5)
   pager.close()
   await say(5, 10)
-  const [program] = await node.owner.api.tokens.list.query()
+  const program = (await node.owner.api.tokens.list.query()).find(({ name }) => name === 'pager')
   expect(program).toMatchObject({ pushTo: new URL(pushTo).origin, waiting: expect.any(Number) })
   await pager.open()
   await eventually('ten messages', async () => pager.taken.length >= 10)
@@ -122,7 +128,7 @@ test('two webhooks that post to each other come to an end at once', async () => 
   await create.mutate({ name: 'out', channels: [channel], can: ['read'], pushTo })
   const talk = node.sdk(node.owner)
   await talk.send(channel, 'round')
-  await eventually('the refusal', async () => node.log.includes('could not deliver a message'))
+  await eventually('the refusal', async () => hasFailed('out'))
   const { entries } = await talk.history(channel)
   expect(entries.map(({ body }) => body)).toEqual(['round'])
 })
@@ -171,6 +177,35 @@ test('regression: a server that answers by switching protocols is asked again', 
   await node.owner.api.tokens.create.mutate({ name: 'odd', channels: [channel], can: ['read'], pushTo })
   await node.sdk(node.owner).send(channel, 'one')
   await eventually('it is asked again', async () => asked === 2)
+})
+
+test('the credentials in a webhook’s URL reach the receiver and nobody else', async () => {
+  const { node } = shared
+  const { api } = node.owner
+  const receiver = createServer((_request, response) => response.writeHead(503).end()).listen(0, '127.0.0.1')
+  onTestFinished(() => void receiver.close().closeAllConnections())
+  await once(receiver, 'listening')
+  const host = `127.0.0.1:${(receiver.address() as AddressInfo).port}`
+  const pushTo = `http://user:SECRET1@${host}/SECRET2?key=SECRET3`
+  const channel = await node.newChannel([])
+  const made = await api.tokens.create.mutate({ name: 'siren', channels: [channel], can: ['read'], pushTo })
+  const received = once(receiver, 'request')
+  await api.messages.post.mutate({ channel, text: 'Fire' })
+
+  const [{ url, headers }] = (await received) as [IncomingMessage]
+  expect([url, headers.authorization]).toEqual(['/SECRET2?key=SECRET3', `Basic ${btoa('user:SECRET1')}`])
+  await eventually('the failure in the log', async () => hasFailed('siren'))
+  expect(made.program.pushTo).toBe(`http://${host}`)
+  const { lines } = await api.audit.export.query({ fromSeq: 1, limit: 1000 })
+  expect(lines).toContain(host)
+  const shown = [
+    made.program,
+    await api.tokens.list.query(),
+    await api.overview.status.query(),
+    lines,
+    node.log,
+  ]
+  expect(JSON.stringify(shown)).not.toContain('SECRET')
 })
 
 function* repeat(text: string): Generator<string> {

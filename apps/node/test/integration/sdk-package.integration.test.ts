@@ -7,8 +7,8 @@ import { delimiter, dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { connect, type Message } from '@holdfast/api/sdk/node'
-import { expect, onTestFinished, test } from 'vitest'
-import { eventually, type Person, startNode, testPassword } from '../harness.ts'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { eventually, type Person, testPassword } from '../harness.ts'
 import { sharedNode } from '../shared-facility.ts'
 import { repoRoot } from '../source-files.ts'
 
@@ -36,6 +36,7 @@ await bot.send('alarms', 'hot', { priority: 'hot' })
 const sender = `
 import { readFileSync } from 'node:fs'
 import { connect } from '${sdk}'
+import { tempFolder } from '../terminal.ts'
 const [url, token, channel] = process.argv.slice(2)
 const program = await connect({ url, token, ca: readFileSync('ca.pem', 'utf8') })
 await program.send(channel, 'from Node ' + process.versions.node)
@@ -59,6 +60,21 @@ async function project(nodePath = process.execPath, file?: string): Promise<stri
     cwd: folder,
     env: { ...process.env, PATH: [dirname(nodePath), process.env.PATH].join(delimiter) },
   })
+  return folder
+}
+
+let installed: string | undefined
+afterAll(() => installed && rmSync(installed, { recursive: true }))
+
+/** The same as `project()`, but npm runs only once. */
+async function copyOfProject(): Promise<string> {
+  if (installed === undefined) {
+    const first = await project()
+    installed = mkdtempSync(join(tmpdir(), 'holdfast-project-'))
+    cpSync(first, installed, { recursive: true })
+  }
+  const folder = tempFolder()
+  cpSync(installed, folder, { recursive: true })
   return folder
 }
 
@@ -103,7 +119,7 @@ async function start(folder: string, command: string, args: string[]): Promise<C
 /** The project of an example, as a program in a channel with somebody. */
 async function ponger(example: string) {
   const { node } = shared
-  const folder = await project()
+  const folder = await copyOfProject()
   cpSync(join(examples, example), join(folder, example))
   writeFileSync(join(folder, 'holdfast.py'), (await node.http().call('/sdk/holdfast.py')).body)
   const anna = await node.newPerson({ name: `anna-${programs.length}` })
@@ -173,7 +189,7 @@ test.each(pongers)(
 )
 
 test('a program waits for its node, and a wrong token is an error that says so', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const channel = await node.newChannel([])
   const { token } = await node.owner.api.tokens.create.mutate({
     name: 'bot',
@@ -214,7 +230,7 @@ test('a program waits for its node, and a wrong token is an error that says so',
 })
 
 test('a program sends files and reads them, also when its node is killed meanwhile', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const channel = await node.newChannel([])
   const program = async (name: string) => {
     const made = await node.owner.api.tokens.create.mutate({

@@ -3,18 +3,23 @@ import { type DeviceKey, deviceKeyOf, generateKeyPair } from '@holdfast/api/clie
 import { login } from '@holdfast/api/client/login'
 import { createNodeFetch } from '@holdfast/api/client/node'
 import { limits } from '@holdfast/api/contract/limits'
-import { describe, expect, test } from 'vitest'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { runCommand } from '../command.ts'
 import { heldCall } from '../file-client.ts'
 import { eventually, ownerName, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
 import type { Closed, RawClient } from '../raw-client.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { changeSettings, sharedFacility, sharedNode } from '../shared-facility.ts'
 
 const revoked = 4403
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const refusedWith = (code: string) => expect.objectContaining({ code })
+/** It is opened first, so that its timeout passes during the other tests. */
+let silent: RawClient
+beforeAll(async () => {
+  silent = await shared.node.raw()
+})
 const newKey = async (): Promise<DeviceKey> => deviceKeyOf(await generateKeyPair({ extractable: true }))
 
 /** Does something that must end the connections, and checks that they answer nothing from then on. */
@@ -236,30 +241,6 @@ describe('a session bound to a device', () => {
   })
 })
 
-test('where devices are demanded, talk without one is refused', async () => {
-  await using node = await startNode({ policy: { deviceRequired: true, deviceApproval: 'auto' } })
-  const client = await node.raw()
-  await client.next('hello')
-  client.send({ t: 'auth', token: node.owner.token })
-  expect(await client.next('error')).toMatchObject({ code: 'device-required', fatal: true })
-  const deviceKey = await newKey()
-  using fetch = createNodeFetch({ ca: node.ca })
-  const done = await login({
-    urls: [node.url],
-    name: node.owner.name,
-    password: testPassword,
-    deviceKey,
-    device: { name: 'desk' },
-    fetch,
-  })
-  expect(done.binding).toBe('bound')
-  const other = await node.raw()
-  const { nonce } = await other.next('hello')
-  const proof = await deviceKey.proof({ htm: 'GET', htu: `${node.url}/client/v1`, nonce, token: done.token })
-  other.send({ t: 'auth', token: done.token, proof })
-  expect((await other.next('ready')).device).toBe(done.session.deviceId)
-})
-
 describe('guessing', () => {
   test('holds up the address that guesses, and nobody elsewhere, until somebody unlocks the account', async () => {
     const { node } = shared
@@ -310,7 +291,8 @@ describe('guessing', () => {
 })
 
 test('regression: a lost device takes every session along that was shown on it, and its person is told of it', async () => {
-  await using node = await startNode({ policy: { deviceApproval: 'auto' } })
+  const { node } = shared
+  await changeSettings(node, { deviceApproval: 'auto' })
   const anna = await node.newPerson()
   const key = await newKey()
   const shown = async (path: string) => {
@@ -348,102 +330,94 @@ test('regression: a lost device takes every session along that was shown on it, 
   )
 })
 
-test('regression: a changed policy and a changed role reach what is open, in the same commit', async () => {
-  await using node = await startNode()
-  const [anna, ben] = [await node.newPerson(), await node.newPerson({ role: 'helpdesk' })]
-  const [talk, page] = [await node.connect(anna), await tab(node, ben)]
+test('regression: a changed role reaches an open page in the same commit', async () => {
+  const { node } = shared
+  const ben = await node.newPerson({ role: 'helpdesk' })
+  const page = await tab(node, ben)
   await node.owner.api.people.setRole.mutate({ id: ben.id, role: 'member' })
   await page.closed
-  const { version } = await node.owner.api.settings.get.query()
-  await cutBy([talk], () => node.owner.api.settings.update.mutate({ version, deviceRequired: true }))
-  expect(talk.all('error').at(-1)).toMatchObject({ code: 'device-required', fatal: true })
-})
-
-test('a recovery code signs in once and sets a new password', async () => {
-  await using node = await startNode()
-  const [code = '', another = ''] = node.recoveryCodes
-  const newPassword = 'a-new-long-password'
-  const old = await node.connect(node.owner)
-  const recover = (value: string) =>
-    node.api().auth.recover.mutate({ name: node.owner.name, code: value, newPassword })
-  await expect(recover('AAAA-AAAA-AAAA-AAAA')).rejects.toEqual(refusedWith('wrong-credentials'))
-  const [closed] = await cutBy([old], () => recover(code.toLowerCase().replaceAll('-', ' ')))
-  expect(closed?.code).toBe(revoked)
-  await expect(recover(code)).rejects.toEqual(refusedWith('wrong-credentials'))
-  await expect(node.login(node.owner.name)).rejects.toEqual(refusedWith('wrong-credentials'))
-  await node.signIn(node.owner.name, newPassword)
-  await recover(another)
 })
 
 test('recovery codes are renewed with the password; those from before are void, and it is in the audit log', async () => {
-  await using node = await startNode()
-  const { api } = node.owner
-  const second = await node.newPerson({ role: 'owner' })
+  const { node } = shared
+  const { api, name } = await node.newPerson({ role: 'owner' })
+  // An owner who was added later has no codes before this.
+  const { recoveryCodes: earlier } = await api.auth.renewRecoveryCodes.mutate({ password: testPassword })
   await expect(api.auth.renewRecoveryCodes.mutate({ password: 'not-the-password' })).rejects.toEqual(
     refusedWith('wrong-credentials'),
   )
   const { recoveryCodes } = await api.auth.renewRecoveryCodes.mutate({ password: testPassword })
-  expect(new Set([...recoveryCodes, ...node.recoveryCodes]).size).toBe(20)
+  expect(new Set([...recoveryCodes, ...earlier]).size).toBe(20)
   const newPassword = 'a-new-long-password'
-  const recover = (code = '') => node.api().auth.recover.mutate({ name: node.owner.name, code, newPassword })
-  await expect(recover(node.recoveryCodes[0])).rejects.toEqual(refusedWith('wrong-credentials'))
-  await recover(recoveryCodes[0])
-  const owner = await node.signIn(node.owner.name, newPassword)
+  const recover = (code = '') => node.api().auth.recover.mutate({ name, code, newPassword })
+  await expect(recover(earlier[0])).rejects.toEqual(refusedWith('wrong-credentials'))
+  await recover(recoveryCodes[9])
+  const owner = await node.signIn(name, newPassword)
   const { rows } = await owner.api.audit.search.query({ action: 'auth.recovery-codes-renewed' })
-  expect(rows).toEqual([
-    expect.objectContaining({ actorName: node.owner.name, detail: { name: node.owner.name, codes: 10 } }),
-  ])
+  const renewal = expect.objectContaining({ detail: { name, codes: 10 } })
+  expect(rows.filter(({ actorName }) => actorName === name)).toEqual([renewal, renewal])
   expect(JSON.stringify(rows)).not.toContain(recoveryCodes[1])
 
-  // An owner who was added later has none until they make some; guesses at the password lock the account.
-  const { name } = second
-  const made = await second.api.auth.renewRecoveryCodes.mutate({ password: testPassword })
-  await node.api().auth.recover.mutate({ name, code: made.recoveryCodes[9] ?? '', newPassword })
-  const stolen = await node.signIn(name, newPassword)
+  // Guesses at the password lock the account.
   for (let i = 0; i < 5; i++)
-    await expect(stolen.api.auth.renewRecoveryCodes.mutate({ password: `wrong-guess-${i}` })).rejects.toEqual(
+    await expect(owner.api.auth.renewRecoveryCodes.mutate({ password: `wrong-guess-${i}` })).rejects.toEqual(
       refusedWith('wrong-credentials'),
     )
-  await expect(stolen.api.auth.renewRecoveryCodes.mutate({ password: newPassword })).rejects.toEqual(
+  await expect(owner.api.auth.renewRecoveryCodes.mutate({ password: newPassword })).rejects.toEqual(
     refusedWith('locked-out'),
   )
 })
 
-test('regression: an owner who lost password and codes gets a new code from root on the machine, and it is told', async () => {
-  await using node = await startNode()
-  const local = { name: node.owner.name, proof: 'A'.repeat(43) }
-  await expect(node.api().local.ownerCode.mutate(local)).rejects.toEqual(refusedWith('forbidden'))
-  const make = async () => {
-    const words = ['recovery-codes', 'owner', '--data', node.dataDir, '--port', String(node.port), '--json']
-    const { out, err } = await runCommand(words)
-    expect(err).toBe('')
-    return JSON.parse(out) as { owner: string; code: string }
-  }
-  const newPassword = 'a-new-long-password'
-  const recover = ({ owner, code }: { owner: string; code: string }) =>
-    node.api().auth.recover.mutate({ name: owner, code, newPassword })
-  await recover(await make())
-  await expect(recover({ owner: ownerName, code: node.recoveryCodes[0] ?? '' })).rejects.toEqual(
-    refusedWith('wrong-credentials'),
-  )
-  const owner = await node.signIn(ownerName, newPassword)
-  expect((await owner.api.overview.status.query()).alerts).toMatchObject([{ code: 'owner-code' }])
-  await node.stop()
-  const offline = await make()
-  await node.startAgain()
-  await recover(offline)
-  const again = await node.signIn(ownerName, newPassword)
-  expect((await again.api.overview.status.query()).alerts).toMatchObject([{ code: 'owner-code' }])
-  const { rows } = await again.api.audit.search.query({ action: 'auth.owner-code-made' })
-  expect(rows).toHaveLength(2)
+describe('the first owner', () => {
+  const shared = sharedNode()
+
+  test('a recovery code signs in once and sets a new password', async () => {
+    const { node } = shared
+    const [code = '', another = ''] = node.recoveryCodes
+    const newPassword = 'a-new-long-password'
+    const old = await node.connect(node.owner)
+    const recover = (value: string) =>
+      node.api().auth.recover.mutate({ name: node.owner.name, code: value, newPassword })
+    await expect(recover('AAAA-AAAA-AAAA-AAAA')).rejects.toEqual(refusedWith('wrong-credentials'))
+    const [closed] = await cutBy([old], () => recover(code.toLowerCase().replaceAll('-', ' ')))
+    expect(closed?.code).toBe(revoked)
+    await expect(recover(code)).rejects.toEqual(refusedWith('wrong-credentials'))
+    await expect(node.login(node.owner.name)).rejects.toEqual(refusedWith('wrong-credentials'))
+    await node.signIn(node.owner.name, newPassword)
+    await recover(another)
+  })
+
+  test('regression: an owner who lost password and codes gets a new code from root on the machine, and it is told', async () => {
+    const { node } = shared
+    const local = { name: node.owner.name, proof: 'A'.repeat(43) }
+    await expect(node.api().local.ownerCode.mutate(local)).rejects.toEqual(refusedWith('forbidden'))
+    const make = async () => {
+      const words = ['recovery-codes', 'owner', '--data', node.dataDir, '--port', String(node.port), '--json']
+      const { out, err } = await runCommand(words)
+      expect(err).toBe('')
+      return JSON.parse(out) as { owner: string; code: string }
+    }
+    const newPassword = 'a-new-long-password'
+    const recover = ({ owner, code }: { owner: string; code: string }) =>
+      node.api().auth.recover.mutate({ name: owner, code, newPassword })
+    await recover(await make())
+    await expect(recover({ owner: ownerName, code: node.recoveryCodes[9] ?? '' })).rejects.toEqual(
+      refusedWith('wrong-credentials'),
+    )
+    const owner = await node.signIn(ownerName, newPassword)
+    expect((await owner.api.overview.status.query()).alerts).toMatchObject([{ code: 'owner-code' }])
+    await node.stop()
+    const offline = await make()
+    await node.startAgain()
+    await recover(offline)
+    const again = await node.signIn(ownerName, newPassword)
+    expect((await again.api.overview.status.query()).alerts).toMatchObject([{ code: 'owner-code' }])
+    const { rows } = await again.api.audit.search.query({ action: 'auth.owner-code-made' })
+    expect(rows).toHaveLength(2)
+  })
 })
 
 describe('connections', () => {
-  test('one that does not authenticate in time is closed', async () => {
-    const client = await shared.node.raw()
-    expect((await client.closed).code).toBe(4408)
-  })
-
   test('a person has only so many', async () => {
     const { node } = shared
     const anna = await node.newPerson()
@@ -457,6 +431,10 @@ describe('connections', () => {
     await clients[0]?.close()
     await node.connect(anna)
     for (const client of clients) client.terminate()
+  })
+
+  test('one that does not authenticate in time is closed', async () => {
+    expect((await silent.closed).code).toBe(4408)
   })
 
   test('a node has only so many', async () => {

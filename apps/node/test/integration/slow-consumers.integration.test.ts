@@ -1,9 +1,13 @@
 /** Clients that ask and do not read: they cost the node a bounded memory, and the others nothing. */
 import { readFileSync } from 'node:fs'
 import { limits } from '@holdfast/api/contract/limits'
-import { expect, test } from 'vitest'
-import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
+import { afterEach, expect, test } from 'vitest'
+import { eventually, type Person, type TestNode } from '../harness.ts'
 import type { RawClient } from '../raw-client.ts'
+import { sharedNode } from '../shared-facility.ts'
+
+const shared = sharedNode()
+afterEach(() => shared.node.closeClients())
 
 const body = 'x'.repeat(limits.bodyBytes)
 /** What the node may grow by; each of these clients, were it served without bound, would take gigabytes. */
@@ -48,7 +52,7 @@ async function setUp(node: TestNode): Promise<{ people: Person[]; channel: strin
 }
 
 test('who reads too slowly is told to resync, and gets all of it then', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { people, channel, sender } = await setUp(node)
   const [slow, other] = [await node.connect(people[1]!), await node.connect(people[2]!)]
   // Half as much again as may wait for it; from two, because each has a budget.
@@ -75,7 +79,7 @@ test.each([
   ['pages', (channel: string, n: number) => ({ t: 'history', id: n, channel, limit: 200 })],
   ['resumes', (channel: string) => ({ t: 'sync', since: { [channel]: 0 } })],
 ])('regression: who asks for %s and does not read them costs a bounded memory', async (_, frameOf) => {
-  await using node = await startNode()
+  const { node } = shared
   const { people, channel, sender } = await setUp(node)
   await flood(sender, channel, 200)
   const [greedy, other] = [await node.connect(people[1]!), await node.connect(people[2]!)]

@@ -1,39 +1,59 @@
-/** What gives power or cannot be undone needs a fresh proof of the person, through every way to a node. */
+/** Calls that give power or cannot be undone need a recent sign-in or re-authentication, from every kind of client. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ApiOptions, createApi } from '@holdfast/api/client/api'
-import { expect, onTestFinished, test } from 'vitest'
+import { createNodeFetch } from '@holdfast/api/client/node'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runCommand } from '../command.ts'
-import { testPassword } from '../harness.ts'
+import { ownerName, testPassword } from '../harness.ts'
 import { changeClusterDb } from '../node-process.ts'
 import { sharedNode } from '../shared-facility.ts'
 
 const shared = sharedNode()
 const needed = expect.objectContaining({ code: 'proof-needed' })
 const password = testPassword
+const home = mkdtempSync(join(tmpdir(), 'holdfast-step-up-'))
+afterAll(() => rmSync(home, { recursive: true }))
 
-/** The owner's procedures, as a program calls them that cannot prove anything. */
-const plain = (more: Partial<ApiOptions> = {}) => {
-  const { node } = shared
-  return createApi({ urls: [node.url], fetch: node.http().fetch, token: node.owner.token, ...more })
+function file(name: string, text: string): string {
+  writeFileSync(join(home, name), text, { mode: 0o600 })
+  return join(home, name)
 }
 
-/** Everybody signed in, and proved who they are, longer ago than a proof is good for. */
-async function later(): Promise<void> {
-  await shared.node.stop()
+const secret = file('password', password)
+const holdfast = (profile: string, ...args: string[]) =>
+  runCommand(args, { env: { XDG_CONFIG_HOME: join(home, profile) } })
+
+/** The procedures, called by a program that cannot re-authenticate. */
+const plain = (token: string, more: Partial<ApiOptions> = {}) =>
+  createApi({ urls: [shared.node.url], fetch: shared.node.http().fetch, token, ...more })
+
+/** Sessions of the owner whose sign-in and re-authentication are too old. A test that re-authenticates has its own. */
+const tokens = { neverProven: '', onceProven: '', byHand: '', byProgram: '' }
+
+beforeAll(async () => {
+  const { node } = shared
+  for (const key of ['neverProven', 'onceProven', 'byHand', 'byProgram'] as const)
+    tokens[key] = (await node.signIn(ownerName)).token
+  await plain(tokens.onceProven).auth.prove.mutate({ kind: 'password', password })
+  const who = ['--url', node.url, '--user', ownerName, '--password-file', secret, '--no-device']
+  for (const profile of ['staff', 'backup'])
+    expect(await holdfast(profile, 'login', ...who, '--ca', file('ca.pem', node.ca))).toMatchObject({
+      code: 0,
+    })
+  await node.stop()
   changeClusterDb(
-    shared.node.dataDir,
+    node.dataDir,
     'UPDATE session SET createdAt = createdAt - 400000, provenAt = provenAt - 400000',
   )
-  await shared.node.startAgain()
-}
+  await node.startAgain()
+})
 
 test('a session that is older than a proof does daily work, and nothing grave before the password is shown again', async () => {
   const { node } = shared
   const anna = await node.newPerson()
-  await later()
-  const api = plain()
+  const api = plain(tokens.byHand)
   await expect(api.people.setRole.mutate({ id: anna.id, role: 'operator' })).rejects.toEqual(needed)
   await expect(api.people.setPassword.mutate({ id: anna.id, password: 'x' })).rejects.toEqual(needed)
   await expect(api.people.add.mutate({ name: 'eve', role: 'owner' })).rejects.toEqual(needed)
@@ -52,16 +72,15 @@ test('a session that is older than a proof does daily work, and nothing grave be
     role: 'operator',
   })
   // It holds for this session alone, and ends as the first one did.
-  await later()
-  await expect(api.people.setRole.mutate({ id: anna.id, role: 'member' })).rejects.toEqual(needed)
+  for (const token of [tokens.neverProven, tokens.onceProven])
+    await expect(plain(token).people.setRole.mutate({ id: anna.id, role: 'member' })).rejects.toEqual(needed)
 })
 
 test('a program that can prove who uses it does so when it is asked, and the call goes on', async () => {
   const { node } = shared
   const anna = await node.newPerson()
-  await later()
   let asked = 0
-  const api = plain({
+  const api = plain(tokens.byProgram, {
     prove: async () => {
       asked += 1
       return { kind: 'password', password }
@@ -74,37 +93,43 @@ test('a program that can prove who uses it does so when it is asked, and the cal
 
 test('the command takes the password from a file', async () => {
   const { node } = shared
-  const home = mkdtempSync(join(tmpdir(), 'holdfast-step-up-'))
-  onTestFinished(() => rmSync(home, { recursive: true }))
-  const file = (name: string, text: string) => {
-    writeFileSync(join(home, name), text, { mode: 0o600 })
-    return join(home, name)
-  }
-  const secret = file('password', password)
-  const holdfast = (...args: string[]) => runCommand(args, { env: { XDG_CONFIG_HOME: home } })
-  const who = ['--url', node.url, '--user', node.owner.name, '--password-file', secret]
-  expect(await holdfast('login', ...who, '--ca', file('ca.pem', node.ca), '--no-device')).toMatchObject({
-    code: 0,
-  })
   await node.newPerson({ name: 'greta' })
-  await later()
-  // Regression: a key that the facility does not use lay there, and opened no backup.
-  const key = join(home, 'recovery.key')
-  const create = ['backup', 'key', 'create', '--out', key]
-  expect(await holdfast(...create)).toMatchObject({ code: 2 })
-  expect(existsSync(key)).toBe(false)
-  const refused = await holdfast('person', 'set-role', 'greta', 'helpdesk')
+  const refused = await holdfast('staff', 'person', 'set-role', 'greta', 'helpdesk')
   expect(refused).toMatchObject({ code: 2, err: expect.stringContaining('--password-file FILE') })
   // Regression: it asked for the flag that had been given, with the password of greta.
-  expect(await holdfast('person', 'set-password', 'greta', '--password-file', secret)).toMatchObject({
-    code: 2,
-    err: expect.stringContaining('--own-password-file FILE'),
-  })
-  expect(await holdfast('person', 'set-role', 'greta', 'helpdesk', '--password-file', secret)).toMatchObject({
+  expect(await holdfast('staff', 'person', 'set-password', 'greta', '--password-file', secret)).toMatchObject(
+    {
+      code: 2,
+      err: expect.stringContaining('--own-password-file FILE'),
+    },
+  )
+  expect(
+    await holdfast('staff', 'person', 'set-role', 'greta', 'helpdesk', '--password-file', secret),
+  ).toMatchObject({
     code: 0,
     out: expect.stringContaining('greta now has the role helpdesk'),
   })
-  expect(await holdfast(...create)).toMatchObject({ code: 0 })
-  const { out: recipient } = await holdfast('backup', 'key', 'show')
+  // The session is re-authenticated now.
+  expect(await holdfast('staff', 'person', 'set-role', 'greta', 'operator')).toMatchObject({ code: 0 })
+})
+
+test('backup key create re-authenticates with a password file', async () => {
+  const key = join(home, 'recovery.key')
+  const create = (...more: string[]) => holdfast('backup', 'backup', 'key', 'create', '--out', key, ...more)
+  expect(await create()).toMatchObject({ code: 2, err: expect.stringContaining('--password-file') })
+  // Regression: the command left a key that the facility did not use, and that opened no backup.
+  expect(existsSync(key)).toBe(false)
+  expect(await create('--password-file', secret)).toMatchObject({ code: 0 })
+  const { out: recipient } = await holdfast('backup', 'backup', 'key', 'show')
   expect(readFileSync(key, 'utf8')).toContain(recipient.trim())
+})
+
+test.each([
+  ['holdfast-cli/0.1.0', 'forbidden'],
+  ['holdfast-cli/0.2.0', 'proof-needed'],
+  ['curl/8', 'proof-needed'],
+])('%s is refused with the code %s and the reason', async (userAgent, code) => {
+  using fetch = createNodeFetch({ ca: shared.node.ca, userAgent })
+  const adding = plain(tokens.neverProven, { fetch }).people.add.mutate({ name: 'ida', role: 'operator' })
+  await expect(adding).rejects.toMatchObject({ code, message: expect.stringContaining('Sign in again') })
 })

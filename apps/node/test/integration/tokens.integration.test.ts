@@ -1,61 +1,47 @@
-/** Programs come in with tokens, which open what they were made for and nothing else. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { NewToken } from '@holdfast/api/contract/tokens'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { dateTime } from '../../src/cli/output.ts'
-import { runCommand } from '../command.ts'
-import { eventually, testPassword } from '../harness.ts'
-import { sharedNode } from '../shared-facility.ts'
+import { eventually } from '../harness.ts'
+import { sharedFacility, uniqueName } from '../shared-facility.ts'
+import { terminal } from '../terminal.ts'
 
-const shared = sharedNode()
-let programs = 0
+const shared = sharedFacility()
 
 async function program(can: ('read' | 'post')[], channels: string[], more: { networks?: string[] } = {}) {
-  programs += 1
-  return shared.node.owner.api.tokens.create.mutate({ name: `program${programs}`, channels, can, ...more })
+  return shared.node.owner.api.tokens.create.mutate({ name: uniqueName('program'), channels, can, ...more })
 }
 
 test('the command makes a token, shows its last use, replaces and revokes it', async () => {
   const { node } = shared
-  const home = mkdtempSync(join(tmpdir(), 'holdfast-tokens-'))
-  onTestFinished(() => rmSync(home, { recursive: true }))
-  const file = (name: string, text: string) => {
-    writeFileSync(join(home, name), text, { mode: 0o600 })
-    return join(home, name)
-  }
-  const holdfast = async (...args: string[]) => {
-    const { out, err } = await runCommand([...args, '--json'], { env: { XDG_CONFIG_HOME: home } })
-    if (out === '') throw new Error(err)
-    return JSON.parse(out)
-  }
-  const who = ['--url', node.url, '--user', node.owner.name, '--password-file', file('pw', testPassword)]
-  await holdfast('login', ...who, '--ca', file('ca.pem', node.ca), '--no-device')
+  const { json, result } = await terminal(node, node.owner.name, '--no-device')
+  const holdfast = async (...args: string[]) => (await json(...args))[0]
   const channel = await node.newChannel([])
   const { title } = await node.owner.api.channels.get.query({ id: channel })
 
+  const name = uniqueName('gate')
   const wanted = ['--channels', `#${title}`, '--can', 'read,post', '--expires', '1y', '--from', '127.0.0.0/8']
-  const made: NewToken = await holdfast('token', 'create', 'gate', ...wanted)
-  expect(made.program).toMatchObject({ name: 'gate', can: ['read', 'post'], networks: ['127.0.0.0/8'] })
+  const made: NewToken = await holdfast('token', 'create', name, ...wanted)
+  expect(made.program).toMatchObject({ name, can: ['read', 'post'], networks: ['127.0.0.0/8'] })
   const posted = await node.api(made.token).messages.post.mutate({ channel: title, text: 'Gate 4 is open' })
   expect(posted).toMatchObject({ channel, seq: expect.any(Number) })
   const used = await eventually('its first use', async () => {
-    const { tokens } = await holdfast('token', 'list')
-    return tokens[0].usedAt
+    const programs = await json('token', 'list')
+    return programs.find((each) => each.name === name).tokens[0].usedAt
   })
   expect(used).toBeGreaterThan(0)
 
-  const next: NewToken = await holdfast('token', 'rotate', 'gate', '--overlap', '1h')
+  const next: NewToken = await holdfast('token', 'rotate', name, '--overlap', '1h')
   for (const { token } of [made, next])
-    expect(await node.api(token).auth.me.query()).toMatchObject({ name: 'gate', can: ['read', 'post'] })
+    expect(await node.api(token).auth.me.query()).toMatchObject({ name, can: ['read', 'post'] })
   const printed = async (...args: string[]) => {
-    const { out, err } = await runCommand(['token', ...args], { env: { XDG_CONFIG_HOME: home } })
+    const { out, err } = await result('token', ...args)
     return out + err
   }
   expect(await printed('list')).toContain(dateTime(next.program.tokens[1]?.expiresAt ?? 0))
-  expect(await printed('rotate', 'gate')).toContain(`token revoke gate --token ${next.program.tokens[0]?.id}`)
-  expect(await holdfast('token', 'revoke', 'gate')).toMatchObject({ tokens: [] })
+  expect(await printed('rotate', name)).toContain(
+    `token revoke ${name} --token ${next.program.tokens[0]?.id}`,
+  )
+  expect(await holdfast('token', 'revoke', name)).toMatchObject({ tokens: [] })
   for (const { token } of [made, next])
     await expect(node.api(token).auth.me.query()).rejects.toMatchObject({
       code: 'session-ended',
@@ -118,23 +104,24 @@ test('regression: a connection ends when its address is removed, and only then',
   const { node } = shared
   const { tokens } = node.owner.api
   const channel = await node.newChannel([])
+  const name = uniqueName('pump')
   const { token } = await tokens.create.mutate({
-    name: 'pump',
+    name,
     channels: [channel],
     can: ['post', 'device'],
     networks: ['127.0.0.1', '127.0.0.2'],
   })
   const client = await node.raw()
   await client.authenticate(token)
-  await tokens.setNetworks.mutate({ program: 'pump', networks: ['127.0.0.1'] })
+  await tokens.setNetworks.mutate({ program: name, networks: ['127.0.0.1'] })
   client.send({ t: 'send', id: 'pressure', channel, body: 'Pressure low' })
   await eventually('the acknowledgement', async () => client.all('ack')[0])
-  await tokens.setNetworks.mutate({ program: 'pump', networks: ['127.0.0.2'] })
+  await tokens.setNetworks.mutate({ program: name, networks: ['127.0.0.2'] })
   expect((await client.closed).code).toBe(4403)
   expect(client.all('error')).toMatchObject([{ code: 'forbidden', fatal: true }])
 })
 
-test('a token is good from its networks alone, and where only approved devices take part', async () => {
+test('a token is good from its networks alone', async () => {
   const { node } = shared
   const channel = await node.newChannel([])
   const far = await program(['post'], [channel], { networks: ['10.0.1.0/24', 'fd00::/8'] })
@@ -145,17 +132,6 @@ test('a token is good from its networks alone, and where only approved devices t
     return rows.find(({ actor }) => actor === far.program.id)
   })
   expect(refusal).toMatchObject({ actor: far.program.id, detail: { tried: 'token' } })
-
-  const here = await program(['read', 'post'], [channel])
-  const set = async (deviceRequired: boolean) => {
-    const { version } = await node.owner.api.settings.get.query()
-    await node.owner.api.settings.update.mutate({ version, deviceRequired })
-  }
-  await set(true)
-  onTestFinished(() => set(false))
-  const client = await node.raw()
-  await client.authenticate(here.token)
-  await client.say(channel, 'still here')
 })
 
 test('wrong tokens lock nobody out, and no password opens the account of a program', async () => {

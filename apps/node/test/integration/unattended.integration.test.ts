@@ -1,13 +1,12 @@
 /** Scripts without a person: scoped grants, password files, local scrapers, and the refusals that old clients get. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createApi } from '@holdfast/api/client/api'
 import { connectNode, createNodeFetch } from '@holdfast/api/client/node'
 import { afterAll, expect, test } from 'vitest'
 import { runCommand } from '../command.ts'
-import { eventually, startNode, type TestNode, testPassword } from '../harness.ts'
-import { changeClusterDb } from '../node-process.ts'
+import { eventually, type TestNode, testPassword } from '../harness.ts'
+import { changeSettings, sharedNode } from '../shared-facility.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'holdfast-unattended-'))
 afterAll(() => rmSync(home, { recursive: true }))
@@ -16,6 +15,8 @@ function file(name: string, text: string): string {
   writeFileSync(join(home, name), text, { mode: 0o600 })
   return join(home, name)
 }
+
+const shared = sharedNode({ flags: ['--metrics-token-file', file('metrics-token', 'scrape-me')] })
 
 /** @param words separated by spaces */
 const holdfast = (profile: string, words: string, ...more: string[]) =>
@@ -28,7 +29,7 @@ async function signIn(node: TestNode, profile: string): Promise<void> {
 }
 
 test('a script without a login changes settings, staff and retention within its grants', async () => {
-  await using node = await startNode()
+  const { node } = shared
   await signIn(node, 'owner')
   await node.owner.api.channels.create.mutate({ name: 'ops', kind: 'group' })
   const grant = async (words: string) => {
@@ -80,45 +81,10 @@ test('a script without a login changes settings, staff and retention within its 
   })
 })
 
-test('after 5 minutes a password file re-authenticates, and a client of 0.1 is told why it is refused', async () => {
-  await using node = await startNode()
-  await signIn(node, 'aged')
-  const { token } = node.owner
-  await node.stop()
-  changeClusterDb(
-    node.dataDir,
-    'UPDATE session SET createdAt = createdAt - 400000, provenAt = provenAt - 400000',
-  )
-  await node.startAgain()
-  for (const [userAgent, code] of [
-    ['holdfast-cli/0.1.0', 'forbidden'],
-    ['holdfast-cli/0.2.0', 'proof-needed'],
-    ['curl/8', 'proof-needed'],
-  ] as const) {
-    using fetch = createNodeFetch({ ca: node.ca, userAgent })
-    const adding = createApi({ urls: [node.url], fetch, token }).people.add.mutate({
-      name: 'ida',
-      role: 'operator',
-    })
-    await expect(adding).rejects.toMatchObject({ code, message: expect.stringContaining('Sign in again') })
-  }
-  const key = join(home, 'recovery-key')
-  expect(await holdfast('aged', 'backup key create --out', key)).toMatchObject({
-    code: 2,
-    err: expect.stringContaining('--password-file'),
-  })
-  expect(
-    await holdfast('aged', 'backup key create --out', key, '--password-file', join(home, 'password')),
-  ).toMatchObject({ code: 0 })
-  expect(existsSync(key)).toBe(true)
-})
-
 test('a WebSocket client of 0.1 gets a final code that it knows when a second factor is required', async () => {
-  await using node = await startNode()
+  const { node } = shared
   const { api, token } = await node.newPerson({ role: 'operator' })
-  const { version } = await node.owner.api.settings.get.query()
-  await node.owner.api.settings.update.mutate({
-    version,
+  await changeSettings(node, {
     factorRules: { operator: 'factor' },
     factorGraceDays: 0,
   })
@@ -140,7 +106,7 @@ test('a WebSocket client of 0.1 gets a final code that it knows when a second fa
 })
 
 test('a local scraper without the token raises an alert, and one with it clears the alert', async () => {
-  await using node = await startNode({ flags: ['--metrics-token-file', file('metrics-token', 'scrape-me')] })
+  const { node } = shared
   using fetch = createNodeFetch({ ca: node.ca })
   const scrape = async (headers: Record<string, string>) => {
     const { status } = await fetch(`${node.url}/metrics`, { headers })

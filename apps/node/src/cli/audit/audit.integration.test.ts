@@ -1,31 +1,16 @@
-/** Checkpoints and proofs as an auditor takes them away, against a real node; then somebody rewrites its history. */
-import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { runCommand } from '../../../test/command.ts'
 import { eventually, ownerName, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
 import { rewriteHistory } from '../../services/audit/cluster-fixture.ts'
-
-const command = join(import.meta.dirname, '../../../../../bin/holdfast')
 
 let node: TestNode
 let home: string
 
-function holdfast(...args: string[]): Promise<{ code: number | null; out: string; err: string }> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { env: { ...process.env, XDG_CONFIG_HOME: home } })
-    let out = ''
-    let err = ''
-    child.stdout.on('data', (chunk) => (out += chunk))
-    child.stderr.on('data', (chunk) => (err += chunk))
-    child.on('error', reject)
-    child.on('close', (code) => resolve({ code, out, err }))
-    child.stdin.end()
-  })
-}
-
+const holdfast = (...args: string[]) => runCommand(args, { env: { XDG_CONFIG_HOME: home } })
 const file = (name: string) => join(home, name)
 
 beforeAll(async () => {
@@ -97,6 +82,7 @@ test('the events of the log have no end of their own: checkpoints are no events'
 
 /** Last: it stops the node. */
 test('a history that was rewritten, files and chain and all, is found by the checkpoint that was kept', async () => {
+  writeFileSync(file('checkpoint'), (await holdfast('audit', 'checkpoint', '--new')).out)
   await node.stop()
   const verify = () => holdfast('audit', 'verify', '--data', node.dataDir, '--against', file('checkpoint'))
   expect(await verify()).toMatchObject({ code: 0 })

@@ -9,10 +9,10 @@ import { expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../../../test/command.ts'
 import { ownerName, testPassword } from '../../../test/harness.ts'
 import { holdfast, initialize } from '../../../test/node-process.ts'
-import { sharedNode } from '../../../test/shared-facility.ts'
+import { sharedFacility } from '../../../test/shared-facility.ts'
 import { Volume } from '../../../test/volume.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 const faketime = `/usr/lib/${{ x64: 'x86_64', arm64: 'aarch64' }[process.arch as string]}-linux-gnu/faketime/libfaketime.so.1`
 const wrongOf = async (args: string[], env: Record<string, string> = {}) => {
   const { code, out } = await runCommand(['doctor', ...args, '--json'], { env })

@@ -3,17 +3,19 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { Daemon, holdfast, keepQuiet } from '../../../test/node-process.ts'
+import { sharedFacility } from '../../../test/shared-facility.ts'
+
+const shared = sharedFacility()
 
 test('health tells a node that serves from one that does not, and from somebody else on its port', async () => {
   const dataDir = await mkdtemp(join(tmpdir(), 'holdfast-health-'))
-  const otherDir = await mkdtemp(join(tmpdir(), 'holdfast-health-'))
-  for (const folder of [dataDir, otherDir]) keepQuiet(folder)
+  keepQuiet(dataDir)
   const daemon = new Daemon(dataDir, ['--port', '0'])
-  const other = new Daemon(otherDir, ['--port', '0'])
+  const other = shared.node
   const health = (port: number, folder = dataDir) =>
     holdfast(['health', '--port', String(port)], { env: { HOLDFAST_DATA: folder } })
   try {
-    await Promise.all([daemon.started(), other.started()])
+    await daemon.started()
     expect(await health(daemon.port)).toMatchObject({ code: 0, stdout: 'The node is ready.\n' })
 
     const foreign = await health(other.port)
@@ -25,7 +27,7 @@ test('health tells a node that serves from one that does not, and from somebody 
     expect(gone).toMatchObject({ code: 1, stdout: '' })
     expect(gone.stderr).toContain('ECONNREFUSED')
 
-    const never = await health(other.port, join(otherDir, 'none'))
+    const never = await health(other.port, join(dataDir, 'none'))
     expect(never).toMatchObject({ code: 1, stdout: '' })
     expect(never.stderr).toMatch(/^holdfast: .+ca\.pem does not exist\. Use --data to specify the folder/)
 
@@ -33,7 +35,7 @@ test('health tells a node that serves from one that does not, and from somebody 
     expect((await health(other.port)).stderr).toContain('contains no certificate')
     expect((await health(70_000)).code).toBe(2)
   } finally {
-    await Promise.all([daemon.end('SIGKILL'), other.end('SIGKILL')])
-    for (const folder of [dataDir, otherDir]) await rm(folder, { recursive: true, force: true })
+    await daemon.end('SIGKILL')
+    await rm(dataDir, { recursive: true, force: true })
   }
 })

@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { command, type Result, runCommand } from '../../../test/command.ts'
 import { ownerName, testPassword } from '../../../test/harness.ts'
-import { sharedNode } from '../../../test/shared-facility.ts'
+import { changeSettings, sharedFacility } from '../../../test/shared-facility.ts'
 
-const shared = sharedNode()
+const shared = sharedFacility()
 let home: string
 beforeAll(() => {
   home = mkdtempSync(join(tmpdir(), 'holdfast-login-'))
@@ -93,10 +93,8 @@ test('regression: who has to add a second factor is told, and until when', async
   const { node } = shared
   const { name, api } = await node.newPerson({ role: 'auditor' })
   expect((await login(name)).err).toBe('')
-  const { settings } = node.owner.api
   const demand = async (auditor: 'factor' | 'passkey', factorGraceDays: number) => {
-    const { version } = await settings.get.query()
-    await settings.update.mutate({ version, factorRules: { auditor }, factorGraceDays })
+    await changeSettings(node, { factorRules: { auditor }, factorGraceDays })
     // The demand follows the rule at once; the node notes the end of the time a moment later.
     await expect
       .poll(async () => (await api.auth.me.query()).factorDue)

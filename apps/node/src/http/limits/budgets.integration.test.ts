@@ -122,8 +122,11 @@ test('one person has some live pages, all people leave a reserve for staff', asy
 test('an address without a session is told to wait, while people who are signed in there are served', async () => {
   // The clock stands still: on a busy machine a real one refills the budget faster than these requests use it.
   const clock = new TestClock()
+  const budgets = new Budgets({ clock, logger: createLogger({ level: 'silent' }), factorOf: () => 1 })
+  const left = 50
+  budgets.spend('requests', '192.0.2.7', rates.requests.burst - left)
   await using server = await startHttp({
-    budgets: new Budgets({ clock, logger: createLogger({ level: 'silent' }), factorOf: () => 1 }),
+    budgets,
     config: { ...testConfig, maxConnectionsPerAddress: 1000, trustedProxies: ['127.0.0.1'] },
   })
   const agent = new Agent({ keepAlive: true, maxSockets: 1, ca: server.tls.ca, servername: 'localhost' })
@@ -141,7 +144,7 @@ test('an address without a session is told to wait, while people who are signed 
   let taken = 0
   let answer = await ask('/healthz')
   for (; answer.statusCode === 200; answer = await ask(taken % 2 ? '/healthz' : '/trpc/setup.state')) taken++
-  expect(taken).toBeGreaterThanOrEqual(rates.requests.burst)
+  expect(taken).toBeGreaterThanOrEqual(left)
   expect([answer.statusCode, answer.headers.connection]).toEqual([429, 'close'])
   for (const path of ['/trpc/setup.state', '/hooks/a', '/api/v1/auth.me'])
     expect((await ask(path, {}, 'PUT')).statusCode, path).toBe(429)

@@ -3,13 +3,16 @@ import { once } from 'node:events'
 import { connect as connectTcp } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
 import { shares } from '@holdfast/api/contract/budgets'
-import { expect, onTestFinished, test } from 'vitest'
+import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { startNode, type TestNode } from '../../../test/harness.ts'
 import { Daemon } from '../../../test/node-process.ts'
+import { sharedNode } from '../../../test/shared-facility.ts'
 
 const { atOnce } = shares.openConnections
-/** PROXY protocol, version 2: from 10.1.2.3. */
+/** PROXY protocol, version 2: from 10.1.2.3. Each test counts up the last byte, to have an address of its own. */
 const fromAfar = Buffer.from('0d0a0d0a000d0a515549540a2111000c0a0102030101010130391d13', 'hex')
+const lastAddressByte = 19
+beforeEach(() => void fromAfar.writeUInt8(fromAfar.readUInt8(lastAddressByte) + 1, lastAddressByte))
 
 const head = (line: string, ...headers: string[]): string =>
   [`${line} HTTP/1.1`, 'Host: localhost', ...headers, '', ''].join('\r\n')
@@ -17,7 +20,7 @@ const head = (line: string, ...headers: string[]): string =>
 const post = (bytes: number, ...headers: string[]): string =>
   head('POST /trpc/auth.login', 'Content-Type: application/json', `Content-Length: ${bytes}`, ...headers)
 
-const start = () => startNode({ flags: ['--trusted-proxies', '127.0.0.1'] })
+const shared = sharedNode({ flags: ['--trusted-proxies', '127.0.0.1'] })
 
 function open({ port, ca }: TestNode): TLSSocket {
   const raw = connectTcp(port, '127.0.0.1')
@@ -37,7 +40,8 @@ async function waited(node: TestNode): Promise<number> {
 }
 
 test('regression: of many connections without a session few are read at a time, and the others have their turn', async () => {
-  await using node = await start()
+  const { node } = shared
+  const before = await waited(node)
   const first = Array.from({ length: atOnce }, () => open(node))
   // A body that is still to come keeps them in use.
   await Promise.all(first.map((socket) => ask(socket, post(2, 'Expect: 100-continue'))))
@@ -45,7 +49,7 @@ test('regression: of many connections without a session few are read at a time, 
   let read = 0
   for (const socket of late) socket.once('secureConnect', () => read++)
   const answers = Promise.all(late.map((socket) => ask(socket, post(1_000_000) + 'x'.repeat(600_000))))
-  await expect.poll(() => waited(node)).toBe(late.length)
+  await expect.poll(() => waited(node)).toBe(before + late.length)
   expect(read).toBe(0)
   // Now they are idle, and are closed for those that wait.
   await Promise.all(first.map((socket) => ask(socket, '{}')))
@@ -71,13 +75,14 @@ async function signInClient(node: TestNode, token: string): Promise<void> {
 }
 
 test('connections on which somebody has signed in leave their address its share', async () => {
-  await using node = await start()
+  const { node } = shared
+  const before = await waited(node)
   const { token } = node.owner
   await signInClient(node, token)
   for (const path of ['/trpc/auth.me', '/files/none'])
     await ask(open(node), head(`GET ${path}`, `Authorization: Bearer ${token}`))
   await Promise.all(Array.from({ length: atOnce }, () => ask(open(node), head('GET /healthz'))))
-  expect(await waited(node)).toBe(0)
+  expect(await waited(node)).toBe(before)
 })
 
 test('so do clients that have signed in at another process', async () => {

@@ -1,16 +1,19 @@
-/** The example that keeps the members as the personnel department has them. */
+/** The personnel sync in examples/ and the README's commands, against a real node. */
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
-import { command } from '../command.ts'
-import { startNode, testPassword } from '../harness.ts'
+import { command, runCommand } from '../command.ts'
+import { ownerName, testPassword } from '../harness.ts'
+import { sharedNode } from '../shared-facility.ts'
 import { repoRoot } from '../source-files.ts'
 
-test('people who are new are added, those who left are suspended, and nobody else is touched', async () => {
-  await using node = await startNode()
+const shared = sharedNode()
+
+test('hr-sync.py: people who are new are added, those who left are suspended, and nobody else is touched', async () => {
+  const { node } = shared
   const { people } = node.owner.api
   await people.add.mutate({ name: 'hr', role: 'helpdesk', kind: 'service', password: testPassword })
   await people.add.mutate({ name: 'watch', role: 'operator' })
@@ -60,4 +63,29 @@ test('people who are new are added, those who left are suspended, and nobody els
     ['cmoe', 'Cara Moe', 'active'],
     ['dag', 'Dag', 'active'],
   ])
+})
+
+test("the README's commands work in the order shown", async () => {
+  const { node } = shared
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-readme-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'password'), testPassword, { mode: 0o600 })
+  writeFileSync(join(folder, 'ca.pem'), node.ca)
+  /** Options that replace the answers and the Ctrl+C of a user at a terminal. */
+  const unattended: Record<string, string[]> = {
+    login: ['--password-file', join(folder, 'password'), '--ca', join(folder, 'ca.pem')],
+    tail: ['--since', '0', '--no-follow'],
+  }
+  const lines = readFileSync(join(repoRoot, 'README.md'), 'utf8').match(/(?<=^holdfast ).*/gm) ?? []
+  const output: Record<string, string> = {}
+  for (const line of lines) {
+    const local = line.replace('https://localhost:7443', node.url).replace('ingrid', ownerName)
+    const [name = '', ...args] = [...local.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word)
+    const { code, out, err } = await runCommand([name, ...args, ...(unattended[name] ?? [])], {
+      env: { XDG_CONFIG_HOME: folder },
+    })
+    expect({ line, code, err }).toMatchObject({ code: 0 })
+    output[name] = out
+  }
+  expect(output.tail).toContain('Aurelia Star abeam the fairway buoy')
 })
