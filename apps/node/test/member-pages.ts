@@ -1,4 +1,4 @@
-import { expect } from 'vitest'
+import { expect, vi } from 'vitest'
 import type { Person, sharedNode } from './harness.ts'
 import type { RawClient } from './raw-client.ts'
 
@@ -55,8 +55,13 @@ export async function checkMemberPages({ node, anna, ben, channel, a, b }: Pair)
     rows: [{ id: eve.id }],
   })
   expect((await channels.get.query({ id: channel, maxMembers: 1 })).members).toMatchObject([{ id: anna.id }])
-  expect(new Set((await messages.receipts.query({ channel })).rows)).toEqual(
-    new Set(await messages.marks.query({ channel })),
+  // The sender's own receipt is stored a moment after the message.
+  await vi.waitFor(
+    async () =>
+      expect(new Set((await messages.receipts.query({ channel })).rows)).toEqual(
+        new Set(await messages.marks.query({ channel })),
+      ),
+    { timeout: 30_000 },
   )
   // The sender and the later member are not recipients.
   const waiting = total - 3

@@ -11,6 +11,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { eventually, type Person, testPassword } from '../harness.ts'
 import { sharedNode } from '../shared-facility.ts'
 import { repoRoot } from '../source-files.ts'
+import { tempFolder } from '../terminal.ts'
 
 const shared = sharedNode()
 const python = '/usr/bin/python3'
@@ -36,7 +37,6 @@ await bot.send('alarms', 'hot', { priority: 'hot' })
 const sender = `
 import { readFileSync } from 'node:fs'
 import { connect } from '${sdk}'
-import { tempFolder } from '../terminal.ts'
 const [url, token, channel] = process.argv.slice(2)
 const program = await connect({ url, token, ca: readFileSync('ca.pem', 'utf8') })
 await program.send(channel, 'from Node ' + process.versions.node)
