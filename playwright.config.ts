@@ -22,7 +22,17 @@ const browserArgs = [
   '--use-fake-device-for-media-stream',
   '--use-fake-ui-for-media-stream',
   // A facility's names, without its DNS.
-  '--host-resolver-rules=MAP *.internal 127.0.0.1',
+  '--host-resolver-rules=MAP *.internal 127.0.0.1, MAP *.test 127.0.0.1',
+  // Stands for an installed CA. Unlike `ignoreHTTPSErrors`, it also covers service workers.
+  '--ignore-certificate-errors',
+  // All pages of a context share 1 renderer, whose caches then serve later tests (apps/admin/e2e/contexts.ts).
+  '--renderer-process-limit=1',
+  '--disable-site-isolation-trials',
+  '--window-size=1280,720',
+  // The memory cache must hold the UI once per node. This switch replaces Playwright's, so it repeats those features.
+  '--enable-features=MemoryCacheStrongReference:memory_cache_strong_ref_total_size_threshold/200000000,CDPScreenshotNewSurface,SkipListAccountsWithoutGaiaCookies',
+  // The code cache belongs to the HTTP cache, so writing it would be wasted.
+  '--v8-cache-options=none',
 ]
 /** Chromium refuses its sandbox to root, who runs the tests in containers. */
 const rootArgs = process.getuid?.() === 0 ? ['--no-sandbox'] : []
@@ -41,10 +51,11 @@ export default defineConfig({
     headless: true,
     // The UI takes its language and date format from the browser.
     locale: 'en-GB',
-    viewport: { width: 1280, height: 720 },
+    // Pages have the size of their window, because emulating a viewport empties the memory cache.
+    viewport: null,
     // Each node of a test makes its own CA, which no browser knows.
     ignoreHTTPSErrors: true,
-    // A service worker would hide requests from `page.route`. offline.spec.ts allows it.
+    // A service worker would hide requests from `page.route`. Offline stories allow it.
     serviceWorkers: 'block',
     screenshot: 'only-on-failure',
     // Costs a quarter of the time: npx playwright test --trace retain-on-failure NAME.

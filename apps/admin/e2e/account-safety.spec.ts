@@ -6,16 +6,15 @@ import { startNode } from './node.ts'
 import { chooseAccountItem } from './talk.ts'
 
 test('a sign-in from another browser is told, until it was read', async ({
-  browser,
+  contexts,
   page,
   context,
   node,
 }) => {
   const person = await addPerson(node, { role: 'operator' })
   await signIn(context, node, person)
-  const elsewhere = await browser.newContext({ ignoreHTTPSErrors: true })
+  const elsewhere = await contexts.open()
   await signIn(elsewhere, node, person)
-  await elsewhere.close()
   await page.goto(node.url)
   await page.getByRole('button', { name: 'Notifications, 1 new' }).click()
   const notices = page.getByRole('list', { name: 'Account notifications' })
@@ -28,7 +27,7 @@ test('a sign-in from another browser is told, until it was read', async ({
 })
 
 test('where only approved devices are admitted, another browser can enrol itself, and goes on once it is approved', async ({
-  browser,
+  contexts,
   page,
   context,
 }) => {
@@ -47,7 +46,7 @@ test('where only approved devices are admitted, another browser can enrol itself
   const helper = await addPerson(node, { role: 'helpdesk' })
   await asOwner(node, (call) => call('settings.update', { version: 1, deviceRequired: true }))
 
-  const other = await browser.newContext({ ignoreHTTPSErrors: true })
+  const other = await contexts.open()
   await signIn(other, node, helper)
   const theirs = await other.newPage()
   await theirs.goto(`${node.url}/people`)
@@ -65,5 +64,4 @@ test('where only approved devices are admitted, another browser can enrol itself
   await page.goto(`${node.url}/devices`)
   await approveDevice(page, 'Desk of the helpdesk')
   await expect(theirs.getByRole('heading', { name: 'People & groups', level: 1 })).toBeVisible()
-  await other.close()
 })

@@ -9,12 +9,12 @@ const button = (page: Page, name: string) =>
 test.afterAll(({ node }) => endAlarms(node))
 
 test('a manager sets escalation steps and a template, and a member raises the alarm', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
-  const cy = await addTalker(browser, node, 'Cy Nakamura')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
+  const cy = await addTalker(contexts, node, 'Cy Nakamura')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   const supervisors = await addChannel(node, { members: [ana.id] })
   await asOwner(node, (call) =>
@@ -87,5 +87,4 @@ test('a manager sets escalation steps and a template, and a member raises the al
     await expect(page.getByRole('menuitem', { name: 'Leave this channel' })).toBeVisible()
     await expect(page.getByRole('menuitem', { name: 'Alarm settings' })).toHaveCount(0)
   })
-  expect([...ana.faults, ...ben.faults]).toEqual([])
 })

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import type { Page } from '@playwright/test'
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { runHoldfast, startNode } from './node.ts'
-import { addChannel, addTalker, chooseAlarm, endAlarms, message, openChannel } from './talk.ts'
+import { addChannel, addTalker, chooseAlarm, endAlarms, message, openChannel, sampleImage } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 
 const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /to acknowledge/ })
@@ -14,7 +14,7 @@ async function expectAccessibleAtBothWidths(page: Page) {
     { width: 390, height: 844 },
     { width: 1280, height: 720 },
   ]) {
-    await page.setViewportSize(size)
+    await resize(page, size)
     await expectAccessible(page)
   }
 }
@@ -22,11 +22,11 @@ async function expectAccessibleAtBothWidths(page: Page) {
 test.afterAll(({ node }) => endAlarms(node))
 
 test('an alarm for everyone rings until it is acknowledged, and its sender follows the answers', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
-  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+  const sigrid = await addTalker(contexts, node, 'Sigrid Berg')
+  const ingrid = await addTalker(contexts, node, 'Ingrid Holm')
   const absent = await addPerson(node, { displayName: '=Maximiliane Konstantinopoulou-Featherstonehaugh' })
   const channel = await addChannel(node, { members: [sigrid.id, ingrid.id, absent.id] })
   const { page } = ingrid
@@ -84,12 +84,11 @@ test('an alarm for everyone rings until it is acknowledged, and its sender follo
   await sigrid.page.getByRole('dialog').getByRole('button', { name: 'Cancel alarm' }).click()
   await openChannel(page, node, channel)
   await expect(message(page, 'Evacuate')).toContainText(/Cancelled by .Sigrid Berg. at/)
-  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
 })
 
-test('several alarms share one banner, and each is taken or cleared', async ({ browser, node }) => {
-  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
-  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+test('several alarms share one banner, and each is taken or cleared', async ({ contexts, node }) => {
+  const sigrid = await addTalker(contexts, node, 'Sigrid Berg')
+  const ingrid = await addTalker(contexts, node, 'Ingrid Holm')
   const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
   const { page } = ingrid
   const ack = { withinMs: 600_000, from: 'any' }
@@ -125,22 +124,21 @@ test('several alarms share one banner, and each is taken or cleared', async ({ b
   await page.getByRole('button', { name: 'Acknowledge all on screen (2)' }).click()
   await expect(closed).toHaveCount(4)
   await expect(banner(page)).toHaveCount(0)
-  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
 })
 
 test('a photo and a voice note are in their alarm, and a late voice note asks again', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
-  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+  const sigrid = await addTalker(contexts, node, 'Sigrid Berg')
+  const ingrid = await addTalker(contexts, node, 'Ingrid Holm')
   const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
   const { page } = ingrid
   await page.goto(`${node.url}/account`)
   await openChannel(sigrid.page, node, channel)
   const field = sigrid.page.getByRole('textbox', { name: `Message ${channel.name}` })
 
-  const photo = { name: 'valve.png', mimeType: 'image/png', buffer: await sigrid.page.screenshot() }
+  const photo = { name: 'valve.png', mimeType: 'image/png', buffer: sampleImage }
   await sigrid.page.locator('input[type=file][multiple]').setInputFiles(photo)
   await field.fill('Close this valve')
   await chooseAlarm(sigrid.page, 'Anyone')
@@ -166,13 +164,12 @@ test('a photo and a voice note are in their alarm, and a late voice note asks ag
   await expect(banner(page).getByRole('button', { name: 'Play voice note' })).toBeVisible()
   await expect(banner(page)).toContainText('Chlorine in room 4')
   await expectAccessibleAtBothWidths(page)
-  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
 })
 
-test('an alarm that is queued at a site rings and is taken there', async ({
+test('during an outage, urgent messages and alarms ring at the site, and an alarm is taken there', async ({
   page: ana,
   context,
-  browser,
+  contexts,
 }) => {
   await using core = await startNode()
   const people = [
@@ -180,27 +177,44 @@ test('an alarm that is queued at a site rings and is taken there', async ({
     await addPerson(core, { displayName: 'Ben Dahl' }),
   ] as const
   const quay = await addChannel(core, { members: people.map(({ id }) => id) })
-  const { code } = await asOwner(core, (call) => call<{ code: string }>('edges.invite', { name: 'pier' }))
+  const { code } = await asOwner(core, async (call) => {
+    await call('messages.post', { channel: quay.id, text: 'Before the outage', priority: 'urgent' })
+    return call<{ code: string }>('edges.invite', { name: 'pier' })
+  })
   const dataDir = test.info().outputPath('pier')
   await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
   await using pier = await startNode({ dataDir, isSetUp: false })
-  const ben = await (await browser.newContext({ ignoreHTTPSErrors: true })).newPage()
+  const ben = await contexts.openPage()
   await signIn(context, pier, people[0])
   await signIn(ben.context(), pier, people[1])
-  for (const page of [ana, ben]) await openChannel(page, pier, quay)
+  await openChannel(ana, pier, quay)
+  await ben.goto(`${pier.url}/presence`)
+  const urgent = ben.getByRole('alert').filter({ hasText: /urgent message/i })
+  await expect(urgent).toContainText('Before the outage')
   await core.stop()
   await expect(ana.getByText('Link to the core is down').first()).toBeVisible()
 
+  await chooseAlarm(ana, 'Urgent')
+  await ana.locator('textarea').fill('Man overboard')
+  await ana.locator('textarea').press('Enter')
+  await expect(urgent).toContainText('Man overboard')
+  await ben.reload()
+  await expect(urgent).toContainText('2 urgent messages, newest from Ana Keller')
+  await urgent.getByRole('button', { name: 'Open message' }).click()
+  await expect(ben.getByRole('main').getByText('Man overboard')).toBeInViewport()
+  await expect(urgent).toHaveCount(0)
+
+  const queued = (page: Page) => page.locator('[data-queued]', { hasText: 'valve 3' })
   await ana.locator('textarea').fill('Close valve 3')
   await chooseAlarm(ana, 'Anyone')
   await ana.locator('textarea').press('Enter')
   await expect(banner(ben)).toContainText('Close valve 3')
   await ben.reload()
   await expect(banner(ben)).toContainText('Close valve 3')
-  await ana.locator('[data-queued]').getByRole('button', { name: 'Recipients' }).click()
-  await ben.locator('[data-queued]').getByRole('button', acknowledge).click()
+  await queued(ana).getByRole('button', { name: 'Recipients' }).click()
+  await queued(ben).getByRole('button', acknowledge).click()
   await expect(banner(ben)).toHaveCount(0)
-  await expect(ana.locator('[data-queued]')).toContainText(/Taken by .Ben Dahl. at/)
+  await expect(queued(ana)).toContainText(/Taken by .Ben Dahl. at/)
   await expect(ana.getByRole('region', { name: 'Recipients' })).toContainText(/Ben Dahl.*Acknowledged at/)
 
   await core.start()

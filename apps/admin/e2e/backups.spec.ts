@@ -1,21 +1,15 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Browser } from '@playwright/test'
+import type { Page } from '@playwright/test'
 import { serverUser, startSshd } from '../../node/test/file-servers.ts'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
 
 /** What the owner does whose machine is lost: a new one, the backup, the key. */
-async function restoreOnNewNode(
-  browser: Browser,
-
-  { backup, key }: { backup: string; key: string },
-) {
+async function restoreOnNewNode(page: Page, { backup, key }: { backup: string; key: string }) {
   await using node = await startNode({ isSetUp: false })
-  const context = await browser.newContext({ ignoreHTTPSErrors: true })
-  const page = await context.newPage()
   await page.goto(node.url)
   await page.getByLabel('Restore from a backup').check()
   await page.getByLabel('Set-up code').fill(node.setupCode ?? '')
@@ -48,19 +42,19 @@ async function restoreOnNewNode(
   await expect(page).toHaveURL(/\/login/, { timeout: 120_000 })
   await expect(page.getByText('Restored from a backup')).toBeVisible()
   await expectAccessible(page)
-  await signIn(context, node)
+  await signIn(page.context(), node)
   await page.goto(`${node.url}/backup`)
   await expect(page.getByText('This node is a restore drill')).toBeVisible()
   await page.getByRole('button', { name: 'End drill…' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'End drill' }).click()
   await expect(page.getByText('This node is a restore drill')).toHaveCount(0)
-  await context.close()
+  await page.close()
 }
 
 test('a backup key is created in the browser, and backups are encrypted with it', async ({
   page,
   context,
-  browser,
+  contexts,
 }) => {
   await using node = await startNode()
   await signIn(context, node)
@@ -101,7 +95,7 @@ test('a backup key is created in the browser, and backups are encrypted with it'
     expect(saved.suggestedFilename()).toMatch(/^north-harbour-server-room-1-\d{8}T\d{6}Z\.hfbackup$/)
     expect((await readFile(await saved.path())).subarray(0, 17).toString()).toBe('holdfast-backup 1')
     await expect(page.getByText('downloaded by warden')).toBeVisible()
-    await restoreOnNewNode(browser, { backup: await saved.path(), key: text.trim() })
+    await restoreOnNewNode(await contexts.openPage(), { backup: await saved.path(), key: text.trim() })
   })
 
   await expect(page.getByLabel('Daily')).toBeChecked()

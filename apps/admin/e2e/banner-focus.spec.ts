@@ -5,10 +5,10 @@ import { addChannel, addTalker, chooseAction, endAlarms, message, openChannel, w
 test.afterAll(({ node }) => endAlarms(node))
 
 test('the keyboard reaches the alarm banner from an open dialog, and returns to it', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const { id, page } = await addTalker(browser, node, 'Ana Keller')
+  const { id, page } = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [id] })
   await openChannel(page, node, channel)
   await write(page, channel.name, 'Shift report')

@@ -32,18 +32,34 @@ export async function signIn(
   await mutate(context.request, node, 'auth.login', { name: who.name, password: who.password, cookie: true })
 }
 
-/** Runs `work` with the owner's session, without any browser. */
+type Cookies = Awaited<ReturnType<APIRequestContext['storageState']>>
+const ownerSessions = new WeakMap<object, Cookies>()
+
+/** Runs `work` with the owner's session, without any browser. The session is reused until the node refuses it. */
 export async function asOwner<Result>(
   node: Pick<TestNode, 'url'>,
   work: (call: <Value>(procedure: string, input?: unknown) => Promise<Value>) => Promise<Result>,
 ): Promise<Result> {
-  const calls = await request.newContext({ ignoreHTTPSErrors: true })
-  try {
+  const storageState = ownerSessions.get(node)
+  await using calls = await request.newContext({
+    ignoreHTTPSErrors: true,
+    ...(storageState && { storageState }),
+  })
+  const logIn = async () => {
     await mutate(calls, node, 'auth.login', { name: owner.name, password: owner.password, cookie: true })
-    return await work((procedure, input) => mutate(calls, node, procedure, input))
-  } finally {
-    await calls.dispose()
+    ownerSessions.set(node, await calls.storageState())
   }
+  if (storageState === undefined) await logIn()
+  return await work(async <Value>(procedure: string, input?: unknown) => {
+    try {
+      return await mutate<Value>(calls, node, procedure, input)
+    } catch (error) {
+      // The session has ended, or is too old for a call that needs re-authentication.
+      if (!/: 40[13] /.test(String(error))) throw error
+      await logIn()
+      return await mutate<Value>(calls, node, procedure, input)
+    }
+  })
 }
 
 let made = 0

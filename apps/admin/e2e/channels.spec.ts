@@ -60,7 +60,6 @@ test('the actions of a channel with long words stand within the page', async ({ 
     kind: 'announcement',
     topic: 'Where the dredgers lie, which berths are closed, and until when each of them stays so',
   })
-  await page.setViewportSize({ width: 1280, height: 720 })
   await page.goto(`${node.url}/channels`)
   const row = page.getByRole('row').filter({ has: page.getByRole('button', { name, exact: true }) })
   await expect(row.getByRole('button').last()).toBeInViewport({ ratio: 1 })
@@ -97,11 +96,11 @@ test('an owner assigns a channel to a device that an operator has added', async 
 test('staff create and archive a channel in the chat, and a member manages it', async ({
   page,
   context,
-  browser,
+  contexts,
   node,
 }) => {
   const name = `pilots-${process.pid}`
-  const mia = await addTalker(browser, node, 'Mia Lund')
+  const mia = await addTalker(contexts, node, 'Mia Lund')
   const ola = await addPerson(node, { displayName: 'Ola Berg' })
   const pick = async (on: Page, person: { name: string }, confirm: string) => {
     await on.getByRole('combobox', { name: 'People' }).fill(person.name)
@@ -160,5 +159,4 @@ test('staff create and archive a channel in the chat, and a member manages it', 
   await page.getByRole('button', { name: 'Archive', exact: true }).click()
   await page.getByRole('button', { name: 'Unarchive channel' }).click()
   await expect(page.getByRole('textbox', { name: `Message ${name}` })).toBeVisible()
-  expect(mia.faults).toEqual([])
 })

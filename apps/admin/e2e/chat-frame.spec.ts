@@ -26,11 +26,11 @@ const smallTargets = (area: Locator) =>
   )
 
 test('10 messages fit a laptop screen, and the sidebar shows unread channels with their last message', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   const members = [ana.id, ben.id]
   const [watch, tides] = [await addChannel(node, { members }), await addChannel(node, { members })]
   const post = ({ page }: typeof ana, channel: string, text: string) =>
@@ -56,22 +56,16 @@ test('10 messages fit a laptop screen, and the sidebar shows unread channels wit
   await page.goto(`${node.url}/messages`)
   await expect(row(page, watch.name)).toHaveAttribute('aria-current', 'true')
   await expect(row(page, tides.name)).toHaveAccessibleDescription(/Message deleted/)
-  expect(ana.faults).toEqual([])
 })
 
 test('a phone has one header of at most 56 px and 44 px targets, also with the keyboard open', async ({
-  browser,
+  contexts,
   node,
 }) => {
   const person = await addPerson(node)
   const channel = await addChannel(node, { members: [person.id], topic: 'Berths and tides '.repeat(8) })
   const viewport = { width: 390, height: 844 }
-  const phone = await browser.newContext({
-    ignoreHTTPSErrors: true,
-    viewport,
-    isMobile: true,
-    hasTouch: true,
-  })
+  const phone = await contexts.openCold({ viewport, isMobile: true, hasTouch: true })
   await signIn(phone, node, person)
   const page = await phone.newPage()
   await page.goto(`${node.url}/messages`)
@@ -122,12 +116,12 @@ test('a phone has one header of at most 56 px and 44 px targets, also with the k
 })
 
 test('members never see the console’s navigation, and staff switch without reconnecting', async ({
-  browser,
+  contexts,
   page,
   context,
   node,
 }) => {
-  const { page: member } = await addTalker(browser, node, 'Ana Keller')
+  const { page: member } = await addTalker(contexts, node, 'Ana Keller')
   await member.goto(`${node.url}/messages`)
   await member.getByRole('button', { name: 'Presence' }).click()
   await expect(member.getByRole('heading', { name: 'Presence', level: 1 })).toBeVisible()
@@ -152,11 +146,11 @@ test('members never see the console’s navigation, and staff switch without rec
   expect(connections).toBe(1)
 })
 
-test('the first load of a conversation stays small', async ({ browser, node }) => {
+test('the first load of a conversation stays small', async ({ contexts, node }) => {
   const person = await addPerson(node)
   const channel = await addChannel(node, { members: [person.id] })
   // The service worker fills its cache in the background, after the first load.
-  const context = await browser.newContext({ ignoreHTTPSErrors: true, serviceWorkers: 'block' })
+  const context = await contexts.openCold()
   await signIn(context, node, person)
   await mutate(context.request, node, 'messages.post', { channel: channel.id, text: 'Moored.' })
   const page = await context.newPage()

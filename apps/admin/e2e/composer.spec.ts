@@ -3,8 +3,11 @@ import { addChannel, addTalker, chooseAction, chooseAlarm, endAlarms, message, o
 
 test.afterAll(({ node }) => endAlarms(node))
 
-test('an alarm keeps its terms, and its text does not wait for its files', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+test('an alarm keeps its terms, and its text does not wait for its files', { tag: '@cold' }, async ({
+  contexts,
+  node,
+}) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   const { page } = ana
   page.on('dialog', (dialog) => dialog.accept())

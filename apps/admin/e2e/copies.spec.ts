@@ -7,12 +7,12 @@ import { startNode } from './node.ts'
 import { addChannel, addTalker, message, openChannel, write } from './talk.ts'
 
 test('a node that was set back says which messages are gone; a copy of it leaves the decision to a person', async ({
-  browser,
+  contexts,
   context,
   page,
 }) => {
   await using node = await startNode()
-  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   await write(ana.page, channel.name, 'The gate is open.')

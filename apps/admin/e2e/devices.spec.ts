@@ -21,12 +21,12 @@ async function enrol(page: Page, url: string): Promise<string> {
 }
 
 test('a device waits, is approved with its key in view, is found by status, person and text, and is revoked with a reason', async ({
-  browser,
+  contexts,
   page,
   context,
   node,
 }) => {
-  const ana = await addTalker(browser, node, `Ana Devices ${process.pid}`)
+  const ana = await addTalker(contexts, node, `Ana Devices ${process.pid}`)
   const name = await enrol(ana.page, node.url)
   const dialog = ana.page.getByRole('dialog', { name: 'This browser as a device' })
   await expect(dialog).toContainText('Waiting for approval')
@@ -77,39 +77,39 @@ test('a device waits, is approved with its key in view, is found by status, pers
   await expect(ana.page.getByText('Your session has ended')).toBeVisible()
 })
 
-test('regression: a second click at the same place approves no other device @full', async ({
-  browser,
-  page,
-  context,
-}) => {
-  await using node = await startNode()
-  const names: string[] = []
-  for (const person of ['Ana Keller', 'Ben Osei'])
-    names.push(await enrol((await addTalker(browser, node, person)).page, node.url))
-  await signIn(context, node)
-  await page.goto(`${node.url}/devices`)
-  await approveDevice(page, names[0] ?? '')
-  await expect(page.getByRole('button', { name: '1 device waiting for approval' })).toBeVisible()
-  // The other one has moved to the place of the first.
-  await page.getByRole('button', { name: `Approve ${names[1]}` }).click()
-  await expect(page.getByRole('dialog', { name: `Approve “${names[1]}”?` })).toBeVisible()
-  await page.keyboard.press('Escape')
-  await expect(page.getByRole('dialog')).toHaveCount(0)
-  await expect(page.getByRole('button', { name: '1 device waiting for approval' })).toBeVisible()
-})
-
-test('the helpdesk sees and revokes devices, and is not offered to approve them @full', async ({
-  browser,
+test('regression: a second click at the same place approves no other device', async ({
+  contexts,
   page,
   context,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+  const first = await enrol((await addTalker(contexts, node, 'Ana Keller')).page, node.url)
+  const second = await enrol((await addTalker(contexts, node, 'Ben Osei')).page, node.url)
+  await signIn(context, node)
+  await page.goto(`${node.url}/devices`)
+  await approveDevice(page, first)
+  await expect(page.getByRole('button', { name: `Approve ${first}` })).toHaveCount(0)
+  // The other one has moved to the place of the first.
+  await page.getByRole('button', { name: `Approve ${second}` }).click()
+  await expect(page.getByRole('dialog', { name: `Approve “${second}”?` })).toBeVisible()
+  await page.keyboard.press('Escape')
+  await expect(page.getByRole('dialog')).toHaveCount(0)
+  await page.reload()
+  await showPending(page)
+  await expect(page.getByRole('button', { name: `Approve ${second}` })).toBeVisible()
+})
+
+test('the helpdesk sees and revokes devices, and is not offered to approve them @full', async ({
+  contexts,
+  page,
+  context,
+  node,
+}) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const name = await enrol(ana.page, node.url)
-  const ownersContext = await browser.newContext({ ignoreHTTPSErrors: true })
-  await signIn(ownersContext, node)
-  const ownersName = await enrol(await ownersContext.newPage(), node.url)
-  await ownersContext.close()
+  const ownersPage = await contexts.openPage()
+  await signIn(ownersPage.context(), node)
+  const ownersName = await enrol(ownersPage, node.url)
   await signIn(context, node, await addPerson(node, { role: 'helpdesk' }))
   await page.goto(`${node.url}/devices`)
   await showPending(page)
@@ -129,12 +129,12 @@ test('the helpdesk sees and revokes devices, and is not offered to approve them 
 })
 
 test('where only approved devices may talk, an enrolled browser proves its key to search @full', async ({
-  browser,
+  contexts,
   page,
   context,
 }) => {
   await using node = await startNode()
-  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   await write(ana.page, channel.name, 'The quicksilver barometer fell.')
@@ -173,17 +173,16 @@ test('where only approved devices may talk, an enrolled browser proves its key t
   await expect(alarm).toContainText('Fire in hall 2')
   await ana.page.reload()
   await expect(alarm).toContainText('Fire in hall 2')
-  expect(ana.faults).toEqual([])
 })
 
 test('devices are approved by code, and one that goes offline is listed, watched and exported', async ({
-  browser,
+  contexts,
   page,
   context,
 }) => {
   await using node = await startNode()
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   const [radio, spare] = [await enrol(ana.page, node.url), await enrol(ben.page, node.url)]
   const code = (await ana.page.getByText(/^\d{4}( \d{4}){4}$/).textContent()) ?? 'no code'
   await expect(ana.page.getByRole('img', { name: 'QR code that opens the approval' })).toBeVisible()

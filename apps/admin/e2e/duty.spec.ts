@@ -12,7 +12,7 @@ const press = (scope: Page | Locator, name: string) =>
 test('a site plans a duty role, then hands over, silences and clears an alarm during an outage', async ({
   page: ana,
   context,
-  browser,
+  contexts,
 }) => {
   await using core = await startNode()
   const manager = await addPerson(core, { displayName: 'Ana Keller' })
@@ -34,7 +34,7 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
   })
   const post = (text: string, more = {}) =>
     mutate(plc, pier, 'messages.post', { channel: channel.id, text, priority: 'urgent', ...more })
-  const ben = await (await browser.newContext({ ignoreHTTPSErrors: true })).newPage()
+  const ben = await contexts.openPage()
   await ben.addInitScript(countTones)
   await signIn(context, pier, manager)
   await signIn(ben.context(), pier, member)

@@ -1,7 +1,7 @@
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { owner, runHoldfast, startNode } from './node.ts'
-import { chooseAccountItem } from './talk.ts'
+import { chooseAccountItem, sampleImage } from './talk.ts'
 
 test('an owner invites an edge node for some channels, and takes it back', async ({
   page,
@@ -128,10 +128,9 @@ test("an owner sees who can sign in at a site, and has a member's pages there du
   await expect(page).toHaveURL(/login/)
 })
 
-test('regression: at a site whose line is cut the messages open again, and what is written waits or comes back with the reason', async ({
-  page,
-  context,
-}) => {
+test('regression: at a site whose line is cut the messages open again, and what is written waits or comes back with the reason', {
+  tag: '@cold',
+}, async ({ page, context }) => {
   await using home = await startNode()
   const ana = await addPerson(home)
   const { quay, code } = await asOwner(home, async (call) => ({
@@ -223,7 +222,7 @@ test('a direct conversation started during an outage continues when the link ret
 test('a photo sent during an outage opens at the site at once, and reaches the core later @full', async ({
   page,
   context,
-  browser,
+  contexts,
 }) => {
   await using home = await startNode()
   const [ana, ben] = [await addPerson(home), await addPerson(home)]
@@ -234,7 +233,7 @@ test('a photo sent during an outage opens at the site at once, and reaches the c
   const dataDir = test.info().outputPath('pier')
   await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
   await using pier = await startNode({ dataDir, isSetUp: false })
-  await using other = await browser.newContext({ ignoreHTTPSErrors: true })
+  const other = await contexts.open()
   await signIn(context, pier, ana)
   await signIn(other, pier, ben)
   const reader = await other.newPage()
@@ -244,7 +243,7 @@ test('a photo sent during an outage opens at the site at once, and reaches the c
   }
   await home.stop()
   await expect(page.getByText('Link to the core is down').first()).toBeVisible()
-  const file = { name: 'leak.png', mimeType: 'image/png', buffer: await page.screenshot() }
+  const file = { name: 'leak.png', mimeType: 'image/png', buffer: sampleImage }
   await page.locator('input[type=file][multiple]').setInputFiles(file)
   await page.getByRole('button', { name: 'Send', exact: true }).click()
   await expect(page.getByText('Queued at this site until the link is restored')).toBeVisible()

@@ -1,5 +1,4 @@
-import { test } from '@playwright/test'
-import { expect } from './expect.ts'
+import { expect, test } from './fixtures.ts'
 
 test('toBeVisible fails for hidden, missing and ambiguous elements', async ({ page }) => {
   await page.setContent('<p>Shown</p><p hidden>Hidden</p>')

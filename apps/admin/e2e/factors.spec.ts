@@ -9,6 +9,8 @@ import { addChannel, write } from './talk.ts'
 /** The facility's domain, as it is made from its name. */
 const site = 'north-harbour.internal'
 
+test.beforeEach(({ guard }) => guard.allowDomain(site))
+
 /** What an app shows that is so many periods ahead. A code is good once, so each use takes the next one. */
 function appCode(secret: string, ahead = 0): string {
   const at = `@${Math.floor(Date.now() / 1000) + ahead * 30}`
@@ -101,13 +103,11 @@ async function takeAlong(from: Awaited<ReturnType<typeof keepPasskeys>>, page: P
 const overview = (page: Page) => page.getByRole('heading', { name: 'Overview', level: 1 })
 
 test('a passkey signs in at every name of the facility, also as the only way, and a recovery code gets back in', async ({
-  browser,
+  page,
+  context,
 }) => {
   await using node = await startNode()
-  // Not the page's own context, whose guard knows localhost alone.
-  await using context = await browser.newContext()
   const at = (name: string, path: string) => `https://${name}:${node.port}${path}`
-  const page = await context.newPage()
   const device = await keepPasskeys(page)
   await page.goto(at(`${nodeName}.${site}`, '/login?next=/settings%3Ftab%3Daccount'))
   await enterPassword(page, owner)
@@ -149,12 +149,8 @@ test('a passkey signs in at every name of the facility, also as the only way, an
   await expect(overview(other)).toBeVisible()
 })
 
-test('regression: a passkey of home signs in at an edge node and through a relay @full', async ({
-  browser,
-}) => {
+test('regression: a passkey of home signs in at an edge node and through a relay @full', async ({ page }) => {
   await using home = await startNode()
-  await using context = await browser.newContext()
-  const page = await context.newPage()
   await keepPasskeys(page)
   await page.goto(`https://${site}:${home.port}/login?next=/settings%3Ftab%3Daccount`)
   await enterPassword(page, await addPerson(home))
@@ -175,14 +171,12 @@ test('regression: a passkey of home signs in at an edge node and through a relay
   }
 })
 
-test('a terminal signs in with a passkey that is shown in a browser', async ({ browser }) => {
-  await using node = await startNode()
-  await using context = await browser.newContext()
-  const page = await context.newPage()
+test('a terminal signs in with a passkey that is shown in a browser', async ({ page, node }, info) => {
+  const person = await addPerson(node, { role: 'operator' })
   await keepPasskeys(page)
   const at = (path: string) => `https://${nodeName}.${site}:${node.port}${path}`
   await page.goto(at('/login?next=/settings%3Ftab%3Daccount'))
-  await enterPassword(page, owner)
+  await enterPassword(page, person)
   await page.getByRole('button', { name: 'Add a passkey' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Create passkey' }).click()
   await expect(page.getByText(`You can use it to sign in at ${site}.`)).toBeVisible()
@@ -190,7 +184,7 @@ test('a terminal signs in with a passkey that is shown in a browser', async ({ b
   const terminal = spawn(
     holdfast,
     ['login', '--url', node.url, '--passkey', '--fingerprint', node.caFingerprint, '--json'],
-    { env: { ...process.env, XDG_CONFIG_HOME: node.dataDir, HOME: node.dataDir } },
+    { env: { ...process.env, XDG_CONFIG_HOME: info.outputPath(), HOME: info.outputPath() } },
   )
   let [told, printed] = ['', '']
   terminal.stderr.on('data', (chunk) => (told += chunk))
@@ -208,15 +202,15 @@ test('a terminal signs in with a passkey that is shown in a browser', async ({ b
   await page.getByRole('button', { name: 'Use your passkey' }).click()
   await expect(page.getByText('Your passkey was accepted')).toBeVisible()
   expect([await ended, told]).toEqual([0, expect.any(String)])
-  expect(JSON.parse(printed)).toMatchObject({ person: { name: owner.name } })
+  expect(JSON.parse(printed)).toMatchObject({ person: { name: person.name } })
 })
 
 test('what the rules ask of a role is offered, and after its time nothing else works', async ({
-  browser,
+  page,
+  context,
+  contexts,
 }) => {
   await using node = await startNode()
-  await using context = await browser.newContext()
-  const page = await context.newPage()
   const person = await addPerson(node, { role: 'operator' })
   await signIn(context, node, person)
   await page.goto(node.url)
@@ -226,7 +220,7 @@ test('what the rules ask of a role is offered, and after its time nothing else w
   await expect(overview(page)).toBeVisible()
   await expect(page.getByText('Add a second factor to protect it')).toBeHidden()
 
-  await using owners = await browser.newContext()
+  const owners = await contexts.open()
   await signIn(owners, node)
   const settings = await owners.newPage()
   await settings.goto(`${node.url}/settings`)
@@ -242,20 +236,23 @@ test('what the rules ask of a role is offered, and after its time nothing else w
 
   await settings.getByRole('spinbutton', { name: 'Grace period' }).fill('0')
   await settings.getByRole('button', { name: 'Save', exact: true }).click()
-  await expect(page.getByRole('heading', { name: 'Add a second factor to continue' })).toBeVisible({
-    timeout: 60_000,
-  })
+  await expect(async () => {
+    // Saves the wait for the page's periodic session check.
+    await page.evaluate(() => window.dispatchEvent(new Event('visibilitychange')))
+    await expect(page.getByRole('heading', { name: 'Add a second factor to continue' })).toBeVisible({
+      timeout: 2000,
+    })
+  }).toPass()
   await expectAccessible(page)
   await addApp(page)
   await expect(overview(page)).toBeVisible()
 })
 
 test('regression: messages connect without a reload when a factor was added after its time @full', async ({
-  browser,
+  page,
+  context,
 }) => {
   await using node = await startNode()
-  await using context = await browser.newContext()
-  const page = await context.newPage()
   await keepPasskeys(page)
   const person = await addPerson(node)
   const channel = await addChannel(node, { members: [person.id] })
@@ -275,17 +272,19 @@ test('regression: messages connect without a reload when a factor was added afte
   await write(page, channel.name, 'Back again')
 })
 
-test('the helpdesk resets a factor with the approval of a second person', async ({ browser }) => {
-  await using node = await startNode()
+test('the helpdesk resets a factor with the approval of a second person', async ({
+  page: own,
+  context,
+  contexts,
+  node,
+}) => {
   const person = await addPerson(node, { displayName: 'Lost Phone' })
-  await using context = await browser.newContext()
   await signIn(context, node, person)
-  const own = await context.newPage()
   await own.goto(`${node.url}/settings?tab=account`)
   await addApp(own)
   for (const title of ['Request approval', 'Reset']) {
     const helper = await addPerson(node, { role: 'helpdesk' })
-    await using desk = await browser.newContext()
+    const desk = await contexts.open()
     await signIn(desk, node, helper)
     const page = await desk.newPage()
     await page.goto(`${node.url}/people?id=${person.id}`)

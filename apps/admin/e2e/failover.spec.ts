@@ -2,9 +2,9 @@
 
 import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { chromium, type Page } from '@playwright/test'
+import type { Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
-import { expect, expectAccessible, test, watch } from './fixtures.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
 import { formCluster } from './form-cluster.ts'
 import { clusterAddress, startNode, type TestNode } from './node.ts'
 import { addChannel, chooseAccountItem, message, openChannel, write } from './talk.ts'
@@ -32,9 +32,7 @@ function followPort(page: Page): () => number {
   return () => port
 }
 
-test('a chat continues at another node, returns, and warns when no node is left', async ({
-  launchOptions,
-}) => {
+test('a chat continues at another node, returns, and warns when no node is left', async ({ contexts }) => {
   test.setTimeout(testTimeoutMs)
   await using first = await startNode({ inCluster: true })
   await using second = await startNode({ inCluster: true, isSetUp: false })
@@ -48,13 +46,7 @@ test('a chat continues at another node, returns, and warns when no node is left'
       ),
     ).toPass(slow)
 
-  await using browser = await chromium.launch({
-    ...launchOptions,
-    // Stands for an installed CA: `ignoreHTTPSErrors` does not cover service workers.
-    args: [...(launchOptions.args ?? []), '--ignore-certificate-errors'],
-  })
-  const context = await browser.newContext({ ignoreHTTPSErrors: true, serviceWorkers: 'allow' })
-  const faults = await watch(context)
+  const context = await contexts.openCold({ serviceWorkers: 'allow' })
   await signIn(context, first, ana)
   const page = await context.newPage()
   await page.addInitScript(countTones)
@@ -122,7 +114,7 @@ test('a chat continues at another node, returns, and warns when no node is left'
   })
 
   // Without a service worker, lazy code is lost with the page's node.
-  const ownerContext = await browser.newContext({ ignoreHTTPSErrors: true, serviceWorkers: 'block' })
+  const ownerContext = await contexts.openCold()
   await signIn(ownerContext, first)
   const admin = await ownerContext.newPage()
 
@@ -228,5 +220,4 @@ test('a chat continues at another node, returns, and warns when no node is left'
     }
     first.signal('SIGKILL')
   })
-  expect(faults).toEqual([])
 })

@@ -110,11 +110,11 @@ async function bring(page: Page, event: 'drop' | 'paste', name: string): Promise
 }
 
 test('files are chosen, dropped and pasted, and everybody in the channel has them', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   await openChannel(ana.page, node, channel)
   await openChannel(ben.page, node, channel)
@@ -136,50 +136,55 @@ test('files are chosen, dropped and pasted, and everybody in the channel has the
   expect(content.toString()).toBe(log.buffer.toString())
   await expect(attached(ana.page)).toHaveCount(0)
   await expectAccessible(ben.page)
-  expect([...ana.faults, ...ben.faults]).toEqual([])
 })
 
-test('regression: a folder and a file that shrinks are reported, and a proxy’s size limit is met', async ({
-  browser,
-  node,
-}, info) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const channel = await addChannel(node, { members: [ana.id] })
-  const { page } = ana
-  await openChannel(page, node, channel)
-  const [folder, shrinking] = [info.outputPath('plans'), info.outputPath('rotated.log')]
-  await mkdir(folder, { recursive: true })
-  await writeFile(shrinking, longLog.buffer)
-  const devTools = await page.context().newCDPSession(page)
-  for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
-    await devTools.send('Input.dispatchDragEvent', {
-      type,
-      x: 600,
-      y: 300,
-      data: { items: [], files: [folder], dragOperationsMask: 1 },
+test(
+  'regression: a folder and a file that shrinks are reported, and a proxy’s size limit is met',
+  { tag: '@cold' },
+  async ({ contexts, node }, info) => {
+    const ana = await addTalker(contexts, node, 'Ana Keller')
+    const channel = await addChannel(node, { members: [ana.id] })
+    const { page } = ana
+    await openChannel(page, node, channel)
+    const [folder, shrinking] = [info.outputPath('plans'), info.outputPath('rotated.log')]
+    await mkdir(folder, { recursive: true })
+    await writeFile(shrinking, longLog.buffer)
+    const devTools = await page.context().newCDPSession(page)
+    for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
+      await devTools.send('Input.dispatchDragEvent', {
+        type,
+        x: 600,
+        y: 300,
+        data: { items: [], files: [folder], dragOperationsMask: 1 },
+      })
+    await expect(page.getByText('Not attached: plans.')).toBeVisible()
+
+    let rejected = 0
+    await page.route('**/files/uploads/*', (route) => {
+      if (route.request().method() !== 'PATCH' || rejected === 2) return route.continue()
+      rejected += 1
+      return route.fulfill({ status: 413, body: 'Request Entity Too Large' })
     })
-  await expect(page.getByText('Not attached: plans.')).toBeVisible()
+    await attach(page, [longLog])
+    await send(page)
+    expect((await downloaded(page.getByRole('link', { name: /pump\.dat/ }))).equals(longLog.buffer)).toBe(
+      true,
+    )
 
-  let rejected = 0
-  await page.route('**/files/uploads/*', (route) => {
-    if (route.request().method() !== 'PATCH' || rejected === 2) return route.continue()
-    rejected += 1
-    return route.fulfill({ status: 413, body: 'Request Entity Too Large' })
-  })
-  await attach(page, [longLog])
-  await send(page)
-  expect((await downloaded(page.getByRole('link', { name: /pump\.dat/ }))).equals(longLog.buffer)).toBe(true)
+    await page.route('**/files/uploads', async (route) => {
+      await truncate(shrinking)
+      await route.continue()
+    })
+    await attach(page, [shrinking])
+    await expect(attached(page)).toContainText('rotated.log changed')
+  },
+)
 
-  await page.route('**/files/uploads', async (route) => {
-    await truncate(shrinking)
-    await route.continue()
-  })
-  await attach(page, [shrinking])
-  await expect(attached(page)).toContainText('rotated.log changed')
-})
-
-test('a message waits for its files, and what is written after it does not', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+test('a message waits for its files, and what is written after it does not', { tag: '@cold' }, async ({
+  contexts,
+  node,
+}) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   const goOn = Promise.withResolvers<void>()
@@ -209,11 +214,13 @@ test('a message waits for its files, and what is written after it does not', asy
   await box.press('Enter')
   await ana.page.getByRole('button', { name: 'Cancel' }).click()
   await expect(ana.page.getByText('Never mind')).toHaveCount(0)
-  expect(ana.faults).toEqual([])
 })
 
-test('what was attached and what waits for its files survive a reload', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+test('what was attached and what waits for its files survive a reload', { tag: '@cold' }, async ({
+  contexts,
+  node,
+}) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   await ana.page.route('**/files/uploads/*', () => {})
@@ -229,11 +236,13 @@ test('what was attached and what waits for its files survive a reload', async ({
   await expect(attached(ana.page)).toContainText('attached.dat')
   await send(ana.page)
   await expect(message(ana.page, 'attached.dat')).toBeVisible()
-  expect(ana.faults).toEqual([])
 })
 
-test('why a file is not taken stands beside it, and it can be tried again', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+test('why a file is not taken stands beside it, and it can be tried again', { tag: '@cold' }, async ({
+  contexts,
+  node,
+}) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   await ana.page.route('**/files/uploads', (route) =>
@@ -251,15 +260,14 @@ test('why a file is not taken stands beside it, and it can be tried again', asyn
   await expect(attached(ana.page).getByRole('alert')).toHaveCount(0)
   await send(ana.page)
   await expect(ana.page.locator('article')).toContainText('pump.dat')
-  expect(ana.faults).toEqual([])
 })
 
 test('a photo goes without its place, is small in the talk and whole in the viewer, and can be taken back', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   await openChannel(ana.page, node, channel)
   await openChannel(ben.page, node, channel)
@@ -319,11 +327,10 @@ test('a photo goes without its place, is small in the talk and whole in the view
   await expect(dialog).toContainText('The text and its files are deleted for everyone')
   await dialog.getByRole('button', { name: 'Delete' }).click()
   await expect(got).toHaveCount(0)
-  expect([...ana.faults, ...ben.faults]).toEqual([])
 })
 
-test('a picture that no browser can hold is not drawn', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+test('a picture that no browser can hold is not drawn', async ({ contexts, node }) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   await attach(ana.page, [{ name: 'bomb.png', mimeType: 'image/png', buffer: bomb() }])
@@ -333,5 +340,4 @@ test('a picture that no browser can hold is not drawn', async ({ browser, node }
     .getByRole('button', { name: /bomb\.png .*PNG/ })
     .click()
   await expect(ana.page.getByRole('dialog')).toContainText('This browser cannot show the file.')
-  expect(ana.faults).toEqual([])
 })

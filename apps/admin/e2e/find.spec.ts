@@ -1,12 +1,12 @@
 import type { Page } from '@playwright/test'
 import { addPerson } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { addChannel, addTalker, message, openChannel, sendAll, write } from './talk.ts'
 
 const composer = (page: Page, title: string) => page.getByRole('textbox', { name: `Message ${title}` })
 
-test('the quick switcher starts a conversation, joins a channel and returns', async ({ browser, node }) => {
-  const { page, id, faults } = await addTalker(browser, node, 'Ana Keller')
+test('the quick switcher starts a conversation, joins a channel and returns', async ({ contexts, node }) => {
+  const { page, id } = await addTalker(contexts, node, 'Ana Keller')
   await addPerson(node, { displayName: 'Zoë Søndergaard' })
   const own = await addChannel(node, { members: [id] })
   const open = await addChannel(node, { kind: 'open', members: [] })
@@ -31,11 +31,10 @@ test('the quick switcher starts a conversation, joins a channel and returns', as
   await expectAccessible(page) // SHOT switcher
   await page.keyboard.press('Escape')
   await expect(composer(page, 'Zoë Søndergaard')).toBeFocused()
-  expect(faults).toEqual([])
 })
 
-test('search completes filters, pages and opens a result beside the list', async ({ browser, node }) => {
-  const { page, id } = await addTalker(browser, node, 'Ana Keller')
+test('search completes filters, pages and opens a result beside the list', async ({ contexts, node }) => {
+  const { page, id } = await addTalker(contexts, node, 'Ana Keller')
   const ben = await addPerson(node, { displayName: 'Bénédicte Pumpernickel-Oyelaran' })
   const channel = await addChannel(node, { members: [id, ben.id] })
   const texts = Array.from({ length: 23 }, (_, n) => `Pump ${n} was checked.`)
@@ -65,7 +64,7 @@ test('search completes filters, pages and opens a result beside the list', async
   await expect(message(page, 'Pump 0 was')).toBeFocused()
   await expect(hits.last().getByRole('button')).toHaveAttribute('aria-current', 'true') // SHOT context
 
-  await page.setViewportSize({ width: 390, height: 780 })
+  await resize(page, { width: 390, height: 780 })
   await hits.first().getByRole('button').click()
   await expect(field).toHaveCount(0)
   await expect(message(page, 'المضخة')).toBeInViewport()
@@ -82,10 +81,10 @@ test('search completes filters, pages and opens a result beside the list', async
 })
 
 test('the emoji picker gets its data from the node, for the composer and reactions', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const { page, id } = await addTalker(browser, node, 'Ana Keller')
+  const { page, id } = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [id] })
   const origins = new Set<string>()
   page.on('request', (request) => origins.add(new URL(request.url()).origin))

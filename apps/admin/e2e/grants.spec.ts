@@ -13,11 +13,9 @@ async function askAgain(page: Page, path: string): Promise<void> {
   )
 }
 
-test('an owner shows the password again, makes a grant for a script, and revokes it', async ({
-  page,
-  context,
-  node,
-}) => {
+test('an owner shows the password again, makes a grant for a script, and revokes it', {
+  tag: '@cold',
+}, async ({ page, context, node }) => {
   const { name } = await addPerson(node)
   await signIn(context, node)
   await page.goto(`${node.url}/settings?tab=grants`)

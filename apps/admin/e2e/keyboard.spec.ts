@@ -63,11 +63,11 @@ async function waitingDevice(page: Page, node: TestNode): Promise<string> {
 }
 
 test('signing in, adding a person, approving a device and writing to somebody need no mouse @full', async ({
-  browser,
+  contexts,
   page,
   node,
 }) => {
-  const ana = await addTalker(browser, node, `Ana Keys ${process.pid}`)
+  const ana = await addTalker(contexts, node, `Ana Keys ${process.pid}`)
   const device = await waitingDevice(ana.page, node)
   await page.goto(`${node.url}/login`)
   await type(page, field(page, 'Login name'), owner.name)
@@ -99,5 +99,4 @@ test('signing in, adding a person, approving a device and writing to somebody ne
   await page.keyboard.press('Enter')
   await expect(page.locator('article', { hasText: 'no mouse here' })).toBeVisible()
   await expectAccessible(page)
-  expect(ana.faults).toEqual([])
 })

@@ -1,13 +1,7 @@
-import type { Browser, Page } from '@playwright/test'
+import type { Page } from '@playwright/test'
 import { addPerson, type Credentials, signIn } from './calls.ts'
-import { expect, expectAccessible, test, watch } from './fixtures.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
 import { addChannel, message, sendAll } from './talk.ts'
-
-async function browserIn(browser: Browser, locale: string) {
-  const context = await browser.newContext({ ignoreHTTPSErrors: true, locale })
-  const faults = await watch(context)
-  return { context, faults, page: await context.newPage() }
-}
 
 async function submitSignIn(page: Page, person: Credentials, [name, password]: [string, string]) {
   await page.getByRole('textbox', { name }).fill(person.name)
@@ -16,12 +10,12 @@ async function submitSignIn(page: Page, person: Credentials, [name, password]: [
 }
 
 test('a German browser signs in and chats in German, and can switch to English', async ({
-  browser,
+  contexts,
   node,
 }) => {
   const ana = await addPerson(node, { displayName: 'Ana Keller' })
   const channel = await addChannel(node, { members: [ana.id] })
-  const { page, faults } = await browserIn(browser, 'de-DE')
+  const page = await (await contexts.openCold({ locale: 'de-DE' })).newPage()
   await page.goto(`${node.url}/messages?id=${channel.id}`)
   await expect(page).toHaveTitle('Anmelden · Holdfast')
   await expect(page.locator('html')).toHaveAttribute('lang', 'de')
@@ -45,7 +39,6 @@ test('a German browser signs in and chats in German, and can switch to English',
   await dialog.getByRole('button', { name: 'Speichern' }).click()
   await expect(page.getByLabel(`Message ${channel.name}`, { exact: true })).toBeVisible()
   await expect(page.locator('html')).toHaveAttribute('lang', 'en')
-  expect(faults).toEqual([])
 })
 
 test('Arabic, chosen at sign-in, is right to left in the chat and on the account page', async ({
@@ -87,16 +80,16 @@ test('Arabic, chosen at sign-in, is right to left in the chat and on the account
   })
 })
 
-test('the console is in German, but stays English for French', async ({ browser, node }) => {
-  const french = await browserIn(browser, 'fr-FR')
-  await signIn(french.context, node)
-  await french.page.goto(`${node.url}/messages`)
-  await french.page.getByRole('button', { name: 'Console d’administration' }).click()
-  await expect(french.page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
-  await expect(french.page.locator('html')).toHaveAttribute('lang', 'en')
+test('the console is in German, but stays English for French', async ({ contexts, node }) => {
+  const french = await (await contexts.openCold({ locale: 'fr-FR' })).newPage()
+  await signIn(french.context(), node)
+  await french.goto(`${node.url}/messages`)
+  await french.getByRole('button', { name: 'Console d’administration' }).click()
+  await expect(french.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
+  await expect(french.locator('html')).toHaveAttribute('lang', 'en')
 
-  const { context, page, faults } = await browserIn(browser, 'de-CH')
-  await signIn(context, node)
+  const page = await (await contexts.openCold({ locale: 'de-CH' })).newPage()
+  await signIn(page.context(), node)
   await page.goto(`${node.url}/messages`)
   await page.getByRole('button', { name: /^Kontomenü/ }).hover()
   await expect.poll(() => page.evaluate(() => Object.keys(globalThis.holdfastParts ?? {}).length)).toBe(2)
@@ -109,17 +102,13 @@ test('the console is in German, but stays English for French', async ({ browser,
   await expect(page.getByRole('row', { name: /Eigentümer/ })).toBeVisible()
   await page.getByRole('link', { name: 'Übersicht' }).click()
   await expect(page).toHaveTitle(/Übersicht · Holdfast$/)
-  expect([...french.faults, ...faults]).toEqual([])
 })
 
-test.describe('without the catalogue', () => {
-  test.use({ locale: 'ar-EG', serviceWorkers: 'block' })
-
-  test('the page is English and left to right', async ({ page, node }) => {
-    await page.route('**/locales/**', (route) => route.fulfill({ status: 404 }))
-    await page.goto(`${node.url}/login`)
-    await expect(page.getByRole('heading', { name: 'Sign in' })).toBeVisible()
-    await expect(page.locator('html')).toHaveAttribute('lang', 'en')
-    await expect(page.locator('html')).not.toHaveAttribute('dir', 'rtl')
-  })
+test('without the catalogue, the page is English and left to right', async ({ contexts, node }) => {
+  const page = await (await contexts.openCold({ locale: 'ar-EG' })).newPage()
+  await page.route('**/locales/**', (route) => route.fulfill({ status: 404 }))
+  await page.goto(`${node.url}/login`)
+  await expect(page.getByRole('heading', { name: 'Sign in' })).toBeVisible()
+  await expect(page.locator('html')).toHaveAttribute('lang', 'en')
+  await expect(page.locator('html')).not.toHaveAttribute('dir', 'rtl')
 })

@@ -126,7 +126,10 @@ test('signing out ends the session', async ({ page, context, node }) => {
   await expect(page).toHaveURL(/\/login/)
 })
 
-test('a change of language does not reload a page whose node is down', async ({ page, node }) => {
+test('a change of language does not reload a page whose node is down', { tag: '@cold' }, async ({
+  page,
+  node,
+}) => {
   await page.goto(`${node.url}/login`)
   await expect(page.getByLabel('Login name')).toBeVisible()
   await page.getByRole('button', { name: 'Language' }).click()

@@ -1,8 +1,6 @@
 import { expect, test } from './fixtures.ts'
-import { startNode } from './node.ts'
 
-test('a node serves its manual without a sign-in, with search', async ({ page }) => {
-  await using node = await startNode()
+test('a node serves its manual without a sign-in, with search', async ({ page, node }) => {
   await page.goto(`${node.url}/login`)
   await page.goto(node.url + (await page.getByRole('link', { name: 'Manual' }).getAttribute('href')))
   await expect(page).toHaveTitle(/Holdfast \d+\.\d+\.\d+ manual/)

@@ -1,10 +1,10 @@
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { addChannel, addTalker, message, openChannel, sendAll } from './talk.ts'
 
-test('people format text, mention each other, and find their mentions', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Quentin Osei')
-  const cy = await addTalker(browser, node, 'Quinn Outside')
+test('people format text, mention each other, and find their mentions', async ({ contexts, node }) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Quentin Osei')
+  const cy = await addTalker(contexts, node, 'Quinn Outside')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   const other = await addChannel(node, { members: [ben.id] })
   await sendAll(node, { person: ben, channel: channel.id, texts: ['plain **stays** as typed'] })
@@ -48,5 +48,4 @@ test('people format text, mention each other, and find their mentions', async ({
   await expect(message(ben.page, 'look').locator('mark')).toHaveText([`@${ben.name}`])
   await expect(row).toHaveCount(0)
   await expectAccessible(ben.page)
-  expect([...ana.faults, ...ben.faults]).toEqual([])
 })

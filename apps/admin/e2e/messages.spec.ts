@@ -1,5 +1,5 @@
 import { addPerson, asOwner, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { startNode } from './node.ts'
 import {
   addChannel,
@@ -15,9 +15,9 @@ import {
 
 test('two people talk live: typing, delivery, reading, replies, edits and deletions', {
   tag: '@quick',
-}, async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
+}, async ({ contexts, node }) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id], topic: 'The north gate' })
   await openChannel(ana.page, node, channel)
   await openChannel(ben.page, node, channel)
@@ -58,15 +58,14 @@ test('two people talk live: typing, delivery, reading, replies, edits and deleti
   await ben.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
   await expect(ana.page.getByText('This message was deleted.')).toBeVisible()
   await expect(message(ana.page, 'in ten minutes')).toHaveCount(0)
-  expect([...ana.faults, ...ben.faults]).toEqual([])
 })
 
 test('a pinned message is in the header of everybody, who go to it from there, until it is unpinned', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   await openChannel(ana.page, node, channel)
   await openChannel(ben.page, node, channel)
@@ -85,11 +84,13 @@ test('a pinned message is in the header of everybody, who go to it from there, u
   await chooseAction(message(ben.page, 'at six'), 'Unpin')
   await expect(pins).toBeHidden()
   await expect(ana.page.getByRole('button', { name: 'Show 1 pinned message' })).toBeHidden()
-  expect([...ana.faults, ...ben.faults]).toEqual([])
 })
 
-test('text stays text, in every script, and a link is never fetched by itself', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+test('text stays text, in every script, and a link is never fetched by itself', async ({
+  contexts,
+  node,
+}) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   await write(ana.page, channel.name, '<img src=x onerror=alert(1)> <b>bold</b>')
@@ -108,15 +109,14 @@ test('text stays text, in every script, and a link is never fetched by itself', 
   await box.pressSequentially('second')
   await box.press('Enter')
   await expect(message(ana.page, 'second')).toContainText('first\nsecond')
-  expect(ana.faults).toEqual([])
 })
 
 test('a person who was away finds the unread line, reads upwards page by page, and is back at the newest', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   const texts = Array.from({ length: 150 }, (_, i) => `Reading ${i + 1} of the gauge`)
   await sendAll(node, { person: ana, channel: channel.id, texts })
@@ -135,17 +135,17 @@ test('a person who was away finds the unread line, reads upwards page by page, a
   await expect(ben.page.getByText('This is the start of the conversation.')).toBeVisible()
   // The button stands below what is read, never on it.
   const newest = ben.page.getByRole('button', { name: 'Jump to latest' })
-  await ben.page.setViewportSize({ width: 400, height: 800 })
+  await resize(ben.page, { width: 400, height: 800 })
   const talkBox = await ben.page.locator('[class*="scroller"]').boundingBox()
   const buttonBox = await newest.boundingBox()
   expect(buttonBox?.y).toBeGreaterThanOrEqual((talkBox?.y ?? 0) + (talkBox?.height ?? Number.NaN))
-  await ben.page.setViewportSize({ width: 1280, height: 720 })
+  await resize(ben.page, { width: 1280, height: 720 })
   await newest.click()
   await expect(message(ben.page, 'Reading 150 of the gauge')).toBeInViewport()
 })
 
-test('search finds words in all channels and leads to the message', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+test('search finds words in all channels and leads to the message', async ({ contexts, node }) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   await write(ana.page, channel.name, 'The quicksilver barometer fell.')
@@ -168,8 +168,8 @@ test('search finds words in all channels and leads to the message', async ({ bro
   await expect(ana.page.locator('mark')).toHaveCount(0)
 })
 
-test('arrow keys go through channels and messages', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+test('arrow keys go through channels and messages', async ({ contexts, node }) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const one = await addChannel(node, { members: [ana.id] })
   const two = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, one)
@@ -186,11 +186,11 @@ test('arrow keys go through channels and messages', async ({ browser, node }) =>
 })
 
 test('a direct conversation begins from the menu and from Presence, an open channel is joined', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const zoe = await addTalker(browser, node, `Zoe ${process.pid} Direct`)
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const zoe = await addTalker(contexts, node, `Zoe ${process.pid} Direct`)
   const open = await addChannel(node, { kind: 'open', members: [] })
   await ana.page.goto(`${node.url}/messages`)
   await ana.page.getByRole('button', { name: 'New conversation' }).click()
@@ -231,7 +231,7 @@ test('regression: a conversation says that the other person is suspended', async
   await expect(page.getByText('Suspended', { exact: true })).toBeVisible()
 })
 
-test('a large facility looks up a new sender without reloading all names', async ({
+test('a large facility looks up a new sender without reloading all names', { tag: '@cold' }, async ({
   page,
   context,
   node,
@@ -257,20 +257,21 @@ test('a large facility looks up a new sender without reloading all names', async
   expect(loads).toBe(1)
 })
 
-test('an open conversation shows a suspension at once', async ({ page, context, browser, node }) => {
-  const ben = await addTalker(browser, node, 'Ben Osei')
+test('an open conversation shows a suspension at once', async ({ page, context, contexts, node }) => {
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   await ben.page.goto(`${node.url}/messages`)
   await signIn(context, node)
   await page.goto(`${node.url}/messages?person=${ben.id}`)
   await expect(page.getByRole('heading', { name: /online Ben Osei/ })).toBeVisible()
   await asOwner(node, (call) => call('people.suspend', { id: ben.id }))
   await expect(page.getByText('Suspended', { exact: true })).toBeVisible()
-  await ben.page.context().close()
 })
 
-test('what is written while the node is away is sent when it is back', async ({ browser }) => {
+test('what is written while the node is away is sent when it is back', { tag: '@cold' }, async ({
+  contexts,
+}) => {
   await using node = await startNode()
-  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   await write(ana.page, channel.name, 'Before the cut.')
@@ -290,8 +291,11 @@ test('what is written while the node is away is sent when it is back', async ({ 
   await expect(message(ana.page, 'Written in the dark.')).toHaveCount(1)
 })
 
-test('this browser becomes a device with a key that cannot be taken out of it', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+test('this browser becomes a device with a key that cannot be taken out of it', async ({
+  contexts,
+  node,
+}) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   await ana.page.goto(`${node.url}/messages`)
   await chooseAccountItem(ana.page, 'This browser')
   await ana.page.getByRole('textbox', { name: 'Name of this browser' }).fill('Desk of Ana')
@@ -329,7 +333,7 @@ test('messages can be used by everybody, in both themes and on a narrow screen',
   await write(page, channel.name, 'Everybody out')
   await expect(message(page, 'Everybody out')).toContainText('Urgent')
   await expectAccessible(page)
-  await page.setViewportSize({ width: 400, height: 800 })
+  await resize(page, { width: 400, height: 800 })
   await expect(page.getByRole('navigation', { name: 'Channels' })).toBeHidden()
   await expectAccessible(page)
   await page.getByRole('button', { name: 'Back to channels' }).click()

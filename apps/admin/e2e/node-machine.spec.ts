@@ -6,7 +6,7 @@ import { nodeName, startNode } from './node.ts'
 test('an appliance gets a static address and time servers, and reboots', async ({
   page,
   context,
-  browser,
+  contexts,
 }) => {
   using machine = new MachineRoot()
   await using node = await startNode({ machineRoot: machine.root })
@@ -35,7 +35,7 @@ test('an appliance gets a static address and time servers, and reboots', async (
   await expectAccessible(page)
 
   await test.step('the link confirms without a session, but only with its token', async () => {
-    const other = await browser.newPage()
+    const other = await contexts.openPage()
     await other.goto(`${node.url}${link.pathname}#wrong`)
     await other.getByRole('button', { name: 'Keep the new settings' }).click()
     await expect(other.getByText('This confirmation link is not valid.')).toBeVisible()

@@ -50,23 +50,6 @@ test('the Status tab shows the node, its disk and its charts, and follows change
   await expectAccessible(page)
 })
 
-test('the Status tab shows a failing job, and the other jobs on request', async ({ page, context }) => {
-  await using node = await startNode()
-  await signIn(context, node)
-  await page.goto(`${node.url}/nodes?id=${nodeName}`)
-  await expect(page.getByText('No job is failing')).toBeVisible()
-  // The job cannot write the disk reserve over a folder.
-  rmSync(join(node.dataDir, 'ballast'))
-  mkdirSync(join(node.dataDir, 'ballast'))
-  await expect(page.getByText('1 job is failing')).toBeVisible({ timeout: 60_000 })
-  const jobs = page.getByRole('list', { name: 'Background jobs' }).getByRole('listitem')
-  await expect(jobs).toHaveText([/^Disk space check.*EISDIR/])
-  await page.getByRole('button', { name: 'Show all jobs' }).click()
-  await expect(jobs.first()).toContainText('disk-space')
-  await expect(jobs.filter({ hasText: 'certificate-renewal' })).toContainText('Last success')
-  await expectAccessible(page)
-})
-
 test('the Logs tab follows the log across a restart, filters it and downloads it', async ({
   page,
   context,
@@ -92,4 +75,19 @@ test('the Logs tab follows the log across a restart, filters it and downloads it
   expect(JSON.parse(await saved('Download support bundle'))).toMatchObject({ role: 'single' })
   await page.getByRole('combobox', { name: 'Level' }).selectOption('Errors')
   await expect(page.getByText('No log lines match.')).toBeVisible()
+
+  await test.step('the Status tab shows a failing job, and the other jobs on request', async () => {
+    await page.goto(`${node.url}/nodes?id=${nodeName}`)
+    await expect(page.getByText('No job is failing')).toBeVisible()
+    // The job cannot write the disk reserve over a folder.
+    rmSync(join(node.dataDir, 'ballast'))
+    mkdirSync(join(node.dataDir, 'ballast'))
+    await expect(page.getByText('1 job is failing')).toBeVisible({ timeout: 60_000 })
+    const jobs = page.getByRole('list', { name: 'Background jobs' }).getByRole('listitem')
+    await expect(jobs).toHaveText([/^Disk space check.*EISDIR/])
+    await page.getByRole('button', { name: 'Show all jobs' }).click()
+    await expect(jobs.first()).toContainText('disk-space')
+    await expect(jobs.filter({ hasText: 'certificate-renewal' })).toContainText('Last success')
+    await expectAccessible(page)
+  })
 })

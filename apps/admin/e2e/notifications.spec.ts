@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test'
 import { mutate } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { addChannel, addTalker, message, openChannel, sendAll } from './talk.ts'
 
 async function choose(page: Page, menu: string | RegExp, item: string | RegExp) {
@@ -14,9 +14,9 @@ async function onMessage(page: Page, text: string, item: string) {
   await page.getByRole('menuitem', { name: item, exact: true }).click()
 }
 
-test('favourites, saved messages and the unread mark follow the user', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Silva')
-  const ben = await addTalker(browser, node, 'Benedikt von Hohenzollern-Sigmaringen zu Oberammergau')
+test('favourites, saved messages and the unread mark follow the user', async ({ contexts, node }) => {
+  const ana = await addTalker(contexts, node, 'Ana Silva')
+  const ben = await addTalker(contexts, node, 'Benedikt von Hohenzollern-Sigmaringen zu Oberammergau')
   const members = [ana.id, ben.id]
   const [tides, other] = [await addChannel(node, { members }), await addChannel(node, { members })]
   const texts = ['High water at 14:10', 'Gate 2 closes at six', 'ستغلق البوابة في السادسة']
@@ -48,7 +48,6 @@ test('favourites, saved messages and the unread mark follow the user', async ({ 
   await expectAccessible(tab)
   await panel.locator('li', { hasText: 'Gate 2' }).getByRole('button', { name: 'Remove from saved' }).click()
   await expect(message(page, 'Gate 2')).not.toContainText('Saved')
-  expect(ana.faults).toEqual([])
 })
 
 /** In the page. */
@@ -73,11 +72,11 @@ function watchSignals() {
 }
 
 test('one tab notifies, by the level and the quiet hours; an urgent message always', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Silva')
-  const ben = await addTalker(browser, node, 'Ben Okafor')
+  const ana = await addTalker(contexts, node, 'Ana Silva')
+  const ben = await addTalker(contexts, node, 'Ben Okafor')
   const members = [ana.id, ben.id]
   const [muted, busy] = [await addChannel(node, { members }), await addChannel(node, { members })]
   const post = ({ id }: { id: string }, text: string, priority = 'normal') =>
@@ -87,8 +86,8 @@ test('one tab notifies, by the level and the quiet hours; an urgent message alwa
       priority,
       format: 'markdown',
     })
-  await ana.page.context().addInitScript(watchSignals)
   const [page, tab] = [ana.page, await ana.page.context().newPage()]
+  for (const each of [page, tab]) await each.addInitScript(watchSignals)
   await openChannel(page, node, muted)
   await choose(page, 'Channel menu', 'Mute')
   await openChannel(tab, node, busy)
@@ -133,16 +132,15 @@ test('one tab notifies, by the level and the quiet hours; an urgent message alwa
   const [first = 0, second = 0] = await tones()
   expect(first + second, '1 chime and 1 alarm').toBe(2 + 4)
   expect(await page.evaluate(() => seen.badge)).toBe(3 + 1)
-  expect(ana.faults).toEqual([])
 })
 
 test('the chat says that notifications are blocked, until the hint is dismissed', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const { page } = await addTalker(browser, node, 'Ana Silva')
+  const { page } = await addTalker(contexts, node, 'Ana Silva')
   await page.addInitScript(() => Object.assign(window, { Notification: { permission: 'denied' } }))
-  await page.setViewportSize({ width: 390, height: 844 })
+  await resize(page, { width: 390, height: 844 })
   await page.goto(`${node.url}/messages`)
   await expect(page.getByText('Notifications are blocked.')).toBeVisible()
   await page.getByRole('button', { name: 'Show 1 notice' }).click()

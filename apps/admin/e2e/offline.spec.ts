@@ -2,9 +2,9 @@
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type BrowserContext, chromium, type Page } from '@playwright/test'
+import type { Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
-import { expect, expectAccessible, test, watch } from './fixtures.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
 import { stored } from './message-store.ts'
 import { startNode, type TestNode } from './node.ts'
 import { addChannel, chooseAction, message, openChannel, sendAll, write } from './talk.ts'
@@ -45,7 +45,7 @@ async function setPolicy(node: TestNode, version: number, browserStorage: boolea
 }
 
 test('the chat opens offline, sends its outbox once and in order, and follows the node’s build', async ({
-  launchOptions,
+  contexts,
 }) => {
   test.slow()
   const folder = await mkdtemp(join(tmpdir(), 'holdfast-offline-'))
@@ -55,17 +55,8 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
   const filter = (path: string) => !/\.(br|gz)$|\/out\/manual/.test(path)
   await cp(join(import.meta.dirname, '../out'), ui, { recursive: true, filter })
   const node = cleanup.use(await startNode({ env: { HOLDFAST_UI_DIR: ui } }))
-  const faults: string[][] = []
-  const launch = async (): Promise<BrowserContext> => {
-    const context = await chromium.launchPersistentContext(join(folder, 'profile'), {
-      ...launchOptions,
-      // Stands for an installed CA: `ignoreHTTPSErrors` does not cover service workers.
-      args: [...(launchOptions.args ?? []), '--ignore-certificate-errors'],
-      serviceWorkers: 'allow',
-    })
-    faults.push(await watch(context))
-    return cleanup.use(context)
-  }
+  const launch = async () =>
+    cleanup.use(await contexts.launch({ profile: join(folder, 'profile'), serviceWorkers: 'allow' }))
   const ana = await addPerson(node, { displayName: 'Ana Keller' })
   const ben = await addPerson(node, { displayName: 'Ben Osei' })
   const pumps = await addChannel(node, { members: [ana.id, ben.id] })
@@ -155,7 +146,6 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
     await node.start()
     await expect.poll(async () => (await context.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(401)
   })
-  expect(faults.flat()).toEqual([])
 })
 
 test('an unsent message is sent when the store opens after the chat has started', async ({
@@ -187,10 +177,9 @@ test('an unsent message is sent when the store opens after the chat has started'
   await expect(message(next, 'Pump 3 is down.')).toBeVisible()
 })
 
-test('the stored copy follows deletions, membership, policy, expiry and revocation', async ({
-  page,
-  context,
-}) => {
+test('the stored copy follows deletions, membership, policy, expiry and revocation', {
+  tag: '@cold',
+}, async ({ page, context }) => {
   await using node = await startNode()
   const ana = await addPerson(node)
   const pumps = await addChannel(node, { members: [ana.id] })

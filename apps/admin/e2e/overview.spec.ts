@@ -2,10 +2,9 @@ import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
 
-test('the status board is not green without a backup, and leads to the remedies', async ({
-  page,
-  context,
-}) => {
+test('the status board shows a missing backup, a stopped node and an overdue alarm', {
+  tag: '@cold',
+}, async ({ page, context }) => {
   await using node = await startNode()
   await signIn(context, node)
   await page.goto(node.url)
@@ -18,6 +17,22 @@ test('the status board is not green without a backup, and leads to the remedies'
   await expect(tile('Certificate')).toContainText('Valid')
   await expect(tile('Devices')).toContainText('0 offline')
   await expect(page.getByText(node.caFingerprint.slice(0, 23))).toBeVisible()
+
+  await test.step('a stopped node is shown as unreachable until it is back', async () => {
+    await node.stop()
+    await expect(page.getByText(/The node has not responded for/)).toBeVisible()
+    await expect(page.getByText(/^Stale for/)).toBeVisible()
+    await expect(page.getByRole('heading', { name: 'No response from the node' })).toBeVisible()
+    // Regression: the banner scrolled away with the page.
+    await page.getByRole('heading', { level: 2 }).last().scrollIntoViewIfNeeded()
+    await expect(page.getByText(/The node has not responded for/)).toBeInViewport({ ratio: 1 })
+    await expectAccessible(page)
+
+    await node.start()
+    await expect(page.getByText(/The node has not responded for/)).toBeHidden()
+    await expect(page.getByText('Live', { exact: true })).toBeVisible()
+    await expect(page.getByRole('heading', { name: 'No response from the node' })).toBeHidden()
+  })
 
   const { id: member } = await addPerson(node)
   await asOwner(node, async (call) => {
@@ -42,31 +57,10 @@ test('the status board is not green without a backup, and leads to the remedies'
   await expect(page.getByRole('heading', { name: 'Updates', level: 1 })).toBeVisible()
 })
 
-test('a node that stops is said to be unreachable, and the page goes on when it is back', async ({
+test('a node that is away names the others, which have the same page @full', { tag: '@cold' }, async ({
   page,
   context,
 }) => {
-  await using node = await startNode()
-  await signIn(context, node)
-  await page.goto(node.url)
-  await expect(page.getByText('Live', { exact: true })).toBeVisible()
-
-  await node.stop()
-  await expect(page.getByText(/The node has not responded for/)).toBeVisible()
-  await expect(page.getByText(/^Stale for/)).toBeVisible()
-  await expect(page.getByRole('heading', { name: 'No response from the node' })).toBeVisible()
-  // Regression: the banner scrolled away with the page.
-  await page.getByRole('heading', { level: 2 }).last().scrollIntoViewIfNeeded()
-  await expect(page.getByText(/The node has not responded for/)).toBeInViewport({ ratio: 1 })
-  await expectAccessible(page)
-
-  await node.start()
-  await expect(page.getByText(/The node has not responded for/)).toBeHidden()
-  await expect(page.getByText('Live', { exact: true })).toBeVisible()
-  await expect(page.getByRole('heading', { name: 'No response from the node' })).toBeHidden()
-})
-
-test('a node that is away names the others, which have the same page @full', async ({ page, context }) => {
   await using node = await startNode()
   await signIn(context, node)
   await page.route('**/trpc/auth.me', async (route) => {

@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http'
 import { get } from 'node:https'
 import { approveDevice } from './approve-device.ts'
 import { addPerson, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 
 async function subscribe(url: string, auth: string) {
   const request = get(`${url}/json`, { auth, rejectUnauthorized: false })
@@ -17,7 +17,7 @@ async function subscribe(url: string, auth: string) {
 }
 
 test('a member connects a phone, which is approved, rings, appears in the console and is removed', async ({
-  browser,
+  contexts,
   page,
   context,
   node,
@@ -41,7 +41,7 @@ test('a member connects a phone, which is approved, rings, appears in the consol
   await expect(dialog.getByRole('img', { name: 'QR code: Subscribe in ntfy' })).toBeVisible()
   await expectAccessible(page)
 
-  const staff = await (await browser.newContext()).newPage()
+  const staff = await contexts.openPage()
   await signIn(staff.context(), node)
   await staff.goto(`${node.url}/devices`)
   await approveDevice(staff, name)
@@ -55,7 +55,7 @@ test('a member connects a phone, which is approved, rings, appears in the consol
   await expect(staff.getByText(`${name} (pager)`)).toBeVisible()
 
   // On the phone itself, the link replaces the QR code.
-  await page.setViewportSize({ width: 390, height: 844 })
+  await resize(page, { width: 390, height: 844 })
   await expect(dialog.getByRole('img', { name: /^QR code/ })).toHaveCount(0)
   await expect(link).toBeVisible()
   await dialog.getByRole('button', { name: 'Ring this phone' }).click()

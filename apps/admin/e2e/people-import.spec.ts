@@ -2,7 +2,7 @@ import { workbook } from '@holdfast/api/client/people-import/workbook-fixture'
 import { addPerson, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 
-test('a workbook is previewed, and imported once its login names are chosen', async ({
+test('a workbook is previewed, and imported once its login names are chosen', { tag: '@cold' }, async ({
   page,
   context,
   node,

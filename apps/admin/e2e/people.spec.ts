@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { addPerson, mutate, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 
 const unique = (word: string) => `${word}-${process.pid}-${Math.floor(performance.now())}`
 
@@ -8,7 +8,7 @@ test('a person is added with a password that is shown once, and can sign in with
   page,
   context,
   node,
-  browser,
+  contexts,
 }) => {
   await signIn(context, node)
   await page.goto(`${node.url}/people`)
@@ -29,7 +29,7 @@ test('a person is added with a password that is shown once, and can sign in with
   await expect(shown.getByRole('button', { name: 'Close' })).toHaveCount(0)
   await shown.getByRole('button', { name: 'I have shared the password' }).click()
 
-  const other = await browser.newContext({ ignoreHTTPSErrors: true })
+  const other = await contexts.open()
   await signIn(other, node, { name, password })
   await page.getByRole('textbox', { name: 'Search people' }).fill(name)
   await page.getByRole('button', { name: `Nadia ${name}`, exact: true }).click()
@@ -56,7 +56,6 @@ test('a person is added with a password that is shown once, and can sign in with
   await erase.getByRole('textbox').fill(name)
   await erase.getByRole('button', { name: 'Erase' }).click()
   await expect(page.getByText(`Nadia ${name} erased`)).toBeVisible()
-  await other.close()
 })
 
 test('regression: a taken name is said at its field, in sight', async ({ page, context, node }) => {
@@ -150,10 +149,10 @@ test('older messages are opened for the password that was asked about, not for a
   page,
   context,
   node,
-  browser,
+  contexts,
 }) => {
   const { id, name } = await addPerson(node)
-  const [desk, own] = [await browser.newContext(), await browser.newContext()]
+  const [desk, own] = [await contexts.open(), await contexts.open()]
   await signIn(desk, node, await addPerson(node, { role: 'helpdesk' }))
   const reset = async (next: string) => {
     const given = `${next} given`
@@ -175,7 +174,7 @@ test('older messages are opened for the password that was asked about, not for a
 
   // Regression: it asked about the account as the page had loaded it, and was refused again and again.
   await dialog.getByRole('button', { name: 'Cancel' }).click()
-  await page.setViewportSize({ width: 390, height: 760 })
+  await resize(page, { width: 390, height: 760 })
   await open.click()
   // Regression: on a phone the question was cut off.
   const title = dialog.getByRole('heading')

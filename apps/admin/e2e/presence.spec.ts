@@ -1,16 +1,16 @@
 import type { APIResponse } from '@playwright/test'
 import { signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { startNode } from './node.ts'
 import { addTalker } from './talk.ts'
 
 test('who comes and goes is seen live, can be found and counted', async ({
-  browser,
+  contexts,
   page,
   context,
   node,
 }) => {
-  const ana = await addTalker(browser, node, `Ana Presence ${process.pid}`)
+  const ana = await addTalker(contexts, node, `Ana Presence ${process.pid}`)
   await signIn(context, node)
   await page.goto(`${node.url}/presence`)
   await expect(page.getByText('Live', { exact: true })).toBeVisible()
@@ -46,14 +46,12 @@ test('who comes and goes is seen live, can be found and counted', async ({
   await expect(page.getByRole('row', { name: /Wanda Warden/ })).toBeVisible()
 })
 
-test('regression: the list of people shows who comes and goes at once, not when it is asked for again @full', async ({
-  browser,
-  page,
-  context,
-}) => {
+test('regression: the list of people shows who comes and goes at once, not when it is asked for again @full', {
+  tag: '@cold',
+}, async ({ contexts, page, context }) => {
   // On the shared node, the row may be on the second page.
   await using node = await startNode()
-  const bo = await addTalker(browser, node, `Bo Presence ${process.pid}`)
+  const bo = await addTalker(contexts, node, `Bo Presence ${process.pid}`)
   await signIn(context, node)
   let asked: Promise<APIResponse> | undefined
   await page.route('**/trpc/people.list*', async (route) => {
@@ -71,7 +69,7 @@ test('regression: the list of people shows who comes and goes at once, not when 
 
 test('presence fits a narrow screen @full', async ({ page, context, node }) => {
   await signIn(context, node)
-  await page.setViewportSize({ width: 400, height: 800 })
+  await resize(page, { width: 400, height: 800 })
   await page.goto(`${node.url}/presence`)
   await expect(page.getByRole('row', { name: /Wanda Warden/ })).toBeVisible()
   await expectAccessible(page)

@@ -20,7 +20,7 @@ async function enter(page: Page, text: string) {
 test('queued changes show at once for everybody at the site, and settle when the link returns', async ({
   page: ana,
   context,
-  browser,
+  contexts,
 }) => {
   await using core = await startNode()
   const people = [
@@ -32,7 +32,7 @@ test('queued changes show at once for everybody at the site, and settle when the
   const dataDir = test.info().outputPath('pier')
   await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
   await using pier = await startNode({ dataDir, isSetUp: false })
-  const ben = await (await browser.newContext({ ignoreHTTPSErrors: true })).newPage()
+  const ben = await contexts.openPage()
   await signIn(context, pier, people[0])
   await signIn(ben.context(), pier, people[1])
   for (const page of [ana, ben]) await openChannel(page, pier, quay)

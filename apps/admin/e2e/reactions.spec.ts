@@ -1,9 +1,9 @@
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { addChannel, addTalker, message, openChannel, write } from './talk.ts'
 
-test('people add and remove reactions, which are live and survive a reload', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
+test('people add and remove reactions, which are live and survive a reload', async ({ contexts, node }) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   await openChannel(ana.page, node, channel)
   await openChannel(ben.page, node, channel)
@@ -29,5 +29,4 @@ test('people add and remove reactions, which are live and survive a reload', asy
   await expect(reaction(ana, '👍 1')).toHaveAttribute('aria-pressed', 'true')
   await expect(ana.page.locator('article')).toHaveCount(1)
   await expect(ana.page.getByText('reacted with')).toHaveCount(0)
-  expect([...ana.faults, ...ben.faults]).toEqual([])
 })

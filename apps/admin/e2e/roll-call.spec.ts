@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test'
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { stored } from './message-store.ts'
 import { addChannel, addTalker, chooseAction, endAlarms, message, openChannel, write } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
@@ -14,17 +14,17 @@ const choose = (page: Page, name: string) => page.getByRole('alert').getByRole('
 
 test.afterAll(({ node }) => endAlarms(node))
 
-test('a roll call fills a phone, and a request for help rings its sender', async ({ browser, node }) => {
-  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
-  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+test('a roll call fills a phone, and a request for help rings its sender', async ({ contexts, node }) => {
+  const sigrid = await addTalker(contexts, node, 'Sigrid Berg')
+  const ingrid = await addTalker(contexts, node, 'Ingrid Holm')
   const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
-  const kari = await addTalker(browser, node, 'Kari Lund')
+  const kari = await addTalker(contexts, node, 'Kari Lund')
   const duty = await addChannel(node, { members: [kari.id] })
   const steps = [{ afterMs: 600_000, channels: [duty.id] }]
   await asOwner(node, (call) => call('alarmPolicy.set', { channel: channel.id, steps }))
   const { page } = ingrid
   const phone = { width: 390, height: 844 }
-  await page.setViewportSize(phone)
+  await resize(page, phone)
   await sigrid.page.addInitScript(countTones)
   for (const each of [page, sigrid.page]) await openChannel(each, node, channel)
   await page.keyboard.press('Control+k')
@@ -54,15 +54,14 @@ test('a roll call fills a phone, and a request for help rings its sender', async
   await page.getByRole('button', { name: 'I am safe' }).click()
   await expect(group('Safe')).toContainText('Ingrid Holm')
   await expect(alert(sigrid.page, 'needs help')).toHaveCount(0)
-  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
 })
 
-test('an offline answer survives its tab, and covers only the displayed text', async ({
-  browser,
+test('an offline answer survives its tab, and covers only the displayed text', { tag: '@cold' }, async ({
+  contexts,
   context,
   node,
 }) => {
-  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
+  const sigrid = await addTalker(contexts, node, 'Sigrid Berg')
   const ingrid = await addPerson(node)
   const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
   await signIn(context, node, ingrid)

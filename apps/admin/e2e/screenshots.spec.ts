@@ -32,7 +32,7 @@ async function take(page: Page, name: string): Promise<void> {
 
 let demo: DemoNode
 
-test.describe('a facility full of people', () => {
+test.describe('a facility full of people', { tag: '@cold' }, () => {
   test.beforeAll(async () => {
     demo = await startDemo()
   })

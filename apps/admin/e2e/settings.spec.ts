@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
+import { freePorts } from '../../node/test/free-ports.ts'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { owner, startNode } from './node.ts'
@@ -64,24 +65,25 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
   await expect(lockOut).toHaveValue('8')
   await page.getByRole('button', { name: 'Save' }).click()
   await expect(page.getByText('Facility policy saved')).toBeVisible()
-})
 
-test('discovery shows each interface with a reason and takes static peers', async ({ page, context }) => {
-  await using node = await startNode()
-  await signIn(context, node)
-  await page.goto(`${node.url}/settings?tab=node`)
-  const loopback = page.getByRole('grid', { name: 'Network interfaces' }).getByRole('row', { name: /^lo\b/ })
-  await expect(loopback).toContainText('No')
-  await expect(loopback).toContainText(/loopback/i)
-  const peers = page.getByLabel('Static peers')
-  await peers.fill('node-2.example:7443\n10.9.8.7')
-  await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('Entry 2: must be host:port, for example')).toBeVisible()
-  await peers.fill('10.9.8.7:7443\nnode-2.example:7443')
-  await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('Discovery settings saved')).toBeVisible()
-  await page.reload()
-  await expect(peers).toHaveValue('10.9.8.7:7443\nnode-2.example:7443')
+  await test.step('discovery shows each interface with a reason and takes static peers', async () => {
+    await page.goto(`${node.url}/settings?tab=node`)
+    const loopback = page
+      .getByRole('grid', { name: 'Network interfaces' })
+      .getByRole('row', { name: /^lo\b/ })
+    await expect(loopback).toContainText('No')
+    await expect(loopback).toContainText(/loopback/i)
+    const peers = page.getByLabel('Static peers')
+    const [first, second] = await freePorts(2)
+    await peers.fill(`localhost:${first}\n127.0.0.1`)
+    await page.getByRole('button', { name: 'Save' }).click()
+    await expect(page.getByText('Entry 2: must be host:port, for example')).toBeVisible()
+    await peers.fill(`127.0.0.1:${first}\nlocalhost:${second}`)
+    await page.getByRole('button', { name: 'Save' }).click()
+    await expect(page.getByText('Discovery settings saved')).toBeVisible()
+    await page.reload()
+    await expect(peers).toHaveValue(`127.0.0.1:${first}\nlocalhost:${second}`)
+  })
 })
 
 test('the CA certificate is the one whose fingerprint is shown', async ({ page, context, node }) => {
@@ -116,11 +118,11 @@ test('who may not change the rules can read them', async ({ page, context, node 
 test('one’s own sessions are listed and ended, and a new password ends the others', async ({
   page,
   context,
-  browser,
+  contexts,
   node,
 }) => {
   const person = await addPerson(node)
-  const elsewhere = await browser.newContext({ ignoreHTTPSErrors: true })
+  const elsewhere = await contexts.open()
   await signIn(elsewhere, node, person)
   await signIn(context, node, person)
   await page.goto(`${node.url}/settings?tab=account`)
@@ -144,7 +146,6 @@ test('one’s own sessions are listed and ended, and a new password ends the oth
   await expect(page.getByText('Password changed')).toBeVisible()
   expect((await elsewhere.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(401)
   expect((await context.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(200)
-  await elsewhere.close()
 })
 
 test('an owner makes new recovery codes with their password, sees them once and signs in with one', async ({

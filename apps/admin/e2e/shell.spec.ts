@@ -1,11 +1,15 @@
 import type { Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 
 const navigation = (page: Page) => page.getByRole('navigation', { name: 'Pages' })
 
 test.describe('theme', () => {
-  test('the choice is kept and painted before the page runs', async ({ page, context, node }) => {
+  test('the choice is kept and painted before the page runs', { tag: '@cold' }, async ({
+    page,
+    context,
+    node,
+  }) => {
     await page.emulateMedia({ colorScheme: 'light' })
     await signIn(context, node)
     await page.goto(`${node.url}/settings`)
@@ -31,7 +35,7 @@ test.describe('theme', () => {
 })
 
 test.describe('navigation', () => {
-  test('shows each role its own pages', async ({ browser, node }) => {
+  test('shows each role its own pages', async ({ page, context, node }) => {
     const status = ['Overview', 'Alerts']
     const daily = [...status, 'Messages', 'People & groups', 'Presence', 'Devices']
     const providers = ['Directory', 'Single sign-on']
@@ -55,13 +59,11 @@ test.describe('navigation', () => {
       installer: [...status, ...system, 'Updates', 'Settings'],
     }
     for (const [role, titles] of Object.entries(pages)) {
-      const context = await browser.newContext({ ignoreHTTPSErrors: true })
+      await page.goto('about:blank')
       await signIn(context, node, role === 'owner' ? undefined : await addPerson(node, { role }))
-      const page = await context.newPage()
       await page.goto(`${node.url}/settings`)
       await expect(navigation(page).getByRole('link')).toHaveText(titles)
       await expect(navigation(page).getByRole('link').last()).toBeInViewport({ ratio: 1 })
-      await context.close()
     }
   })
 
@@ -88,7 +90,11 @@ test.describe('navigation', () => {
     await expectAccessible(page)
   })
 
-  test('a settings tab opens without loading a page from the node', async ({ page, context, node }) => {
+  test('a settings tab opens without loading a page from the node', { tag: '@cold' }, async ({
+    page,
+    context,
+    node,
+  }) => {
     await signIn(context, node)
     await page.goto(`${node.url}/settings`)
     await page.route(`${node.url}/settings**`, (route) => route.abort())
@@ -96,7 +102,7 @@ test.describe('navigation', () => {
     await expect(page.getByRole('tab', { name: 'Certificates', selected: true })).toBeVisible()
   })
 
-  test('a page that lost its program to an update offers to reload @full', async ({
+  test('a page that lost its program to an update offers to reload @full', { tag: '@cold' }, async ({
     page,
     context,
     node,
@@ -183,7 +189,7 @@ test.describe('keyboard', () => {
 })
 
 test('nothing is cut off at 360 pixels', async ({ page, context, node }) => {
-  await page.setViewportSize({ width: 360, height: 800 })
+  await resize(page, { width: 360, height: 800 })
   await page.goto(`${node.url}/login`)
   await expect(page.getByRole('heading', { name: 'Sign in' })).toBeVisible()
   await expectNoSidewaysScroll(page)
@@ -227,7 +233,7 @@ test('tables fit between 800 and 1280 pixels, however long the names are @full',
     await page.getByRole('textbox', { name: /^Search / }).fill(row)
     const actions = page.getByRole('row', { name: row }).getByRole('button', { name: 'Actions', exact: true })
     for (const width of [1280, 1000, 800]) {
-      await page.setViewportSize({ width, height: 720 })
+      await resize(page, { width, height: 720 })
       await expect(actions).toBeVisible()
       await expectNoSidewaysScroll(page)
       const table = page.getByRole('grid').first()

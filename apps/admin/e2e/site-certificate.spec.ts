@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync } from 'node:fs'
-import { chromium, type LaunchOptions, type Page } from '@playwright/test'
+import type { Page } from '@playwright/test'
 import { SitePki } from '../../node/test/site-pki.ts'
 import { addPerson, asOwner, signIn } from './calls.ts'
+import type { Contexts } from './contexts.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { formCluster } from './form-cluster.ts'
 import { startNode } from './node.ts'
@@ -12,7 +13,7 @@ const name = 'chat.site.test'
 const slow = { timeout: 120_000 }
 
 /** A managed device: it trusts the site's root, and not the facility's CA. */
-function launchManaged(pki: SitePki, options: LaunchOptions) {
+function launchManaged(contexts: Contexts, pki: SitePki) {
   const database = pki.path('.pki/nssdb')
   mkdirSync(database, { recursive: true })
   execFileSync('certutil', ['-d', `sql:${database}`, '-N', '--empty-password'])
@@ -27,18 +28,15 @@ function launchManaged(pki: SitePki, options: LaunchOptions) {
     '-i',
     pki.path('root.pem'),
   ])
-  return chromium.launch({
-    ...options,
-    args: [...(options.args ?? []), '--host-resolver-rules=MAP *.site.test 127.0.0.1', '--no-proxy-server'],
-    env: { ...process.env, HOME: pki.folder },
-  })
+  return contexts.launch({ trustedHome: pki.folder })
 }
 
 const press = (page: Page, label: string) => page.getByRole('button', { name: label, exact: true }).click()
 
 test('an owner requests and imports a certificate, and a managed browser needs nothing installed', async ({
   page,
-  launchOptions,
+  contexts,
+  guard,
 }) => {
   using pki = new SitePki()
   await using node = await startNode()
@@ -66,8 +64,9 @@ test('an owner requests and imports a certificate, and a managed browser needs n
   await press(page, 'Order certificate')
   await expect(page.getByRole('alert').filter({ hasText: 'The order failed' })).toContainText('unknown CA')
 
-  await using browser = await launchManaged(pki, launchOptions)
-  const managed = await browser.newPage({ ignoreHTTPSErrors: false })
+  guard.allowDomain(name)
+  await using browser = await launchManaged(contexts, pki)
+  const managed = await browser.newPage()
   await managed.goto(`https://${name}:${node.port}/trust`)
   await expect(managed.getByRole('heading', { name: 'Nothing to install' })).toBeVisible()
 
@@ -90,7 +89,8 @@ test('an owner requests and imports a certificate, and a managed browser needs n
 })
 
 test('a managed browser fails over to another node’s site name', { tag: '@full' }, async ({
-  launchOptions,
+  contexts,
+  guard,
 }) => {
   test.setTimeout(600_000)
   using pki = new SitePki()
@@ -103,8 +103,9 @@ test('a managed browser fails over to another node’s site name', { tag: '@full
   const ana = await addPerson(first)
   const quay = await addChannel(first, { members: [ana.id] })
 
-  await using browser = await launchManaged(pki, launchOptions)
-  const page = await browser.newPage({ ignoreHTTPSErrors: false })
+  guard.allowDomain(name)
+  await using browser = await launchManaged(contexts, pki)
+  const page = await browser.newPage()
   const url = `https://${name}:${first.port}`
   await page.goto(`${url}/login`)
   await page.getByLabel('Login name').fill(ana.name)

@@ -1,5 +1,5 @@
 import { addPerson, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { startNode } from './node.ts'
 import { startScanner } from './scanner.ts'
 import { addChannel, addTalker, message, openChannel } from './talk.ts'
@@ -7,13 +7,13 @@ import { addChannel, addTalker, message, openChannel } from './talk.ts'
 const notes = { name: 'dismissals.txt', mimeType: 'text/plain', buffer: Buffer.from('14:02 pressure low\n') }
 
 test('an operator sees what takes the room, and no names of what others send each other', async ({
-  browser,
+  contexts,
   context,
   page,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   await openChannel(ana.page, node, channel)
   await ana.page.locator('input[type=file][multiple]').setInputFiles([notes])
@@ -48,7 +48,7 @@ test('an operator sees what takes the room, and no names of what others send eac
     await expect(page.getByRole('tabpanel', { name: tab })).toContainText(shown)
     await expectAccessible(page)
   }
-  await page.setViewportSize({ width: 360, height: 800 })
+  await resize(page, { width: 360, height: 800 })
   for (const tab of ['Nodes', 'People', 'Files']) {
     await page.getByRole('tab', { name: tab }).click()
     await expect(page.getByRole('tabpanel', { name: tab })).toBeVisible()
@@ -58,17 +58,16 @@ test('an operator sees what takes the room, and no names of what others send eac
     const parts = await page.locator('td').evaluateAll((cells) => cells.map((cell) => cell.childNodes.length))
     expect(Math.max(...parts), `parts of a cell in ${tab}`).toBe(1)
   }
-  expect([...ana.faults, ...ben.faults]).toEqual([])
 })
 
 test('a file that may hold malware is held back until somebody releases it', async ({
-  browser,
+  contexts,
   context,
   page,
 }) => {
   await using scanner = await startScanner()
   await using node = await startNode({ env: { HOLDFAST_CLAMD_SOCKET: scanner.socketPath } })
-  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
   const tool = { name: 'tool.txt', mimeType: 'text/plain', buffer: scanner.malware }
@@ -95,5 +94,4 @@ test('a file that may hold malware is held back until somebody releases it', asy
     .getByRole('button', { name: /^tool\.txt/ })
     .click()
   await expect(ana.page.getByRole('dialog')).toContainText('ANTIVIRUS-TEST')
-  expect(ana.faults).toEqual([])
 })

@@ -1,29 +1,32 @@
 /** What the specs of the message pages share: people with browsers of their own, and a channel that they are in. */
 
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { SendOptions } from '@holdfast/api/client'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch } from '@holdfast/api/client/node'
-import { type Browser, type Locator, type Page, request } from '@playwright/test'
+import { type Locator, type Page, request } from '@playwright/test'
 import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
-import { expect, watch } from './fixtures.ts'
+import type { Contexts } from './contexts.ts'
+import { expect } from './fixtures.ts'
 import type { TestNode } from './node.ts'
 
 export interface Talker extends Credentials {
   id: string
   displayName: string
   page: Page
-  /** What the browser did wrong; to be empty at the end. */
-  faults: string[]
 }
 
 /** A new member with their own browser, signed in. */
-export async function addTalker(browser: Browser, node: TestNode, displayName: string): Promise<Talker> {
+export async function addTalker(contexts: Contexts, node: TestNode, displayName: string): Promise<Talker> {
   const person = await addPerson(node, { displayName })
-  const context = await browser.newContext({ ignoreHTTPSErrors: true })
-  const faults = await watch(context)
+  const context = await contexts.open()
   await signIn(context, node, person)
-  return { ...person, displayName, page: await context.newPage(), faults }
+  return { ...person, displayName, page: await context.newPage() }
 }
+
+/** A PNG of 1280 × 720 px. */
+export const sampleImage = readFileSync(join(import.meta.dirname, '../../../docs/images/overview.png'))
 
 let made = 0
 const addedChannels = new WeakMap<TestNode, string[]>()

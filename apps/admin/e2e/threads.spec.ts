@@ -20,10 +20,10 @@ async function reply(page: Page, text: string) {
   await expect(panel(page).getByText(text).first()).toBeVisible()
 }
 
-test('threads, links, forwarding and voice notes', async ({ browser, node }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
-  const ben = await addTalker(browser, node, 'Ben Osei')
-  const cy = await addTalker(browser, node, 'Cy Nakamura')
+test('threads, links, forwarding and voice notes', async ({ contexts, node }) => {
+  const ana = await addTalker(contexts, node, 'Ana Keller')
+  const ben = await addTalker(contexts, node, 'Ben Osei')
+  const cy = await addTalker(contexts, node, 'Cy Nakamura')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   const elsewhere = await addChannel(node, { members: [ana.id] })
   const { page } = ana
@@ -147,14 +147,13 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     await expect(cy.page.getByText('91 °C')).toBeVisible()
     await expect(cy.page.locator('body')).not.toContainText(channel.name)
   })
-  expect([...ana.faults, ...ben.faults, ...cy.faults]).toEqual([])
 })
 
 test('200 thread-only replies hide neither the channel nor an urgent reply, and a link opens the thread', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ana = await addTalker(contexts, node, 'Ana Keller')
   const { page } = ana
   const channel = await addChannel(node, { members: [ana.id] })
   const options = { reply: 1, threadOnly: true }
@@ -169,7 +168,6 @@ test('200 thread-only replies hide neither the channel nor an urgent reply, and 
   await page.goto(`${node.url}/messages?id=${channel.id}&seq=120`)
   await expect(inThread(page, 'Crate 120.')).toBeInViewport()
   await asOwner(node, (call) => call('channels.archive', { id: channel.id }))
-  expect(ana.faults).toEqual([])
 })
 
 test('a thread pages, and takes queued replies and voice notes during an outage @full', async ({

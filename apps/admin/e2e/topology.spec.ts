@@ -5,7 +5,10 @@ import { nodeName, startNode } from './node.ts'
 const plan =
   '<svg xmlns="http://www.w3.org/2000/svg" width="1200" height="800"><rect width="1200" height="800" fill="white"/><path d="M60 60H700V480H60Z" stroke="black" fill="none"/></svg>'
 
-test('an operator puts the nodes into place on a plan, by the keyboard alone', async ({ page, context }) => {
+test('an operator puts the nodes into place on a plan, by the keyboard alone', { tag: '@cold' }, async ({
+  page,
+  context,
+}) => {
   await using node = await startNode()
   await signIn(context, node)
   // A node on loopback is in no network that could get a name.

@@ -32,8 +32,8 @@ test('people learn without signing in how their system trusts the facility', asy
 
 test('a browser that trusts the CA takes it for the facility, and for no other site', async ({
   node,
-  playwright,
-  launchOptions,
+  contexts,
+  guard,
 }) => {
   const home = mkdtempSync(join(tmpdir(), 'holdfast-browser-'))
   const run = (program: string, ...args: string[]) =>
@@ -44,12 +44,8 @@ test('a browser that trusts the CA takes it for the facility, and for no other s
   const ca = join(node.dataDir, 'secrets/ca.pem')
   run('certutil', '-N', '--empty-password', '-d', `sql:${trusted}`)
   run('certutil', '-A', '-d', `sql:${trusted}`, '-n', 'facility', '-t', 'C,,', '-i', ca)
-  const browser = await playwright.chromium.launch({
-    ...launchOptions,
-    args: [...(launchOptions.args ?? []), '--host-resolver-rules=MAP * 127.0.0.1'],
-    env: { ...process.env, HOME: home },
-  })
-  const context = await browser.newContext({ ignoreHTTPSErrors: false })
+  for (const domain of ['north-harbour.internal', 'bank.test']) guard.allowDomain(domain)
+  const context = await contexts.launch({ trustedHome: home })
   /** Opens a site whose certificate was made with the stolen key. */
   const visit = async (host: string) => {
     run(
@@ -78,51 +74,41 @@ test('a browser that trusts the CA takes it for the facility, and for no other s
       expect(await answer?.text()).toBe('ok\n')
     }
     expect(await visit('other.north-harbour.internal')).toBe('taken')
-    expect(await visit('bank.example')).toBe('net::ERR_CERT_INVALID')
+    expect(await visit('bank.test')).toBe('net::ERR_CERT_INVALID')
   } finally {
-    await browser.close()
+    await context.close()
     rmSync(home, { recursive: true, force: true })
   }
 })
 
 test('an owner replaces the CA, and sees whose browser has not shown yet that it trusts the new one', async ({
-  playwright,
-  launchOptions,
+  page,
+  context,
+  guard,
 }) => {
   await using node = await startNode()
-  const browser = await playwright.chromium.launch({
-    ...launchOptions,
-    args: [...(launchOptions.args ?? []), '--host-resolver-rules=MAP *.internal 127.0.0.1'],
-  })
-  try {
-    const context = await browser.newContext()
-    await signIn(context, node)
-    const page = await context.newPage()
-    await page.goto(`${node.url}/settings?tab=certificates`)
-    await page.getByRole('button', { name: 'Replace the CA…' }).click()
-    await expect(page.getByRole('textbox', { name: 'Domain' })).toHaveValue('north-harbour.internal')
-    await page.getByRole('textbox', { name: 'Domain' }).fill('harbour')
-    await page.getByRole('button', { name: 'Replace CA' }).click()
-    await expect(page.getByText('Must be a domain such as kaldvik.internal.')).toBeVisible()
-    await page.getByRole('textbox', { name: 'Domain' }).fill('harbour.internal')
-    await expectAccessible(page)
-    await page.getByRole('button', { name: 'Replace CA' }).click()
-    const rows = page
-      .getByRole('grid', { name: 'Clients that still need the previous CA' })
-      .locator('tbody tr')
-    await expect(rows).toHaveText([/Wanda Warden/])
-    await expectAccessible(page)
+  guard.allowDomain('harbour.internal')
+  await signIn(context, node)
+  await page.goto(`${node.url}/settings?tab=certificates`)
+  await page.getByRole('button', { name: 'Replace the CA…' }).click()
+  await expect(page.getByRole('textbox', { name: 'Domain' })).toHaveValue('north-harbour.internal')
+  await page.getByRole('textbox', { name: 'Domain' }).fill('harbour')
+  await page.getByRole('button', { name: 'Replace CA' }).click()
+  await expect(page.getByText('Must be a domain such as kaldvik.internal.')).toBeVisible()
+  await page.getByRole('textbox', { name: 'Domain' }).fill('harbour.internal')
+  await expectAccessible(page)
+  await page.getByRole('button', { name: 'Replace CA' }).click()
+  const rows = page.getByRole('grid', { name: 'Clients that still need the previous CA' }).locator('tbody tr')
+  await expect(rows).toHaveText([/Wanda Warden/])
+  await expectAccessible(page)
 
-    await page.reload()
-    await page.getByRole('link', { name: 'Show instructions' }).click()
-    const check = page.getByRole('link', { name: `https://trust.harbour.internal:${node.port}` })
-    await expectAccessible(page)
-    await check.click()
-    await expect(page.getByText('If the browser showed no warning, you are done')).toBeVisible()
-    await page.goto(`${node.url}/settings?tab=certificates`)
-    await expect(page.getByText('No clients need the previous CA')).toBeVisible()
-    await expect(page.getByRole('link', { name: 'Show instructions' })).toHaveCount(0)
-  } finally {
-    await browser.close()
-  }
+  await page.reload()
+  await page.getByRole('link', { name: 'Show instructions' }).click()
+  const check = page.getByRole('link', { name: `https://trust.harbour.internal:${node.port}` })
+  await expectAccessible(page)
+  await check.click()
+  await expect(page.getByText('If the browser showed no warning, you are done')).toBeVisible()
+  await page.goto(`${node.url}/settings?tab=certificates`)
+  await expect(page.getByText('No clients need the previous CA')).toBeVisible()
+  await expect(page.getByRole('link', { name: 'Show instructions' })).toHaveCount(0)
 })

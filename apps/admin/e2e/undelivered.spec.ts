@@ -1,6 +1,6 @@
 import { request } from '@playwright/test'
 import { asOwner, mutate, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { runHoldfast, startNode } from './node.ts'
 import { addChannel, openChannel } from './talk.ts'
 
@@ -44,7 +44,7 @@ test("staff read a program's whole undelivered alarm on a phone, and resend it",
   await expect.poll(async () => (await listed()).text()).toContain('valve 7')
   await openChannel(page, core, channel)
   await page.getByRole('button', { name: 'Review' }).click()
-  await page.setViewportSize({ width: 390, height: 844 })
+  await resize(page, { width: 390, height: 844 })
   const dialog = page.getByRole('dialog', { name: 'Undelivered messages' })
   await expect(dialog.getByText('Alarm', { exact: true })).toBeVisible()
   await expect(dialog).toContainText("The program's token expired or was revoked")

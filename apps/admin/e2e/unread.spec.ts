@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
-import { expect, test } from './fixtures.ts'
+import { expect, resize, test } from './fixtures.ts'
 import { stored } from './message-store.ts'
 import {
   addChannel,
@@ -16,11 +16,11 @@ import {
 const box = (page: Page, title: string) => page.getByRole('textbox', { name: `Message ${title}` })
 
 test('messages below the screen stay unread, and reaching the end clears the badge', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
-  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+  const sigrid = await addTalker(contexts, node, 'Sigrid Berg')
+  const ingrid = await addTalker(contexts, node, 'Ingrid Holm')
   const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
   await openChannel(sigrid.page, node, channel)
   await write(sigrid.page, channel.name, 'Good morning.')
@@ -54,15 +54,14 @@ test('messages below the screen stay unread, and reaching the end clears the bad
   await ingrid.page.getByRole('button', { name: 'Jump to latest' }).click()
   await expect(message(ingrid.page, 'Coffee?')).toBeInViewport()
   await expect(receipt).toHaveText(/Read by 1 of 2/)
-  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
 })
 
 test('news is seen from every page: in the menu, in the title, and on the desktop for those who want it', async ({
-  browser,
+  contexts,
   node,
 }) => {
-  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
-  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+  const sigrid = await addTalker(contexts, node, 'Sigrid Berg')
+  const ingrid = await addTalker(contexts, node, 'Ingrid Holm')
   const { page } = ingrid
   await page.context().grantPermissions(['notifications'], { origin: node.url })
   await page.addInitScript(() => {
@@ -97,12 +96,11 @@ test('news is seen from every page: in the menu, in the title, and on the deskto
   await expect(page).toHaveTitle('(2) My account · Holdfast')
   await expect(page.getByText('From Sigrid Berg')).toBeVisible()
 
-  await page.setViewportSize({ width: 400, height: 800 })
+  await resize(page, { width: 400, height: 800 })
   await page.getByRole('link', { name: '2 unread messages' }).click()
   await page.getByRole('button', { name: /Sigrid Berg/ }).click()
   await expect(message(page, 'Where are you?')).toBeVisible()
   await expect(page).toHaveTitle('Messages · Holdfast')
-  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
 })
 
 test('what is being written outlives another page, a reload and the session, and not a sign-out', async ({

@@ -1,21 +1,15 @@
 /** An alarm that is raised without a connection. The test has its own node, so its alarms reach no other test. */
-import { chromium } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { stored } from './message-store.ts'
 import { startNode } from './node.ts'
 import { addChannel, message, openChannel } from './talk.ts'
 
 test('an alarm can be raised offline, and a bar shows it until it is sent or its refusal is dismissed', async ({
-  launchOptions,
+  contexts,
 }) => {
   await using node = await startNode()
-  await using browser = await chromium.launch({
-    ...launchOptions,
-    // `ignoreHTTPSErrors` does not cover service workers.
-    args: [...(launchOptions.args ?? []), '--ignore-certificate-errors'],
-  })
-  const context = await browser.newContext({ ignoreHTTPSErrors: true, serviceWorkers: 'allow' })
+  const context = await contexts.openCold({ serviceWorkers: 'allow' })
   const ana = await addPerson(node, { displayName: 'Ana Keller' })
   const quay = await addChannel(node, { members: [ana.id] })
   const office = await addChannel(node, { members: [ana.id] })
@@ -100,7 +94,7 @@ test('an alarm can be raised offline, and a bar shows it until it is sent or its
     await acknowledge.press('Enter')
     await expect(bar('not sent yet')).toHaveCount(2)
     for (const width of [1280, 390]) {
-      await page.setViewportSize({ width, height: 720 })
+      await resize(page, { width, height: 720 })
       for (const each of [
         acknowledge,
         page.getByText('Burner 1 fault'),
@@ -108,11 +102,11 @@ test('an alarm can be raised offline, and a bar shows it until it is sent or its
       ])
         await expect(each).toBeInViewport({ ratio: 0.99 })
     }
-    await page.setViewportSize({ width: 640, height: 320 })
+    await resize(page, { width: 640, height: 320 })
     const more = page.locator('[popover] > p').getByRole('button', { name: 'Show more' })
     await more.click()
     await expect(bar('to acknowledge')).toBeInViewport({ ratio: 0.9 })
-    await page.setViewportSize({ width: 1280, height: 720 })
+    await resize(page, { width: 1280, height: 720 })
     await expect(more).toBeHidden()
     await acknowledge.press('Enter')
     await setOffline(false)

@@ -1,15 +1,14 @@
 /** The frames are injected here. `isolation.integration.test.ts` shows that a cluster without a quorum sends them. */
 import { addPerson, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
-import { startNode } from './node.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { addChannel, openChannel } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 
 test('an unstored alarm rings whole until it is silenced, and disappears when it is stored', async ({
   page,
   context,
+  node,
 }) => {
-  await using node = await startNode()
   const ana = await addPerson(node, { displayName: 'Ana Keller' })
   const quay = await addChannel(node, { members: [ana.id] })
   await signIn(context, node, ana)
@@ -42,7 +41,7 @@ test('an unstored alarm rings whole until it is silenced, and disappears when it
   await expect(silence).toBeHidden()
   spool(text, 'Gas leak')
   await expect(silence).toBeVisible()
-  await page.setViewportSize({ width: 390, height: 720 })
+  await resize(page, { width: 390, height: 720 })
   const more = banner.getByRole('button', { name: 'Show more' })
   await expect(more).toBeVisible()
   await expect(async () => {

@@ -1,17 +1,8 @@
 import type { Page } from '@playwright/test'
-import { addPerson, asOwner, mutate, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
-import { runHoldfast, startNode, type TestNode } from './node.ts'
-import {
-  addChannel,
-  addTalker,
-  chooseAction,
-  chooseAlarm,
-  message,
-  openChannel,
-  sendAll,
-  write,
-} from './talk.ts'
+import { mutate, signIn } from './calls.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
+import type { TestNode } from './node.ts'
+import { addChannel, addTalker, chooseAction, message, openChannel, sendAll, write } from './talk.ts'
 
 const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /urgent message/i })
 const button = (page: Page, name: string) => banner(page).getByRole('button', { name })
@@ -41,15 +32,15 @@ function watchAlarm() {
   })
 }
 
-test('an urgent message alerts on every page until it is opened', async ({ browser, node }) => {
-  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
-  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+test('an urgent message alerts on every page until it is opened', async ({ contexts, node }) => {
+  const sigrid = await addTalker(contexts, node, 'Sigrid Berg')
+  const ingrid = await addTalker(contexts, node, 'Ingrid Holm')
   const members = [sigrid.id, ingrid.id]
   const [safety, notices] = [await addChannel(node, { members }), await addChannel(node, { members })]
   const { page } = ingrid
   const tones = () => page.evaluate(() => alarm.tones)
   await page.addInitScript(watchAlarm)
-  await page.setViewportSize({ width: 390, height: 844 })
+  await resize(page, { width: 390, height: 844 })
   await openChannel(page, node, notices)
   await write(page, notices.name, 'Good morning.')
   await openChannel(sigrid.page, node, notices)
@@ -71,7 +62,7 @@ test('an urgent message alerts on every page until it is opened', async ({ brows
   await expect(banner(sigrid.page)).toHaveCount(0)
 
   // The next message sounds again, or says why it cannot.
-  await page.setViewportSize({ width: 1280, height: 720 })
+  await resize(page, { width: 1280, height: 720 })
   await page.evaluate(() => void Object.assign(alarm, { isBlocked: true }))
   await sendUrgent(sigrid.page, node, safety.id, 'Wrong berth')
   await expect(banner(page)).toContainText('2 urgent messages')
@@ -87,7 +78,7 @@ test('an urgent message alerts on every page until it is opened', async ({ brows
 
   // Another device was closed at the time, and more than a page of messages has followed.
   await sendAll(node, { person: sigrid, channel: safety.id, texts: lines(210) })
-  const phone = await browser.newContext({ ignoreHTTPSErrors: true })
+  const phone = await contexts.open()
   await signIn(phone, node, ingrid)
   const other = await phone.newPage()
   await other.goto(`${node.url}/presence`)
@@ -97,12 +88,11 @@ test('an urgent message alerts on every page until it is opened', async ({ brows
   await expect(message(page, 'FIRE at berth 4')).toBeInViewport()
   await expect(banner(page)).toHaveCount(0)
   await expect(banner(other)).toHaveCount(0)
-  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
 })
 
-test('an urgent message in the open channel alerts while it is out of sight', async ({ browser, node }) => {
-  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
-  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+test('an urgent message in the open channel alerts while it is out of sight', async ({ contexts, node }) => {
+  const sigrid = await addTalker(contexts, node, 'Sigrid Berg')
+  const ingrid = await addTalker(contexts, node, 'Ingrid Holm')
   const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
   const { page } = ingrid
   await page.addInitScript(watchAlarm)
@@ -166,35 +156,4 @@ test('an urgent message in the open channel alerts while it is out of sight', as
   await expect(banner(tab)).toHaveCount(0)
   // Before the end, the skipped messages are not reported as read.
   await expect(page.getByRole('button', { name: channel.name })).toContainText('unread messages')
-  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
-})
-
-test('urgent messages alert at an edge node during an outage', async ({ page, context, browser }) => {
-  await using core = await startNode()
-  const [ana, ben] = [await addPerson(core), await addPerson(core, { displayName: 'Ben Dahl' })]
-  const quay = await addChannel(core, { members: [ana.id, ben.id] })
-  const { code } = await asOwner(core, async (call) => {
-    await call('messages.post', { channel: quay.id, text: 'Before the outage', priority: 'urgent' })
-    return call<{ code: string }>('edges.invite', { name: 'pier' })
-  })
-  const dataDir = test.info().outputPath('pier')
-  await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
-  await using pier = await startNode({ dataDir, isSetUp: false })
-  const sender = await (await browser.newContext({ ignoreHTTPSErrors: true })).newPage()
-  await signIn(sender.context(), pier, ben)
-  await signIn(context, pier, ana)
-  await openChannel(sender, pier, quay)
-  await page.goto(`${pier.url}/presence`)
-  await expect(banner(page)).toContainText('Before the outage')
-  await core.stop()
-  await expect(sender.getByText('Link to the core is down').first()).toBeVisible()
-  await chooseAlarm(sender, 'Urgent')
-  await sender.getByRole('textbox', { name: /^Message / }).fill('Man overboard')
-  await sender.keyboard.press('Enter')
-  await expect(banner(page)).toContainText('Man overboard')
-  await page.reload()
-  await expect(banner(page)).toContainText('2 urgent messages, newest from Ben Dahl')
-  await button(page, 'Open message').click()
-  await expect(page.getByRole('main').getByText('Man overboard')).toBeInViewport()
-  await expect(banner(page)).toHaveCount(0)
 })

@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from '@playwright/test'
 import { addPerson, asOwner } from '../calls.ts'
+import { expect, test } from '../fixtures.ts'
 import { formCluster } from '../form-cluster.ts'
 import { readStore } from '../message-store.ts'
 import { startNode } from '../node.ts'
@@ -44,7 +44,7 @@ function userOf(driver: Driver) {
 }
 
 for (const [name, launch] of Object.entries(browsers))
-  test(`${name}: sign in, send, file, alarm, offline, reload`, async ({ request, launchOptions }) => {
+  test(`${name}: sign in, send, file, alarm, offline, reload`, async ({ request, contexts }) => {
     await using cleanup = new AsyncDisposableStack()
     const folder = await mkdtemp(join(tmpdir(), 'holdfast-browser-'))
     cleanup.defer(() => rm(folder, { recursive: true, force: true, maxRetries: 10 }))
@@ -54,7 +54,7 @@ for (const [name, launch] of Object.entries(browsers))
     const [caFile, file] = [join(folder, 'ca.pem'), join(folder, 'tides.txt')]
     await writeFile(caFile, await (await request.get(`${node.url}/ca.pem`)).text())
     await writeFile(file, 'High water 06:12')
-    const driver = await launch({ folder, caFile, cleanup }, launchOptions)
+    const driver = await launch({ folder, caFile, cleanup }, contexts)
     const { see, click, enter } = userOf(driver)
     const load = () => driver.goto(`${node.url}/messages?id=${channel.id}`)
 
@@ -126,10 +126,7 @@ for (const [name, launch] of Object.entries(browsers))
   })
 
 for (const [name, launch] of Object.entries(browsers))
-  test(`${name}: failover to nodes that joined after the page was loaded`, async ({
-    request,
-    launchOptions,
-  }) => {
+  test(`${name}: failover to nodes that joined after the page was loaded`, async ({ request, contexts }) => {
     test.setTimeout(600_000)
     await using cleanup = new AsyncDisposableStack()
     const folder = await mkdtemp(join(tmpdir(), 'holdfast-browser-'))
@@ -142,7 +139,7 @@ for (const [name, launch] of Object.entries(browsers))
     const [caFile, file] = [join(folder, 'ca.pem'), join(folder, 'tides.txt')]
     await writeFile(caFile, await (await request.get(`${first.url}/ca.pem`)).text())
     await writeFile(file, 'High water 06:12')
-    const driver = await launch({ folder, caFile, cleanup }, launchOptions)
+    const driver = await launch({ folder, caFile, cleanup }, contexts)
     const { see, enter } = userOf(driver)
     await driver.goto(`${first.url}/messages?id=${channel.id}`)
     await enter('[autocomplete=username]', ana.name)

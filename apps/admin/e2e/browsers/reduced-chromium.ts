@@ -1,5 +1,6 @@
 /** Chromium without the JavaScript APIs that any supported browser lacks. It stands in for the minimum versions, except for their CSS. */
-import { type BrowserContext, type LaunchOptions as ChromiumOptions, chromium } from '@playwright/test'
+import type { BrowserContext } from '@playwright/test'
+import type { Contexts } from '../contexts.ts'
 import { apis } from './compat-data.ts'
 import type { Driver, LaunchOptions } from './driver.ts'
 
@@ -19,12 +20,9 @@ export async function removeNewerApis(context: BrowserContext): Promise<void> {
 
 export async function launchReducedChromium(
   { folder, cleanup }: LaunchOptions,
-  options: ChromiumOptions,
+  contexts: Contexts,
 ): Promise<Driver> {
-  const args = [...(options.args ?? []), '--ignore-certificate-errors']
-  const context = cleanup.use(
-    await chromium.launchPersistentContext(folder, { ...options, args, serviceWorkers: 'allow' }),
-  )
+  const context = cleanup.use(await contexts.launch({ profile: folder, serviceWorkers: 'allow' }))
   await removeNewerApis(context)
   const page = await context.newPage()
   page.on('dialog', (dialog) => dialog.accept())

@@ -58,42 +58,39 @@ test('the build uses only syntax, APIs and CSS of the supported browsers', async
     expect(read('docs/operating/requirements.md')).toContain(`${title} ${version}`)
 })
 
-test.describe(() => {
-  test.use({ locale: 'de-CH' })
-
-  test('a minimum version gets polyfills, and an older browser a page in its language', async ({
-    page,
-    context,
-    node,
-  }) => {
-    await removeNewerApis(context)
-    await page.goto(`${node.url}/unsupported`)
-    await expect(page.getByRole('textbox', { name: 'Anmeldename' })).toBeVisible()
-    const results = await page.evaluate(async () => {
-      const source = new AbortController()
-      const signal = AbortSignal.any([new AbortController().signal, source.signal])
-      const { promise, resolve } = Promise.withResolvers()
-      signal.onabort = () => resolve(signal.reason)
-      source.abort('lost')
-      return {
-        removed: typeof Object.groupBy,
-        reasons: [await promise, AbortSignal.any([signal]).reason],
-        odd: Map.groupBy([1, 2, 3], (each) => each % 2).get(1),
-        texts: ['👍\ud83d'.toWellFormed(), '👍'.isWellFormed(), '\udc4d'.isWellFormed()],
-        urls: [URL.canParse('a'), URL.parse('a'), URL.parse('?a&b', location.href)?.searchParams.size],
-      }
-    })
-    expect(results).toEqual({
-      removed: 'undefined',
-      reasons: ['lost', 'lost'],
-      odd: [1, 3],
-      texts: ['👍\ufffd', true, false],
-      urls: [false, null, 2],
-    })
-
-    await context.addInitScript(() => Object.assign(CSS, { supports: () => false }))
-    await page.goto(`${node.url}/messages`, { waitUntil: 'commit' })
-    await expect(page.getByRole('heading')).toHaveText('Dieser Browser ist zu alt für Holdfast')
-    await expect(page.getByRole('list')).toContainText('Firefox 115')
+test('a minimum version gets polyfills, and an older browser a page in its language', async ({
+  contexts,
+  node,
+}) => {
+  const context = await contexts.openCold({ locale: 'de-CH' })
+  const page = await context.newPage()
+  await removeNewerApis(context)
+  await page.goto(`${node.url}/unsupported`)
+  await expect(page.getByRole('textbox', { name: 'Anmeldename' })).toBeVisible()
+  const results = await page.evaluate(async () => {
+    const source = new AbortController()
+    const signal = AbortSignal.any([new AbortController().signal, source.signal])
+    const { promise, resolve } = Promise.withResolvers()
+    signal.onabort = () => resolve(signal.reason)
+    source.abort('lost')
+    return {
+      removed: typeof Object.groupBy,
+      reasons: [await promise, AbortSignal.any([signal]).reason],
+      odd: Map.groupBy([1, 2, 3], (each) => each % 2).get(1),
+      texts: ['👍\ud83d'.toWellFormed(), '👍'.isWellFormed(), '\udc4d'.isWellFormed()],
+      urls: [URL.canParse('a'), URL.parse('a'), URL.parse('?a&b', location.href)?.searchParams.size],
+    }
   })
+  expect(results).toEqual({
+    removed: 'undefined',
+    reasons: ['lost', 'lost'],
+    odd: [1, 3],
+    texts: ['👍\ufffd', true, false],
+    urls: [false, null, 2],
+  })
+
+  await context.addInitScript(() => Object.assign(CSS, { supports: () => false }))
+  await page.goto(`${node.url}/messages`, { waitUntil: 'commit' })
+  await expect(page.getByRole('heading')).toHaveText('Dieser Browser ist zu alt für Holdfast')
+  await expect(page.getByRole('list')).toContainText('Firefox 115')
 })
