@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { Page } from '@playwright/test'
 import type * as Axe from 'axe-core'
+import { devToolsOf } from './dev-tools.ts'
 import { expect } from './expect.ts'
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
@@ -101,9 +102,8 @@ async function findViolations(options: Axe.RunOptions): Promise<string[]> {
 async function loadAxe(page: Page): Promise<void> {
   if (await page.evaluate(() => typeof axe !== 'undefined')) return
   // `page.evaluate` uses `eval`, whose compiled code V8 does not share among documents.
-  const devTools = await page.context().newCDPSession(page)
+  const devTools = await devToolsOf(page)
   await devTools.send('Runtime.evaluate', { expression: `${axeSource};undefined` })
-  await devTools.detach()
   await page.evaluate(skipRepeatedContrasts, JSON.stringify([...passedStyles]))
 }
 

@@ -17,6 +17,7 @@ import {
   type ViewportSize,
 } from '@playwright/test'
 import { skipAnimations } from './animations.ts'
+import { devToolsOf } from './dev-tools.ts'
 import { type Guard, reportViolations } from './guard.ts'
 
 async function prepare(context: BrowserContext): Promise<BrowserContext> {
@@ -66,11 +67,10 @@ export class WarmContext {
     await Promise.all(context.pages().map((page) => page === this.#blank || page.close()))
     await context.removeAllListeners(undefined, { behavior: 'ignoreErrors' })
     this.#recordOrigins()
-    const devTools = await context.newCDPSession(this.#blank)
+    const devTools = await devToolsOf(this.#blank)
     for (const origin of this.#origins)
       await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' })
     this.#origins.clear()
-    await devTools.detach()
     await context.clearCookies()
     await context.clearPermissions()
   }
@@ -164,9 +164,8 @@ export class Contexts implements AsyncDisposable {
 
 /** Resizes the page's window. Unlike `setViewportSize`, it keeps the memory cache. */
 export async function resize(page: Page, size: ViewportSize): Promise<void> {
-  const devTools = await page.context().newCDPSession(page)
+  const devTools = await devToolsOf(page)
   const { windowId } = await devTools.send('Browser.getWindowForTarget')
   await devTools.send('Browser.setWindowBounds', { windowId, bounds: size })
-  await devTools.detach()
   await page.waitForFunction(({ width, height }) => innerWidth === width && innerHeight === height, size)
 }
