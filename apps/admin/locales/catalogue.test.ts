@@ -12,36 +12,39 @@ import { catalogueScripts } from './compile.ts'
 import { extractMessages, readSource, uiFiles } from './extract.ts'
 import { translationFaults } from './faults.ts'
 import { hardCodedText } from './hard-coded.ts'
+import { expandedTree } from './macros.ts'
 import { fileOf, patternflyLabels, translateLabels } from './patternfly.ts'
 import { readPo } from './po.ts'
 import { chatFiles, messagesFor } from './scope.ts'
 
-const source = extractMessages()
+const hardCoded = new Map<string, string[]>()
+const source = extractMessages((path, tree) => hardCoded.set(path, hardCodedText(tree)))
 
 test('the PO files and the manual match the code; `npm run docs` updates them', async () => {
   for (const [path, content] of await renderCatalogues(source))
     expect(readFileSync(path, 'utf8') === content, path).toBe(true)
 })
 
-describe.each(translations)('%s', (language) => {
-  test(`has every message of the scope "${languages[language].scope}"`, async () => {
-    const translated = await readPo(language)
+describe.each(translations)('%s', async (language) => {
+  const translated = await readPo(language)
+
+  test(`has every message of the scope "${languages[language].scope}"`, () => {
     const missing = Object.entries(messagesFor(language, source)).filter(
       ([id]) => !translated[id]?.translation,
     )
     expect(missing.map(([, { message }]) => message)).toEqual([])
   })
 
-  test('keeps the placeholders and tags, and has the plural forms of the language', async () => {
-    const faults = Object.values(await readPo(language)).flatMap((entry) =>
+  test('keeps the placeholders and tags, and has the plural forms of the language', () => {
+    const faults = Object.values(translated).flatMap((entry) =>
       translationFaults(language, entry).map((fault) => `${entry.translation}: ${fault}`),
     )
     expect(faults).toEqual([])
   })
 
-  test('compiles into a script that sets the language, direction and page titles', async () => {
+  test('compiles into a script that sets the language, direction and page titles', () => {
     const page = { self: {} as { holdfastCatalogue: Catalogue }, document: { documentElement: {} } }
-    runInNewContext(catalogueScripts(language, await readPo(language), source).chat, page)
+    runInNewContext(catalogueScripts(language, translated, source).chat, page)
     expect(page.document.documentElement).toEqual({ lang: language, dir: languages[language].dir })
     expect(page.self.holdfastCatalogue.texts['Sign in']).toMatch(/^(?!Sign in)\p{L}/u)
   })
@@ -89,13 +92,14 @@ const literalText = new Set([
 ])
 
 test('no UI text bypasses the catalogue', () => {
-  const found = uiFiles().flatMap((path) => {
+  const found = [...hardCoded].flatMap(([path, texts]) => {
     const code = readSource(path)
     const usesEnglishRoles = /import \{[^}]*\broleTitles\b[^}]*\} from '@holdfast/.test(code)
-    return [...hardCodedText(code, path), ...(usesEnglishRoles ? ['roleTitles of packages/api'] : [])]
+    return [...texts, ...(usesEnglishRoles ? ['roleTitles of packages/api'] : [])]
       .filter((text) => !literalText.has(text))
       .map((text) => `${path}: ${text}`)
   })
+  expect([...hardCoded.keys()]).toEqual(uiFiles())
   expect(found).toEqual([])
 })
 
@@ -104,7 +108,13 @@ test('the search for hard-coded text finds JSX text, attributes and labels in ta
     const column = { key: 'name', title: 'Full name' }
     const a = <p className="hf-gap" title={ok ? 'Yes' : name}>Hello <Trans>Translated <b>text</b></Trans><code>ls</code></p>
     const b = <input aria-label="Search" placeholder={name ?? 'Name'} />`
-  expect(hardCodedText(code, 'sample.tsx')).toEqual(['Full name', 'Hello', 'Yes', 'Search', 'Name'])
+  expect(hardCodedText(expandedTree(code, 'sample.tsx'))).toEqual([
+    'Full name',
+    'Hello',
+    'Yes',
+    'Search',
+    'Name',
+  ])
 })
 
 test.each(Object.keys(patternflyLabels))('the labels of %s are still in PatternFly', (component) => {

@@ -2,11 +2,11 @@
 
 import { globSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import { traverse } from '@babel/core'
+import { types } from '@babel/core'
 import extractPlugin, { type ExtractedMessage } from '@lingui/babel-plugin-extract-messages'
 import type { CatalogType } from '@lingui/conf'
 import { generateMessageId } from '@lingui/message-utils/generateMessageId'
-import { expandMacros, linguiConfig } from './macros.ts'
+import { expandedTree, linguiConfig } from './macros.ts'
 import { parseSource } from './parse.ts'
 import { fileOf, patternflyLabels, textsOf } from './patternfly.ts'
 import { serverTexts } from './server/extract.ts'
@@ -43,25 +43,21 @@ export const readSource = (path: string) => readFileSync(join(uiFolder, path), '
 /** Single-line literals of 2 or more words, or 1 capitalised word, with `{0}`, `{1}`… for their values. */
 function proseOf(path: string): string[] {
   const found: string[] = []
-  traverse(parseSource(readSource(path), path), {
-    // Descriptions of schemas appear only in the API reference.
-    CallExpression(call) {
-      const { callee } = call.node
-      if (callee.type !== 'MemberExpression' || callee.property.type !== 'Identifier') return
-      if (callee.property.name === 'describe') call.node.arguments = []
-    },
-    StringLiteral({ node }) {
-      found.push(node.value)
-    },
-    TemplateLiteral({ node }) {
+  types.traverseFast(parseSource(readSource(path), path), (node) => {
+    if (node.type === 'StringLiteral') found.push(node.value)
+    else if (node.type === 'TemplateLiteral')
       found.push(node.quasis.map(({ value }, at) => (at > 0 ? `{${at - 1}}` : '') + value.cooked).join(''))
-    },
+    else if (node.type === 'CallExpression' && node.callee.type === 'MemberExpression') {
+      // Descriptions of schemas appear only in the API reference.
+      if (types.isIdentifier(node.callee.property, { name: 'describe' })) node.arguments = []
+    }
   })
   const isProse = /[a-z]{2}.* [a-z]{2}|\b[a-z] [a-z]{2}|^[A-Z][a-z]+$/
   return found.filter((text) => isProse.test(text) && !text.includes('\n'))
 }
 
-export function extractMessages(): CatalogType {
+/** @param inspect receives each file of the UI with its macros expanded */
+export function extractMessages(inspect?: (path: string, tree: types.Node) => void): CatalogType {
   const messages: CatalogType = {}
   const add = (path: string, { id, message, context, comment }: Omit<ExtractedMessage, 'origin'>) => {
     messages[id] ??= { message, context, translation: message ?? '', comments: [], origin: [] }
@@ -74,7 +70,8 @@ export function extractMessages(): CatalogType {
 
   for (const path of uiFiles()) {
     const onMessageExtracted = (message: ExtractedMessage) => add(path, message)
-    expandMacros(readSource(path), path, [extractPlugin, { onMessageExtracted, linguiConfig }])
+    const tree = expandedTree(readSource(path), path, [extractPlugin, { onMessageExtracted, linguiConfig }])
+    inspect?.(path, tree)
   }
   for (const path of globSync(apiFiles, { cwd: uiFolder }).toSorted())
     for (const text of proseOf(path)) addPlain(path.replace('../../', ''), text)

@@ -30,10 +30,16 @@ function partsOf(message: CompiledMessage | string, parts: Parts = { names: new 
 
 const plainParts = (text: string): Parts => ({ names: new Set(text.match(/\{\w+\}/g)), plurals: [] })
 
+const formsByLanguage = new Map<Language, Set<string>>()
+
 /** The forms that counts below 1,000 need. `many` in Spanish and French is for millions, and falls back to `other`. */
 function pluralForms(language: Language): Set<string> {
+  const known = formsByLanguage.get(language)
+  if (known) return known
   const rules = new Intl.PluralRules(language)
-  return new Set(Array.from({ length: 1000 }, (_, count) => rules.select(count)))
+  const forms = new Set(Array.from({ length: 1000 }, (_, count) => rules.select(count)))
+  formsByLanguage.set(language, forms)
+  return forms
 }
 
 export function translationFaults(

@@ -1,7 +1,5 @@
 /** Finds UI text that bypasses the catalogue. */
-import { traverse, type types } from '@babel/core'
-import { expandMacros } from './macros.ts'
-import { parseSource } from './parse.ts'
+import { types } from '@babel/core'
 
 /** Attributes and object properties whose value is shown or read aloud. */
 const textName =
@@ -34,27 +32,30 @@ function literalsOf(node: types.Node | null | undefined): string[] {
   }
 }
 
-export function hardCodedText(source: string, path: string): string[] {
-  const found: string[] = []
-  // Expanding the macros removes the text of the catalogue from the JSX.
-  traverse(parseSource(expandMacros(source, path), path), {
-    JSXElement({ node }) {
+function shownLiterals(node: types.Node): string[] {
+  switch (node.type) {
+    case 'JSXElement': {
       const { name } = node.openingElement
-      if (name.type !== 'JSXIdentifier' || !codeElements.has(name.name))
-        found.push(...node.children.flatMap(literalsOf))
-    },
-    JSXFragment({ node }) {
-      found.push(...node.children.flatMap(literalsOf))
-    },
-    JSXAttribute({ node }) {
-      if (typeof node.name.name === 'string' && textName.test(node.name.name))
-        found.push(...literalsOf(node.value))
-    },
-    ObjectProperty({ node }) {
+      const isCode = name.type === 'JSXIdentifier' && codeElements.has(name.name)
+      return isCode ? [] : node.children.flatMap(literalsOf)
+    }
+    case 'JSXFragment':
+      return node.children.flatMap(literalsOf)
+    case 'JSXAttribute':
+      return typeof node.name.name === 'string' && textName.test(node.name.name) ? literalsOf(node.value) : []
+    case 'ObjectProperty':
       // Lower-case values of such properties are usually identifiers.
-      if (node.key.type === 'Identifier' && textName.test(node.key.name))
-        found.push(...literalsOf(node.value).filter((value) => /^\p{Lu}/u.test(value)))
-    },
-  })
+      return node.key.type === 'Identifier' && textName.test(node.key.name)
+        ? literalsOf(node.value).filter((value) => /^\p{Lu}/u.test(value))
+        : []
+    default:
+      return []
+  }
+}
+
+/** @param tree of `expandedTree`: expanding the macros removes the text of the catalogue from the JSX */
+export function hardCodedText(tree: types.Node): string[] {
+  const found: string[] = []
+  types.traverseFast(tree, (node) => void found.push(...shownLiterals(node)))
   return found.map((text) => text.trim()).filter(isText)
 }
