@@ -1,3 +1,4 @@
+import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Clock } from '../platform/clock.ts'
 import { isDiskFull } from '../platform/disk.ts'
@@ -38,7 +39,9 @@ export class NodeValues {
   read(key: string): { value: unknown; writtenAt: number } | null {
     const row = this.#unwritten.has(key)
       ? this.#unwritten.get(key)
-      : this.#db.prepare<[string], Row>('SELECT value, updatedAt FROM node_setting WHERE key = ?').get(key)
+      : (prepared(this.#db, 'SELECT value, updatedAt FROM node_setting WHERE key = ?').get(key) as
+          | Row
+          | undefined)
     return row ? { value: JSON.parse(row.value), writtenAt: row.updatedAt } : null
   }
 

@@ -1,5 +1,6 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import type { Feature } from '@holdfast/api/contract/features'
+import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { encodeEvent, nextHash } from './audit/chain.ts'
 import type { Actor } from './commands.ts'
@@ -36,7 +37,6 @@ export class Applying {
   entryCount = 0
   /** Channels written to whose head only memory knows yet, each with the effect that gathers its newest entries. */
   private readonly open = new Map<number, { channel: ChannelRecord; effect: EntriesEffect }>()
-  private readonly statements = new Map<string, Database.Statement>()
 
   constructor(db: Database.Database, directory: Directory) {
     this.db = db
@@ -44,15 +44,15 @@ export class Applying {
   }
 
   run(sql: string, ...args: unknown[]): Database.RunResult {
-    return this.statement(sql).run(...args)
+    return prepared(this.db, sql).run(...args)
   }
 
   get<T>(sql: string, ...args: unknown[]): T | undefined {
-    return this.statement(sql).get(...args) as T | undefined
+    return prepared(this.db, sql).get(...args) as T | undefined
   }
 
   all<T>(sql: string, ...args: unknown[]): T[] {
-    return this.statement(sql).all(...args) as T[]
+    return prepared(this.db, sql).all(...args) as T[]
   }
 
   /** Says that a record's rows changed: later commands of the batch and, after the commit, the node see it. */
@@ -132,15 +132,6 @@ export class Applying {
     this.auditSeq = seq
     this.auditHash = hash
     this.effects.push({ e: 'audit', seq, event, hash })
-  }
-
-  private statement(sql: string): Database.Statement {
-    let statement = this.statements.get(sql)
-    if (statement === undefined) {
-      statement = this.db.prepare(sql)
-      this.statements.set(sql, statement)
-    }
-    return statement
   }
 }
 

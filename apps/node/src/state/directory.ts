@@ -5,7 +5,7 @@ import type { IdentityProvider } from '@holdfast/api/contract/identities'
 import { exactName, findByName, plainName } from '@holdfast/api/contract/name-text'
 import type { MemberRole } from '@holdfast/api/contract/names'
 import { type Ability, allowed, type Role } from '@holdfast/api/contract/policy'
-import type { Row } from '@holdfast/db'
+import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { IndexedMap } from '../platform/indexed-map.ts'
 import { addressesOf } from '../platform/networks.ts'
@@ -111,7 +111,6 @@ export class Directory {
   private readonly unnormalised = new Set<PersonRecord>()
   private readonly peopleBySubject = new Map<string, PersonRecord>()
   private readonly channelsOfPerson = new Map<number, Set<ChannelRecord>>()
-  private readonly statements = new Map<string, Database.Statement>()
   private readonly db: Database.Database
 
   constructor(db: Database.Database) {
@@ -417,20 +416,11 @@ export class Directory {
   }
 
   private all<T>(sql: string, ...args: unknown[]): T[] {
-    return this.statement(sql).all(...args) as T[]
+    return prepared(this.db, sql).all(...args) as T[]
   }
 
   private one<T>(sql: string, id: string): T | undefined {
-    return this.statement(sql).get(id) as T | undefined
-  }
-
-  private statement(sql: string): Database.Statement {
-    let statement = this.statements.get(sql)
-    if (statement === undefined) {
-      statement = this.db.prepare(sql)
-      this.statements.set(sql, statement)
-    }
-    return statement
+    return prepared(this.db, sql).get(id) as T | undefined
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Row } from '@holdfast/db'
+import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Batch } from './commands.ts'
 
@@ -181,26 +181,14 @@ export class Sequencer {
   }
 
   private takeHeld(origin: string, no: number): string {
-    const text = this.statement('SELECT text FROM held_batch WHERE origin = ? AND no = ?')
-      .pluck()
-      .get(origin, no) as string
+    const held = prepared(this.db, 'SELECT text FROM held_batch WHERE origin = ? AND no = ?')
+    const { text } = held.get(origin, no) as { text: string }
     this.run('DELETE FROM held_batch WHERE origin = ? AND no = ?', origin, no)
     return text
   }
 
-  private readonly statements = new Map<string, Database.Statement>()
-
   private run(sql: string, ...args: unknown[]): void {
-    this.statement(sql).run(...args)
-  }
-
-  private statement(sql: string): Database.Statement {
-    let statement = this.statements.get(sql)
-    if (statement === undefined) {
-      statement = this.db.prepare(sql)
-      this.statements.set(sql, statement)
-    }
-    return statement
+    prepared(this.db, sql).run(...args)
   }
 }
 

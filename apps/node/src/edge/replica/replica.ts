@@ -1,5 +1,5 @@
 import { kindsWith } from '@holdfast/api/contract/operations'
-import type { Row } from '@holdfast/db'
+import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { version } from '../../platform/version.ts'
 import { removeAlarms } from '../../state/alarms/alarm-rows.ts'
@@ -55,7 +55,6 @@ export interface Followed {
  */
 export class Replica implements RowReader {
   readonly #db: Database.Database
-  readonly #statements = new Map<string, Database.Statement>()
   readonly #lists: ((channel: { id: string; no: number }, items: unknown[]) => void)[]
   readonly #stale = new StaleEntries(
     { get: () => this.#ownSetting('stale'), set: (value) => this.#setOwn('stale', value) },
@@ -164,7 +163,7 @@ export class Replica implements RowReader {
   }
 
   all<T>(sql: string, ...args: unknown[]): T[] {
-    return this.#statement(sql).all(...args) as T[]
+    return prepared(this.#db, sql).all(...args) as T[]
   }
 
   #store(frame: StateFrame, changed: Changed): void {
@@ -252,7 +251,7 @@ export class Replica implements RowReader {
       return
     }
     if (record[0] === 'members') {
-      const people = storeMemberDeltas((sql) => this.#statement(sql), record)
+      const people = storeMemberDeltas((sql) => prepared(this.#db, sql), record)
       changed.note(record[1], record[2], people)
       return
     }
@@ -412,20 +411,11 @@ export class Replica implements RowReader {
   }
 
   #one<T>(sql: string, ...args: unknown[]): T {
-    return this.#statement(sql).get(...args) as T
+    return prepared(this.#db, sql).get(...args) as T
   }
 
   #run(sql: string, ...args: unknown[]): void {
-    this.#statement(sql).run(...args)
-  }
-
-  #statement(sql: string): Database.Statement {
-    let statement = this.#statements.get(sql)
-    if (statement === undefined) {
-      statement = this.#db.prepare(sql)
-      this.#statements.set(sql, statement)
-    }
-    return statement
+    prepared(this.#db, sql).run(...args)
   }
 }
 

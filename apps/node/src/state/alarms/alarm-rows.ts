@@ -6,7 +6,7 @@ import type { FileView } from '@holdfast/api/contract/files'
 import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
-import type { Row } from '@holdfast/db'
+import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { RowReader } from '../authors.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
@@ -72,13 +72,8 @@ export class AlarmRows implements AlarmSource {
   }
 
   static of(db: Database.Database): AlarmRows {
-    const statements = new Map<string, Database.Statement>()
     return new AlarmRows({
-      all<T>(sql: string, ...args: unknown[]): T[] {
-        const statement = statements.get(sql) ?? db.prepare(sql)
-        statements.set(sql, statement)
-        return statement.all(...args) as T[]
-      },
+      all: <T>(sql: string, ...args: unknown[]) => prepared(db, sql).all(...args) as T[],
     })
   }
 
