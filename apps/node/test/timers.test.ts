@@ -7,7 +7,7 @@ const exceptions = {
   'edge/link/core-link.ts': 'heartbeat of the edge link',
   'http/ntfy/pager-streams.ts': "ntfy's keepalive",
   'log/etcd/node-reports.ts': 'heartbeat between members',
-  'log/writer-thread.ts': 'paces one task in a worker thread',
+  'log/writer-loop.ts': 'paces one task in a worker thread',
   'peer/peer-links.ts': 'heartbeat of the peer link',
   'peer/snapshot-sender.ts': 'progress and timeout of one transfer',
   'platform/memory-reducer.ts': 'runs in worker threads, which have no scheduler',

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { createHash, hash } from 'node:crypto'
 import {
   cpSync,
   existsSync,
@@ -12,7 +12,7 @@ import {
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
-import { describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it } from 'vitest'
 import { type FileSteps, fileSteps } from '../peer/file-steps.ts'
 import { generation, silent, TestPeer } from '../peer/peer-fixture.ts'
 import {
@@ -24,6 +24,7 @@ import {
   write,
 } from '../peer/snapshot-fixture.ts'
 import { downloadSnapshot, incomingPaths, type ReadySnapshot } from '../peer/snapshot-receiver.ts'
+import { snapshotsInThisThread } from '../peer/snapshot-task-fixture.ts'
 import { readFrom } from '../services/audit/log-fixture.ts'
 import { verifyAudit } from '../services/audit/verify.ts'
 import { segmentBytes } from './audit-files/segment-format.ts'
@@ -69,8 +70,21 @@ function dyingAt(step: number, when: 'before' | 'after'): { steps: FileSteps; do
 const oldAudit = auditRows(5)
 const newAudit = auditRows(9)
 
+const templates = new TestFolder()
+afterAll(() => templates[Symbol.dispose]())
+
+/** Builds the files for a key once, and copies them into `folder`. */
+async function copyTemplate(key: unknown, folder: string, build: (folder: string) => unknown): Promise<void> {
+  const template = join(templates.path, hash('sha256', JSON.stringify(key)))
+  if (!existsSync(template)) await build(template)
+  cpSync(template, folder, { recursive: true })
+}
+
 /** The folder of a node that was killed: what it committed last is in the write-ahead log only. */
-async function killedNode(folder: string, audit = oldAudit): Promise<void> {
+const killedNode = (folder: string, audit = oldAudit) =>
+  copyTemplate(audit, folder, (template) => killNode(template, audit))
+
+async function killNode(folder: string, audit: typeof oldAudit): Promise<void> {
   using home = new TestFolder()
   const db = home.open({ mark: 'older', revision: 2, audit })
   db.pragma('wal_checkpoint(TRUNCATE)')
@@ -194,7 +208,9 @@ describe('a crash at any step', () => {
       for (const when of ['before', 'after'] as const) {
         using node = new TestFolder()
         await killedNode(node.path, diverged)
-        waiting(node.path, { mark: 'new', audit: newAudit })
+        await copyTemplate('waiting', node.path, (folder) =>
+          waiting(folder, { mark: 'new', audit: newAudit }),
+        )
         const dying = dyingAt(step, when)
         const first = await installIncoming(node.path, dying.steps).then(
           () => true,
@@ -214,6 +230,7 @@ describe('a crash at any step', () => {
   })
 
   it('of receiving, and then of installing, leaves the old or the new database, whole', async () => {
+    using _ = snapshotsInThisThread()
     using sender = new TestFolder().fill({ mark: 'new', audit: newAudit })
     await using asked = await TestPeer.start(1, {
       server: { snapshots: sourceOf(sender.databaseFile).source },

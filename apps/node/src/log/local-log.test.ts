@@ -7,7 +7,7 @@ import { LocalLog } from './local-log.ts'
 import { TestLog } from './log-fixture.ts'
 
 test('commands are settled in their order, and those proposed together are 1 batch', async () => {
-  await using test = await TestLog.start()
+  await using test = await TestLog.start({ hasThread: true })
   await test.populate()
   const before = test.log.index
   const settled: string[] = []

@@ -1,4 +1,4 @@
-/** A local log with its writer thread, on a temporary database, and the memory that follows it. */
+/** A local log with its writer, on a temporary database, and the memory that follows it. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,6 +14,7 @@ import { FacilityTime } from './facility-time.ts'
 import { LocalLog } from './local-log.ts'
 import type { Commit } from './log.ts'
 import { Proposer } from './proposer.ts'
+import { writersInThisThread } from './writer-fixture.ts'
 
 export class TestLog implements AsyncDisposable {
   readonly clock = new TestClock()
@@ -56,8 +57,11 @@ export class TestLog implements AsyncDisposable {
     this.directory = new Directory(this.db)
   }
 
-  /** @param isSetUp whether the state knows the node, n1 */
-  static async start({ isSetUp = false } = {}): Promise<TestLog> {
+  /**
+   * @param isSetUp whether the state knows the node, n1
+   * @param hasThread whether the writer gets a worker thread, as in the product
+   */
+  static async start({ isSetUp = false, hasThread = false } = {}): Promise<TestLog> {
     const test = new TestLog(mkdtempSync(join(tmpdir(), 'holdfast-log-')), isSetUp)
     test.log.onCommit((commit) => {
       test.commits.push(commit)
@@ -68,6 +72,7 @@ export class TestLog implements AsyncDisposable {
           if (channel) channel.head = Math.max(channel.head, effect.head)
         }
     })
+    using _ = hasThread ? null : writersInThisThread()
     await test.log.start()
     test.directory.load()
     return test

@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events'
 import { basename } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -18,6 +19,17 @@ export interface WriterState {
   at: number
 }
 
+/** The other end runs `serveWriter`, and emits `exit` when it has closed. */
+export interface WriterThread extends EventEmitter {
+  postMessage(message: ToWriter, transferred: readonly ArrayBuffer[]): void
+}
+
+/** Tests may replace `spawn`: writer-fixture.ts. */
+export const writerThreads = {
+  spawn: (workerData: WriterData): WriterThread =>
+    new Worker(threadUrl('writer-thread', import.meta.url), { workerData, name: 'holdfast-writer' }),
+}
+
 /** The log engines' hold of the writer thread: messages are answered in order, except that batches may overtake maintenance. */
 export class Writer {
   readonly purgeJob = walPurgeJob(() => this.maintain('purge'))
@@ -25,7 +37,7 @@ export class Writer {
   private readonly data: WriterData
   private readonly onMessage: (message: FromWriter) => void
   private readonly onCrash: (error: Error) => void
-  private worker: Worker | null = null
+  private worker: WriterThread | null = null
   private starting: { resolve: (state: WriterState) => void; reject: (error: Error) => void } | null = null
   private onClosed: (() => void) | null = null
 
@@ -42,16 +54,13 @@ export class Writer {
 
   /** @throws OpenError when the state cannot be read */
   async start(): Promise<WriterState> {
-    const worker = new Worker(threadUrl('writer-thread', import.meta.url), {
-      workerData: this.data,
-      name: 'holdfast-writer',
-    })
+    const worker = writerThreads.spawn(this.data)
     this.worker = worker
     try {
       return await new Promise<WriterState>((resolve, reject) => {
         this.starting = { resolve, reject }
         worker.on('message', (message: FromWriter) => this.receive(message))
-        worker.on('error', (error) => this.crashed(error))
+        worker.on('error', (error: Error) => this.crashed(error))
       })
     } catch (error) {
       const { databaseFile } = this.data

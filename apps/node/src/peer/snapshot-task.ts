@@ -1,4 +1,5 @@
 /** Runs one task of the snapshot thread. */
+import type { EventEmitter } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { threadUrl } from '../platform/thread-url.ts'
 import type { SnapshotTask, SnapshotTaskResult } from './snapshot-thread.ts'
@@ -15,6 +16,12 @@ export class SnapshotTaskError extends Error {
   }
 }
 
+/** Tests may replace `spawn`: snapshot-task-fixture.ts. */
+export const snapshotThreads = {
+  spawn: (workerData: SnapshotTask): EventEmitter & { terminate(): unknown } =>
+    new Worker(threadUrl('snapshot-thread', import.meta.url), { workerData, name: 'holdfast-snapshot' }),
+}
+
 /** @throws SnapshotTaskError, also when the signal aborts or the task takes too long */
 export function runSnapshotTask(
   task: SnapshotTask,
@@ -25,10 +32,7 @@ export function runSnapshotTask(
       reject(new SnapshotTaskError('it was cancelled', 'ABORT_ERR'))
       return
     }
-    const worker = new Worker(threadUrl('snapshot-thread', import.meta.url), {
-      workerData: task,
-      name: 'holdfast-snapshot',
-    })
+    const worker = snapshotThreads.spawn(task)
     let failure = new SnapshotTaskError('its thread exited', '')
     let result: SnapshotTaskOutcome | null = null
     const end = (why: string, code: string) => {
@@ -43,7 +47,7 @@ export function runSnapshotTask(
       else if (message.t === 'copied') onCopied?.()
       else result = message
     })
-    worker.on('error', (error) => {
+    worker.on('error', (error: Error) => {
       failure = new SnapshotTaskError(error.message, '')
     })
     worker.once('exit', () => {

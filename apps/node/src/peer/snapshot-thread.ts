@@ -164,15 +164,20 @@ function sleep(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 }
 
-if (parentPort !== null) {
-  const tell = (result: SnapshotTaskResult): void => parentPort?.postMessage(result)
-  lowerPriority(niceness)
+export async function performTask(
+  task: SnapshotTask,
+  tell: (result: SnapshotTaskResult) => void,
+): Promise<void> {
   try {
-    const task = workerData as SnapshotTask
     if (task.task === 'make') tell({ t: 'made', facts: await make(task, () => tell({ t: 'copied' })) })
     else tell({ t: 'checked', ...check(task.file) })
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException
     tell({ t: 'failed', message, code: code ?? '' })
   }
+}
+
+if (parentPort !== null) {
+  lowerPriority(niceness)
+  await performTask(workerData as SnapshotTask, (result) => parentPort?.postMessage(result))
 }

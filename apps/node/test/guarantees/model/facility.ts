@@ -8,6 +8,7 @@ import { configSchema } from '../../../src/config/config.ts'
 import { openDataFolder } from '../../../src/data/data-folder.ts'
 import { homePlace } from '../../../src/data/home-place.ts'
 import { makeHost } from '../../../src/data/host.ts'
+import { writersInThisThread } from '../../../src/log/writer-fixture.ts'
 import { systemClock } from '../../../src/platform/clock.ts'
 import { createLogger } from '../../../src/platform/logger.ts'
 import { edge } from '../../../src/roles/edge.ts'
@@ -38,6 +39,11 @@ export async function signIn(node: ModelNode, name: string) {
   return { name, id: person.id, token, node, api: node.api(token) }
 }
 export type Account = Awaited<ReturnType<typeof signIn>>
+
+async function initCore(dataDir: string): Promise<void> {
+  using _ = writersInThisThread()
+  await initNode({ dataDir, facility, nodeName: 'node1', admin: ownerName, adminPassword: password })
+}
 
 export async function startFacility(time: SimulatedTime, cleanup: AsyncDisposableStack) {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-model-'))
@@ -74,7 +80,7 @@ export async function startFacility(time: SimulatedTime, cleanup: AsyncDisposabl
   }
 
   const [coreDir, siteDir] = [join(root, 'core'), join(root, 'site')]
-  await initNode({ dataDir: coreDir, facility, nodeName: 'node1', admin: ownerName, adminPassword: password })
+  await initCore(coreDir)
   const core = await serve(coreDir)
   const owner = await time.run(signIn(core, ownerName))
   const link = cleanup.use(await CutLine.open(() => core.port))

@@ -4,7 +4,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
+import { writersInThisThread } from '../../../log/writer-fixture.ts'
 import { SnapshotMaker } from '../../../peer/snapshot-maker.ts'
+import { snapshotsInThisThread } from '../../../peer/snapshot-task-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { newId } from '../../../platform/random.ts'
 import { initNode } from '../../../roles/init-node.ts'
@@ -24,6 +26,12 @@ export const hashesIn = (folder: string): Record<string, string> =>
       .map((path) => [path, hash('sha256', readFileSync(path))]),
   )
 
+async function initMill(dataDir: string): Promise<string> {
+  using _ = writersInThisThread()
+  const owner = { admin: 'olga', adminPassword: 'correct-horse-battery' }
+  return (await initNode({ dataDir, facility: 'Mill', nodeName: 'mill-1', ...owner })).nodeId
+}
+
 export class TestFacility implements AsyncDisposable {
   readonly path: string
   readonly dataDir: string
@@ -33,6 +41,9 @@ export class TestFacility implements AsyncDisposable {
   /** The facility's own, for files of messages. */
   readonly fileKey: RecoveryKey
   readonly snapshots: SnapshotMaker
+  /** Every restore starts a writer. */
+  readonly #writers = writersInThisThread()
+  readonly #snapshotTasks = snapshotsInThisThread()
 
   private constructor(made: { path: string; nodeId: string; key: RecoveryKey; fileKey: RecoveryKey }) {
     this.path = made.path
@@ -47,13 +58,7 @@ export class TestFacility implements AsyncDisposable {
 
   static async make(): Promise<TestFacility> {
     const path = mkdtempSync(join(tmpdir(), 'holdfast-backup-'))
-    const { nodeId } = await initNode({
-      dataDir: join(path, 'data'),
-      facility: 'Mill',
-      nodeName: 'mill-1',
-      admin: 'olga',
-      adminPassword: 'correct-horse-battery',
-    })
+    const nodeId = await initMill(join(path, 'data'))
     return new TestFacility({ path, nodeId, key: await newRecoveryKey(), fileKey: await newRecoveryKey() })
   }
 
@@ -135,6 +140,8 @@ export class TestFacility implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#writers[Symbol.dispose]()
+    this.#snapshotTasks[Symbol.dispose]()
     await this.snapshots[Symbol.asyncDispose]()
     rmSync(this.path, { recursive: true, force: true })
   }
