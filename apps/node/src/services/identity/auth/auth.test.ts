@@ -1,10 +1,11 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { hash as argon2 } from '@node-rs/argon2'
-import { expect, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import type { Log } from '../../../log/log.ts'
 import { Proposer } from '../../../log/proposer.ts'
 import { nodeBehind as stillBehind } from '../../../log/read-barrier.ts'
 import { settleOne } from '../../../log/settle.ts'
+import { JobClock } from '../../../platform/jobs/jobs-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
@@ -21,6 +22,10 @@ import { ProofsHere } from './proofs-here.ts'
 const password = 'correct-horse-battery'
 const origin = { remote: '127.0.0.1', userAgent: '' }
 const failures = "SELECT count(*) FROM audit_event WHERE action = 'auth.login-failed'"
+const logger = createLogger({ level: 'silent' })
+const passwords = new Passwords(logger)
+afterAll(() => passwords.stop())
+const passwordHash = await passwords.hash(password, 'a')
 
 /** Signs in at a node that has not applied yet what `behind` does. */
 async function nodeBehind(
@@ -30,9 +35,7 @@ async function nodeBehind(
 ) {
   const machine = new TestMachine().setUp()
   const clock = new TestClock()
-  const logger = createLogger({ level: 'silent' })
-  const passwords = new Passwords(logger)
-  const passwordHash = await passwords.hash(password, 'a')
+  const delays = { sleep: async (_ms: number) => {} }
   machine.db.prepare('UPDATE person SET passwordHash = ?').run(passwordHash)
   const refusals = new Map<string, HoldfastError>()
   const asked = { hashes: 0 }
@@ -89,6 +92,7 @@ async function nodeBehind(
     clock,
     logger,
     proofs,
+    sleep: (ms) => delays.sleep(ms),
     requireNewest: async () => behind(machine, passwordHash),
     home: offline ? { offline: { ...offline, has: () => true } } : null,
   })
@@ -102,6 +106,7 @@ async function nodeBehind(
     failed,
     refusals,
     asked,
+    delays,
     proofs,
     [Symbol.dispose]: () => machine[Symbol.dispose](),
   }
@@ -254,17 +259,20 @@ test.each(['busy', 'rate-limited', 'locked-out'] as const)(
   async (code) => {
     using node = await nodeBehind(() => {})
     node.refusals.set('hash', new HoldfastError(code, 'not now'))
-    const startedAt = performance.now()
-    const waitedMs: number[] = []
-    const all = Array.from({ length: 20 }, (_, i) =>
-      node.login(`person${i}`).catch((error: HoldfastError) => {
-        waitedMs.push(performance.now() - startedAt)
-        return error.code
-      }),
-    )
-    expect(new Set(await Promise.all(all))).toEqual(new Set([code]))
-    // Half a second at least; a busy machine only adds to it.
-    expect(Math.min(...waitedMs)).toBeGreaterThan(400)
+    const timers = new JobClock()
+    const waitsMs: number[] = []
+    node.delays.sleep = (ms) => {
+      waitsMs.push(ms)
+      return new Promise((resolve) => timers.after(ms, resolve))
+    }
+    const told: string[] = []
+    for (let i = 0; i < 20; i++) node.login(`person${i}`).catch((error) => told.push(error.code))
+    await expect.poll(() => waitsMs).toHaveLength(20)
+    await timers.advance(499, { awaitRuns: false })
+    expect(told).toEqual([])
+    await timers.advance(1001, { awaitRuns: false })
+    expect(told).toEqual(Array(20).fill(code))
+    expect(new Set(waitsMs).size).toBeGreaterThan(1)
   },
 )
 

@@ -9,7 +9,12 @@ const late: ReadonlySet<ErrorCode> = new Set(['busy', 'rate-limited', 'locked-ou
 
 /** Holds up those whose attempt is not judged now: they would ask again at once, and be what keeps the node busy. */
 export class LateRefusals {
+  readonly #sleep: (ms: number) => Promise<void>
   #waiting = 0
+
+  constructor(wait: (ms: number) => Promise<void> = sleep) {
+    this.#sleep = wait
+  }
 
   async of<T>(attempt: () => Promise<T>): Promise<T> {
     try {
@@ -24,7 +29,7 @@ export class LateRefusals {
     if (this.#waiting >= mostWaiting) return
     this.#waiting += 1
     // Not all for as long, or they would come back together.
-    await sleep(refusalMs * (0.5 + Math.random()))
+    await this.#sleep(refusalMs * (0.5 + Math.random()))
     this.#waiting -= 1
   }
 }

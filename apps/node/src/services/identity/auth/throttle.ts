@@ -17,16 +17,19 @@ export interface ThrottleOptions {
   logger: Logger
   /** An edge node writes failures to its own log instead of the audit log. */
   isEdge: boolean
+  /** Delays a refusal; by default on the system's timers. */
+  sleep?: (ms: number) => Promise<void>
 }
 
 /** Runs credential checks under the rate limits, and audits each one that throws `wrong-credentials`. */
 export class Throttle {
   readonly #o: ThrottleOptions
   readonly #browser: Database.Statement
-  readonly #lateRefusals = new LateRefusals()
+  readonly #lateRefusals: LateRefusals
 
   constructor(options: ThrottleOptions) {
     this.#o = options
+    this.#lateRefusals = new LateRefusals(options.sleep)
     this.#browser = options.db.prepare('SELECT 1 FROM browser WHERE personId = ? AND hash = ?').pluck()
   }
 
