@@ -17,16 +17,21 @@ function prismaScript(...args: string[]) {
   return { status: run.status, output: run.stdout + run.stderr }
 }
 
+/** Every database gets the schema of node.db, because the script replays all migrations on each run. */
+function smallSchemas() {
+  const home = temporaryFolder()
+  for (const schema of schemas)
+    cpSync(join(packageFolder, 'node'), join(home.path, schema), { recursive: true })
+  return home
+}
+
 describe('prisma.mjs', () => {
   it('finds no difference between the schemas and their migrations', () => {
     expect(prismaScript('drift')).toMatchObject({ status: 0 })
   })
 
   it('finds a difference, and writes the migration that ends it', () => {
-    using home = temporaryFolder()
-    for (const schema of schemas) {
-      cpSync(join(packageFolder, schema), join(home.path, schema), { recursive: true })
-    }
+    using home = smallSchemas()
     const schemaFile = join(home.path, 'node', 'schema.prisma')
     cpSync(schemaFile, `${schemaFile}.old`)
     writeFileSync(schemaFile, '\nmodel Extra {\n  id Int @id\n}\n', { flag: 'a' })
@@ -44,9 +49,7 @@ describe('prisma.mjs', () => {
   })
 
   it('finds stale row types, and regenerates them', () => {
-    using home = temporaryFolder()
-    for (const schema of schemas)
-      cpSync(join(packageFolder, schema), join(home.path, schema), { recursive: true })
+    using home = smallSchemas()
     const file = join(home.path, 'cluster', 'rows.generated.ts')
     const current = readFileSync(file, 'utf8')
     writeFileSync(file, current.replace(' | null', ''))

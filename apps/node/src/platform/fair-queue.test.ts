@@ -57,7 +57,7 @@ test('whatever comes and goes, each item leaves once, in its order, and nobody i
       const check = (items: readonly Item[]) => {
         const names = [...waiting.keys()].filter((who) => waiting.get(who)?.length)
         const counts = names.map((who) => [items.filter((item) => item.who === who).length, who] as const)
-        for (const item of items) expect(waiting.get(item.who)?.shift()).toBe(item)
+        expect(items.filter((item) => waiting.get(item.who)?.shift() !== item)).toEqual([])
         // Those who still have something got as many turns as anybody, or one less.
         const most = Math.max(0, ...counts.map(([count]) => count))
         for (const [count, who] of counts)
@@ -71,10 +71,12 @@ test('whatever comes and goes, each item leaves once, in its order, and nobody i
       let no = 0
       for (const each of steps) {
         if ('who' in each) {
+          const own = waiting.get(each.who) ?? []
+          waiting.set(each.who, own)
           for (let i = 0; i < each.count; i++) {
             const item = { who: each.who, no: no++, size: (no % 7) + 1 }
             queue.push(each.who, item)
-            waiting.set(each.who, [...(waiting.get(each.who) ?? []), item])
+            own.push(item)
           }
         } else {
           const items = queue.take(each)

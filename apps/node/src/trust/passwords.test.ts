@@ -5,6 +5,8 @@ import { createLogger } from '../platform/logger.ts'
 import { Passwords, passwordLimits, type Rank } from './passwords.ts'
 
 const who = { who: 'a' }
+/** For tests of the queue, which need many verifications but not their cost. */
+const cheapHash = await hash('another', { memoryCost: 8, timeCost: 1 })
 
 function start(): Passwords & AsyncDisposable {
   const passwords = new Passwords(createLogger({ level: 'silent' }))
@@ -15,7 +17,8 @@ describe('Passwords', () => {
   it('serves people who are known before strangers who came earlier', async () => {
     await using passwords = start()
     const order: string[] = []
-    const ask = (rank: Rank) => passwords.verify(null, 'x', { rank, who: 'a' }).then(() => order.push(rank))
+    const ask = (rank: Rank) =>
+      passwords.verify(cheapHash, 'x', { rank, who: 'a' }).then(() => order.push(rank))
     await Promise.all([ask('stranger'), ask('stranger'), ask('stranger'), ask('known')])
     expect(order).toEqual(['stranger', 'known', 'stranger', 'stranger'])
   })
@@ -55,7 +58,7 @@ describe('Passwords', () => {
     await using passwords = start()
     const bound = 1 + passwordLimits.waitingHashes
     const results = await Promise.allSettled(
-      Array.from({ length: bound + 3 }, () => passwords.verify(null, 'x', { rank: 'stranger', ...who })),
+      Array.from({ length: bound + 3 }, () => passwords.verify(cheapHash, 'x', { rank: 'stranger', ...who })),
     )
     const refused = results.filter((result) => result.status === 'rejected')
     expect(refused).toHaveLength(3)
@@ -63,7 +66,7 @@ describe('Passwords', () => {
       expect(reason).toBeInstanceOf(HoldfastError)
       expect(reason.code).toBe('busy')
     }
-    expect(await Promise.all([1, 2, 3, 4].map(() => passwords.verify(null, 'x', who)))).toEqual([
+    expect(await Promise.all([1, 2, 3, 4].map(() => passwords.verify(cheapHash, 'x', who)))).toEqual([
       false,
       false,
       false,
@@ -75,7 +78,7 @@ describe('Passwords', () => {
     await using passwords = start()
     const order: string[] = []
     const ask = (name: string) =>
-      passwords.verify(null, 'x', { who: name }).then(
+      passwords.verify(cheapHash, 'x', { who: name }).then(
         () => order.push(name),
         () => order.push(`no ${name}`),
       )
@@ -89,6 +92,6 @@ describe('Passwords', () => {
     await using passwords = start()
     const broken = Array.from({ length: 4 }, () => passwords.verify('not a hash', 'x', who))
     for (const result of await Promise.allSettled(broken)) expect(result.status).toBe('rejected')
-    expect(await passwords.verify(null, 'x', who)).toBe(false)
+    expect(await passwords.verify(cheapHash, 'x', who)).toBe(false)
   })
 })

@@ -1,8 +1,8 @@
-import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '@holdfast/db/folder-fixture'
-import { expect, test } from 'vitest'
+import { API } from 'typescript/unstable/sync'
+import { expect, onTestFinished, test } from 'vitest'
 import { repoRoot } from '../../../test/source-files.ts'
 import { columnsOf, replicatedKinds } from './replicated-tables.ts'
 
@@ -62,12 +62,14 @@ test('a column or table that is neither replicated nor excluded does not compile
     },
     files: [join(import.meta.dirname, 'replicated-tables.ts')],
   }
-  writeFileSync(join(folder.path, 'tsconfig.json'), JSON.stringify(project))
-  const { stdout } = spawnSync(join(repoRoot, 'node_modules/.bin/tsc'), ['-p', folder.path], {
-    encoding: 'utf8',
-  })
-  const error = /replicated-tables\.ts.*/.exec(stdout)?.[0] ?? stdout
-  expect(error.match(/"[\w.]+"/g)?.toSorted(), stdout).toEqual([
+  const config = join(folder.path, 'tsconfig.json')
+  writeFileSync(config, JSON.stringify(project))
+  const compiler = new API({ cwd: folder.path })
+  onTestFinished(() => compiler.close())
+  // The tsc command would also check every imported file.
+  const { program } = compiler.updateSnapshot({ openProjects: [config] }).getProject(config)!
+  const error = program.getSemanticDiagnostics(project.files[0])[0]?.text ?? ''
+  expect(error.match(/"[\w.]+"/g)?.toSorted(), error).toEqual([
     '"message.extra"',
     '"poll"',
     '"set_aside.extra"',

@@ -47,7 +47,17 @@ function certificate(
   )
 }
 
+const messages = new Map<string, Buffer>()
+
+/** A copy that the test may change. */
 function sign(name: string, ...flags: string[]): Buffer {
+  const key = [name, ...flags].join(' ')
+  const message = messages.get(key) ?? signWithOpenssl(name, flags)
+  messages.set(key, message)
+  return Buffer.from(message)
+}
+
+function signWithOpenssl(name: string, flags: string[]): Buffer {
   writeFileSync(at('content'), text)
   const how = [
     '-sign',

@@ -21,7 +21,8 @@ function pack(files: Record<string, Buffer>, flags: readonly string[]): string {
   rmSync(tree, { recursive: true, force: true })
   mkdirSync(join(tree, 'a-folder'), { recursive: true })
   for (const [name, bytes] of Object.entries(files)) writeFileSync(join(tree, name), bytes)
-  execFileSync('mksquashfs', [tree, to, '-noappend', '-quiet', '-no-progress', ...flags], { stdio: 'ignore' })
+  const always = ['-noappend', '-quiet', '-no-progress', '-processors', '1', '-mem', '64M']
+  execFileSync('mksquashfs', [tree, to, ...always, ...flags], { stdio: 'ignore' })
   return to
 }
 

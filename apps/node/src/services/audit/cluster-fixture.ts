@@ -99,6 +99,7 @@ export class TestCluster implements AsyncDisposable {
 export class ClusterNode {
   readonly id: string
   readonly machine = new TestMachine()
+  #state: { machine: object; state: CheckpointerOptions['state'] } | undefined
   readonly alerts: Alerts
   signer: Signer = testSigner()
   checkpointer: Checkpointer
@@ -152,8 +153,12 @@ export class ClusterNode {
     return new Checkpointer(options)
   }
 
-  state() {
-    return checkpointState(this.machine.db, this.machine.machine.directory)
+  /** Its statements are prepared again only after a restart of the machine. */
+  state(): CheckpointerOptions['state'] {
+    const { db, machine } = this.machine
+    if (this.#state?.machine !== machine)
+      this.#state = { machine, state: checkpointState(db, machine.directory) }
+    return this.#state.state
   }
 
   commit(applied: { effects: readonly Effect[] }): void {
