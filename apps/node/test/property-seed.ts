@@ -1,6 +1,11 @@
-/** Gives every property test the same cases on every run. `TEST_SEED=N` tries others. */
+/** The set-up of every test file: it gives fast-check its seed, and names a chosen seed in every failure. */
 import fc from 'fast-check'
+import { afterEach } from 'vitest'
+import { chosenSeed, seedOr } from './seed.ts'
 
-const seed = Number(process.env.TEST_SEED ?? 1)
-if (!Number.isInteger(seed)) throw new Error(`TEST_SEED must be an integer, not "${process.env.TEST_SEED}".`)
-fc.configureGlobal({ seed })
+fc.configureGlobal({ seed: seedOr(1) })
+
+if (chosenSeed !== undefined)
+  afterEach(({ task }) => {
+    for (const error of task.result?.errors ?? []) error.message += `\nTEST_SEED=${chosenSeed}`
+  })

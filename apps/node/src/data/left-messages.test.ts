@@ -5,7 +5,10 @@ import { expect, test } from 'vitest'
 import { fileSteps } from '../peer/file-steps.ts'
 import { commandTypes } from '../state/commands.ts'
 import { idOf, TestMachine } from '../state/machine-fixture.ts'
+import { machinePool } from '../state/machine-pool-fixture.ts'
 import { keepLeftMessages, leftBy, readLeftEntries, readLeftMessages } from './left-messages.ts'
+
+const populated = machinePool()
 
 const leftMessages = (before: string, after: string) => leftBy(before, after, () => {}).messages
 
@@ -51,8 +54,8 @@ test('left is each message that the old state has and the new one lacks, whereve
       fc.array(step, { maxLength: 8 }),
       fc.array(step, { maxLength: 8 }),
       (shared, old, fresh) => {
-        using before = new TestMachine().setUp().populate()
-        using after = new TestMachine().setUp().populate()
+        using before = populated()
+        using after = populated()
         for (const machine of [before, after]) write(machine, shared, 'both')
         write(before, old, 'old')
         // Another time tells entries apart that are the same otherwise.

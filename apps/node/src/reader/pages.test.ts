@@ -5,15 +5,18 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { commandKinds } from '../state/command-fixture.ts'
 import { commandTypes } from '../state/commands.ts'
-import { idOf, TestMachine } from '../state/machine-fixture.ts'
+import { idOf, type TestMachine } from '../state/machine-fixture.ts'
+import { machinePool } from '../state/machine-pool-fixture.ts'
 import { Pages } from './pages.ts'
+
+const populated = machinePool()
 
 const channelId = idOf('c', 1)
 /** The first two entries of channel 1 come with the fixture. */
 const firstEntries = 2
 
 function filled(bodies: readonly string[]): TestMachine {
-  const machine = new TestMachine().setUp().populate()
+  const machine = populated()
   machine.apply(bodies.map((body, i) => [commandTypes.message, 1, 1, `m${i}`, body, 0, null]))
   return machine
 }
@@ -62,7 +65,7 @@ test('an entry that was just stored reads the same, byte for byte, live and in a
   let compared = 0
   fc.assert(
     fc.property(fc.array(talk, { minLength: 1, maxLength: 40 }), (commands) => {
-      using machine = new TestMachine().setUp().populate()
+      using machine = populated()
       const pages = new Pages(machine.db)
       for (const command of commands) {
         for (const effect of machine.apply([command]).effects) {

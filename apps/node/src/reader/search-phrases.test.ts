@@ -78,6 +78,6 @@ test('property: the index and the matcher for queued messages agree', () => {
       const matches = (text: string) => hasAll(text, wanted) && !isExcluded(text, excluded)
       expect(find(query)).toEqual(words !== '' && wanted.length === 0 ? [] : texts.filter(matches))
     }),
-    { seed: 1, numRuns: 500 },
+    { numRuns: 500 },
   )
 })

@@ -5,6 +5,9 @@ import { forgetChanges } from './changes.ts'
 import { sensibleCommand } from './command-fixture.ts'
 import { channelNoOf, seqOf } from './keys.ts'
 import { idOf, TestMachine } from './machine-fixture.ts'
+import { machinePool } from './machine-pool-fixture.ts'
+
+const populated = machinePool()
 
 type Row = Record<string, unknown>
 
@@ -107,7 +110,7 @@ test('no row that leaves home changes without its note at the index of the batch
   })
   fc.assert(
     fc.property(history, (batches) => {
-      using machine = new TestMachine().setUp().populate()
+      using machine = populated()
       let at = 10_000
       let [before, entries] = [records(machine), messages(machine)]
       for (const commands of batches) {

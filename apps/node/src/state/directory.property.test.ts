@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../test/effort.ts'
+import { seedOr } from '../../test/seed.ts'
 import type { IndexedMap, IndexKeys } from '../platform/indexed-map.ts'
 import type { Directory } from './directory.ts'
 import {
@@ -15,7 +16,10 @@ import {
 import { selectMembers } from './directory-queries.ts'
 import type { Applied } from './machine.ts'
 import { contentOf, idOf, owner, storedDirectory, TestMachine } from './machine-fixture.ts'
+import { machinePool } from './machine-pool-fixture.ts'
 import { membershipCommand } from './membership-fixture.ts'
+
+const populated = machinePool()
 
 /** @param keys all that were ever used, so that a stale entry is found */
 function expectIndexesToEqualScans({ people, sessions, devices }: Directory, keys: Set<string>): void {
@@ -55,7 +59,7 @@ test('incremental updates equal a full reload, on the writer and on a thread tha
   let incremental = 0
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 30 }), (steps) => {
-      using core = new TestMachine().setUp().populate()
+      using core = populated()
       core.machine.load()
       const follower = storedDirectory(core.db)
       const commits: Applied[] = []
@@ -72,7 +76,7 @@ test('incremental updates equal a full reload, on the writer and on a thread tha
         expectIndexesToEqualScans(follower, keys)
       }
     }),
-    { numRuns: cases(30, 10), seed: 20_000, endOnFailure: true },
+    { numRuns: cases(30, 10), seed: seedOr(20_000), endOnFailure: true },
   )
   expect(incremental).toBeGreaterThan(50)
 })

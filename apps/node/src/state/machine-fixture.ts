@@ -23,7 +23,7 @@ export class TestMachine implements Disposable {
   db: Database.Database
   readonly file: string
   readonly #folder: string
-  #batches = 0
+  protected batches = 0
 
   constructor() {
     this.#folder = mkdtempSync(join(tmpdir(), 'holdfast-machine-'))
@@ -35,12 +35,12 @@ export class TestMachine implements Disposable {
   }
 
   /** Applies one batch of values that become its commands. */
-  apply(commands: readonly unknown[], at = 1000 + this.#batches): Applied {
-    this.#batches += 1
+  apply(commands: readonly unknown[], at = 1000 + this.batches): Applied {
+    this.batches += 1
     return this.machine.apply(
       encodeBatch(
         'n1',
-        this.#batches,
+        this.batches,
         at,
         commands.map((c) => JSON.stringify(c)),
       ),
@@ -62,6 +62,10 @@ export class TestMachine implements Disposable {
   restart(): void {
     this.db.close()
     this.db = openDatabase(this.file, { role: 'writer', synchronous: 'NORMAL' })
+    this.reload()
+  }
+
+  protected reload(): void {
     this.machine = new StateMachine(this.db)
     this.machine.load()
   }

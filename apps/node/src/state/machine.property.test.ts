@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { cases } from '../../test/effort.ts'
+import { seedRange } from '../../test/seed.ts'
 import { brokenCommand, commandKinds, sensibleCommand } from './command-fixture.ts'
 import { commandTypes } from './commands.ts'
 import type { Applied } from './machine.ts'
@@ -12,6 +13,9 @@ import {
   storedDirectory,
   TestMachine,
 } from './machine-fixture.ts'
+import { machinePool } from './machine-pool-fixture.ts'
+
+const populated = machinePool()
 
 /** Batches with the time that passes before each, ms. */
 const history = (command: fc.Arbitrary<unknown>, batches: number) =>
@@ -50,13 +54,14 @@ test('the generators make each command succeed, and many be refused', () => {
   // A second facility is refused in every facility.
   missing.delete('facility.create')
   const refused = new Set<string>()
-  for (let seed = 1; missing.size > 0 && seed <= mostHistories; seed++) {
+  for (const seed of seedRange(mostHistories)) {
+    if (missing.size === 0) break
     // Each history favours 1 missing command, and the others of its noun, which prepare for it.
     const [wanted, arbitrary] = [...missing][seed % missing.size]!
     const related = [...commandKinds].filter(([kind]) => nounOf(kind) === nounOf(wanted))
     const drawn = fc.oneof(sensibleCommand, arbitrary, fc.oneof(...related.map(([, each]) => each)))
     const batches = fc.sample(history(drawn, 30), { numRuns: 8, seed }).flat()
-    using machine = new TestMachine().setUp().populate()
+    using machine = populated()
     run(machine, batches, ({ outcomes }, i) => {
       for (const [at, outcome] of outcomes.entries()) {
         const [type, name] = batches[i]!.commands[at] as [number, string]
@@ -74,7 +79,7 @@ describe('after every batch', () => {
   test('sequences are dense, the audit chain holds, and memory is what the database says', () => {
     fc.assert(
       fc.property(history(command, 25), (batches) => {
-        using machine = new TestMachine().setUp().populate()
+        using machine = populated()
         run(machine, batches, (applied, i) => {
           expect(applied.outcomes).toHaveLength(batches[i]!.commands.length)
           expect(sequenceFault(machine.db)).toBeNull()
@@ -91,7 +96,7 @@ describe('after every batch', () => {
   test('a client id of a sender stands for one entry as long as that is kept, however often it comes', () => {
     fc.assert(
       fc.property(history(sensibleCommand, 25), (batches) => {
-        using machine = new TestMachine().setUp().populate()
+        using machine = populated()
         const stored = new Map<string, { channelNo: unknown; seq: number }>()
         const removed = new Map<unknown, number>()
         run(machine, batches, (applied, i) => {
@@ -143,7 +148,7 @@ test('a refused command leaves rows, effects and the audit chain as they were', 
       history(command, 12),
       fc.array(command, { minLength: 1, maxLength: 12 }),
       (before, commands) => {
-        using machine = new TestMachine().setUp().populate()
+        using machine = populated()
         run(machine, before)
         for (const each of commands) {
           const was = rowsOf(machine.db, ['applied'])
@@ -189,7 +194,7 @@ test('apply is total: no command, whatever it is, keeps the rest of its batch fr
       history(sensibleCommand, 8),
       fc.array(brokenCommand, { minLength: 1, maxLength: 30 }),
       (before, broken) => {
-        using machine = new TestMachine().setUp().populate()
+        using machine = populated()
         run(machine, before)
         const seen = [commandTypes.seen, [], []]
         const { outcomes } = machine.apply([...broken, seen])

@@ -1,6 +1,7 @@
 import type Database from 'better-sqlite3'
 import { expect, test } from 'vitest'
 import { cases, effort } from '../../test/effort.ts'
+import { seedRange } from '../../test/seed.ts'
 import { may } from './conversation.ts'
 import { channelNoOf, seqOf } from './keys.ts'
 import { auditFault, rowsOf, sequenceFault } from './machine-fixture.ts'
@@ -41,7 +42,7 @@ test(
     const image = founding()
     const begun = beginning(image)
     const seen = { acknowledged: 0, written: 0, repeated: 0, restores: 0, stops: 0, failures: 0, gaps: 0 }
-    for (let seed = 1; seed <= seeds; seed += 1) {
+    for (const seed of seedRange(seeds)) {
       using simulation = new Simulation(seed, image)
       for (let i = 0; i < steps; i += 1) simulation.step()
       simulation.settle()

@@ -1,9 +1,10 @@
 /** The short form of `npm run test:chaos`: one of each way in which a cluster loses a node. */
 import { expect, onTestFailed, test } from 'vitest'
+import { seedOr } from '../seed.ts'
 import { runChaos } from './cluster-chaos.ts'
 
 /** Named in every message of a failure; another one gives another order and other nodes. */
-const seed = 20
+const seed = seedOr(20)
 const durationMs = 32_000
 /** A hang guard: on an idle machine it takes little more than a minute. */
 const guardMs = 900_000

@@ -3,9 +3,11 @@ import type { Client } from '@holdfast/api/client/client'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { openDatabase } from '@holdfast/db'
 import { expect, test } from 'vitest'
+import { Random } from '../drill/random.ts'
 import { cases } from '../effort.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
+import { seedOr } from '../seed.ts'
 
 const kills = cases(8, 3)
 const senders = 4
@@ -21,9 +23,10 @@ test(`killed ${kills} times under load, a node loses nothing that it acknowledge
   const channels = [await node.newChannel(people), await node.newChannel(people)]
   const load = new Load(node, people, channels)
   await load.begin()
+  const random = new Random(seedOr(1))
   for (let i = 0; i < kills; i++) {
     const { least, most } = acksBetweenKills
-    const wanted = load.acknowledged.size + least + Math.floor(Math.random() * (most - least))
+    const wanted = load.acknowledged.size + random.between(least, most)
     await eventually(
       `${wanted} acknowledgements after ${i} kills`,
       async () => load.acknowledged.size >= wanted,

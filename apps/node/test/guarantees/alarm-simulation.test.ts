@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { cases } from '../effort.ts'
+import { seedRange } from '../seed.ts'
 import { check } from './checker.ts'
 import { nights } from './duty/plans.ts'
 import type { Ledger } from './ledger.ts'
@@ -9,8 +10,7 @@ import { playDutyNight } from './model/duty-night.ts'
 import { playNightShift } from './model/night-shift.ts'
 import { formatTally, type Tally } from './tally.ts'
 
-const firstSeed = Number(process.env.TEST_SEED ?? 1)
-const seeds = Array.from({ length: cases(5) }, (_, index) => firstSeed + index)
+const seeds = seedRange(cases(5))
 /** A hang guard. */
 const timeout = 600_000
 const results = join(import.meta.dirname, '../../../../test-results')

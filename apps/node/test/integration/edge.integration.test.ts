@@ -23,6 +23,7 @@ import { bodiesAt, courierWith, expectMerged, startEdge } from '../edge-harness.
 import { cases } from '../effort.ts'
 import { eventually, startNode, testPassword } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
+import { seedOr } from '../seed.ts'
 
 test('clients at an edge node stay connected when home restarts, and are cut when it may have lost something', async () => {
   await using home = await startNode()
@@ -298,9 +299,7 @@ test('while the line is cut a member signs in on a device that home knows, and w
 })
 
 test('with the line cut at any byte and both sides killed meanwhile, nothing is lost or doubled, in one order for all', async () => {
-  const seed = Number(process.env.SEED ?? Math.floor(Math.random() * 1e9))
-  console.info(`SEED=${seed}`)
-  const random = randomFrom(seed)
+  const random = randomFrom(seedOr(1))
   await using home = await startNode()
   const people = [await home.newPerson(), await home.newPerson(), await home.newPerson()]
   const channel = await home.newChannel(people)

@@ -11,6 +11,7 @@ import { expect, test } from 'vitest'
 import { cases } from '../effort.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import { nextId, type RawClient } from '../raw-client.ts'
+import { seedOr } from '../seed.ts'
 import { frameCount, type Hostile, hostileMessage, write } from './hostile-frames.ts'
 
 const wantedFrames = cases(10_000)
@@ -53,7 +54,9 @@ test('hostile frames are answered or end their connection; nobody else notices',
       expect(talk.troubles).toEqual([])
     },
   )
-  while (frames < wantedFrames) await fc.assert(property, { numRuns: runsAtOnce, endOnFailure: true })
+  // With the same seed, every round would send the same frames.
+  for (let seed = seedOr(1); frames < wantedFrames; seed++)
+    await fc.assert(property, { seed, numRuns: runsAtOnce, endOnFailure: true })
   await talk.end()
   expect(talk.troubles).toEqual([])
   expect(talk.exchanged).toBeGreaterThan(100)

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { seedRange } from '../seed.ts'
 import { faultKinds, faultNames } from './fault-kinds.ts'
 import { type FaultOutcome, outcomeTable } from './run-schedule.ts'
 import { schedule, seededRandom } from './schedule.ts'
@@ -14,20 +15,20 @@ describe('schedule', () => {
   })
 
   it('keeps to its bounds, for every seed', () => {
-    for (let seed = 0; seed < 50; seed++) {
+    for (const seed of seedRange(50, 0)) {
+      const checkRange = (name, value, [least, most]) => {
+        if (!(value >= least && value <= most))
+          expect.fail(`seed ${seed}: ${name} is ${value}, not ${least} to ${most}`)
+      }
       const calmMs = [500, 1500] as const
       const timed = schedule(seed, { ...options, calmMs })
       let endMs = 0
       for (const { name, atMs, durationMs, values } of timed) {
-        expect(atMs - endMs).toBeGreaterThanOrEqual(500)
-        expect(atMs - endMs).toBeLessThanOrEqual(1500)
+        checkRange('calmMs', atMs - endMs, calmMs)
         const kind = faultKinds[name]
-        expect(durationMs).toBeGreaterThanOrEqual(kind.durationMs[0])
-        expect(durationMs).toBeLessThanOrEqual(kind.durationMs[1])
-        for (const [value, [least, most]] of Object.entries({ ...kind.values, node: [1, 3] as const })) {
-          expect(values[value]).toBeGreaterThanOrEqual(least)
-          expect(values[value]).toBeLessThanOrEqual(most)
-        }
+        checkRange(`${name} durationMs`, durationMs, kind.durationMs)
+        for (const [value, range] of Object.entries({ ...kind.values, node: [1, 3] as const }))
+          checkRange(`${name} ${value}`, values[value], range)
         endMs = atMs + durationMs
       }
       expect(endMs).toBeLessThanOrEqual(hour)

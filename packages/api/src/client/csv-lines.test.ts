@@ -25,6 +25,6 @@ test('no cell is a formula, whichever separator a spreadsheet uses, and only apo
       for (const cell of [...fields, ...csv.split(/[;\t\r\n]/).slice(1)])
         expect(cell).not.toMatch(/^ *[=+\-@]/)
     }),
-    { seed: 1, numRuns: 1000 },
+    { numRuns: 1000 },
   )
 })

@@ -66,7 +66,7 @@ test('offsets point at the names in any text', () => {
       const text = pieces.join('')
       for (const { start, end } of find(text)) expect(text.slice(start, end)).toBe('@bo')
     }),
-    { seed: 1, numRuns: 500 },
+    { numRuns: 500 },
   )
 })
 

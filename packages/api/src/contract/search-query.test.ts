@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { filterText, parseSearchQuery, queryTokens, type SearchQuery } from './search-query.ts'
 
@@ -39,8 +40,8 @@ test.for<[string, Partial<SearchQuery>]>([
   expect(parseSearchQuery(text)).toEqual({ ...empty, ...parsed })
 })
 
-function seeded(seed: number) {
-  let state = seed
+function seeded(offset: number) {
+  let state = offset + (fc.readConfigureGlobal().seed ?? 1)
   return <T>(choices: readonly T[]): T => {
     state = (state * 48_271) % 2_147_483_647
     return choices[state % choices.length] as T
@@ -48,7 +49,7 @@ function seeded(seed: number) {
 }
 
 test('property: a query built from words and filters parses into the same words and filters', () => {
-  const pick = seeded(32)
+  const pick = seeded(31)
   const names = ['me', '@anna', '#night-watch', 'Zoë van Dijk', 'مها علي', 'has:file', 'a in:b']
   for (let run = 0; run < 1000; run++) {
     const expected = structuredClone(empty)
@@ -73,7 +74,7 @@ test('property: a query built from words and filters parses into the same words 
 })
 
 test('property: the tokens of any text cover all of it except white space, in order', () => {
-  const pick = seeded(5)
+  const pick = seeded(4)
   const pieces = [
     'from:',
     'IN:',

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest'
 import { cases, effort } from '../../../test/effort.ts'
+import { seedRange } from '../../../test/seed.ts'
 import { type Damage, RaftSimulation } from './raft-simulation-fixture.ts'
 
 const seeds = cases(1000, 300)
@@ -8,8 +9,7 @@ const steps = 150
 vi.setConfig({ testTimeout: 180_000 * Math.max(1, effort) })
 
 function* simulations(damages: readonly Damage[]): Generator<[number, RaftSimulation]> {
-  for (let seed = 1; seed <= seeds; seed += 1)
-    yield [seed, new RaftSimulation(seed, seed % 4 === 0 ? 5 : 3, damages)]
+  for (const seed of seedRange(seeds)) yield [seed, new RaftSimulation(seed, seed % 4 === 0 ? 5 : 3, damages)]
 }
 
 test('without a loss every cluster comes back by itself, in whatever order its members were stopped', () => {
@@ -61,7 +61,7 @@ test('regression: of a bare majority the only member that can win is elected, al
 
 test('regression: a member that was set back stays for as long as the others need it', () => {
   let found = 0
-  for (let seed = 1; seed <= seeds; seed += 1) {
+  for (const seed of seedRange(seeds)) {
     const simulation = new RaftSimulation(seed, 3, [])
     for (let i = 0; i < steps; i += 1) simulation.step()
     simulation.settle()

@@ -2,13 +2,16 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, request } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
+import { Random } from '../../../test/drill/random.ts'
+import { seedOr } from '../../../test/seed.ts'
 import type { LinkStream } from './link-stream.ts'
 import { LinkStreams, type StreamAbout } from './link-streams.ts'
 
 /** Both ends of a line; frames leave one by one, in random small pieces. */
 function bothEnds(opened: (stream: LinkStream, about: StreamAbout) => void) {
+  const random = new Random(seedOr(1))
   const carry = (from: LinkStreams, to: LinkStreams) => {
-    const room = () => 1 + Math.floor(Math.random() * 50_000)
+    const room = () => random.between(1, 50_000)
     for (const kind of ['text', 'files'] as const)
       for (let frame = from.next(kind, room()); frame !== null; frame = from.next(kind, room()))
         to.receive(frame)

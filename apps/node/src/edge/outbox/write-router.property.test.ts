@@ -321,6 +321,6 @@ test.each([
         )
       }
     }),
-    { numRuns: cases(100, 30), seed: 1 },
+    { numRuns: cases(100, 30) },
   )
 })

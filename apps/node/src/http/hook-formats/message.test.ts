@@ -298,7 +298,7 @@ test('any JSON gives a message or a refusal', async () => {
   const property = fc.asyncProperty(value, async (body) => {
     await json(body).catch((error: unknown) => expect(error).toBeInstanceOf(HoldfastError))
   })
-  await fc.assert(property, { seed: 1, numRuns: cases(300) })
+  await fc.assert(property, { numRuns: cases(300) })
 })
 
 test('regression: a severity beside `text` sets the priority, and a Teams card keeps its facts', async () => {

@@ -4,10 +4,11 @@ import { PassThrough } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { seedOr } from '../../../test/seed.ts'
 import { clientAddress, Proxies } from './client-address.ts'
 
 const proxy = '10.9.0.1'
-const options = { seed: 28, numRuns: 300 }
+const options = { seed: seedOr(28), numRuns: 300 }
 const cuts = fc.array(fc.nat(140), { maxLength: 8 })
 const hello = Buffer.from([22, 3, 1, 0, 2, 1, 2])
 const signature = Buffer.from('0d0a0d0a000d0a515549540a', 'hex')

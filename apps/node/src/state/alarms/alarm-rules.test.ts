@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
+import { seedOr } from '../../../test/seed.ts'
 import { QueuedAlarms } from '../../services/alarms/runtime/queued-alarms.ts'
 import { idOf, TestMachine } from '../machine-fixture.ts'
 import { operationOf, operationText } from '../operations/codec.ts'
@@ -290,5 +291,5 @@ test("a site's queue predicts the state machine", () => {
     for (const id of queue.alarms.keys())
       expect(comparable(queue, id)).toEqual(comparable(core.overlay(), id))
   })
-  fc.assert(property, { seed: 7, numRuns: cases(25) })
+  fc.assert(property, { seed: seedOr(7), numRuns: cases(25) })
 })

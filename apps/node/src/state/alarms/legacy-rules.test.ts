@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
+import { seedOr } from '../../../test/seed.ts'
 import { systemActor } from '../commands.ts'
 import { idOf, TestMachine } from '../machine-fixture.ts'
 import { operationOf, operationText } from '../operations/codec.ts'
@@ -116,7 +117,7 @@ test('an overlay predicts the state machine, and closing follows the rules', () 
         else if (alarm.escalates === null) expect(alarm.closed?.reason).not.toBe('acknowledged')
       }
     }),
-    { seed: 33, numRuns: cases(25) },
+    { seed: seedOr(33), numRuns: cases(25) },
   )
 })
 

@@ -5,7 +5,10 @@ import { sensibleCommand } from '../command-fixture.ts'
 import { commandTypes } from '../commands.ts'
 import { facilitySettings } from '../facility-settings.ts'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
+import { machinePool } from '../machine-pool-fixture.ts'
 import { isReadable, unusedMs, usesSql } from './files.ts'
+
+const populated = machinePool()
 
 const [anna, ben] = [2, 3].map((n) => ({ id: idOf('p', n), name: `p${n}`, remote: '' }))
 const plan = { id: idOf('f', 1), size: 9, digest: 'aa'.repeat(32), name: 'plan.pdf', type: 'application/pdf' }
@@ -262,7 +265,7 @@ test('an upload that is not sent is forgotten, not before a day has passed', () 
 test('files are those that messages carry or that wait to be sent, whatever happens', () => {
   fc.assert(
     fc.property(fc.array(sensibleCommand, { minLength: 60, maxLength: 120 }), (commands) => {
-      using machine = new TestMachine().setUp().populate()
+      using machine = populated()
       for (const n of [1, 2, 3]) machine.control('file.add', { ...plan, id: idOf('f', n) }, anna)
       machine.apply(commands)
       const uses = machine.db.prepare('SELECT key, fileId FROM file_use ORDER BY key, fileId').all() as {

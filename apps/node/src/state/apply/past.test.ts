@@ -1,7 +1,11 @@
+import { prepared } from '@holdfast/db'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { commandTypes } from '../commands.ts'
-import { idOf, owner, TestMachine } from '../machine-fixture.ts'
+import { idOf, owner, type TestMachine } from '../machine-fixture.ts'
+import { machinePool } from '../machine-pool-fixture.ts'
+
+const populated = machinePool()
 
 // The fixture: olga (1) is an owner, ben (3) helpdesk, anna (2) a member; both owners and anna are in channel 1.
 const [anna, ben, second] = [2, 3, 4].map((n) => idOf('p', n)) as [string, string, string]
@@ -12,7 +16,7 @@ const refused = (code: string) => ({ refused: [code, expect.any(String)] })
 
 /** Ben sets anna a password. */
 function reset(): TestMachine {
-  const machine = new TestMachine().setUp().populate()
+  const machine = populated()
   const password = { id: anna, passwordHash: 'y', mustChange: true, keepSession: null }
   expect(machine.control('person.setPassword', password, by(ben))).toEqual(done)
   return machine
@@ -76,7 +80,7 @@ type Step = (typeof steps)[number] | 'ownerResets' | 'setClockBack'
 
 /** Anna's account, in which both act as the node would let them. Anna is told all secrets of Ben, and tells none. */
 class Account implements Disposable {
-  readonly machine = new TestMachine().setUp().populate()
+  readonly machine = populated()
   /** Whose hand made a session, device, factor or code, by id. */
   readonly #madeBy = new Map<string, Hand>()
   readonly #laptop: string | null
@@ -165,10 +169,9 @@ class Account implements Disposable {
       factor: 'id FROM factor WHERE',
       code: 'hash FROM recovery_code WHERE usedAt IS NULL AND',
     }
-    return this.machine.db
-      .prepare(`SELECT ${rows[kind]} personId = ? ORDER BY 1`)
-      .pluck()
-      .all(anna) as string[]
+    return prepared(this.machine.db, `SELECT ${rows[kind]} personId = ? ORDER BY 1`)
+      .all(anna)
+      .flatMap((row) => Object.values(row as Record<string, string>))
   }
 
   #session(hand: Hand, deviceId: string | null) {
@@ -309,7 +312,7 @@ test.each([true, false])('on a new device, which stays, it takes a factor of bef
 })
 
 test('where nobody else could open it, the past stays open', () => {
-  using machine = new TestMachine().setUp().populate()
+  using machine = populated()
   for (const person of machine.machine.directory.people.values())
     if (person.id !== owner.id && person.role !== 'member')
       expect(machine.control('person.setRole', { id: person.id, role: 'member' })).toEqual(done)
@@ -355,7 +358,7 @@ test('regression: what was on its way to the log when the password was chosen le
 })
 
 test('regression: a message that is closed cannot be deleted, which would tell the audit log its hash', () => {
-  using machine = new TestMachine().setUp().populate()
+  using machine = populated()
   const [seq] = machine.apply([[commandTypes.message, 1, 2, 'code', '4711', 0, null]]).outcomes
   const password = { id: anna, passwordHash: 'y', mustChange: true, keepSession: null }
   expect(machine.control('person.setPassword', password, by(ben))).toEqual(done)

@@ -7,9 +7,12 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Pages } from '../../reader/pages.ts'
 import { asCommand } from '../command-shape.ts'
-import { idOf, sequenceFault, TestMachine } from '../machine-fixture.ts'
+import { idOf, sequenceFault } from '../machine-fixture.ts'
+import { machinePool } from '../machine-pool-fixture.ts'
 import { encodeOperation, frameOf, operationOf, operationText, parseOperation } from './codec.ts'
 import { knownKinds, withPlaceholders } from './placeholders.ts'
+
+const populated = machinePool()
 
 const channel = idOf('c', 1)
 let made = 0
@@ -64,7 +67,7 @@ test('every operation survives the log, the outbox and the link with its signatu
         expect(forwarded).toEqual(frame)
         expect(await writtenDigest(forwarded)).toBe(await writtenDigest(frame))
       }),
-      { seed: 1, numRuns: 40 },
+      { numRuns: 40 },
     )
 })
 
@@ -80,7 +83,7 @@ test('clients, which do not load the table, count the same kinds as unread', () 
 })
 
 test('a page has the reactions of a message, and a notice for a client that does not know them', () => {
-  using machine = new TestMachine().setUp().populate()
+  using machine = populated()
   const first = react(2, '👍')
   const { outcomes } = machine.apply([
     first,
@@ -121,7 +124,7 @@ test('a signature stays valid when an older node drops the data of a message', a
 })
 
 test('the data of a message follows its edits, reaches old clients, and goes with its deletion', () => {
-  using machine = new TestMachine().setUp().populate()
+  using machine = populated()
   const [format, mentions] = ['markdown', { channel: true }]
   const data = () =>
     entriesOf(withPlaceholders(pageText(machine), []))
@@ -142,14 +145,14 @@ test('the data of a message follows its edits, reaches old clients, and goes wit
 })
 
 test('a user at the limit can still remove a reaction, and does not stop others', () => {
-  using machine = new TestMachine().setUp().populate()
+  using machine = populated()
   machine.apply(Array.from({ length: limits.annotationsPerPerson }, () => react(2, '👍')))
   const { outcomes } = machine.apply([react(2, '👀'), react(2, '👍', { remove: true }), react(3, '👀')])
   expect(outcomes.map((outcome) => outcome.refused?.[0])).toEqual(['too-many', undefined, undefined])
 })
 
 test('an operation finds a queued target by its id, also in the same batch', () => {
-  using machine = new TestMachine().setUp().populate()
+  using machine = populated()
   const [queued, lost] = ['q', 'never stored'].map((id) => ({ from: idOf('p', 2), id }))
   const { outcomes } = machine.apply([
     command(2, { t: 'send', id: 'q', body: 'valve 3' }),
@@ -173,7 +176,7 @@ test('an operation finds a queued target by its id, also in the same batch', () 
 })
 
 test('an edge node shows an entry of a newer core as a notice', () => {
-  using machine = new TestMachine().setUp().populate()
+  using machine = populated()
   machine.apply([react(2, '👍')])
   machine.db.exec('UPDATE message SET kind = 99 WHERE data IS NOT NULL')
   expect(entriesOf(pageText(machine)).map(({ kind }) => kind)).toEqual(['text', 'text', 'notice'])

@@ -2,13 +2,13 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { cases } from '../../effort.ts'
+import { seedRange } from '../../seed.ts'
 import { repoRoot } from '../../source-files.ts'
 import { probes } from './probes.ts'
 import { operationNames, playHistory } from './run.ts'
 import { streamNames } from './streams.ts'
 
-const firstSeed = Number(process.env.TEST_SEED ?? 1)
-const seeds = Array.from({ length: cases(5) }, (_, index) => firstSeed + index)
+const seeds = seedRange(cases(5))
 const skipped = process.env.TEST_SKIP?.split(',').filter(Boolean) ?? []
 /** A hang guard. */
 const timeout = 600_000

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { messagePlainText, messageTree } from './parse.ts'
 import type { TextNode } from './tree.ts'
 
-const runs = { seed: 1, numRuns: 3000 }
+const runs = { numRuns: 3000 }
 const words = (text: string) => text.split(/\s+/).filter(Boolean)
 
 /** The characters that a renderer receives. */

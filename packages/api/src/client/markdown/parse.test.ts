@@ -95,7 +95,7 @@ test('every link has a known scheme', () => {
       const body = pieces.join('')
       for (const href of links(parse(body))) expect(href).toBe('http://a.lan/')
     }),
-    { seed: 1, numRuns: 1000 },
+    { numRuns: 1000 },
   )
 })
 

@@ -6,7 +6,7 @@ import { openPeopleSource } from './source.ts'
 import { UnreadableFileError } from './table.ts'
 import { workbook } from './workbook-fixture.ts'
 
-const seed = 20261227
+const seed = 20261226 + (fc.readConfigureGlobal().seed ?? 1)
 const textOf = (units: readonly string[], maxLength: number) =>
   fc.string({ unit: fc.constantFrom(...units), minLength: 1, maxLength, size: 'max' })
 

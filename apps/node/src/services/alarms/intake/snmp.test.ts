@@ -2,6 +2,7 @@ import type { SnmpUser } from '@holdfast/api/contract/snmp-users'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
+import { seedOr } from '../../../../test/seed.ts'
 import type { Alarm } from './alarm.ts'
 import { SnmpReceiver } from './snmp.ts'
 import { encode, encodeInteger, encodeOid, tags } from './snmp-ber.ts'
@@ -204,6 +205,6 @@ test('a damaged datagram is posted, dropped or answered, and never crashes the r
       expect(alarms.length + drops.length).toBeLessThan(2)
       expect(alarms.length + drops.length === 1 || reply !== null).toBe(true)
     }),
-    { seed: 28, numRuns: cases(5000, 500) },
+    { seed: seedOr(28), numRuns: cases(5000, 500) },
   )
 })

@@ -1,9 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
+import { seedOr } from '../../../../test/seed.ts'
 import { maxFrameBytes, SyslogFramer, silenceMs } from './syslog-framer.ts'
 
-const seeded = { seed: 28, numRuns: cases(3000, 300) }
+const seeded = { seed: seedOr(28), numRuns: cases(3000, 300) }
 
 function framing(maxBytes?: number) {
   const frames: string[] = []

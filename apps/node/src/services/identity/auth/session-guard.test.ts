@@ -9,11 +9,14 @@ import { createLogger } from '../../../platform/logger.ts'
 import { commandKinds } from '../../../state/command-fixture.ts'
 import { commandTypes } from '../../../state/commands.ts'
 import { idOf, owner, TestMachine } from '../../../state/machine-fixture.ts'
+import { machinePool } from '../../../state/machine-pool-fixture.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { DpopVerifier } from '../../../trust/dpop.ts'
 import { newSessionToken } from '../../../trust/tokens.ts'
 import { SecurityEvents } from '../../audit/security-events.ts'
 import { SessionGuard } from './session-guard.ts'
+
+const populated = machinePool()
 
 const [anna, device, sessionId] = [idOf('p', 2), idOf('d', 1), idOf('s', 7)]
 const certificate = { pem: 'pem', serial: '01', expiresAt: 1e15 }
@@ -99,7 +102,7 @@ const taking = [
 test('what is open goes on exactly as long as it would be admitted again with no less power', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.oneof(...taking), { maxLength: 30 }), async (commands) => {
-      using machine = new TestMachine().setUp().populate()
+      using machine = populated()
       const [ben, cara, desk] = [idOf('p', 3), idOf('p', 4), idOf('d', 2)]
       machine.control('person.endSessions', { id: anna })
       machine.control('device.approve', { id: device, certificate })

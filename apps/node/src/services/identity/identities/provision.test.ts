@@ -7,10 +7,13 @@ import type { Log } from '../../../log/log.ts'
 import { Proposer } from '../../../log/proposer.ts'
 import { settleOne } from '../../../log/settle.ts'
 import { callerActor } from '../../../state/commands.ts'
-import { idOf, owner, ownerId, TestMachine } from '../../../state/machine-fixture.ts'
+import { idOf, owner, ownerId } from '../../../state/machine-fixture.ts'
+import { machinePool } from '../../../state/machine-pool-fixture.ts'
 import { IdentitiesService } from './identities.ts'
 import { accountName } from './plan-account.ts'
 import { applyAccountChanges, planAccounts, provision } from './provision.ts'
+
+const populated = machinePool()
 
 const ops = idOf('g', 1)
 const anna = idOf('p', 2)
@@ -22,7 +25,7 @@ const mappings: ProviderMapping[] = [
 const kari: ExternalUser = { subject: 's1', name: 'Kari', displayName: 'Kari N', groups: [] }
 
 function facility() {
-  const machine = new TestMachine().setUp().populate()
+  const machine = populated()
   const log: Pick<Log, 'propose'> = {
     propose: (command, settle) => {
       const { outcomes, at } = machine.apply([JSON.parse(command)])
@@ -47,7 +50,6 @@ test('any login name becomes a valid account name or none', () => {
       const name = accountName(`a${text.replaceAll('\\', '')}`)
       expect(nameSchema.parse(name)).toBe(name)
     }),
-    { seed: 1 },
   )
 })
 
@@ -120,7 +122,7 @@ test('one sign-in leaves nothing more to change', async () => {
         expect(plans).toMatchObject([{ kind: 'nothing' }])
       },
     ),
-    { seed: 1, numRuns: 50 },
+    { numRuns: 50 },
   )
 })
 

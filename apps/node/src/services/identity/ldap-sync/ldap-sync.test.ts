@@ -112,7 +112,7 @@ test('a sync does what its preview shows, and leaves nothing more to change', as
       )
       expect((await site.run()).changes).toEqual([])
     }),
-    { seed: 1, numRuns: 40 },
+    { numRuns: 40 },
   )
 })
 

@@ -15,7 +15,6 @@ test('escapes are UTF-8 in every kind of filter', () => {
         filters: [{ filter: { value } }, { initial: value }, { value }, { value }],
       })
     }),
-    { seed: 1 },
   )
 })
 

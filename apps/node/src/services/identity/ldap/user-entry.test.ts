@@ -24,7 +24,6 @@ test('a generalized time means the same in every zone, and other text is no time
       const zone = `${minutes < 0 ? '-' : '+'}${digits(Math.abs(minutes) * 60_000).slice(8, 12)}`
       expect(parseGeneralizedTime(digits(ms + minutes * 60_000) + zone)).toBe(ms)
     }),
-    { seed: 1 },
   )
   expect(['', 'never', '20260304Z', '2026-03-04'].map(parseGeneralizedTime)).toEqual([null, null, null, null])
 })

@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
 import { ExportBuilder, exportStartsAt } from '../../../../test/import/export-builder.ts'
+import { seedOr } from '../../../../test/seed.ts'
 import { TestFacility } from './import-fixture.ts'
 
 interface User {
@@ -209,6 +210,6 @@ test('every message is counted, stored once, and new only to those who could rea
         expect([counts.messages.added, counts.reactions.added, facility.messages()]).toEqual([0, 0, after])
       }
     }),
-    { seed: 44, numRuns: cases(100, 15) },
+    { seed: seedOr(44), numRuns: cases(100, 15) },
   )
 }, 600_000)

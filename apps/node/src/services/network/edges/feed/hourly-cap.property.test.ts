@@ -7,10 +7,14 @@ import { cases } from '../../../../../test/effort.ts'
 import type { StateFrame } from '../../../../edge/link/protocol.ts'
 import { Replica } from '../../../../edge/replica/replica.ts'
 import { beginRun } from '../../../../state/branches.ts'
-import { idOf, owner, TestMachine } from '../../../../state/machine-fixture.ts'
+import { idOf, owner, type TestMachine } from '../../../../state/machine-fixture.ts'
+import { machinePool } from '../../../../state/machine-pool-fixture.ts'
 import { placeSchema } from '../link/link-handshake.ts'
 import { Feed } from './feed.ts'
 import { Replicator } from './replicator.ts'
+
+const populated = machinePool()
+const empty = machinePool(() => {})
 
 const edgeId = idOf('e', 1)
 /** By their numbers. Only Anna is of the site's group. */
@@ -23,8 +27,8 @@ const mostFrames = 2000
 
 /** Home, an edge node and their line. The follower hears of commits as it does in a node. */
 class Site implements Disposable {
-  readonly home = new TestMachine().setUp().populate()
-  readonly edge = new TestMachine()
+  readonly home = populated()
+  readonly edge = empty()
   readonly state = new Replica(this.edge.db)
   isTextUsedUp = false
   room = 100_000

@@ -1,16 +1,21 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../../test/effort.ts'
+import { seedOr } from '../../../../../test/seed.ts'
 import type { Directory } from '../../../../state/directory.ts'
-import { idOf, storedDirectory, TestMachine } from '../../../../state/machine-fixture.ts'
+import { idOf, storedDirectory, type TestMachine } from '../../../../state/machine-fixture.ts'
+import { machinePool } from '../../../../state/machine-pool-fixture.ts'
 import { maxJournalChanges } from '../../../../state/member-journal.ts'
 import { membershipCommand } from '../../../../state/membership-fixture.ts'
 import { edgeId, TestEdge } from './replicator-fixture.ts'
 
+const populated = machinePool()
+const empty = machinePool(() => {})
+
 const [channel, anna] = [idOf('c', 1), idOf('p', 2)]
 
 function facility(): TestMachine {
-  const core = new TestMachine().setUp().populate()
+  const core = populated()
   core.control('channel.setDefault', { id: idOf('c', 3), isDefault: true, addEveryone: false })
   core.control('edge.invite', {
     id: edgeId,
@@ -44,7 +49,7 @@ test("an edge node's memory and rows have the core's members, however slowly it 
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 30 }), (steps) => {
       using core = facility()
-      using edge = new TestEdge(core)
+      using edge = new TestEdge(core, empty())
       const memory = storedDirectory(edge.machine.db)
       for (const { commands, frames, room, isCut } of steps) {
         core.apply(commands)
@@ -60,7 +65,7 @@ test("an edge node's memory and rows have the core's members, however slowly it 
         if (isCaughtUp) expect(access(memory)).toEqual(access(storedDirectory(core.db)))
       }
     }),
-    { numRuns: cases(40, 20), seed: 20_000, endOnFailure: true },
+    { numRuns: cases(40, 20), seed: seedOr(20_000), endOnFailure: true },
   )
   expect(deltas).toBeGreaterThan(10)
 })

@@ -10,8 +10,8 @@ export const edgeId = idOf('e', 1)
 
 /** An edge whose line can be cut between any two frames. */
 export class TestEdge implements Disposable {
-  readonly machine = new TestMachine()
-  readonly state = new Replica(this.machine.db)
+  readonly machine: TestMachine
+  readonly state: Replica
   home: TestMachine
   /** Bytes that a frame may take on the line. */
   room = 100_000
@@ -22,7 +22,10 @@ export class TestEdge implements Disposable {
   #follower: Replicator | null = null
   #parts: StateFrame[] = []
 
-  constructor(home: TestMachine) {
+  /** @param machine an empty one */
+  constructor(home: TestMachine, machine = new TestMachine()) {
+    this.machine = machine
+    this.state = new Replica(machine.db)
     this.home = home
   }
 

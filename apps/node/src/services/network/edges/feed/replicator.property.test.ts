@@ -8,9 +8,13 @@ import { beginRun } from '../../../../state/branches.ts'
 import { sensibleCommand } from '../../../../state/command-fixture.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import { idOf, storedDirectory, TestMachine } from '../../../../state/machine-fixture.ts'
+import { machinePool } from '../../../../state/machine-pool-fixture.ts'
 import { Feed } from './feed.ts'
 import { Replicator } from './replicator.ts'
 import { edgeId, TestEdge } from './replicator-fixture.ts'
+
+const populated = machinePool()
+const empty = machinePool(() => {})
 
 const rows = ({ db }: TestMachine, sql: string) => db.prepare(sql).raw().all()
 const select = (kind: ReplicatedKind, except: readonly string[] = []) =>
@@ -70,7 +74,7 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
   })
   fc.assert(
     fc.property(fc.array(step, { minLength: 3, maxLength: 20 }), (steps) => {
-      using home = new TestMachine().setUp().populate()
+      using home = populated()
       home.control('edge.invite', {
         id: edgeId,
         name: 'far',
@@ -79,7 +83,7 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
         days: null,
         lifeMs: 9e9,
       })
-      using edge = new TestEdge(home)
+      using edge = new TestEdge(home, empty())
       let [at, version] = [10_000, 1]
       for (const { commands, frames, isCut, isNewVersion, room, passedMs } of steps) {
         edge.room = room

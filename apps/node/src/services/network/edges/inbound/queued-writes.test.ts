@@ -11,19 +11,23 @@ import { settleOne, waitingCommands } from '../../../../log/settle.ts'
 import type { LeftMessage } from '../../../../state/apply/set-aside.ts'
 import { commandTypes } from '../../../../state/commands.ts'
 import { messageKey } from '../../../../state/keys.ts'
-import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
+import { idOf } from '../../../../state/machine-fixture.ts'
+import { machinePool } from '../../../../state/machine-pool-fixture.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
 import { Conversations, type ConversationsOptions } from '../../../messaging/messages/conversations.ts'
 import { Feed } from '../feed/feed.ts'
 import { edgeId, TestEdge } from '../feed/replicator-fixture.ts'
 import { ForwardedWrites } from './forwarded-writes.ts'
 
+const populated = machinePool()
+const empty = machinePool(() => {})
+
 const [anna, ben] = [2, 3]
 /** Anna's message in channel 1. */
 const target = 3
 
 async function startSite() {
-  const core = new TestMachine().setUp().populate()
+  const core = populated()
   core.control('edge.invite', {
     id: edgeId,
     name: 'far',
@@ -33,7 +37,7 @@ async function startSite() {
     days: null,
   })
   core.apply([[0, 1, anna, 'target', 'original', 0, null]])
-  const edge = new TestEdge(core)
+  const edge = new TestEdge(core, empty())
   edge.follow(1000)
   const { directory } = core.machine
   const queue = waitingCommands()
@@ -133,7 +137,7 @@ test("a site's queue enters the log in its order, across authors and also with f
       await site.forward(entries)
       expect(site.proposed.splice(0)).toEqual(entries.map(({ command }) => command[3]))
     }),
-    { numRuns: cases(100, 20), seed: 1 },
+    { numRuns: cases(100, 20) },
   )
 })
 
