@@ -25,7 +25,19 @@ const execArgv = ['--wasm-wrapper-tiering-budget=1000000000']
  * it comes first (Node 24.21).
  */
 const tlsFirst = '--import=node:tls'
-const setupFiles = ['apps/node/test/property-seed.ts']
+/** Most test code runs too briefly to repay the optimizing compiler, and early or parallel collections cost processor time. */
+const thriftyV8 = [
+  '--invocation-count-for-turbofan=30000',
+  '--single-threaded-gc',
+  '--initial-old-space-size=512',
+]
+/**
+ * Node loads these sources itself. Vite's transform would cost processor time, and turn every use of an import into the call of a
+ * getter. Test files and the UI's own code, with its JSX and macros, still need Vite.
+ */
+const nativeSources =
+  /\/(apps\/(node|admin\/locales)|packages\/(api|db))\/.*(?<!\.test|seed|buffer-equality)\.ts$/
+const setupFiles = ['apps/node/test/property-seed.ts', 'apps/node/test/buffer-equality.ts']
 const tags = [{ name: 'full', description: 'A slow variation, which only the full tier runs' }]
 const folders = ['packages', 'apps/node', 'apps/admin', 'bench', 'appliance']
 const files = (suffix: string) => folders.map((folder) => `${folder}/**/*.${suffix}`)
@@ -92,10 +104,11 @@ export default defineConfig({
           pool: 'forks',
           // A process for each file would spend half of the time on loading the same modules again.
           isolate: false,
+          server: { deps: { external: [nativeSources] } },
           unstubGlobals: true,
           unstubEnvs: true,
           restoreMocks: true,
-          execArgv: [...execArgv, tlsFirst],
+          execArgv: [...execArgv, tlsFirst, ...thriftyV8],
           maxWorkers,
           sequence: { groupOrder: 1 },
           testTimeout: unitTimeoutMs,
