@@ -147,12 +147,15 @@ test('whatever comes, all of it is done, in its owner’s order, and everybody w
       /** Rounds since each had something done, while something waited. */
       const idle: Record<string, number> = { a: 0, b: 0, c: 0 }
       let no = 0
+      let roundEndedAt = clock.monotonic()
       const round = async () => {
         for (const owner of 'abc') idle[owner] = waiting[owner]?.length === 0 ? 0 : (idle[owner] ?? 0) + 1
         const before = clock.monotonic()
         await nextRound()
-        // One slice, and the piece with which it ended.
-        expect(clock.monotonic() - before).toBeLessThan(sliceMs + 3)
+        // A round has 1 slice, or more after a busy one. Each slice may overrun by its last piece.
+        const earned = Math.floor(((before - roundEndedAt) * busyRound.share) / sliceMs)
+        roundEndedAt = clock.monotonic()
+        expect(roundEndedAt - before).toBeLessThan(Math.max(1, earned) * (sliceMs + 3))
         expect(Math.max(...Object.values(idle))).toBeLessThanOrEqual(3)
       }
       for (const { owner, count, pieceMs, rounds } of steps) {
