@@ -26,6 +26,18 @@ const execArgv = ['--wasm-wrapper-tiering-budget=1000000000']
  * it comes first (Node 24.24).
  */
 const tlsFirst = '--import=node:tls'
+/** Most test code runs too briefly to repay the optimizing compiler, and early or parallel collections cost processor time. */
+const thriftyV8 = [
+  '--invocation-count-for-turbofan=30000',
+  '--single-threaded-gc',
+  '--initial-old-space-size=512',
+]
+/**
+ * Node loads these sources itself. Vite's transform would cost processor time, and turn every use of an import into the call of a
+ * getter. Test files and the UI's own code, with its JSX and macros, still need Vite.
+ */
+const nativeSources =
+  /\/(apps\/(node|admin\/locales)|packages\/(api|db))\/.*(?<!\.test|seed|buffer-equality)\.ts$/
 /** The files of a worker share its process, and so its loaded modules and its facility. */
 const sharedWorkers = {
   pool: 'forks',
@@ -33,9 +45,13 @@ const sharedWorkers = {
   unstubGlobals: true,
   unstubEnvs: true,
   restoreMocks: true,
-  execArgv: [...execArgv, tlsFirst],
+  execArgv: [...execArgv, tlsFirst, ...thriftyV8],
 }
-const setupFiles = ['apps/node/test/queue/vitest-setup.ts', 'apps/node/test/property-seed.ts']
+const setupFiles = [
+  'apps/node/test/queue/vitest-setup.ts',
+  'apps/node/test/property-seed.ts',
+  'apps/node/test/buffer-equality.ts',
+]
 const tags = [{ name: 'full', description: 'A slow variation, which only the full tier runs' }]
 const folders = ['packages', 'apps/node', 'apps/admin', 'bench', 'appliance']
 const files = (suffix: string) => folders.map((folder) => `${folder}/**/*.${suffix}`)
@@ -104,6 +120,7 @@ export default defineConfig({
           include: files('test.ts'),
           exclude: [...ignored, ...[...integration, ...packages, ...machines].flatMap(files)],
           ...sharedWorkers,
+          server: { deps: { external: [nativeSources] } },
           maxWorkers,
           sequence: { groupOrder: 1 },
           testTimeout: unitTimeoutMs,

@@ -20,6 +20,7 @@ import { hostnamesOf, publicKeyText } from '../../src/trust/certificates.ts'
 import { bodiesAt, connectAtSite, courierWith, cutLink, expectMerged } from '../edge-harness.ts'
 import { cases } from '../effort.ts'
 import { eventually, testPassword } from '../harness.ts'
+import { seedOr } from '../seed.ts'
 import { sharedNode } from '../shared-facility.ts'
 import { tempFolder } from '../terminal.ts'
 
@@ -215,9 +216,7 @@ test('while the line is cut a member signs in on a device that home knows, and w
 })
 
 test('with the line cut at any byte and both sides killed meanwhile, nothing is lost or doubled, in one order for all', async () => {
-  const seed = Number(process.env.SEED ?? Math.floor(Math.random() * 1e9))
-  console.info(`SEED=${seed}`)
-  const random = randomFrom(seed)
+  const random = randomFrom(seedOr(1))
   const home = shared.node
   const people = [await home.newPerson(), await home.newPerson(), await home.newPerson()]
   const channel = await home.newChannel(people)
