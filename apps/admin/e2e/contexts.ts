@@ -16,6 +16,7 @@ import {
   type Page,
   type ViewportSize,
 } from '@playwright/test'
+import { countContext } from '../../node/test/queue/counts.ts'
 import { skipAnimations } from './animations.ts'
 import { devToolsOf } from './dev-tools.ts'
 import { type Guard, reportViolations } from './guard.ts'
@@ -126,12 +127,14 @@ export class Contexts implements AsyncDisposable {
 
   /** A new context with empty caches. */
   async openCold(options?: BrowserContextOptions): Promise<BrowserContext> {
+    countContext()
     return this.#watch(this.#cleanup.use(await newContext(this.#sources.browser, options)))
   }
 
   /** The context of a new browser process. */
   async launch({ profile = '', trustedHome, ...options }: OwnBrowserOptions): Promise<BrowserContext> {
     const { launchOptions } = this.#sources
+    countContext()
     const context = await chromium.launchPersistentContext(profile, {
       ...launchOptions,
       ...options,

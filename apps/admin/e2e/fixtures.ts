@@ -3,6 +3,8 @@
 import { test as base } from '@playwright/test'
 import { recyclePorts } from '../../node/test/free-ports.ts'
 import { forgetEnded, nodeLogs } from '../../node/test/node-logs.ts'
+import { withoutCounting } from '../../node/test/queue/counts.ts'
+import { takeSlot } from '../../node/test/queue/slot.ts'
 import { Contexts, type WarmContext } from './contexts.ts'
 import { expect } from './expect.ts'
 import { Guard } from './guard.ts'
@@ -13,6 +15,8 @@ export { resize } from './contexts.ts'
 export { expect }
 
 interface TestFixtures {
+  /** The test's place in the queue of all runners. */
+  slot: undefined
   /** When the test fails, prints how each of its nodes ended, and the end of its log. */
   logs: undefined
   /** Fails the test on a request to another host, a violated content security policy or an uncaught error. */
@@ -31,13 +35,23 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
   node: [
     // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the names of the fixtures from the pattern
     async ({}, use) => {
-      await using node = await startNode()
+      await using node = await withoutCounting(startNode)
       await use(node)
     },
     { scope: 'worker' },
   ],
   // biome-ignore lint/correctness/noEmptyPattern: as above
   pool: [({}, use) => use([]), { scope: 'worker' }],
+  slot: [
+    // biome-ignore lint/correctness/noEmptyPattern: as above
+    async ({}, use, info) => {
+      const free = await takeSlot(info.file)
+      await use(undefined)
+      await free()
+    },
+    // The wait for a slot is not part of the test's time.
+    { auto: true, timeout: 0 },
+  ],
   // Before the guard, so that it ends after it and knows of its failure too.
   logs: [
     // biome-ignore lint/correctness/noEmptyPattern: as above

@@ -4,6 +4,7 @@ import { type Browser, type BrowserContext, chromium, type Page, type WebSocket 
 import { CutLine } from '../cut-line.ts'
 import type { Shown } from '../guarantees/ledger.ts'
 import { testPassword } from '../harness.ts'
+import { countContext } from '../queue/counts.ts'
 import type { RunContext } from './run-context.ts'
 import { buttonLabels, markersIn, type Script } from './script.ts'
 import type { Endpoint } from './setups.ts'
@@ -80,6 +81,7 @@ export async function acknowledgeInBrowser(
   { run, endpoint, person }: ScreenOptions,
   notification: Shown,
 ): Promise<void> {
+  countContext()
   await using context = await browser.newContext({ ...contextOptions, serviceWorkers: 'block' })
   await signIn(context, endpoint.node.url, person)
   const page = await context.newPage()
@@ -128,6 +130,7 @@ export class Screen {
     const port = () => Number(new URL(endpoint.node.url).port)
     const wifi = nodeUrl === undefined ? run.cleanup.use(await CutLine.open(port)) : undefined
     const origin = nodeUrl ?? `https://127.0.0.1:${wifi?.port}`
+    countContext()
     const context = run.cleanup.use(await browser.newContext(contextOptions))
     context.setDefaultTimeout(120_000)
     await signIn(context, origin, person)
