@@ -1,7 +1,7 @@
 /** Changes that the comparison reports and that are accepted. Keep each pattern as narrow as its reason. */
 export interface Exception {
   /**
-   * `security`: a deliberate break that closes a hole, announced under "Breaking" in CHANGELOG.md.
+   * `security`: a deliberate break that closes a hole, announced under "Breaking" in CHANGELOG.md. No release after 0.4.0 has one.
    * `harmless`: no existing program is affected, which the comparison cannot prove.
    */
   kind: 'security' | 'harmless'

@@ -1,4 +1,4 @@
-/** Recorded results that were wrong, with their right values. The changelog lists each as a correction. */
+/** Recorded results that have changed, with their current values. The changelog lists each as a correction or a break. */
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
