@@ -106,7 +106,12 @@ test('one person at full speed is told to wait, and others are not', async () =>
 
 test('one person has some live pages, all people leave a reserve for staff', async () => {
   await using server = await startHttp()
-  const open = async (headers: Record<string, string>) => upgradeStatus(server.webSocket('/trpc', headers))
+  const open = (headers: Record<string, string>) => {
+    const socket = server.webSocket('/trpc', headers)
+    // Opening them all can take longer than tRPC waits for the answer to its ping.
+    socket.on('message', (data) => String(data) === 'PING' && socket.send('PONG'))
+    return upgradeStatus(socket)
+  }
   let places = httpBounds.trpcSockets - httpBounds.trpcSocketsForStaff
   for (let person = 0; places > 0; person++) {
     const headers = signIn(server, `person${person}`)
