@@ -30,7 +30,8 @@ const layers = [
     maxUnpackedBytes: 160e6,
     programs: ['/usr/lib/holdfast/etcd/etcd', '/usr/lib/holdfast/node/bin/node'],
   },
-  { name: 'product', maxUnpackedBytes: 55e6, programs: ['/usr/lib/holdfast/app/holdfast.mjs'] },
+  // Each release adds its SDK, which keeps its address.
+  { name: 'product', maxUnpackedBytes: 56e6, programs: ['/usr/lib/holdfast/app/holdfast.mjs'] },
 ].map((layer, index) => ({ ...layer, index }))
 
 interface Descriptor {
