@@ -70,7 +70,7 @@ class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const ranks = [
       /cluster\S*\.integration/,
-      /\/test\/(lab|chaos|integration\/(edge|backup|copies|relay|topology|version-skew))\S*\.integration/,
+      /\/test\/(lab|chaos|integration\/(edge|backup|copies|relay|topology))\S*\.integration/,
       /(replay|oci-contents|site-updates)\.integration/,
       /\.integration/,
       /simulation|property/,

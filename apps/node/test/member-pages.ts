@@ -56,13 +56,11 @@ export async function checkMemberPages({ node, anna, ben, channel, a, b }: Pair)
   })
   expect((await channels.get.query({ id: channel, maxMembers: 1 })).members).toMatchObject([{ id: anna.id }])
   // The sender's own receipt is stored a moment after the message.
-  await vi.waitFor(
-    async () =>
-      expect(new Set((await messages.receipts.query({ channel })).rows)).toEqual(
-        new Set(await messages.marks.query({ channel })),
-      ),
-    { timeout: 30_000 },
-  )
+  const expectSameReceipts = async () =>
+    expect(new Set((await messages.receipts.query({ channel })).rows)).toEqual(
+      new Set(await messages.marks.query({ channel })),
+    )
+  await vi.waitFor(expectSameReceipts, { timeout: 30_000 })
   // The sender and the later member are not recipients.
   const waiting = total - 3
   expect(await messages.receiptCounts.query({ channel, seqs: [1, 2, 99] })).toEqual([

@@ -4,7 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
+import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
+import semver from 'semver'
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { expectResult } from './checks/recorded.ts'
 import { hasClusterFixture, type RecordedQuery } from './fixture.ts'
@@ -14,14 +15,21 @@ import type { ClusterReport } from './update-cluster.ts'
 
 const guardMs = 600_000
 
-/** The site of a recipient who has not answered depends on presence, which a member stores only once a minute. */
-function withoutLastSites(query: RecordedQuery): RecordedQuery {
+/** A recipient's site depends on presence, which a member stores only once a minute. From 0.4.0 on, an answer stores its site. */
+function withoutLastSites(version: string, query: RecordedQuery): RecordedQuery {
   if (query.procedure !== 'alarms.recipients') return query
   const result = query.result as { recipients: AlarmRecipient[] }
   const recipients = result.recipients.map(({ site, ...each }) =>
-    each.acknowledged ? { ...each, site } : each,
+    each.acknowledged && semver.gte(version, '0.4.0') ? { ...each, site } : each,
   )
   return { ...query, result: { ...result, recipients } }
+}
+
+/** Alarms with the same time and sequence number have no defined order. `old-data` checks the order of the list. */
+function sortedById({ procedure }: RecordedQuery, result: unknown): unknown {
+  if (procedure !== 'alarms.list') return result
+  const list = result as { alarms: AlarmView[] }
+  return { ...list, alarms: list.alarms.toSorted((a, b) => a.id.localeCompare(b.id)) }
 }
 
 describe.each(releases.filter(({ version }) => hasClusterFixture(version)))(
@@ -66,8 +74,13 @@ describe.each(releases.filter(({ version }) => hasClusterFixture(version)))(
     })
 
     test('the member that lacked the log returns the recorded content', () => {
-      for (const [index, query] of report.manifest.queries.entries())
-        expectResult(release.version, withoutLastSites(query), report.results[index])
+      for (const [index, query] of report.manifest.queries.entries()) {
+        const recorded = withoutLastSites(release.version, {
+          ...query,
+          result: sortedById(query, query.result),
+        })
+        expectResult(release.version, recorded, sortedById(query, report.results[index]))
+      }
     })
   },
 )

@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from 'node:fs'
+import { globSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { bodiesAt, connectAtSite, courierWith, cutLink } from '../../../test/edge-harness.ts'
@@ -108,7 +108,7 @@ test('repeating a queued message with a file uploads nothing, and the message is
   await anna.login()
   const file = join(tempFolder(), 'leak.txt')
   writeFileSync(file, 'x'.repeat(1024 ** 2))
-  const cachedFiles = () => readdirSync(join(edge.node.dataDir, 'file-cache', 'files')).length
+  const cachedFiles = () => globSync(join(edge.node.dataDir, 'file-cache/files/*')).length
   const before = cachedFiles()
   for (let i = 0; i < 2; i++) await anna('send', channel, 'the leak', '--file', file, '--id', 'leak')
   expect(cachedFiles()).toBe(before + 1)
