@@ -192,7 +192,10 @@ const alertMails: Scenario = async ({ cluster, leader, second: early, third: lat
     await eventually('an alert after the failover', async () => mailed(late) > 0)
     const { alerts } = await cluster.api(late).alerts.list.query()
     expect(alerts).toContainEqual(expect.objectContaining({ code: 'metrics-refused', node: nameOf(early) }))
-    expect(cluster.nodes.map((node) => mailed(node))).toEqual([1, 1, 1])
+    expect(
+      cluster.nodes.map((node) => mailed(node)),
+      mails.join('\n'),
+    ).toEqual([1, 1, 1])
     await eventually('the deferred mails', async () => mailed(late, greyMails) > 0)
     expect(cluster.nodes.map((node) => mailed(node, greyMails))).toEqual([1, 1, 1])
   }
