@@ -124,7 +124,6 @@ export class Web implements Part {
 
   async stop(): Promise<void> {
     await this.#server?.[Symbol.asyncDispose]()
-    this.#scrapes.clear()
   }
 
   /** Ends all subscriptions; the pages find out why at their next call. */
