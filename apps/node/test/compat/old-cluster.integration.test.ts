@@ -63,7 +63,7 @@ describe.each(releases.filter(({ version }) => hasClusterFixture(version)))(
       )
       expect(report.view).toMatchObject({ writable: true, voters: 3 })
       expect(report.view.members.filter(({ chainAgrees }) => chainAgrees === false)).toEqual([])
-      expect(report.auditVerdict).toMatchObject({ ok: true })
+      expect(report.auditVerdict).toMatchObject({ ok: true, faults: [] })
     })
 
     test('they store the same rows as the member at which the release applied the log', () => {

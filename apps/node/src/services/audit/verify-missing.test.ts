@@ -3,6 +3,7 @@ import type Database from 'better-sqlite3'
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { AuditRow } from '../../data/audit-files/segment-format.ts'
+import { aheadMs } from '../../state/agreed-time.ts'
 import { checkpointLimits } from './checkpointer.ts'
 import { TestCluster } from './cluster-fixture.ts'
 import { segmentsOf, testFolder } from './log-fixture.ts'
@@ -64,6 +65,16 @@ it.each([
 })
 
 const { newsMs, tickMs } = checkpointLimits
+
+it('reports nothing while the time of a cluster catches up after an outage', () => {
+  const missing = new MissingCheckpoints()
+  const stoppedAt = Date.UTC(2026, 0, 1)
+  const times = [stoppedAt - newsMs, stoppedAt + aheadMs, stoppedAt + hourMs]
+  for (const [index, at] of times.entries()) missing.event({ seq: index + 1, at, isKey: index === 0 })
+  expect(missing.finish()).toBeNull()
+  missing.event({ seq: 4, at: stoppedAt + 2 * hourMs, isKey: false })
+  expect(missing.finish()).toContain('no checkpoint covers events 1 to 4')
+})
 
 /** Runs of a node, each with the minutes between its events, and whether it stopped before it made a checkpoint of the last ones. */
 const lives = fc.array(

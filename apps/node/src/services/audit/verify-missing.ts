@@ -1,8 +1,12 @@
+import { aheadMs } from '../../state/agreed-time.ts'
 import { checkpointLimits } from './checkpointer.ts'
 import { eventRange } from './verify-faults.ts'
 
-/** Time after an event that no checkpoint covers yet in which one is made, with room for what has to be tried again. */
-const dueMs = checkpointLimits.newsMs + 60_000
+/**
+ * The time from an event to its checkpoint, with 1 minute for retries. After an outage, a cluster's time first advances by
+ * `aheadMs` and only then to the present, and that must count as a single gap.
+ */
+const dueMs = checkpointLimits.newsMs + 60_000 + aheadMs
 /**
  * Events, each this much after the one before, that show that checkpoints are missing. After the first, the node may have
  * ended before it made one; then the next start makes it at once.
