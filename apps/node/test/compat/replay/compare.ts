@@ -84,7 +84,7 @@ export const forbiddenBreaks = (changelog: string): string[] =>
     .map(({ version }) => version)
 
 /**
- * The reason why a result of `release` may not change in this way; null if it may. manual-evidence.test.ts checks the passages of manuals.
+ * The reason why a result of `release` may not change in this way; null if it may. The test `manual-evidence` checks the passages of manuals.
  * @param recorded the release's results of the case
  */
 export function objection(
