@@ -28,9 +28,9 @@ async function runInTerminal(folder: string, block = '') {
   return output
 }
 
-test("the tutorial's alarm rings, escalates and is acknowledged", async ({ page }) => {
+test("the tutorial's alarm rings, escalates and is acknowledged", async ({ page }, testInfo) => {
   await using node = await startNode()
-  const folder = join(dirname(node.dataDir), 'checkout')
+  const folder = testInfo.outputPath('checkout')
   mkdirSync(folder)
   symlinkSync(dirname(holdfast), join(folder, 'bin'))
   const blocks = [...tutorial.matchAll(/^```sh\n(.*?)^```/gms)].map(([, block = '']) =>
