@@ -18,6 +18,7 @@ test('nothing but the change is allowed, over HTTP and the client protocol', asy
   expect(await entered.api.auth.me.query()).toMatchObject({ name: anna.name, mustChange: true })
 
   await entered.api.auth.changePassword.mutate({ current: given, next: `${testPassword} of my own` })
-  expect((await entered.api.channels.list.query()).total).toBe(0)
+  const channel = await node.newChannel([anna])
+  expect((await entered.api.channels.list.query()).rows.map(({ id }) => id)).toContain(channel)
   await node.connect(entered)
 })
