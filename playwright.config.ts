@@ -33,6 +33,8 @@ const browserArgs = [
   '--enable-features=MemoryCacheStrongReference:memory_cache_strong_ref_total_size_threshold/200000000,CDPScreenshotNewSurface,SkipListAccountsWithoutGaiaCookies',
   // The code cache belongs to the HTTP cache, so writing it would be wasted.
   '--v8-cache-options=none',
+  // A page lives too briefly to repay the optimizing compilers and parallel collections, which cost 9 % of a story's processor time.
+  '--js-flags=--no-opt --no-maglev --single-threaded-gc',
 ]
 /** Chromium refuses its sandbox to root, who runs the tests in containers. */
 const rootArgs = process.getuid?.() === 0 ? ['--no-sandbox'] : []
