@@ -58,9 +58,12 @@ first_bytes() { od -An -tx1 -N3 "$1" | text; }
 csv_rows() { python3 -c 'import csv, json, sys; [print(json.dumps(row)) for row in csv.DictReader(sys.stdin)]'; }
 
 # retry COMMAND...: repeats the command until it succeeds, and prints the output of the last attempt.
+# The pause grows from 0.1 to 0.9 s, because each attempt costs about 0.2 s of processor time.
 retry() {
-  local deadline=$((SECONDS + guard_seconds)) output code
-  until output=$("$@" 2> /run/step/retry); code=$?; ((code == 0 || SECONDS > deadline)); do sleep 0.2; done
+  local deadline=$((SECONDS + guard_seconds)) tenths=0 output code
+  until output=$("$@" 2> /run/step/retry); code=$?; ((code == 0 || SECONDS > deadline)); do
+    sleep "0.$((tenths < 9 ? ++tenths : tenths))"
+  done
   cat /run/step/retry >&2
   printf %s "${output:+$output$'\n'}"
   return $code
