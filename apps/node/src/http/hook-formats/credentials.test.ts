@@ -39,6 +39,8 @@ function postedTexts(name: string, value: string): Promise<string[]> {
     textOf(JSON.stringify({ message: 'Fire', extras: { [name]: value } }), json, true),
     textOf(JSON.stringify({ message: 'Fire', rows: [{ [name]: [Number(value)] }] }), json),
     textOf(JSON.stringify({ message: 'Fire', [name]: { value } }), json),
+    textOf(JSON.stringify({ message: 'Fire', fields: [{ name, value }] }), json),
+    textOf(JSON.stringify({ note: 'Fire', params: [{ key: name, value }] }), form),
     textOf(JSON.stringify({ message: 'Fire', url: `https://sms.internal/send?${pair}&to=1` }), json),
     textOf(JSON.stringify({ message: 'Fire', query: `to=1&${pair}` }), json),
     textOf(JSON.stringify(longWhenRendered), 'text/json'),
@@ -62,6 +64,7 @@ test.each([
   ...['pin', 'PIN_code', 'PINcode', 'userPin', 'userpin', 'pinNumber', 'sim-pin', 'lobby_pin', 'input_pin'],
   ...['api_password', 'smspassword', 'password_confirm', 'standby_password', 'intercom_pass', 'ftppass'],
   ...['auth', 'auth[pass]', 'auth.pw', 'secret', 'secret_key', 'token', 'X-Api-Key', 'credentials'],
+  ...['passw', 'pass_admin', 'pin_entered', 'password_temp'],
 ])('the value of the field %s reaches no channel', async (name) => {
   const texts = await postedTexts(name, '4711')
   expect(texts.filter((text) => text.includes('4711'))).toEqual([])
@@ -72,6 +75,7 @@ test.each([
   ...['bypass', 'by_pass', 'bypass_warning', 'BypassCode', 'compass', 'gyrocompass', 'passenger', 'passage'],
   ...['lowPass', 'Engpass', 'ping', 'spindle', 'spin', 'pinion', 'Atropin', 'pwm', 'power', 'secretary'],
   ...['author', 'auth_server', 'key', 'code', 'signature', 'pass_rate', 'pin_state', 'password_expires'],
+  ...['pin_load', 'first_pass_yield'],
 ])('the value of the field %s stays whole', async (name) => {
   const texts = await postedTexts(name, '4711')
   expect(texts.filter((text) => !text.includes('4711') || text.includes('[redacted]'))).toEqual([])
@@ -98,6 +102,21 @@ test.each([
   ],
 ])('%s is posted without its credentials', async (body, type, text) => {
   expect(await textOf(body, type)).toBe(text)
+})
+
+test.each([
+  [{ twistlock_pin: 'not engaged', shear_pin: 'broken' }, 'twistlock_pin: not engaged\nshear_pin: broken'],
+  [{ pin_alarm: 'Duress at door 412' }, 'pin_alarm: Duress at door 412'],
+  [{ PW: '12.5 bar', pass: '71.5%', pin_temp: '412 C' }, 'PW: 12.5 bar\npass: 71.5%\npin_temp: 412 C'],
+  [{ pin: { number: 17, label: 'Smoke hall 2' } }, 'pin.number: 17\npin.label: Smoke hall 2'],
+  [{ auth: { door: 'Gate 4', key: 'k3y' } }, 'auth.door: Gate 4\nauth.key: [redacted]'],
+  [{ name: 'Token ring', value: 'down' }, 'name: Token ring\nvalue: down'],
+  [
+    { pin: '47 11', userPin: 'a1b2', pw: '1234 5678' },
+    'pin: [redacted]\nuserPin: [redacted]\npw: [redacted]',
+  ],
+])('the value decides in %j', async (fields, text) => {
+  expect(await textOf(JSON.stringify(fields), json)).toBe(text)
 })
 
 test.each([

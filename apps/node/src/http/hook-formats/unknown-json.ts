@@ -1,6 +1,11 @@
 /** JSON of no known format, as one `path: value` line per value, with credentials redacted. */
 import { limits } from '@holdfast/api/contract/limits'
-import { type Secrecy, secrecyOf } from '../../platform/credentials/field-names.ts'
+import {
+  pairNameKeys,
+  type Secrecy,
+  secrecyOf,
+  secrecyOfPair,
+} from '../../platform/credentials/field-names.ts'
 import { redactValue } from '../../platform/credentials/redact.ts'
 import {
   fieldsIn,
@@ -60,12 +65,17 @@ function* lines(path: string, value: unknown, depth: number, secrecy: Secrecy = 
   } else if (depth > maxDepth) yield labelled(path, '…')
   else if (!Array.isArray(value))
     for (const [key, child] of Object.entries(value))
-      yield* lines(path === '' ? key : `${path}.${key}`, child, depth + 1, secrecyOf(key, secrecy))
+      yield* lines(path === '' ? key : `${path}.${key}`, child, depth + 1, secrecyIn(value, key, secrecy))
   else if (value.every((each) => typeof each !== 'object')) {
     const list = value.map(shown).join(', ').trim()
     if (list !== '') yield labelled(path, list)
   } else
     for (const [index, child] of value.entries()) yield* lines(`${path}[${index}]`, child, depth + 1, secrecy)
+}
+
+function secrecyIn(object: object, key: string, parent: Secrecy): Secrecy {
+  const name = key === 'value' && pairNameKeys.map((each) => textIn(fieldsIn(object)[each])).find(Boolean)
+  return name ? secrecyOfPair(name, parent) : secrecyOf(key, parent)
 }
 
 export function levelOf(item: unknown): Notification['level'] {

@@ -1,6 +1,6 @@
 /** Replaces the credentials in a sender's fields before they are shown in a channel. All other characters stay as they were sent. */
 import { unescape as percentDecoded } from 'node:querystring'
-import { isCredential, type Secrecy, secrecyOf } from './field-names.ts'
+import { isCredential, pairNameKeys, type Secrecy, secrecyOf, secrecyOfPair } from './field-names.ts'
 
 export const redactionMark = '[redacted]'
 
@@ -67,17 +67,26 @@ const jsonToken = /"([^"\\]*(?:\\.[^"\\]*)*)"?(\s*:)?|[{}[\]]|[^\s"{}[\],:]+/gs
 /** Text that begins like JSON. It need not be valid, and keeps its layout and the digits of its numbers. */
 export function redactJson(text: string): string {
   if (!/^\s*[{[]/.test(text)) return text
-  const enclosing: Secrecy[] = []
+  /** The objects and arrays around the token, each with the name that it has given to its `value`. */
+  const enclosing: { secrecy: Secrecy; pairName?: string }[] = []
   let secrecy: Secrecy = 'none'
+  let key = ''
   return text.replace(jsonToken, (token, content: string | undefined, colon: string | undefined) => {
-    if (content !== undefined && colon !== undefined) secrecy = secrecyOf(content, enclosing.at(-1))
-    else if (token === '{' || token === '[') enclosing.push(secrecy)
+    const parent = enclosing.at(-1) ?? { secrecy: 'none' }
+    if (content !== undefined && colon !== undefined) {
+      key = content
+      secrecy =
+        key === 'value' && parent.pairName
+          ? secrecyOfPair(parent.pairName, parent.secrecy)
+          : secrecyOf(key, parent.secrecy)
+    } else if (token === '{' || token === '[') enclosing.push({ secrecy })
     else {
       const isEnd = token === '}' || token === ']'
       if (isEnd) enclosing.pop()
+      else if (pairNameKeys.includes(key)) parent.pairName ??= content ?? token
       const value = content ?? token
       const shown = isEnd ? value : redactLeaf(secrecy, value)
-      secrecy = enclosing.at(-1) ?? 'none'
+      secrecy = enclosing.at(-1)?.secrecy ?? 'none'
       if (shown !== value) return `"${shown}"`
     }
     return token
