@@ -13,10 +13,10 @@ const yes = /^(true|t|yes|y|on|1|x|wahr|ja|j)$/
 const no = /^(false|f|no|n|off|0|falsch|nein)$/
 /** In a column "Status", these may be codes for something else. */
 const statusCode = /^(f|n|off|0)$/
-const date = /\d[-./]\d\d?[-./]\d/
+const blank = /^([-–]*|n\/?a|never|none|nie)$/i
 const active = /^(enabled|active|aktiv|aktiviert)$/
 const inactive =
-  /^(account|user|konto|benutzer)?(disabled|inactive|notactive|notenabled|deactivated|suspended|blocked|locked|expired|terminated|left|leaver|former|retired|deleted|inaktiv|nichtaktiv|nichtaktiviert|deaktiviert|gesperrt|ausgeschieden|ausgetreten|ehemalig|geloescht)$/
+  /^(account|user|konto|benutzer)?(disabled|inactive|notactive|notenabled|deactivated|suspended|blocked|locked|expired|terminated|left|leaver|former|retired|resigned|dismissed|archived|offboarded|deprovisioned|deleted|inaktiv|nichtaktiv|nichtaktiviert|deaktiviert|gesperrt|ausgeschieden|ausgetreten|ehemalig|geloescht)$/
 
 const objectTypes: readonly (readonly [RegExp, string])[] = [
   [/^computer$/, 'a computer'],
@@ -54,18 +54,20 @@ export function otherObject(row: Row, kinds: Kinds): string | undefined {
 }
 
 /**
- * Reads a cell of the status column. Free text in a column "Status" counts as active; a yes/no column must say one of both.
+ * Reads a cell of the status column. Free text counts as active under "Status", and as a mark under "Disabled", such as a date or a
+ * tick. Under "Enabled", a cell must say yes or no.
  * @returns undefined when the cell is unclear
  */
 export function isActive(cell: string, kind: Kind | undefined): boolean | undefined {
   const key = keyOf(cell)
-  // Also with a remark: "Inactive (since May)".
-  if (inactive.test(key) || inactive.test(keyOf(cell.split(/[^\p{L}]/u, 1)[0] ?? ''))) return false
+  // A remark may follow: "Inactive (since May)".
+  const firstWord = keyOf(cell.split(/[^\p{L}]/u, 1)[0] ?? '')
+  const says = (pattern: RegExp) => pattern.test(key) || (firstWord.length > 1 && pattern.test(firstWord))
+  if (says(inactive)) return false
   if (active.test(key)) return true
-  if (kind === 'disabled')
-    return yes.test(key) || date.test(cell) ? false : no.test(key) || cell === '' ? true : undefined
+  if (kind === 'disabled') return says(no) || blank.test(cell)
   if (kind === 'status') return !no.test(key) || statusCode.test(key)
-  return yes.test(key) ? true : no.test(key) ? false : undefined
+  return yes.test(key) ? true : says(no) ? false : undefined
 }
 
 export const statusKinds = ['enabled', 'disabled', 'status'] as const

@@ -34,7 +34,8 @@ const titles = {
   otherPassword: 'Initial password; Passwort; Kennwort; Startpasswort; Initialpasswort',
   id: 'ID',
   enabled: 'Enabled; Account enabled; Active; Is active; Aktiv; Aktiviert',
-  disabled: 'Disabled; Account disabled; Inactive; Block credential; Deaktiviert; Inaktiv; Gesperrt',
+  disabled:
+    'Disabled; Account disabled; Inactive; Deactivated; Suspended; Blocked; Locked; nsAccountLock; Block credential; Deaktiviert; Inaktiv; Gesperrt',
   status: 'Status; Account status; User status; Employee status; Employment status; Kontostatus',
   distinguishedName: 'DN; distinguishedName',
   objectClass: 'objectClass',
