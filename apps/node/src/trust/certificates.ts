@@ -63,6 +63,12 @@ export function validity(certificatePem: string): Validity {
   return { from: certificate.validFromDate.getTime(), until: certificate.validToDate.getTime() }
 }
 
+/** The host names and IP addresses that a certificate is for. */
+export function hostsOf(certificatePem: string): string[] {
+  const { subjectAltName = '' } = new X509Certificate(certificatePem)
+  return subjectAltName.split(', ').flatMap((name) => /^(?:DNS|IP Address):(.+)$/.exec(name)?.[1] ?? [])
+}
+
 /** The host names that a certificate is for. */
 export function hostnamesOf(certificatePem: string): string[] {
   const { subjectAltName = '' } = new X509Certificate(certificatePem)

@@ -14,9 +14,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect, createServer } from 'node:tls'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { hostnamesOf, validity } from './certificates.ts'
+import { hostnamesOf, hostsOf, validity } from './certificates.ts'
 import { TrustFileError } from './errors.ts'
-import { createTrust, loadOrRenewTrust, loadTrust, type Trust, trustPaths } from './files.ts'
+import { createTrust, limitTrust, loadOrRenewTrust, loadTrust, type Trust, trustPaths } from './files.ts'
 
 const nowMs = Date.now()
 const dayMs = 24 * 3600_000
@@ -48,6 +48,15 @@ describe('trust files', () => {
     expect(readdirSync(paths.folder).sort()).toEqual(['ca.pem', 'node.pem'])
     for (const file of [paths.authority, paths.node]) expect(statSync(file).mode & 0o777).toBe(0o600)
     expect(loadTrust(data, nowMs)).toEqual(made)
+  })
+
+  it('get a new node certificate when the CA no longer permits one of its addresses', async () => {
+    await limitTrust(data, ['192.0.2.2'], nowMs)
+    const before = await loadOrRenewTrust(data, { ...names, ipAddresses: ['127.0.0.1', '192.0.2.2'], nowMs })
+    expect(hostsOf(before.node.certificate)).toContain('192.0.2.2')
+    await limitTrust(data, [], nowMs)
+    const { node } = await loadOrRenewTrust(data, { ...names, nowMs })
+    expect(hostsOf(node.certificate)).toEqual(['localhost', 'alpha.local', '127.0.0.1'])
   })
 
   it('are not made a second time', async () => {

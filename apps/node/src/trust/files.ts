@@ -17,7 +17,7 @@ import {
   limitAuthority,
   type NodeRequest,
 } from './ca.ts'
-import { hasUriName, issuedBy, keyHash, keyMatches, renewalDue, validity } from './certificates.ts'
+import { hasUriName, hostsOf, issuedBy, keyHash, keyMatches, renewalDue, validity } from './certificates.ts'
 import { fitsClock } from './clock-ahead.ts'
 import { TrustFileError } from './errors.ts'
 import { permits, permittedNames, permittedOf, permittedWith } from './name-constraints.ts'
@@ -171,8 +171,6 @@ export async function limitTrust(
   const paths = trustPaths(dataFolder)
   const before = readPair(paths.authority)
   const permitted = permittedWith(publicNames)
-  // Until now it has issued for any name.
-  if (permittedNames(before.certificate) === null) rmSync(paths.node, { force: true })
   await writePair(paths.authority, await limitAuthority(before, { permitted, nowMs }))
 }
 
@@ -346,10 +344,12 @@ export function serves(
   const parsed = new X509Certificate(certificate)
   // None lasts longer than the authority.
   const isLast = parsed.validTo === new X509Certificate(authority).validTo
+  const permitted = permittedNames(authority)
   return (
     request.nowMs >= parsed.validFromDate.getTime() &&
     (isLast || !renewalDue(certificate, request.nowMs)) &&
-    !(hasUriName(certificate) && permittedNames(authority) !== null) &&
+    !(hasUriName(certificate) && permitted !== null) &&
+    hostsOf(certificate).every((host) => permits(permitted, host)) &&
     request.hostnames.every((name) => parsed.checkHost(domainToASCII(name)) !== undefined) &&
     request.ipAddresses.every((address) => parsed.checkIP(address) !== undefined)
   )

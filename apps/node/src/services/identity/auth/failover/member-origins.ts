@@ -1,10 +1,10 @@
-import { X509Certificate } from 'node:crypto'
 import { hostOf } from '@holdfast/api/contract/domain'
 import type { FailoverNode } from '@holdfast/api/contract/failover'
 import { httpsUrl } from '../../../../platform/addresses.ts'
 import type { Directory, NodeRecord } from '../../../../state/directory.ts'
 import { supports } from '../../../../state/feature-gates.ts'
 import { ownSiteName, siteNamesOf } from '../../../../state/site-names.ts'
+import { hostsOf } from '../../../../trust/certificates.ts'
 
 /** A node may also listen here, through socket activation or a load balancer. */
 const defaultHttpsPort = 443
@@ -68,7 +68,5 @@ const originOf = (host: string, port: number): string | undefined => URL.parse(h
 
 function certifiedHosts(pem: string): string[] {
   // A member that is still joining has none.
-  if (!pem.includes('BEGIN CERTIFICATE')) return []
-  const { subjectAltName = '' } = new X509Certificate(pem)
-  return subjectAltName.split(', ').flatMap((name) => /^(?:DNS|IP Address):(.+)$/.exec(name)?.[1] ?? [])
+  return pem.includes('BEGIN CERTIFICATE') ? hostsOf(pem) : []
 }
