@@ -131,7 +131,7 @@ const noFile = (): never => {
 }
 
 export async function startHttp(overrides: Partial<HttpDependencies> = {}): Promise<TestServer> {
-  const tls = overrides.tls ?? (await sharedTls)
+  const tls = overrides.tls ?? { ...(await sharedTls) }
   const seen: Seen = { logins: 0, logouts: 0, credentials: [], clients: [], subscriptions: 0 }
   const sessions = new Map([[testToken, testCaller()]])
   const http = new HttpServer({
