@@ -51,12 +51,16 @@ export class Queue implements Disposable {
     }
   }
 
-  #startNext(): void {
-    if (this.#running === this.#options.slots) return
+  /** Starts the next waiting file even if all slots are taken. */
+  startExtra(): void {
     const next = this.#waiting.sort((a, b) => a.rank - b.rank).shift()
     if (next === undefined) return
     this.#running += 1
     next.start()
+  }
+
+  #startNext(): void {
+    if (this.#running < this.#options.slots) this.startExtra()
   }
 
   async #serve(socket: Socket): Promise<void> {

@@ -8,6 +8,7 @@ import { root } from '../lib/prepare.mjs'
 import { seconds } from '../lib/run.mjs'
 import budgets from './budget.json' with { type: 'json' }
 import { countLines, overruns } from './budget.ts'
+import { whenIdle } from './idle.ts'
 import { type FileCost, Queue } from './queue.ts'
 import type { Sums } from './reports.ts'
 import { type Group, type Plan, resultsFolder, runGroup, runsAlone } from './runners.ts'
@@ -46,6 +47,7 @@ async function runAll(): Promise<void> {
     rankOf: (file) => order.findIndex((pattern) => pattern.test(file)),
     onDone: record,
   })
+  using _filling = whenIdle(() => queue.startExtra())
   const runOne = async (group: Group) => {
     const sums = await runGroup(group, plan, queue).catch((error: Error) => ({
       passed: 0,
