@@ -13,7 +13,7 @@ const yes = /^(true|t|yes|y|on|1|x|wahr|ja|j)$/
 const no = /^(false|f|no|n|off|0|falsch|nein)$/
 /** In a column "Status", these may be codes for something else. */
 const statusCode = /^(f|n|off|0)$/
-const blank = /^([-–]*|n\/?a|never|none|nie)$/i
+const unmarked = /^([-–]*|n\/?a|never|none|nie|unlocked|unblocked|entsperrt|(not|nicht)\s.*)$/i
 const active = /^(enabled|active|aktiv|aktiviert)$/
 const inactive =
   /^(account|user|konto|benutzer)?(disabled|inactive|notactive|notenabled|deactivated|suspended|blocked|locked|expired|terminated|left|leaver|former|retired|resigned|dismissed|archived|offboarded|deprovisioned|deleted|inaktiv|nichtaktiv|nichtaktiviert|deaktiviert|gesperrt|ausgeschieden|ausgetreten|ehemalig|geloescht)$/
@@ -65,7 +65,7 @@ export function isActive(cell: string, kind: Kind | undefined): boolean | undefi
   const says = (pattern: RegExp) => pattern.test(key) || (firstWord.length > 1 && pattern.test(firstWord))
   if (says(inactive)) return false
   if (active.test(key)) return true
-  if (kind === 'disabled') return says(no) || blank.test(cell)
+  if (kind === 'disabled') return says(no) || unmarked.test(cell)
   if (kind === 'status') return !no.test(key) || statusCode.test(key)
   return yes.test(key) ? true : says(no) ? false : undefined
 }

@@ -134,7 +134,9 @@ class Mapper {
     const used = Object.values(this.columns)
     for (const kind of wanted) {
       const found = this.kinds.flatMap((each, column) => (each === kind ? [column] : []))
-      if (found.length > 0 && !found.some((column) => used.includes(column))) return this.single(found)
+      if (found.length === 0 || found.some((column) => used.includes(column))) continue
+      // "Disabled" and "Locked" may differ, because a mark in either one skips the person.
+      return kind === 'disabled' ? found[0] : this.single(found)
     }
     return undefined
   }
