@@ -1,5 +1,5 @@
-import { mkdirSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { breakDiskSpaceJob } from '../../node/test/failing-job.ts'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { nodeName, startNode } from './node.ts'
@@ -79,9 +79,7 @@ test('the Logs tab follows the log across a restart, filters it and downloads it
   await test.step('the Status tab shows a failing job, and the other jobs on request', async () => {
     await page.goto(`${node.url}/nodes?id=${nodeName}`)
     await expect(page.getByText('No job is failing')).toBeVisible()
-    // The job cannot write the disk reserve over a folder.
-    rmSync(join(node.dataDir, 'ballast'))
-    mkdirSync(join(node.dataDir, 'ballast'))
+    breakDiskSpaceJob(node.dataDir)
     await expect(page.getByText('1 job is failing')).toBeVisible({ timeout: 60_000 })
     const jobs = page.getByRole('list', { name: 'Background jobs' }).getByRole('listitem')
     await expect(jobs).toHaveText([/^Disk space check.*EISDIR/])

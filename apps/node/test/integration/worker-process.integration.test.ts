@@ -1,7 +1,7 @@
 /** Features of a node whose messaging runs in a worker process, with a gateway. */
 import { execFile } from 'node:child_process'
 import { createSocket } from 'node:dgram'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { heartbeatUrl } from '@holdfast/api/contract/heartbeats'
@@ -15,6 +15,7 @@ import {
   nextRing,
 } from '../../src/services/alarms/runtime/runtime-fixture.ts'
 import { startEdge } from '../edge-harness.ts'
+import { breakDiskSpaceJob } from '../failing-job.ts'
 import { freePort } from '../free-ports.ts'
 import { eventually, ownerName, startNode, type TestNode } from '../harness.ts'
 import { Daemon } from '../node-process.ts'
@@ -143,10 +144,8 @@ test('the command and the metrics show the failing jobs of the main process and 
   const failing = async () =>
     (await node.owner.api.nodeJobs.list.query({})).filter(({ error }) => error !== null)
 
-  // Both processes keep the disk reserve in this file.
-  const ballast = join(node.dataDir, 'ballast')
-  rmSync(ballast)
-  mkdirSync(ballast)
+  // Both processes keep the same disk reserve.
+  const repair = breakDiskSpaceJob(node.dataDir)
   await eventually('both jobs fail', async () => (await failing()).length === 2)
   const jobs = await holdfast.json('node', 'jobs')
   expect(jobs.slice(0, 3)).toMatchObject([
@@ -159,7 +158,7 @@ test('the command and the metrics show the failing jobs of the main process and 
   expect(metrics).toContain('holdfast_job_failing{name="disk-space"} 1\n')
   expect(metrics).toContain('holdfast_job_failing{name="disk-space",worker="messaging"} 1\n')
 
-  rmSync(ballast, { recursive: true })
+  repair()
   await eventually('both jobs recover', async () => (await failing()).length === 0)
   expect(await node.metrics(node.owner)).toMatch(
     /^holdfast_job_last_success_timestamp_seconds\{name="disk-space"\} \d{10}/m,
