@@ -111,6 +111,8 @@ test('a courier carries messages both ways in a file, twice as well as once, and
   expect(await courier('import', home)).toEqual({ isHome: true, entries: 1, refused: 0 })
   await expect(home.api(leaving.token).auth.me.query()).rejects.toMatchObject({ code: 'session-ended' })
   expect(await atHome.next('entry', ({ body }) => body === 'carried')).toMatchObject({ from: anna.id })
+  // Receipts are committed a moment after the import, and only while their reader is a member.
+  await author.next('marks', ({ person }) => person === carl.id)
   expect(await courier('import', edge.node)).toMatchObject({ isHome: false, entries: 1 })
   await client.next('entry', ({ body }) => body === 'carried')
   copyFileSync(`${file}.first`, file)
@@ -123,9 +125,8 @@ test('a courier carries messages both ways in a file, twice as well as once, and
   await courier('import', edge.node)
   await courierWith(`${file}.older`)('import', edge.node)
   expect(JSON.stringify(await there.api.channels.get.query({ id: channel }))).not.toContain(carl.id)
-  // Marks have crossed both ways.
+  // The core's read receipts have reached the site.
   expect(await client.next('marks', ({ person }) => person === ben.id)).toMatchObject({ read: 1 })
-  await author.next('marks', ({ person }) => person === carl.id)
   edge.line.repair()
   await client.next('notice', ({ code, level }) => code === 'home' && level === 'info')
   const expected = ['1 connected', '2 from home', '3 carried']
