@@ -44,12 +44,15 @@ test('nothing but the address of a node becomes a link', async () => {
   expect((await import('./other-nodes.ts')).otherNodes()).toEqual([])
 })
 
-test('the node that a page has failed over to stays in the list', async () => {
+test('the node that sent a list stays in it', async () => {
   const { otherNodes, rememberNodes } = await import('./other-nodes.ts')
   const one = { name: 'kaldvik-1', url: 'https://10.0.0.1:7443' }
-  rememberNodes([two])
-  rememberNodes([two], two.url)
-  expect(otherNodes()).toEqual([two])
-  rememberNodes([one], two.url)
+  const three = { name: 'kaldvik-3', url: 'https://10.0.0.3:7443' }
+  rememberNodes([two, three], one.name)
+  expect(otherNodes()).toEqual([two, three])
+  rememberNodes([one, three], two.name)
+  expect(otherNodes()).toMatchObject([two, one, three])
+  // The third node has been removed.
+  rememberNodes([one], two.name)
   expect(otherNodes()).toMatchObject([two, one])
 })

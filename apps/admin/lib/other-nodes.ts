@@ -18,9 +18,9 @@ let nodes: readonly OtherNode[] | null = null
 const listeners = new Set<() => void>()
 const none: readonly OtherNode[] = []
 
-/** @param source the URL of the node that sent the list after a failover. It does not list itself, so its entry is kept. */
-export function rememberNodes(others: readonly OtherNode[], source: string | null = null): void {
-  const kept = otherNodes().filter(({ url }) => url === source && !others.some((each) => each.url === url))
+/** @param sender the name of the node that sent the list. It does not list itself, so its entry is kept. */
+export function rememberNodes(others: readonly OtherNode[], sender: string | null = null): void {
+  const kept = otherNodes().filter(({ name }) => name === sender)
   const next = [...kept.map((node) => ({ ...node, isHeard: true })), ...others]
     .filter(isNode)
     .slice(0, mostNodes)

@@ -12,7 +12,6 @@ import { UnreachableBanner } from '../../components/unreachable-banner.tsx'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { browserKeyOptions } from '../../lib/call-proof.ts'
 import { failureOf, signedOutCodes } from '../../lib/errors.ts'
-import { failoverNode } from '../../lib/failover/current-node.ts'
 import { rememberNodes } from '../../lib/other-nodes.ts'
 import { paths } from '../../lib/paths.ts'
 import { reachability, subscribeReachability, watchReachability } from '../../lib/reachability.ts'
@@ -59,8 +58,8 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   useEffect(() => {
     if (me.data === undefined) return
     hadSession.current = true
-    // A stored list omits the node that sent it, which may be the only one left.
-    if (!isRestored) rememberNodes(me.data.others, failoverNode())
+    // A restored list is no newer than the remembered one.
+    if (!isRestored) rememberNodes(me.data.others, me.data.answeredBy)
   }, [me.data, isRestored])
   const others = me.data?.others.map(({ url }) => url) ?? []
   useFailoverCredential(leaving || others.length === 0 ? null : [me.data?.sessionId, ...others].join())

@@ -107,13 +107,14 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
       hostHeader,
       clientAddresses(core.directory, folder.identity.nodeId, (id) => cluster.log.reports.alive(id)),
     )
+  const memberName = () => core.directory.nodes.get(folder.identity.nodeId)?.name
   const isReachable = (id: string) => cluster.attendance.isThere(id)
   parts.use([
     ...coreParts(shared, options, { lost, files, backups, pagerFeed, edges, fileCopies, isReachable }),
     updates,
     sites,
     new ClusterRollout({ core, cluster, machines, updates }),
-    { name: 'members', api: { cluster: service, others, failover: shared.failover } },
+    { name: 'members', api: { cluster: service, others, memberName, failover: shared.failover } },
     new CoreTransport(shared, cluster),
     web,
     gateway,

@@ -77,7 +77,10 @@ test(
     await cluster.settled()
     // A session that was opened anywhere is good everywhere, at once.
     const { token } = await second.signIn(cluster.first.owner.name)
-    expect((await third.api(token).auth.me.query()).name).toBe(cluster.first.owner.name)
+    expect(await third.api(token).auth.me.query()).toMatchObject({
+      name: cluster.first.owner.name,
+      answeredBy: 'node3',
+    })
     for (const node of cluster.nodes) await say(node, channel, [`by ${node.port}`])
     await cluster.settled()
     const all = ['alone', ...cluster.nodes.map((node) => `by ${node.port}`)]

@@ -68,6 +68,8 @@ export interface OtherNode {
 export interface Services {
   /** The other members of the cluster, for clients to use when this node is away. Absent on a single node. */
   others?: (host?: string) => OtherNode[]
+  /** The name under which the other members list this node. Only on a cluster member. */
+  memberName?: () => string | undefined
   /** Only on a cluster member. */
   failover?: FailoverApi | null
   security: {

@@ -40,6 +40,8 @@ export const auth = router({
   me: procedure.query(({ ctx }) => ({
     ...ctx.caller,
     others: ctx.services.others?.(ctx.origin.host) ?? [],
+    /** The cluster member that answers, which `others` omits. */
+    answeredBy: ctx.services.memberName?.() ?? null,
     storeUntil: ctx.services.auth.storeUntil(ctx.caller),
     signedInAt: ctx.services.auth.signedInAt(ctx.caller),
     providers: ctx.services.auth.providers(ctx.caller),
