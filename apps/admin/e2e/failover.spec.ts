@@ -32,10 +32,7 @@ function followPort(page: Page): () => number {
   return () => port
 }
 
-test('a chat continues at another node, returns, and warns when no node is left', async ({
-  contexts,
-  guard,
-}) => {
+test('a chat continues at another node, returns, and warns when no node is left', async ({ contexts }) => {
   test.setTimeout(testTimeoutMs)
   await using first = await startNode({ inCluster: true })
   await using second = await startNode({ inCluster: true, isSetUp: false })
@@ -76,9 +73,6 @@ test('a chat continues at another node, returns, and warns when no node is left'
     }
     const newest = expect.stringContaining(`:${third.port}`)
     await expect.poll(() => page.evaluate(policies), slow).toEqual([newest, newest])
-    // The page asks each silent member for unstored alarms. One that is still joining has none, and is not yet in any policy.
-    const others = guard.faults.filter((fault) => !fault.includes('/trpc/alarms.unstored'))
-    guard.faults.splice(0, guard.faults.length, ...others)
   })
 
   await test.step('a frozen node: the unsent message, its files and an alarm', async () => {

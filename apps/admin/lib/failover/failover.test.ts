@@ -69,6 +69,23 @@ test('a node that joins or changes its address after the page was loaded is made
   expect(await call('/trpc/auth.me')).toBe(joined)
 })
 
+test('a node that has joined gets no request until the content security policy allows it', async () => {
+  const joined = 'https://four'
+  const modes: Record<string, Mode> = { [own]: 'dead', [second]: 'dead', [third]: 'dead', [joined]: 'up' }
+  const { call, sent, failover, nodes, allowNodes } = await page(modes)
+  const frame = Promise.withResolvers<void>()
+  allowNodes.mockReturnValue(frame.promise)
+  nodes.push({ name: 'four', url: joined, addedAt: Date.now() })
+  const renewal = failover.renew(async () => null)
+  await vi.waitUntil(() => allowNodes.mock.calls.length > 0)
+  expect(await failover.queryAt(['four'], 'q', null)).toEqual([])
+  expect(await call('/trpc/auth.me')).toBe('failed')
+  expect(sent.filter(({ url }) => url.startsWith(joined))).toEqual([])
+  frame.resolve()
+  await renewal
+  expect(await failover.queryAt(['four'], 'q', null)).toEqual([[joined, `${joined}/trpc/q`]])
+})
+
 test.each(['dead', 'silent'] as const)(
   'a query at a %s node is answered by the next that accepts the token',
   async (mode) => {

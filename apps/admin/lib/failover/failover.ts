@@ -60,6 +60,8 @@ export class Failover {
   readonly #lost = new Map<string, AbortController>()
   /** Cancel the queries that await a response. */
   readonly #queries = new Set<() => void>()
+  /** The nodes that the content security policy may block until `allowNodes` has ended. */
+  readonly #pending = new Set<string>()
   #credential: Credential | null
   /** The nodes in the page's content security policy; null before the first renewal. */
   #original: string[] | null = null
@@ -88,9 +90,12 @@ export class Failover {
     this.#original ??=
       renewed?.nodes.filter(({ addedAt }) => addedAt < loadedAt - joinMs).map(({ url }) => url) ?? []
     this.#credential = renewed
+    const later = renewed?.nodes.map(({ url }) => url).filter((url) => !this.#original?.includes(url)) ?? []
+    for (const url of later) this.#pending.add(url)
     try {
-      await this.#o.allowNodes(this.#others().filter((url) => !this.#original?.includes(url)))
+      await this.#o.allowNodes(later)
     } finally {
+      for (const url of later) this.#pending.delete(url)
       this.#followed?.nodes.learn(this.#others())
     }
   }
@@ -139,7 +144,7 @@ export class Failover {
    * @returns the results by URL, without those of nodes that fail
    */
   async queryAt<T>(names: string[], procedure: string, deviceKey: DeviceKey | null): Promise<[string, T][]> {
-    const named = this.#credential?.nodes.filter(({ name }) => names.includes(name)) ?? []
+    const named = this.#nodes().filter(({ name }) => names.includes(name))
     const urls = [this.#o.origin, ...named.map(({ url }) => url)].filter((url) => url !== this.#current)
     const ask = async (url: string): Promise<[string, T]> => {
       const signal = AbortSignal.timeout(searchTimeoutMs)
@@ -198,8 +203,12 @@ export class Failover {
     }
   }
 
+  #nodes(): Credential['nodes'] {
+    return this.#credential?.nodes.filter(({ url }) => !this.#pending.has(url)) ?? []
+  }
+
   #others(): string[] {
-    return this.#credential?.nodes.map(({ url }) => url) ?? []
+    return this.#nodes().map(({ url }) => url)
   }
 
   #lostSignal(url: string): AbortSignal {
