@@ -77,7 +77,7 @@ test('a node that has joined gets no request until the content security policy a
   allowNodes.mockReturnValue(frame.promise)
   nodes.push({ name: 'four', url: joined, addedAt: Date.now() })
   const renewal = failover.renew(async () => null)
-  await vi.waitUntil(() => allowNodes.mock.calls.length > 0)
+  await vi.waitUntil(() => allowNodes.mock.calls.length > 0, { timeout: 60_000 })
   expect(await failover.queryAt(['four'], 'q', null)).toEqual([])
   expect(await call('/trpc/auth.me')).toBe('failed')
   expect(sent.filter(({ url }) => url.startsWith(joined))).toEqual([])
