@@ -10,11 +10,18 @@ import { api } from '../../lib/api.ts'
 import { AddressField, useOwnAddresses } from './address-field.tsx'
 import { restarting } from './refresh.ts'
 
-export function CreateClusterDialog({ onClose, onRestart }: { onClose: () => void; onRestart: () => void }) {
+interface CreateClusterProps {
+  /** The node's setting `clusterAddress`. */
+  configured: string | null
+  onClose: () => void
+  onRestart: () => void
+}
+
+export function CreateClusterDialog({ configured, onClose, onRestart }: CreateClusterProps) {
   const offered = useOwnAddresses()
   const form = useSchemaForm({
     schema: clusterAddress,
-    values: { address: offered[0]?.address ?? '' },
+    values: { address: configured ?? offered[0]?.address ?? '' },
     send: async (place) => {
       await restarting(api.cluster.create.mutate(place))
       onRestart()
@@ -28,11 +35,15 @@ export function CreateClusterDialog({ onClose, onRestart }: { onClose: () => voi
           clients reconnect automatically. You can then add the other nodes.
         </Trans>
       </Content>
-      <AddressField
-        field={form.field('address')}
-        label={t`Address for the other nodes to connect to`}
-        offered={offered}
-      />
+      {configured === null ? (
+        <AddressField
+          field={form.field('address')}
+          label={t`Address for the other nodes to connect to`}
+          offered={offered}
+        />
+      ) : (
+        <Content component="p">{t`The other nodes will connect to ${configured}, the node’s cluster address.`}</Content>
+      )}
     </FormDialog>
   )
 }

@@ -42,7 +42,11 @@ const backoffMaxMs = 5_000
 /** With the 1.5 s for the reply, another node is dialled at most 3.5 s after a node has gone silent. */
 const clusterIdleMs = 2_000
 
-const isCluster = () => queryClient.getQueryData(trpc.auth.me.queryKey())?.others.length !== 0
+/** A member behind a load balancer lists no other nodes. */
+function isCluster(): boolean {
+  const me = queryClient.getQueryData(trpc.auth.me.queryKey())
+  return me?.others.length !== 0 || Boolean(me.answeredBy)
+}
 
 interface Stores {
   messaging: Messaging

@@ -14,6 +14,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'create a node with its keys, databases and first owner',
     load: async () => (await import('./node/init.ts')).initCommand(),
   },
+  'setup-file': {
+    summary: 'write the set-up file with which containers form a cluster unattended',
+    load: async () => (await import('./node/setup-file.ts')).setupFileCommand(),
+  },
   serve: {
     summary: 'run a node',
     load: async () => (await import('./node/serve.ts')).serveCommand(),

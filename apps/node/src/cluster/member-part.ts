@@ -102,28 +102,23 @@ export class MemberPart implements Part {
 }
 
 /**
- * Keeps /readyz back until this node takes part in its cluster: for a while when it has reached another member, and else for
- * as long as it has not. A node that was removed while it was off knows nothing of that before it reaches one.
+ * Delays /readyz until this node participates in its cluster, but not for ever: the only survivor of a power cut must spool alarms.
+ * A new node gets no traffic until it has the CA key, which only voters receive, because its first certificate lacks the public names.
  */
-export function joining({ clock }: Authority, cluster: ClusterNode): Part {
+export function joining({ clock, folder }: Authority, cluster: ClusterNode): Part {
   let startedMs = 0
-  let hasMet = false
-  const why = (): string | null => {
-    if (cluster.log.hasJoinedIn) return null
-    hasMet ||= cluster.links.state().some(({ connected, heard }) => connected || heard)
-    if (hasMet && clock.monotonic() - startedMs >= joinPatienceMs) return null
-    return hasMet
-      ? 'the node is not yet participating in its cluster'
-      : 'the node has not reached another cluster member since it started'
-  }
   return {
     name: 'joining',
     start: () => {
       startedMs = clock.monotonic()
     },
     status: () => {
-      const reason = why()
-      return { unready: reason === null ? null : { reason } }
+      const isStarting = !cluster.log.hasJoinedIn && clock.monotonic() - startedMs < joinPatienceMs
+      const isNew = folder.trust.authority.key === null && cluster.peers().length > 0
+      return {
+        unready: isStarting ? { reason: 'the node is not yet participating in its cluster' } : null,
+        noTraffic: isNew ? 'the node is not a voter yet' : null,
+      }
     },
   }
 }

@@ -31,6 +31,20 @@ const publicNameSchema = z
   })
 const portSchema = z.int().min(0).max(65_535)
 
+/** Splits `HOST`, `HOST:PORT`, `[IPv6]:PORT` or a bare IPv6 address. */
+export function hostAndPort(text: string): { host: string; port: number | null } {
+  const [, host = text, port] = /^\[(.+)\](?::(\d+))?$/.exec(text) ?? /^([^:]+):(\d+)$/.exec(text) ?? []
+  return { host: host.replace(/\.$/, '').toLowerCase(), port: port === undefined ? null : Number(port) }
+}
+const nodeAddressSchema = z.string().refine(
+  (text) => {
+    const { host, port } = hostAndPort(text)
+    return publicNameSchema.safeParse(host).success && portSchema.min(1).nullable().safeParse(port).success
+  },
+  { error: 'must be a host name or an IP address, with an optional port' },
+)
+const maxClusterNodes = 7
+
 /** What the processes of a node can share out among them. */
 export const services = [
   'log',
@@ -123,6 +137,14 @@ export const configSchema = z
       .describe(
         'File with the code from `holdfast grant create gateway`. With an empty data folder, the node joins that facility as a gateway: a stateless edge node that accepts no messages while its link to the core is down.',
       ),
+    setupFile: z
+      .string()
+      .min(1)
+      .nullable()
+      .default(null)
+      .describe(
+        'Set-up file, as written by `holdfast setup-file`. With it, an empty node creates the facility or joins the `clusterNodes` unattended. Changes need no restart.',
+      ),
     uiDir: z
       .string()
       .min(1)
@@ -143,6 +165,13 @@ export const configSchema = z
       .default(null)
       .describe(
         'Host name or address at which other cluster nodes reach this node. It is also added to the certificate. `null`: the address specified when the node joined, or its first LAN address.',
+      ),
+    clusterNodes: z
+      .array(nodeAddressSchema)
+      .max(maxClusterNodes)
+      .default([])
+      .describe(
+        'The `clusterAddress` of every node, each with `:PORT` if its HTTPS port differs from this node’s. An empty node looks there for its facility. Only the first node in the list creates one.',
       ),
     peerPort: portSchema
       .min(1)
@@ -200,6 +229,17 @@ export const configSchema = z
       .describe(
         'Addresses and networks (`10.0.0.0/8`) of proxies in front of this node. The node trusts the client address that they report by PROXY protocol version 2 or in `X-Forwarded-For`.',
       ),
+    failover: z
+      .enum(['clients', 'load-balancer'])
+      .default('clients')
+      .describe(
+        'Who selects another node when one fails. `clients`: the node tells clients the addresses of all nodes. `load-balancer`: clients keep the address that they have, because they cannot reach single nodes.',
+      ),
+    shutdownDelayMs: integerIn(settingRanges.shutdownDelayMs)
+      .default(0)
+      .describe(
+        'Time in ms for which the node keeps serving after SIGTERM while `/readyz/traffic` and `/readyz/writable` fail, so that a load balancer stops sending it new connections first.',
+      ),
     maxConnections: integerIn(settingRanges.connections)
       .default(limits.connections)
       .describe(
@@ -242,6 +282,10 @@ export const configSchema = z
   .refine((config) => config.tlsKeyFile === null || config.tlsCertFile !== null, {
     path: ['tlsKeyFile'],
     error: 'it requires tlsCertFile',
+  })
+  .refine((config) => config.clusterNodes.length === 0 || config.clusterAddress !== null, {
+    path: ['clusterNodes'],
+    error: 'it requires clusterAddress',
   })
   .refine((config) => config.raftElectionMs >= 5 * config.raftHeartbeatMs, {
     path: ['raftElectionMs'],

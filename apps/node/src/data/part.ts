@@ -74,6 +74,10 @@ export interface Unready {
 export interface Status {
   /** Why no client is to come now; null: they may. The first part that has a reason is heard. */
   unready: Unready | null
+  /** Why a load balancer must not send traffic here, although the node answers; null: it may. The first reason counts. */
+  noTraffic: string | null
+  /** No node has a facility yet, and a person has to reach this one to create it. */
+  awaitsSetUp: boolean
   /** Why it can only be read, although it serves, in one line; null: it takes changes. */
   readOnly: string | null
   /** Nodes of the cluster that vote, and how many of them answer; null: this node is alone. */
@@ -97,6 +101,8 @@ export interface Status {
 
 const nothing: Status = {
   unready: null,
+  noTraffic: null,
+  awaitsSetUp: false,
   readOnly: null,
   cluster: null,
   joined: true,
@@ -125,6 +131,7 @@ export class Parts {
   /** Prepared and not yet started. */
   readonly #prepared = new Set<Part>()
   #ready = false
+  #isDraining = false
   readonly #runner: JobRunner
 
   constructor(runner: JobRunner) {
@@ -179,6 +186,11 @@ export class Parts {
     this.#ready = true
   }
 
+  /** Tells load balancers that the process is about to stop. */
+  drain(): void {
+    this.#isDraining = true
+  }
+
   async stop(): Promise<void> {
     this.#ready = false
     this.#started.push(...this.#prepared)
@@ -223,10 +235,12 @@ export class Parts {
   status(): Status {
     const status = { ...nothing }
     if (!this.#ready) status.unready = { reason: 'the node is starting or stopping' }
+    if (this.#isDraining) status.noTraffic = 'the node is shutting down'
     for (const part of this.#list) {
-      const { unready = null, ...facts } = part.status?.() ?? {}
+      const { unready = null, noTraffic = null, ...facts } = part.status?.() ?? {}
       Object.assign(status, facts)
       status.unready ??= unready
+      status.noTraffic ??= noTraffic
     }
     return status
   }

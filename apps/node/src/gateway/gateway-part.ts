@@ -13,10 +13,12 @@ interface Options
     Pick<Host, 'folder' | 'disk'> {
   standing: Pick<Standing, 'isGateway' | 'home' | 'readOnly'>
   parts: Pick<Parts, 'frames'>
+  /** Clients cannot reach single nodes, and learn none of their addresses. */
+  isLoadBalanced: boolean
 }
 
 /** The client protocol of a process, with the frames that its parts handle. */
-export function gatewayPart({ folder, disk, standing, parts, ...options }: Options): Gateway {
+export function gatewayPart({ folder, disk, standing, parts, isLoadBalanced, ...options }: Options): Gateway {
   const gateway = new Gateway({
     ...options,
     node: {
@@ -28,7 +30,7 @@ export function gatewayPart({ folder, disk, standing, parts, ...options }: Optio
       },
     },
     nodes: (host) =>
-      standing.isGateway
+      isLoadBalanced
         ? []
         : forHost(options.directory, host, clientAddresses(options.directory)).map(({ url }) => url),
     readOnly: standing.readOnly,

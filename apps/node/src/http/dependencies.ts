@@ -146,6 +146,8 @@ export interface HttpDependencies {
   /** The other processes of this node, which answer for services that this one lacks. */
   others?: WorkerProxy
   readiness(): Readiness
+  /** Why a load balancer must not send traffic to this node, although it is ready; null: it may. */
+  trafficRefusal(): string | null
   /** Why the disk takes no messages; null: it does. */
   diskRefusal?(): string | null
   /** Why no client may come in; null: they may. */

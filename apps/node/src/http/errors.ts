@@ -3,6 +3,8 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 /** The answer of a node that lets no client in. Nothing was done: the client may ask another one. */
 export const keptOut = (why: string) => new HoldfastError('no-quorum', why, { retryAfterMs: 1000 })
 
+export const noFacility = 'This node has no facility yet.'
+
 /** The server could not start to listen; the message is one line that says why and how to fix it. */
 export class ListenError extends Error {
   constructor(message: string, options?: ErrorOptions) {

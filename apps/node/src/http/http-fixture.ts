@@ -168,6 +168,7 @@ export async function startHttp(overrides: Partial<HttpDependencies> = {}): Prom
     },
     relayKeys: () => [],
     readiness: () => ({ ready: true, reason: null }),
+    trafficRefusal: () => null,
     closed: () => null,
     metrics: () => 'holdfast_test 1\n',
     metricsToken: new Secret('scrape-me'),

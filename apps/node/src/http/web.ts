@@ -32,7 +32,7 @@ import { embeddedAuthority, type KeyedCertificate } from '../trust/ca.ts'
 import { hostnamesOf } from '../trust/certificates.ts'
 import { builtUi } from './built-ui.ts'
 import type { HttpDependencies, Readiness, TlsMaterial } from './dependencies.ts'
-import { keptOut } from './errors.ts'
+import { keptOut, noFacility } from './errors.ts'
 import { ServiceRequests } from './proxy/service-requests.ts'
 import { HttpServer } from './server/http-server.ts'
 import { ScrapeAlert } from './server/scrape-alert.ts'
@@ -205,6 +205,10 @@ export class Web implements Part {
         others: new ServiceRequests({ services: parts.elsewhere, processes }),
       }),
       readiness: () => readiness(parts),
+      trafficRefusal: () => {
+        const { noTraffic, awaitsSetUp } = parts.status()
+        return noTraffic ?? (setup.setUp || awaitsSetUp ? null : noFacility)
+      },
       diskRefusal: () => core.disk.refusal()?.message ?? null,
       closed,
       isRemoved: () => this.#o.standing.home?.state.refused != null,

@@ -13,6 +13,7 @@ import type { Membership } from '../data/membership.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
+import { addressRepair } from '../services/cluster/bootstrap/address-repair.ts'
 import { copiesPart } from '../services/cluster/copies/copies-part.ts'
 import { MemberCluster } from '../services/cluster/membership/member-cluster.ts'
 import { CoreTransport } from '../services/cluster/nodes/core-transport.ts'
@@ -102,11 +103,13 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const pace = () => shared.overview.pace.latest
   const service = new MemberCluster({ ...shared, cluster, startedAt: clock.now(), pace, restart })
   const others = (hostHeader?: string) =>
-    forHost(
-      core.directory,
-      hostHeader,
-      clientAddresses(core.directory, folder.identity.nodeId, (id) => cluster.log.reports.alive(id)),
-    )
+    config.failover === 'load-balancer'
+      ? []
+      : forHost(
+          core.directory,
+          hostHeader,
+          clientAddresses(core.directory, folder.identity.nodeId, (id) => cluster.log.reports.alive(id)),
+        )
   const memberName = () => core.directory.nodes.get(folder.identity.nodeId)?.name
   const isReachable = (id: string) => cluster.attendance.isThere(id)
   parts.use([
@@ -135,6 +138,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new InterconnectRotation(core, cluster),
     new FacilityKey(core, cluster, renewed),
     joining(core, cluster),
+    addressRepair(config, cluster, service),
     certificates,
     caPart({ ...core, renewed }),
     copies,

@@ -17,7 +17,10 @@ export interface NodeRoleOptions {
 
 /** A node that serves people. */
 export interface NodeRole {
-  role: Pick<Role, 'start' | 'stop'> & { core: Pick<Role['core'], 'folder'> }
+  role: Pick<Role, 'start' | 'stop'> & {
+    core: Pick<Role['core'], 'folder'>
+    parts: Pick<Role['parts'], 'drain'>
+  }
   /** The HTTPS port, once it has started. */
   port(): number
   /** The additional port from socket activation; null: none. */

@@ -73,6 +73,7 @@ export async function relay(
   return {
     role: {
       core: { folder },
+      parts,
       start: () => parts.start([host.values.job, host.incidents.job]),
       stop: async () => {
         await parts.stop()

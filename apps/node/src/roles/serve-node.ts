@@ -1,4 +1,5 @@
 /** Runs a node in this process, and restarts it when its cluster, its address or its whole state changes. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { Config, ConfigInput } from '../config/config.ts'
 import { type Environment, readEnvironment } from '../config/env.ts'
@@ -14,6 +15,7 @@ import { enableMemoryReducer } from '../platform/memory-reducer.ts'
 import { Restarts } from '../platform/restarts.ts'
 import { ServiceManager } from '../platform/sd-notify.ts'
 import { version } from '../platform/version.ts'
+import { narrowSecrets } from '../trust/narrow-secrets.ts'
 import { finishNewIdentity } from './new-identity.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 import { single } from './single.ts'
@@ -71,6 +73,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
     stop: async (reason) => {
       logger.info({ reason }, 'stopping')
       await manager.stopping()
+      await serving.drain()
       await serving.stop()
       await manager[Symbol.asyncDispose]()
       logger.info('stopped')
@@ -153,8 +156,11 @@ class Serving {
         publicNames: config.publicNames,
         clock: systemClock,
       })
+    const exposed = narrowSecrets(config.dataDir)
     let folder = await openFolder()
     await this.logFiles.open(folder.path)
+    if (exposed.length > 0)
+      logger.warn({ files: exposed }, 'other users had access to secret files; the node has removed it')
     if (await finishNewIdentity(folder, logger)) folder = await openFolder()
     if (config.gatewayCodeFile !== null && folder.identity.facility === '') {
       folder.close()
@@ -190,6 +196,12 @@ class Serving {
     return beside({ host, config, listeningSockets: [], restart }, link)
   }
 
+  /** A load balancer needs time to notice that the node is leaving, and would send connections to a closed port. */
+  async drain(): Promise<void> {
+    this.node?.role.parts.drain()
+    await sleep(this.config.shutdownDelayMs)
+  }
+
   async stop(): Promise<void> {
     this.stopping.abort()
     await this.restarts.end()
@@ -216,7 +228,7 @@ class Serving {
   private async stopToStart(reason: string): Promise<void> {
     this.logger.info({ reason }, 'the node is restarting')
     try {
-      await new Promise((resolve) => setTimeout(resolve, restartDelayMs))
+      await sleep(restartDelayMs)
       // A state may arrive while the node is still starting.
       await this.starting
       await this.node?.role.stop()

@@ -119,6 +119,7 @@ export function sharedServices(
     clock: machineClock,
     standing,
     parts,
+    isLoadBalanced: standing.isGateway || config.failover === 'load-balancer',
     closed,
     sessions: signIn.sessions,
     security: signIn.security,

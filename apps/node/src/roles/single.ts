@@ -7,6 +7,7 @@ import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
+import { Bootstrap } from '../services/cluster/bootstrap/bootstrap.ts'
 import { copiesPart } from '../services/cluster/copies/copies-part.ts'
 import { SingleCluster } from '../services/cluster/membership/single-cluster.ts'
 import { CoreTransport } from '../services/cluster/nodes/core-transport.ts'
@@ -113,6 +114,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
     new Announced(shared, copies),
     holdsPart(shared),
     dormantAddressPart(shared),
+    new Bootstrap({ ...shared, cluster, restart }),
   ]
   parts.use(list, config.services)
   return {

@@ -33,6 +33,12 @@ export const clusterPayloads = {
   'interconnect.hurry': fc.record({ id: authority }),
   'interconnect.end': fc.record({ id: authority }),
   'invitation.create': fc.record({ id: pick('iv', 4), hash, lifeMs: fc.constantFrom(-1, retentionMs, 'x') }),
+  'invitation.forKey': fc.record({
+    id: pick('iv', 4),
+    hash,
+    lifeMs: fc.constantFrom(-1, retentionMs, 'x'),
+    address: line,
+  }),
   'invitation.revoke': byId(pick('iv', 4)),
   'cluster.created': fc.record({ generation: line, node: nodeId }),
   'cluster.recovered': fc.record({ generation: line, node: nodeId, index: fc.nat(), knownLoss: fc.nat() }),

@@ -66,6 +66,21 @@ export const clusterJoin = z.object({
 })
 export type ClusterJoin = z.output<typeof clusterJoin>
 
+/** An empty node, as it asks for an invitation with the cluster key of its set-up file. */
+export const clusterRequest = clusterAdmit.pick({ nodeName: true, address: true, raftPort: true }).extend({
+  /** Base64url: an HMAC of the facility's CA fingerprint with the cluster key. */
+  proof: z.string().length(43),
+})
+export type ClusterRequest = z.output<typeof clusterRequest>
+
+export interface RequestedInvitation {
+  /** Shows that the facility has the cluster key too. */
+  proof: string
+  code: string
+  /** The name to join under: that of the replaced member, or a free one. */
+  nodeName: string
+}
+
 export const clusterOffer = z.object({
   facility: displayNameSchema,
   nodeName: nameSchema,
@@ -131,7 +146,7 @@ export interface ClusterMember {
   nodeId: string
   name: string
   site: string
-  /** Host name or address at which the other nodes reach it; null: a single node that was never asked. */
+  /** Host name or address at which the other nodes reach it; null: a single node without `clusterAddress`. */
   address: string | null
   /** Where clients and browsers reach it, such as https://10.0.0.2:7443; null as long as nobody knows. */
   url: string | null
@@ -188,6 +203,8 @@ export interface ClusterView {
   commonVersion: string
   /** As the node that answered measures it. Absent before version 0.2. */
   pace?: Pace
+  /** Clients reach the members only through a load balancer, not at their `url`. */
+  isLoadBalanced?: true
   members: ClusterMember[]
   /** Names of the members whose port for Raft still accepts the keys that removed nodes have. */
   acceptFormerKeys: string[]
@@ -290,6 +307,8 @@ export interface ClusterApi {
     caller: Caller,
   ): Promise<{ id: string; code: string; expiresAt: number } & { by: CarriedOut }>
   revokeInvitation(value: { id: string }, caller: Caller): Promise<void>
+  /** Called by an empty node that has the cluster key. A member that has stopped at its address is removed first. */
+  requestInvitation(value: ClusterRequest, origin: Origin): Promise<RequestedInvitation>
   /** Called by a new node with the secret of its code; the secret is used up. */
   admit(value: ClusterAdmit, origin: Origin): Promise<Admission>
   /** Called on a node that is not set up: joins the cluster of the code. Needs the node's own set-up code. */

@@ -4,9 +4,11 @@ export type NodeSettingKey =
   | 'beaconPort'
   | 'clamdSocket'
   | 'clusterAddress'
+  | 'clusterNodes'
   | 'dataDir'
   | 'etcdPath'
   | 'etcdPort'
+  | 'failover'
   | 'fileCacheMb'
   | 'gatewayCodeFile'
   | 'headersTimeoutMs'
@@ -27,6 +29,8 @@ export type NodeSettingKey =
   | 'raftPort'
   | 'requestTimeoutMs'
   | 'services'
+  | 'setupFile'
+  | 'shutdownDelayMs'
   | 'smtpPort'
   | 'snmpPort'
   | 'syslogPort'
@@ -43,6 +47,8 @@ export const settingRanges = {
   hstsSeconds: { min: 0, max: 63_072_000 },
   raftElectionMs: { min: 50, max: 50_000 },
   raftHeartbeatMs: { min: 10, max: 5000 },
+  /** Service managers and the chart kill a node after 60 s. */
+  shutdownDelayMs: { min: 0, max: 30_000 },
   /** 1 hour is more than any slow link needs for 1 request. */
   timeoutMs: { min: 1000, max: 3_600_000 },
 }

@@ -227,6 +227,7 @@ export const policy = {
   'cluster.create': { who: ['owner'], result: 'admits' },
   'cluster.invite': { who: ['owner'], result: 'admits' },
   'cluster.revokeInvitation': { who: ['owner', 'operator'], result: 'runs' },
+  'cluster.requestInvitation': { who: 'public', result: 'enters' },
   'cluster.admit': { who: 'public', result: 'enters' },
   'cluster.join': { who: 'public', result: 'enters' },
   'cluster.offer': { who: 'public', result: 'enters' },

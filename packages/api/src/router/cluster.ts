@@ -9,6 +9,7 @@ import {
   clusterRecover,
   clusterRecoverAsRoot,
   clusterRemove,
+  clusterRequest,
   invitationInput,
 } from '../contract/cluster.ts'
 import { open, procedure, router } from './trpc.ts'
@@ -28,6 +29,9 @@ export const cluster = router({
   revokeInvitation: procedure
     .input(invitationInput)
     .mutation(({ ctx, input }) => ctx.services.cluster.revokeInvitation(input, ctx.caller)),
+  requestInvitation: open
+    .input(clusterRequest)
+    .mutation(({ ctx, input }) => ctx.services.cluster.requestInvitation(input, ctx.origin)),
   admit: open.input(clusterAdmit).mutation(({ ctx, input }) => ctx.services.cluster.admit(input, ctx.origin)),
   join: open.input(clusterJoin).mutation(({ ctx, input }) => ctx.services.cluster.join(input, ctx.origin)),
   offer: open.input(clusterOffer).mutation(({ ctx, input }) => ctx.services.cluster.offer(input, ctx.origin)),

@@ -42,7 +42,13 @@ export function TaskDialog({ task, cluster, found, onTask, onRestart }: TaskDial
   }
   switch (task.kind) {
     case 'create':
-      return <CreateClusterDialog onRestart={restart('create')} onClose={close} />
+      return (
+        <CreateClusterDialog
+          configured={cluster.members[0]?.address ?? null}
+          onRestart={restart('create')}
+          onClose={close}
+        />
+      )
     case 'recover':
       return <RecoveryWizard onRestart={restart('recover')} onClose={close} />
     case 'add':

@@ -112,6 +112,19 @@ export const settingLabels: Record<NodeSettingKey, SettingLabel> = {
     description: t`The automatic format is text on a terminal, and JSON otherwise.`,
     choices: { auto: t`Automatic`, text: t`Plain text`, json: 'JSON' },
   },
+  failover: {
+    group: 'proxy',
+    name: t`Failover`,
+    description: t`Who selects another node when one fails. Choose the load balancer if clients cannot reach single nodes.`,
+    choices: { clients: t`Clients`, 'load-balancer': t`Load balancer` },
+  },
+  shutdownDelayMs: {
+    group: 'proxy',
+    name: t`Shutdown delay`,
+    description: t`The node keeps serving for this time before it stops, so that a load balancer stops sending it new connections first.`,
+    number: { ...ranges.shutdownDelayMs, units: msAsSeconds },
+    zero: t`Off`,
+  },
   trustedProxies: {
     group: 'proxy',
     name: t`Trusted proxies`,
@@ -168,6 +181,11 @@ export const settingLabels: Record<NodeSettingKey, SettingLabel> = {
     name: t`Cluster address`,
     description: t`The host name or address at which the other cluster nodes reach this node. By default, the address with which it joined, or its first LAN address.`,
     unset: t`Automatic`,
+  },
+  clusterNodes: {
+    group: 'cluster',
+    name: t`Cluster nodes`,
+    description: t`The cluster address of every node. An empty node looks there for its facility.`,
   },
   peerPort: {
     group: 'cluster',
@@ -229,6 +247,11 @@ export const settingLabels: Record<NodeSettingKey, SettingLabel> = {
     group: 'installation',
     name: t`Site certificate names`,
     description: t`The host names for which the site certificate file is served.`,
+  },
+  setupFile: {
+    group: 'installation',
+    name: t`Set-up file`,
+    description: t`With this file, an empty node creates the facility or joins its cluster unattended.`,
   },
   gatewayCodeFile: {
     group: 'installation',

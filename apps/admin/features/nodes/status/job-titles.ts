@@ -18,6 +18,8 @@ const titles: Record<string, string> = {
   'ca-key-transfer': t`CA key transfer`,
   'certificate-expiry': t`Certificate expiry check`,
   'acme-renewal': t`ACME renewal`,
+  'set-up': t`Unattended set-up`,
+  'member-address': t`Cluster address check`,
   'site-certificate': t`Site certificate check`,
   'site-certificate-delivery': t`Site certificate delivery`,
   'site-certificate-files': t`Site certificate reload`,

@@ -1,4 +1,5 @@
 import {
+  type BackupList,
   type BackupSchedule,
   type BackupStatus,
   backupKeep,
@@ -26,7 +27,12 @@ export function backupCommand(): Command {
         .description('Create a backup of the running node in its backup folder.')
         .action(create),
     )
-    .addCommand(nodeCommand('list').description('List the backups in the node’s backup folder.').action(list))
+    .addCommand(
+      nodeCommand('list')
+        .description('List the backups in the node’s backup folder.')
+        .option('--folder <dir>', 'list a folder on this machine instead, without signing in')
+        .action(list),
+    )
     .addCommand(
       nodeCommand('status')
         .description('Show the schedule, the latest backups and the last restore test.')
@@ -136,9 +142,21 @@ async function create(flags: NodeFlags): Promise<void> {
   }
 }
 
-async function list(flags: NodeFlags): Promise<void> {
+type ListFlags = NodeFlags & { folder?: string }
+
+async function backupsOf(flags: ListFlags): Promise<BackupList> {
+  if (flags.folder !== undefined) {
+    const { listBackups } = await import('../../services/operations/backup/backup-folder.ts')
+    return await listBackups(flags.folder)
+  }
   await using remote = await openNode(flags)
-  const { folder, files, leftOut } = await remote.api.backups.list.query()
+  return await remote.api.backups.list.query()
+}
+
+async function list(flags: ListFlags): Promise<void> {
+  const { folder, files, leftOut } = await backupsOf(flags)
+  // Only the facility knows of restore tests.
+  const untested = flags.folder === undefined ? 'never' : null
   printRows(files, {
     json: flags.json,
     columns: [
@@ -150,7 +168,7 @@ async function list(flags: NodeFlags): Promise<void> {
       { title: 'index', value: (row) => row.index, right: true },
       {
         title: 'restore tested',
-        value: (row) => row.problem ?? (row.provenAt === null ? 'never' : `${age(row.provenAt)} ago`),
+        value: (row) => row.problem ?? (row.provenAt === null ? untested : `${age(row.provenAt)} ago`),
       },
     ],
     empty: `There are no backups in ${folder}.`,

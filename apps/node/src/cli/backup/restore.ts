@@ -51,7 +51,10 @@ export function restoreCommand(): Command {
   return remoteCommand('restore')
     .description('Restore a backup into an empty folder, as a single node of its facility.')
     .argument('<file>', 'backup file')
-    .requiredOption('--data <dir>', 'empty data folder for the new node; created if missing')
+    .requiredOption(
+      '--data <dir>',
+      'empty data folder, or that of a node without a facility, which may be running; created if missing',
+    )
     .requiredOption('--key-file <file>', 'file with the backup key; - reads standard input')
     .option(
       '--node <name>',
@@ -167,7 +170,8 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   )
   if (!flags.drill)
     print('For equipment, turn the inputs on again. A shared address returns with holdfast cluster create.')
-  printStartCommand('Start the node', flags.data)
+  if (restored.isRunning) print('The running node restarts with the restored data within seconds.')
+  else printStartCommand('Start the node', flags.data)
 }
 
 async function tell({

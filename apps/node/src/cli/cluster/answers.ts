@@ -29,7 +29,9 @@ export async function askAll(remote: Pick<Remote, 'profile' | 'at'>): Promise<An
   }
   const first = await Promise.all(remote.profile.urls.map(ask))
   const heard = new Set(first.flatMap(({ view }) => view?.nodeId ?? []))
-  const named = first.flatMap(({ view }) => view?.members ?? []).filter(({ nodeId }) => !heard.has(nodeId))
+  const named = first
+    .flatMap(({ view }) => (view?.isLoadBalanced ? [] : (view?.members ?? [])))
+    .filter(({ nodeId }) => !heard.has(nodeId))
   const asked = new Set(first.map(({ url }) => url))
   const urls = new Set(named.flatMap(({ url }) => (url === null || asked.has(url) ? [] : url)))
   return [...first, ...(await Promise.all([...urls].map(ask)))]

@@ -114,7 +114,7 @@ async function create(flags: NodeFlags & { address?: string }): Promise<void> {
     until: (each) => each.mode === 'cluster' && each.writable && each.voters > 0,
     progress: () => 'The node is restarting…',
     timeoutMs: restartTimeoutMs,
-    late: `The node did not restart as a cluster member within ${restartTimeoutMs / 1000} s. See its log.`,
+    late: `The cluster was created, but the node has not answered as a member within ${restartTimeoutMs / 1000} s. Its restart ends any port forwarding: connect again, and run holdfast cluster status.`,
   })
   if (flags.json) return printJson(view)
   print(`${nameOf(view, view.nodeId)} is the first member of a cluster, at ${made.address}.`)

@@ -55,7 +55,8 @@ async function look(remote: Remote, { url }: StatusFlags): Promise<Look> {
   // Nobody answered: the one way that looks for others is left, and says why when there are none.
   const view = decisive(answers) ?? (await remote.api.cluster.status.query())
   // The next command finds them when this node is away.
-  if (url === undefined) remote.access.urls.learn(view.members.flatMap((member) => member.url ?? []))
+  if (url === undefined && !view.isLoadBalanced)
+    remote.access.urls.learn(view.members.flatMap((member) => member.url ?? []))
   return { view, differing: differences(view, answers) }
 }
 

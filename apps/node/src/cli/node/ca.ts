@@ -1,6 +1,8 @@
 import { type CaLaggard, type CaView, overlapDays } from '@holdfast/api/contract/ca'
 import { domainSchema, isPublicName, publicNamesSchema } from '@holdfast/api/contract/domain'
 import { Command } from 'commander'
+import { readEnvironment } from '../../config/env.ts'
+import { loadConfig } from '../../config/load-config.ts'
 import { integer } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
 import { dateTime, facts, note, print, printJson, printRows } from '../output.ts'
@@ -19,6 +21,15 @@ export function caCommand(): Command {
       remoteCommand('status')
         .description('Show which names the CA may sign for, and which users do not trust a new CA yet.')
         .action(status),
+    )
+    .addCommand(
+      new Command('show')
+        .description(
+          "Show the fingerprints of the CA and of the node's certificate. Run it on the node; it needs no sign-in.",
+        )
+        .option('--data <dir>', "the node's data folder")
+        .option('--pem', 'print the CA certificate instead')
+        .action(show),
     )
     .addCommand(
       provenCommand(remoteCommand('replace'))
@@ -43,6 +54,22 @@ export function caCommand(): Command {
         .argument('<days>', 'days from now; 0 expires it immediately', integer(0, most))
         .action(end),
     )
+}
+
+async function show(flags: { data?: string; pem?: boolean }): Promise<void> {
+  const { dataDir } = await loadConfig({
+    flags: flags.data ? { dataDir: flags.data } : {},
+    variables: readEnvironment().holdfast,
+  })
+  const { readTrust } = await import('../../trust/files.ts')
+  const { fingerprint } = await import('../../trust/certificates.ts')
+  const { authority, node } = readTrust(dataDir)
+  if (flags.pem) return print(authority.certificate.trimEnd())
+  const lines = facts([
+    ['CA fingerprint', fingerprint(authority.certificate).colons],
+    ['Certificate', fingerprint(node.certificate).colons],
+  ])
+  for (const line of lines) print(line)
 }
 
 async function status(flags: RemoteFlags): Promise<void> {

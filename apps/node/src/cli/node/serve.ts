@@ -3,7 +3,7 @@ import { Command } from 'commander'
 import { type ConfigInput, type ConfigKey, configKeys, configSchema, flagName } from '../../config/config.ts'
 import { fromText } from '../../config/load-config.ts'
 import { type EndingSignal, exitCodes, signalCodes } from '../errors.ts'
-import { note } from '../output.ts'
+import { note, print } from '../output.ts'
 
 export function serveCommand(): Command {
   const command = new Command('serve').addHelpText(
@@ -14,7 +14,15 @@ export function serveCommand(): Command {
     const text = configSchema.shape[key].description ?? ''
     command.option(`${flagName(key)} <${valueName(key)}>`, text.replaceAll('`', ''))
   }
-  return command.action(serve)
+  return command
+    .option('--check', 'check the settings and the files that they name, then exit without starting the node')
+    .action((flags: Record<string, string | undefined>) => (flags.check ? check(flags) : serve(flags)))
+}
+
+async function check(flags: Record<string, string | undefined>): Promise<void> {
+  const { checkSettings } = await import('../../roles/check-settings.ts')
+  await checkSettings(settingsOf(flags))
+  print('The settings are valid.')
 }
 
 function valueName(key: ConfigKey): string {

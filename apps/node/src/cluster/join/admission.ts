@@ -34,7 +34,7 @@ export async function enterCluster(
   folder: DataFolder,
   code: string,
   own: Omit<Candidate, 'nodeId' | 'publicKey' | 'webKey'>,
-  { nowMs, onWait }: { nowMs: number; onWait?: (reason: string) => void },
+  { nowMs, onWait, signal }: { nowMs: number; onWait?: (reason: string) => void; signal?: AbortSignal },
 ): Promise<Admission> {
   const { nodeId } = folder.identity
   // If this process ends before it is a member, the next one may come with another key.
@@ -43,7 +43,10 @@ export async function enterCluster(
     code,
     { ...own, nodeId, publicKey: publicKeyText(between.publicKey), webKey: publicKeyText(web.publicKey) },
     onWait,
+    signal,
   )
+  // The folder may be closed by now.
+  signal?.throwIfAborted()
   await takePlace(folder, admission, { ...own, key: between.privateKey, webKey: web.privateKey, nowMs })
   return admission
 }
@@ -57,10 +60,14 @@ export async function requestAdmission(
   code: string,
   candidate: Candidate,
   onWait: (reason: string) => void = () => {},
+  signal?: AbortSignal,
 ): Promise<Admission> {
   const join = decodeJoinCode(code)
   return await askToJoin(join, ({ cluster }) =>
-    patiently(() => cluster.admit.mutate({ ...candidate, secret: join.secret }), onWait),
+    patiently(
+      () => cluster.admit.mutate({ ...candidate, secret: join.secret }, signal && { signal }),
+      onWait,
+    ),
   )
 }
 

@@ -17,7 +17,6 @@ import { publicKeyHash, readPublicKey } from '../../trust/certificates.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { newSecret, secretHash } from '../join/join-code.ts'
 import type { NewPlace } from '../join/rejoin.ts'
-import { stolenReason } from '../key-rotation/former-keys.ts'
 import { facilityGrantTo, grantTo } from '../key-rotation/interconnect-grant.ts'
 import { MemberKeys } from '../key-rotation/member-keys.ts'
 
@@ -117,16 +116,16 @@ export class Members {
   }
 
   /** Takes a member out, another one than this node. */
-  async remove(nodeId: string, actor: Actor, stolen = false): Promise<void> {
+  async remove(nodeId: string, actor: Actor, reason: string): Promise<void> {
     await this.cluster.generations.whileRemoving(nodeId, async () => {
       // The log notices within half a second that changes are not held back any more.
       for (let tries = 1; !this.cluster.log.writable && tries < writableTries; tries += 1)
         await sleep(writableAgainMs)
-      await this.takeOut(nodeId, actor, stolen)
+      await this.takeOut(nodeId, actor, reason)
     })
   }
 
-  private async takeOut(nodeId: string, actor: Actor, stolen: boolean): Promise<void> {
+  private async takeOut(nodeId: string, actor: Actor, reason: string): Promise<void> {
     const { core, cluster } = this
     const node = this.nodeOf(nodeId)
     // While the keys between the nodes are replaced, their etcds restart one after the other.
@@ -138,7 +137,6 @@ export class Members {
       throw new HoldfastError('busy', `${node.name} is the leader again; try again.`, {
         retryAfterMs: 1000,
       })
-    const reason = stolen ? stolenReason : 'removed by an administrator'
     await core.proposer.propose('node.remove', actor, { id: nodeId, reason })
     // The node learns of it from the log, and closes its clients' connections.
     if (cluster.log.reports.alive(nodeId)) await sleep(farewellMs)

@@ -48,15 +48,18 @@ export function whyNotInvited(
 }
 
 /** A node that is alone. */
-export function singleView(core: Authority, startedAt: number, url: string): ClusterView {
+export function singleView(
+  core: Authority,
+  startedAt: number,
+  place: Pick<ClusterMember, 'address' | 'url'>,
+): ClusterView {
   const { folder, log, clock } = core
   const { nodeId, nodeName } = folder.identity
   const member: ClusterMember = {
     nodeId,
     name: nodeName,
     site: 'main',
-    address: null,
-    url,
+    ...place,
     self: true,
     leader: true,
     state: 'online',

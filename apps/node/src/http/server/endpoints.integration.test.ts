@@ -17,6 +17,22 @@ test.each([
   expect((await server.call('/readyz')).status).toBe(state.ready ? 200 : 503)
 })
 
+test('a draining node is ready, but is neither writable nor a target for traffic', async () => {
+  let refusal: string | null = null
+  await using server = await startHttp({
+    readiness: () => ({ ready: true, reason: null, ...(refusal === null && { readOnly: 'No quorum.' }) }),
+    trafficRefusal: () => refusal,
+  })
+  const statuses = () =>
+    Promise.all(
+      ['', '/traffic', '/writable'].map(async (path) => (await server.call(`/readyz${path}`)).status),
+    )
+  expect(await statuses()).toEqual([200, 200, 503])
+  refusal = 'the node is shutting down'
+  expect(await statuses()).toEqual([200, 503, 503])
+  expect(JSON.parse((await server.call('/readyz/traffic')).body)).toEqual({ traffic: false, reason: refusal })
+})
+
 test('health, readiness, well-known and the CA certificate', async () => {
   let reason: string | null = 'The log has not caught up.'
   await using server = await startHttp({ readiness: () => ({ ready: reason === null, reason }) })

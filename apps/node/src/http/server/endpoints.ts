@@ -5,6 +5,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Secret } from '../../config/secrets.ts'
 import { admitCaller, findCaller } from '../api/trpc-context.ts'
 import type { HttpDependencies, TlsMaterial } from '../dependencies.ts'
+import { noFacility } from '../errors.ts'
 import { headerToken } from '../request.ts'
 import type { CaFile } from '../static/ca-files.ts'
 import { answer, answerJson } from './answers.ts'
@@ -19,10 +20,17 @@ export function ready(dependencies: HttpDependencies, response: ServerResponse):
   answerJson(response, state, state.ready ? 200 : 503)
 }
 
+/** The health check for routing: the node can take an alarm, if only into its spool. */
+export function traffic(dependencies: HttpDependencies, response: ServerResponse): void {
+  const reason = dependencies.readiness().reason ?? dependencies.trafficRefusal()
+  answerJson(response, { traffic: reason === null, reason }, reason === null ? 200 : 503)
+}
+
 /** The health check for load balancers: the node is ready and can store a message now. */
 export function writable(dependencies: HttpDependencies, response: ServerResponse): void {
   const state = dependencies.readiness()
-  const reason = state.reason ?? state.readOnly ?? dependencies.diskRefusal?.() ?? null
+  const refusal = dependencies.isSetUp() ? dependencies.trafficRefusal() : noFacility
+  const reason = state.reason ?? refusal ?? state.readOnly ?? dependencies.diskRefusal?.() ?? null
   const isWritable = state.ready && reason === null
   answerJson(response, { writable: isWritable, ready: state.ready, reason }, isWritable ? 200 : 503)
 }

@@ -16,7 +16,7 @@ import { handleHook, hooksPrefix } from '../api/hooks.ts'
 import { handlePublish, publishRouteOf } from '../api/ntfy-publish.ts'
 import { handleTrpc, trpcPrefix } from '../api/trpc-http.ts'
 import type { HttpDependencies, TlsMaterial } from '../dependencies.ts'
-import { CertificateError } from '../errors.ts'
+import { CertificateError, keptOut, noFacility } from '../errors.ts'
 import { Admission } from '../limits/admission.ts'
 import { JoinedRequest } from '../limits/body-pieces.ts'
 import { addressScale, httpBounds } from '../limits/bounds.ts'
@@ -307,6 +307,9 @@ export class HttpServer implements AsyncDisposable {
     const publish = isOwnRoute
       ? null
       : publishRouteOf(request, path, path === '/' || this.#ui?.get(path) !== undefined)
+    // A sender does not retry after "invalid token", although another node would accept it.
+    const isSender = publish || (isCall(request, path) && !path.startsWith(trpcPrefix))
+    if (isSender && !this.#dependencies.isSetUp()) throw keptOut(noFacility)
     if (publish)
       return handlePublish(
         this.#dependencies,
@@ -365,6 +368,8 @@ export class HttpServer implements AsyncDisposable {
         return (_, response) => endpoints.health(response)
       case '/readyz':
         return (_, response) => endpoints.ready(dependencies, response)
+      case '/readyz/traffic':
+        return (_, response) => endpoints.traffic(dependencies, response)
       case '/readyz/writable':
         return (_, response) => endpoints.writable(dependencies, response)
       case '/metrics':

@@ -55,18 +55,20 @@ function say(context: z.RefinementCtx, fault: string | null, ...path: string[]):
   if (fault !== null) context.addIssue({ code: 'custom', message: fault.replace(/\.$/, ''), path })
 }
 
+/** The description of a new facility, which the appliance and containers share. */
+export const facilityFields = {
+  facility: displayNameSchema,
+  domain: domainSchema.optional(),
+  publicNames: publicNamesSchema.default([]),
+  owner: nameSchema,
+  displayName: displayNameSchema.optional(),
+  password: z.string().min(1).max(maxPasswordChars),
+}
+type FacilityFields = z.output<z.ZodObject<typeof facilityFields>> & { nodeName?: string | undefined }
+
 const facilitySchema = z
-  .strictObject({
-    facility: displayNameSchema,
-    domain: domainSchema.optional(),
-    publicNames: publicNamesSchema.default([]),
-    nodeName: nameSchema,
-    owner: nameSchema,
-    displayName: displayNameSchema.optional(),
-    password: z.string().min(1).max(maxPasswordChars),
-    network: networkSchema.optional(),
-  })
-  .superRefine((value, context) => say(context, passwordFault(value), 'password'))
+  .strictObject({ ...facilityFields, nodeName: nameSchema, network: networkSchema.optional() })
+  .superRefine(checkOwnerPassword)
 export type FacilitySetup = z.infer<typeof facilitySchema>
 
 export const joinSchema = z.strictObject({
@@ -81,20 +83,31 @@ export type JoinSetup = z.infer<typeof joinSchema>
 
 export type SetupFile = FacilitySetup | JoinSetup
 
-/** As the set-up itself would say it, but before anything was changed. */
-function passwordFault(value: z.output<typeof facilitySchema>): string | null {
-  const { password, owner, displayName = owner, facility, nodeName } = value
+/** Applies the password rules of set-up before anything is changed. */
+export function checkOwnerPassword(value: FacilityFields, context: z.RefinementCtx): void {
+  const { password, owner, displayName = owner, facility, nodeName = owner } = value
   try {
     const names = [owner, displayName, facility, nodeName]
     checkPassword(password, { minLength: defaultPolicy.passwordMinLength, notEqualTo: names })
-    return null
   } catch (error) {
-    return (error as Error).message
+    say(context, (error as Error).message, 'password')
   }
 }
 
 /** @throws SetupFileError in one line that names what is wrong and where it came from */
 export function parseSetupFile(bytes: Uint8Array, origin: string): SetupFile {
+  return parseSetup<SetupFile>(bytes, origin, {
+    needs: 'facility, nodeName, owner and password, or join and nodeName',
+    schemaFor: (fields) => (fields.includes('join') ? joinSchema : facilitySchema),
+  })
+}
+
+/** @throws SetupFileError */
+export function parseSetup<Setup>(
+  bytes: Uint8Array,
+  origin: string,
+  { needs, schemaFor }: { needs: string; schemaFor: (fields: string[]) => z.ZodType<Setup> },
+): Setup {
   let value: unknown
   let text = ''
   try {
@@ -105,12 +118,9 @@ export function parseSetupFile(bytes: Uint8Array, origin: string): SetupFile {
       text.trim() === ''
         ? ''
         : ` at line ${syntaxErrorLine(text)} (comments and trailing commas are not allowed)`
-    throw new SetupFileError(
-      `The set-up in ${origin} is not valid JSON${place}; it needs facility, nodeName, owner and password, or join and nodeName.`,
-    )
+    throw new SetupFileError(`The set-up in ${origin} is not valid JSON${place}; it needs ${needs}.`)
   }
-  const joins = typeof value === 'object' && value !== null && 'join' in value
-  const parsed = (joins ? joinSchema : facilitySchema).safeParse(value)
+  const parsed = schemaFor(Object.keys(value ?? {})).safeParse(value)
   if (parsed.success) return parsed.data
   const issue = parsed.error.issues[0]
   throw new SetupFileError(

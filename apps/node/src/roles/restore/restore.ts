@@ -4,13 +4,16 @@
  * All is made ready in DATA/restoring; while that is there nothing is served from the folder, and a restore that was cut off
  * starts again. 1 the folder is looked at and locked · 2 the node is prepared in DATA/restoring (prepare.ts) · 3 that becomes
  * DATA/restored, durably: from here on it is a node · 4 its files move to their places (data/install-restored.ts).
+ *
+ * A node without a facility may be running in the folder, as in a container, which cannot be stopped for a command. It is left
+ * alone until step 3, and then restarts and does step 4 itself.
  */
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { mkdir, readdir, rename, rm } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
-import { acquireLock } from '@holdfast/db'
+import { dirname, join, resolve } from 'node:path'
+import { acquireLock, LockedError, openDatabase } from '@holdfast/db'
 import { restoringFolder } from '../../data/data-folder.ts'
-import { installRestored, restoredFolder } from '../../data/install-restored.ts'
+import { installRestored, restoredFolder, restoreFolder } from '../../data/install-restored.ts'
 import { ensureDir, syncFolder } from '../../platform/files.ts'
 import { RestoreRefusedError } from '../../services/operations/backup/errors.ts'
 import type { RecoveryKey } from '../../services/operations/backup/recovery-key.ts'
@@ -30,11 +33,17 @@ export interface RestoreOptions {
   say?: (step: string) => void
 }
 
+export interface RestoredNode extends PreparedNode {
+  /** A node runs in the folder, and restarts with the restored data by itself. */
+  isRunning: boolean
+}
+
 /** @throws RestoreRefusedError, LockedError: the folder does not serve; and as `prepareNode`. Nothing is left behind. */
-export async function restoreBackup(options: RestoreOptions): Promise<PreparedNode> {
+export async function restoreBackup(options: RestoreOptions): Promise<RestoredNode> {
   const folder = resolve(options.dataDir)
   const staging = restoringFolder(folder)
   await ensureDir(folder)
+  if (hasEmptyNode(folder)) return await replaceEmptyNode(folder, options)
   // An earlier restore that was cut off in its last step is a node already.
   await installRestored(folder)
   const names = (await readdir(folder)).filter((name) => !ignored.has(name))
@@ -50,19 +59,71 @@ export async function restoreBackup(options: RestoreOptions): Promise<PreparedNo
   using _ = acquireLock(folder)
   // Files of an interrupted restore are removed first, and its marker last.
   for (const name of names) if (name !== 'restoring') await rm(join(folder, name), { recursive: true })
+  const prepared = await stage(staging, options)
+  await publish(staging, folder)
+  await installRestored(folder)
+  return { ...prepared, isRunning: false }
+}
+
+async function replaceEmptyNode(folder: string, options: RestoreOptions): Promise<RestoredNode> {
+  const work = restoreFolder(folder)
+  const staging = join(work, 'command')
+  await ensureDir(work)
+  using _ = acquireLock(work)
+  const prepared = await stage(staging, options)
+  if (!hasEmptyNode(folder)) {
+    await rm(staging, { recursive: true })
+    throw new RestoreRefusedError(`The node in ${folder} was set up in the meantime. Nothing was restored.`)
+  }
+  await publish(staging, folder)
+  return { ...prepared, isRunning: isLocked(folder) }
+}
+
+async function stage(staging: string, options: RestoreOptions): Promise<PreparedNode> {
   await rm(staging, { recursive: true, force: true })
   await mkdir(staging, { mode: 0o700 })
-  await syncFolder(folder)
-  let prepared: PreparedNode
+  await syncFolder(dirname(staging))
   try {
-    prepared = await prepareNode({ ...options, folder: staging })
+    return await prepareNode({ ...options, folder: staging })
   } catch (error) {
     await rm(staging, { recursive: true, force: true })
     throw error
   }
+}
+
+async function publish(staging: string, folder: string): Promise<void> {
   await syncFolder(staging)
   await rename(staging, restoredFolder(folder))
   await syncFolder(folder)
-  await installRestored(folder)
-  return prepared
+}
+
+/** Whether the folder has a node that has neither created nor joined a facility, and that could read this user's files. */
+function hasEmptyNode(folder: string): boolean {
+  if (statSync(folder).uid !== process.getuid?.() || existsSync(restoredFolder(folder))) return false
+  const read = (file: string, query: string): unknown => {
+    const db = openDatabase(join(folder, file), { role: 'reader', readonly: true })
+    try {
+      return db.prepare(query).pluck().get()
+    } finally {
+      db.close()
+    }
+  }
+  try {
+    return (
+      read('node.db', 'SELECT facility FROM identity') === '' &&
+      read('cluster.db', 'SELECT count(*) FROM person') === 0
+    )
+  } catch {
+    return false
+  }
+}
+
+function isLocked(folder: string): boolean {
+  try {
+    acquireLock(folder).release()
+    return false
+  } catch (error) {
+    if (error instanceof LockedError) return true
+    throw error
+  }
 }

@@ -2,6 +2,7 @@
 import type { Row } from '@holdfast/db'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch, beginForkedBranch } from '../branches.ts'
+import type { Actor } from '../commands.ts'
 import type { NodeRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { storeSetting } from '../store-setting.ts'
@@ -166,13 +167,38 @@ const removeNode: Handler<{ id: string; reason: string }> = (applying, p, actor)
   })
 }
 
-/** Its life counts from the log's own time, which may be ahead of a clock. */
-const createInvitation: Handler<{ id: string; hash: string; lifeMs: number }> = (applying, p, actor) => {
-  if (!Number.isSafeInteger(p.lifeMs)) refuse('bad-request', "An invitation's lifetime must be in ms.")
+interface Invitation {
+  id: string
+  hash: string
+  lifeMs: number
+}
+
+const createInvitation: Handler<Invitation> = (applying, p, actor) => {
+  checkLifetime(p)
   const by = applying.directory.people.get(actor.id)
   if (coreSupports(applying.directory, 'accessRules') && by?.role !== 'owner')
     refuse('forbidden', 'Only an owner can invite a node.')
-  const grantId = grantOf(applying, actor)
+  return storeInvitation(applying, { ...p, createdBy: actor.name, grantId: grantOf(applying, actor) }, actor)
+}
+
+/** For a node that has shown the cluster key. It replaces that node's open invitation, so that its retries cannot use up the limit. */
+const inviteKeyHolder: Handler<Invitation & { address: string }> = (applying, p, actor) => {
+  checkLifetime(p)
+  const createdBy = `${actor.name} at ${p.address}`
+  applying.run('DELETE FROM invitation WHERE createdBy = ? AND usedAt IS NULL', createdBy)
+  return storeInvitation(applying, { ...p, createdBy, grantId: null }, actor)
+}
+
+function checkLifetime({ lifeMs }: Invitation): void {
+  if (!Number.isSafeInteger(lifeMs)) refuse('bad-request', "An invitation's lifetime must be in ms.")
+}
+
+/** Its life counts from the log's own time, which may be ahead of a clock. */
+function storeInvitation(
+  applying: Applying,
+  p: Invitation & { createdBy: string; grantId: string | null },
+  actor: Actor,
+): number {
   const expiresAt = applying.at + p.lifeMs
   const open = applying.get<{ n: number }>(
     'SELECT count(*) AS n FROM invitation WHERE usedAt IS NULL AND expiresAt >= ?',
@@ -185,10 +211,10 @@ const createInvitation: Handler<{ id: string; hash: string; lifeMs: number }> = 
     'INSERT INTO invitation (id, hash, createdBy, createdAt, expiresAt, grantId) VALUES (?, ?, ?, ?, ?, ?)',
     p.id,
     p.hash,
-    actor.name,
+    p.createdBy,
     applying.at,
     expiresAt,
-    grantId,
+    p.grantId,
   )
   applying.audit(actor, {
     action: 'cluster.invited',
@@ -290,6 +316,7 @@ export const clusterHandlers = {
   // One that could not be added after all is taken out again.
   'node.remove': { apply: removeNode, by: 'node' },
   'invitation.create': { apply: createInvitation, by: 'person' },
+  'invitation.forKey': { apply: inviteKeyHolder, by: 'node', feature: 'clusterKey' },
   'invitation.revoke': { apply: revokeInvitation, by: 'person' },
   'cluster.created': { apply: created, by: 'node' },
   'cluster.recovered': { apply: recovered, by: 'node' },

@@ -80,7 +80,7 @@ export const actions: Coverage = {
       settings.updateNode updates.status updates.upload updates.check updates.install updates.stopRollout time.read time.confirm
       siteUpdates.list siteUpdates.upload siteUpdates.check siteUpdates.send siteUpdates.install siteUpdates.cancel
       time.set ca.status ca.replace ca.end ca.check ca.confirm discovery.peers discovery.dns cluster.status cluster.live
-      cluster.create cluster.invite cluster.revokeInvitation cluster.admit cluster.join cluster.offer cluster.add cluster.remove
+      cluster.create cluster.invite cluster.revokeInvitation cluster.requestInvitation cluster.admit cluster.join cluster.offer cluster.add cluster.remove
       cluster.renewKeys cluster.setAddress cluster.recoveryPlan cluster.recover cluster.recoverAsRoot edges.list edges.former
       edges.invite edges.join edges.cost edges.line edges.remove topology.get topology.test topology.arrange topology.picture
       certificate.status certificate.request certificate.import certificate.setAcme certificate.renew certificate.remove
@@ -129,7 +129,7 @@ export const serverFrames: Record<ServerFrame['t'], string | null> = {
 }
 
 export const sweptRoutes = words(
-  '/healthz /readyz /readyz/writable /metrics /.well-known/holdfast /failover-frame',
+  '/healthz /readyz /readyz/traffic /readyz/writable /metrics /.well-known/holdfast /failover-frame',
 )
 
 /** By the first segment of the path. */

@@ -61,6 +61,12 @@ export class InputPorts {
     }
   }
 
+  /** Opens the ports of a node that is already running. A failure raises the alert. */
+  async open(): Promise<void> {
+    for (const key of inputKeys) this.#replace(key, await this.#open(key, this.#o.config[key]))
+    if (this.#isStopped) this.stop()
+  }
+
   stop(): void {
     this.#isStopped = true
     for (const { close } of this.#listeners.values()) close?.()

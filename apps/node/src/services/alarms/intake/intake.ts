@@ -86,6 +86,8 @@ export class Intake implements Part {
     session: () => this.#forget(),
   }
   readonly hears = {
+    // A node without a facility knows no sender. Closed ports make equipment retry, or use another node.
+    setUp: () => this.ports.open(),
     sharedAddressAcquired: () => void this.#sharedAddress?.emit('acquired'),
     sharedAddressStranding: () => this.#announcer.announceNow(),
   }
@@ -151,7 +153,7 @@ export class Intake implements Part {
     const damaged = await this.spool.load()
     if (damaged > 0) this.#alerts.dropped(null, 'alert', 'The spool file is damaged.', damaged)
     this.#poster.history.restore?.()
-    await this.ports.start()
+    if (this.#o.isEdge || this.#o.directory.people.size > 0) await this.ports.start()
     this.#dispatcher.start()
   }
 

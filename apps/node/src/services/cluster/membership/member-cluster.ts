@@ -10,8 +10,10 @@ import type {
   ClusterRecover,
   ClusterRecoverAsRoot,
   ClusterRemove,
+  ClusterRequest,
   ClusterView,
   RecoveryPlan,
+  RequestedInvitation,
 } from '@holdfast/api/contract/cluster'
 import {
   admissionSchema,
@@ -19,16 +21,20 @@ import {
   clusterAdmit,
   clusterInvite,
   clusterRemove,
+  clusterRequest,
 } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Pace } from '@holdfast/api/contract/overview'
 import * as z from 'zod'
 import type { ClusterNode } from '../../../cluster/cluster-node.ts'
+import { checkKeyProof, keyHolder } from '../../../cluster/join/cluster-key.ts'
 import { encodeJoinCode } from '../../../cluster/join/join-code.ts'
 import { beginAgain } from '../../../cluster/join/rejoin.ts'
 import { sealCode } from '../../../cluster/join/sealed-code.ts'
+import { stolenReason } from '../../../cluster/key-rotation/former-keys.ts'
 import { hurryCall } from '../../../cluster/key-rotation/rotation.ts'
 import { codeMembers } from '../../../cluster/membership/client-addresses.ts'
+import { inviteKeyHolder } from '../../../cluster/membership/key-holder.ts'
 import { Members } from '../../../cluster/membership/members.ts'
 import { clusterView, unknownInvitation, whyNotInvited } from '../../../cluster/membership/view.ts'
 import { rejoinCall } from '../../../cluster/raft-safety/raft-check.ts'
@@ -59,6 +65,12 @@ const onMember = byActor.extend({ nodeId: z.string() })
 const invitation = z.object({ id: z.string(), secret: z.string(), expiresAt: z.number() })
 const application = z.object({ value: clusterAdmit, remote: z.string() })
 const inviteCall = leaderCall('cluster.invite', byActor.extend(clusterInvite.shape), invitation)
+const requestCall = leaderCall(
+  'cluster.requestInvitation',
+  byActor.extend(clusterRequest.omit({ proof: true }).shape),
+  z.object({ secret: z.string(), nodeName: z.string() }),
+  { feature: 'clusterKey' },
+)
 const admitCall = leaderCall('cluster.admit', application, admissionSchema)
 const handOverCall = leaderCall('cluster.handOver', z.null(), noResult)
 const removeCall = leaderCall('cluster.remove', byActor.extend(clusterRemove.shape), noResult)
@@ -83,14 +95,23 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     nodeCalls.handle(inviteCall, ({ minutes, actor }) => members.invite(minutes, actor))
     nodeCalls.handle(admitCall, ({ value, remote }) => members.admit(value, remote))
     nodeCalls.handle(handOverCall, () => members.handOver())
-    nodeCalls.handle(removeCall, ({ nodeId, actor, stolen }) => members.remove(nodeId, actor, stolen))
+    nodeCalls.handle(removeCall, ({ nodeId, actor, stolen }) =>
+      members.remove(nodeId, actor, stolen ? stolenReason : 'removed by an administrator'),
+    )
+    nodeCalls.handle(requestCall, ({ actor, ...node }) =>
+      inviteKeyHolder({ core, cluster, members }, node, actor),
+    )
     nodeCalls.handle(rejoinCall, (_, from) => members.rejoin(from.nodeId))
     nodeCalls.handle(addressCall, ({ nodeId, address, actor }) => members.setAddress(nodeId, address, actor))
   }
 
   status(): Promise<ClusterView> {
-    const { core, cluster, startedAt, pace } = this.o
-    return Promise.resolve({ ...clusterView(core, cluster, startedAt), pace: pace() })
+    const { core, cluster, config, startedAt, pace } = this.o
+    return Promise.resolve({
+      ...clusterView(core, cluster, startedAt),
+      ...(config.failover === 'load-balancer' && { isLoadBalanced: true }),
+      pace: pace(),
+    })
   }
 
   live(signal: AbortSignal): AsyncGenerator<ClusterView> {
@@ -111,6 +132,13 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
 
   async revokeInvitation({ id }: { id: string }, caller: Caller): Promise<void> {
     await this.o.core.proposer.propose('invitation.revoke', callerActor(caller), { id })
+  }
+
+  async requestInvitation({ proof, ...node }: ClusterRequest, origin: Origin): Promise<RequestedInvitation> {
+    const { core, config } = this.o
+    const answer = await checkKeyProof(proof, config.setupFile, core.folder.caFingerprint.hex)
+    const { result } = await core.nodeCalls.callLeader(requestCall, { ...node, actor: keyHolder(origin) })
+    return { proof: answer, code: this.joinCode(result.secret), nodeName: result.nodeName }
   }
 
   async admit(value: ClusterAdmit, origin: Origin): Promise<Admission> {
@@ -184,7 +212,12 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     return (await this.o.core.nodeCalls.callLeader(hurryCall, null)).by
   }
 
-  async setAddress({ address }: ClusterAddress, caller: Caller): Promise<CarriedOut> {
+  setAddress({ address }: ClusterAddress, caller: Caller): Promise<CarriedOut> {
+    return this.moveTo(address, callerActor(caller))
+  }
+
+  /** Records the new address of this node, and restarts it. */
+  async moveTo(address: string, actor: Actor): Promise<CarriedOut> {
     const { core, cluster, restart } = this.o
     const { nodeId } = cluster
     if (address === sharedAddressOf(core.directory)?.address)
@@ -192,11 +225,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
         'bad-request',
         `${address} is the shared address. A node needs an address of its own.`,
       )
-    const { by } = await core.nodeCalls.callLeader(addressCall, {
-      nodeId,
-      address,
-      actor: callerActor(caller),
-    })
+    const { by } = await core.nodeCalls.callLeader(addressCall, { nodeId, address, actor })
     core.folder.membership.update({ address })
     restart("the node's address changed")
     return by

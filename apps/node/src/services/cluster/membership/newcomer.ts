@@ -19,6 +19,13 @@ export interface NewcomerOptions {
   restart: (reason: string) => void
 }
 
+interface JoinOptions {
+  address?: string | undefined
+  /** Told why the cluster does not admit the node yet. */
+  onWait?: (reason: string) => void
+  signal?: AbortSignal
+}
+
 /** How a node that is not set up takes its place in a cluster, or as an edge node. */
 export class Newcomer<Options extends NewcomerOptions> {
   protected readonly o: Options
@@ -31,7 +38,7 @@ export class Newcomer<Options extends NewcomerOptions> {
     const { core } = this.o
     this.assertNotSetUp()
     core.setupCode.check(value.setupCode, origin.remote)
-    return this.joinWith(value.code, value.nodeName, value.address)
+    return this.joinWith(value.code, value.nodeName, { address: value.address })
   }
 
   async offer(value: ClusterOffer, origin: Origin): Promise<{ proof: string; facility: string }> {
@@ -48,20 +55,25 @@ export class Newcomer<Options extends NewcomerOptions> {
     if (this.o.setup.setUp) throw new HoldfastError('already-set-up', 'This node is already set up.')
   }
 
-  private async joinWith(code: string, nodeName: string, address?: string): Promise<{ facility: string }> {
+  /** The caller has shown that it may set this node up. */
+  async joinWith(code: string, nodeName: string, options: JoinOptions = {}): Promise<{ facility: string }> {
     const { core, restart } = this.o
     using _ = this.o.setup.reserve()
     const { facility } = await reached(
       isEdgeCode(code)
-        ? this.enterAsEdge(code, nodeName, address)
-        : this.enterCluster(code, nodeName, address),
+        ? this.enterAsEdge(code, nodeName, options.address)
+        : this.enterCluster(code, nodeName, options),
     )
     core.setupCode.finish()
     restart(`the node joins ${facility}`)
     return { facility }
   }
 
-  private async enterCluster(code: string, nodeName: string, given?: string): Promise<{ facility: string }> {
+  private async enterCluster(
+    code: string,
+    nodeName: string,
+    { address: given, ...waiting }: JoinOptions,
+  ): Promise<{ facility: string }> {
     const { core, config, httpsPort } = this.o
     // The client of the API is for nodes that meet others for the first time.
     const { enterCluster } = await import('../../../cluster/join/admission.ts')
@@ -73,7 +85,7 @@ export class Newcomer<Options extends NewcomerOptions> {
       peerPort: config.peerPort,
       raftPort: config.raftPort,
     }
-    return enterCluster(core.folder, code, place, { nowMs: core.clock.now() })
+    return enterCluster(core.folder, code, place, { ...waiting, nowMs: core.clock.now() })
   }
 
   private async enterAsEdge(code: string, nodeName: string, address?: string): Promise<{ facility: string }> {

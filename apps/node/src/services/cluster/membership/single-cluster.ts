@@ -1,11 +1,12 @@
 import { rmSync } from 'node:fs'
-import type { Caller } from '@holdfast/api/contract/calls'
-import type { ClusterApi, ClusterCreate, ClusterView } from '@holdfast/api/contract/cluster'
+import type { Caller, Origin } from '@holdfast/api/contract/calls'
+import type { ClusterApi, ClusterCreate, ClusterRequest, ClusterView } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { checkKeyProof, keyHolder } from '../../../cluster/join/cluster-key.ts'
 import { singleView } from '../../../cluster/membership/view.ts'
 import { nextGeneration } from '../../../data/membership.ts'
 import { httpsUrl, ownAddress, raftUrl } from '../../../platform/addresses.ts'
-import { callerActor } from '../../../state/commands.ts'
+import { type Actor, callerActor } from '../../../state/commands.ts'
 import { createInterconnect } from '../../../trust/interconnect.ts'
 import { everySecond } from './live.ts'
 import { Newcomer, type NewcomerOptions } from './newcomer.ts'
@@ -29,11 +30,13 @@ export class SingleCluster extends Newcomer<SingleClusterOptions> implements Clu
   readonly recoveryPlan = alone
   readonly recover = alone
   readonly recoverAsRoot = alone
+  /** Stays set until the node has restarted as a member. */
+  #creation: Promise<{ address: string }> | null = null
 
   status(): Promise<ClusterView> {
     const { core, config, startedAt, httpsPort } = this.o
     const url = httpsUrl(config.clusterAddress ?? 'localhost', httpsPort())
-    return Promise.resolve(singleView(core, startedAt, url))
+    return Promise.resolve(singleView(core, startedAt, { url, address: config.clusterAddress }))
   }
 
   live(signal: AbortSignal): AsyncGenerator<ClusterView> {
@@ -41,7 +44,30 @@ export class SingleCluster extends Newcomer<SingleClusterOptions> implements Clu
   }
 
   /** @throws HoldfastError `conflict` when the node has no address, or no etcd */
-  async create(value: ClusterCreate, caller: Caller): Promise<{ address: string }> {
+  create(value: ClusterCreate, caller: Caller): Promise<{ address: string }> {
+    return this.#createOnce(value, callerActor(caller))
+  }
+
+  /** The first node that asks makes this one a cluster, and asks again after the restart. */
+  async requestInvitation({ proof }: ClusterRequest, origin: Origin): Promise<never> {
+    const { core, config, setup } = this.o
+    await checkKeyProof(proof, config.setupFile, core.folder.caFingerprint.hex)
+    if (!setup.setUp) throw new HoldfastError('conflict', 'This node has no facility yet.')
+    await this.#createOnce({}, keyHolder(origin))
+    throw new HoldfastError('busy', 'The node is restarting as the first member of a cluster.', {
+      retryAfterMs: 1000,
+    })
+  }
+
+  #createOnce(value: ClusterCreate, actor: Actor): Promise<{ address: string }> {
+    this.#creation ??= this.#create(value, actor).catch((error: unknown) => {
+      this.#creation = null
+      throw error
+    })
+    return this.#creation
+  }
+
+  async #create(value: ClusterCreate, actor: Actor): Promise<{ address: string }> {
     const { core, config, restart } = this.o
     const { folder, clock, directory } = core
     // Before anything is changed: a cluster without its program would not start.
@@ -61,7 +87,7 @@ export class SingleCluster extends Newcomer<SingleClusterOptions> implements Clu
       nowMs: clock.now(),
     })
     rmSync(folder.etcdFolder, { recursive: true, force: true })
-    await core.proposer.propose('cluster.created', callerActor(caller), { generation, node: nodeId })
+    await core.proposer.propose('cluster.created', actor, { generation, node: nodeId })
     folder.membership.write({
       generation,
       address,

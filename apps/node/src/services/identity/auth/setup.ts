@@ -44,6 +44,9 @@ export interface NewFacility {
   password: string
   /** Also creates the default channel `everyone`. */
   everyoneChannel?: boolean | undefined
+  /** The public backup key. Without `backupSigningKey`, backups are unsigned. */
+  backupKey?: string | undefined
+  backupSigningKey?: string | undefined
 }
 
 /** First set-up: from a node that knows nobody to a facility with its owner. */
@@ -160,12 +163,22 @@ export class SetupService {
     })
     folder.saveIdentity({ ...folder.identity, nodeName: value.nodeName, facility: value.facility })
     this.o.setupCode.finish()
-    if (value.everyoneChannel) await this.createEveryone({ id: ownerId, name: value.owner, remote: '' })
+    const actor = { id: ownerId, name: value.owner, remote: '' }
+    if (value.everyoneChannel) await this.createEveryone(actor)
+    if (value.backupKey !== undefined) await this.setBackupKey(actor, value.backupKey, value.backupSigningKey)
     await this.o.onSetUp?.()
     const owner = directory.people.get(ownerId)
     if (owner === undefined)
       throw new HoldfastError('internal', "The owner was created but cannot be read. Check the node's log.")
     return { owner, recoveryCodes: codes.map((code) => code.code) }
+  }
+
+  private async setBackupKey(owner: Actor, recipient: string, signingKey?: string): Promise<void> {
+    const { proposer, directory } = this.o
+    const version = directory.settings.version('backup')
+    if (signingKey === undefined)
+      await proposer.propose('backup.configure', owner, { version, change: { recipient } })
+    else await proposer.propose('backup.key', owner, { version, recipient, signingKey })
   }
 
   private async createEveryone(owner: Actor): Promise<void> {
