@@ -30,6 +30,7 @@ const full = [
   ...['--set-json', 'networkPolicy.dns={"peers":[{"ipBlock":{"cidr":"169.254.20.10/32"}}],"port":5353}'],
   ...['--set-json', 'image.pullSecrets=[{"name":"own-registry"}]', '--set', 'podAnnotations.team=a'],
   ...['--set-string', 'service.annotations.pool=lan', '--set', 'backups.existingClaim=shelf'],
+  ...['--set', 'setup.existingSecret=facility'],
 ]
 const pager = { to: [{ ipBlock: { cidr: '10.0.2.9/32' } }], ports: [{ port: 443, protocol: 'TCP' }] }
 const devices = [
@@ -77,6 +78,16 @@ const one = (manifests: Manifest[], kind: string, name?: string): Manifest => {
 }
 const podOf = (manifests: Manifest[]) => one(manifests, 'StatefulSet').spec.template.spec
 
+/** The node's variables in the first pod of a workload, as the kubelet resolves them. */
+function variablesOf(manifests: Manifest[], kind = 'StatefulSet'): Record<string, string> {
+  const { env } = one(manifests, kind).spec.template.spec.containers[0]
+  const resolve = ({ value, valueFrom }: Manifest): string =>
+    value?.replace('$(POD_NAME)', 'harbour-holdfast-0') ??
+    one(manifests, 'ConfigMap', valueFrom.configMapKeyRef.name).data[valueFrom.configMapKeyRef.key]
+  const own = env.filter(({ name }: Manifest) => name.startsWith('HOLDFAST_'))
+  return Object.fromEntries(own.map((each: Manifest) => [each.name, resolve(each)]))
+}
+
 it('Kubernetes’ types know every field of the manifests; a misspelt one and a wrong value would be found', async () => {
   const [misspelt, wrong] = [await render([]), await render([])]
   podOf(misspelt).containers[0].imagePulPolicy = 'Never'
@@ -109,11 +120,15 @@ describe.each(Object.entries(variants))('the chart with the values "%s"', (_, fl
   it('sets what the node itself takes for its settings', async () => {
     const manifests = await render(flags)
     const container = podOf(manifests).containers[0]
-    const variables: Record<string, string> = { ...one(manifests, 'ConfigMap').data }
-    // Kubernetes puts variables into each other.
-    for (const { name, value } of container.env)
-      if (name.startsWith('HOLDFAST_')) variables[name] = value.replace('$(POD_NAME)', 'harbour-holdfast-0')
+    const variables = variablesOf(manifests)
     const config = await loadConfig({ flags: {}, variables })
+    expect(config.clusterNodes).toHaveLength(one(manifests, 'StatefulSet').spec.replicas)
+    expect(config.clusterNodes[0]).toBe(config.clusterAddress)
+    expect(config).toMatchObject({ failover: 'load-balancer', shutdownDelayMs: 5000 })
+    expect(config.setupFile).toBe(flags === full ? '/run/secrets/setup/setup.json' : null)
+    // The hook checks the same settings.
+    const { HOLDFAST_METRICS_TOKEN_FILE: _, ...checked } = variables
+    expect(variablesOf(manifests, 'Job')).toEqual(checked)
     expect(config.dataDir).toBe('/data/node')
     expect(config.backupDir).toBe(flags === full ? '/backups' : null)
     const ports = Object.fromEntries(container.ports.map((each: Manifest) => [each.name, each.containerPort]))
@@ -151,7 +166,7 @@ describe.each(Object.entries(variants))('the chart with the values "%s"', (_, fl
     expect(writable.map((each: Manifest) => each.mountPath).sort()).toEqual([...backups, '/data', '/tmp'])
     for (const probe of ['startupProbe', 'livenessProbe', 'readinessProbe'])
       expect(pod.containers[0][probe].httpGet).toMatchObject({ port: 'https', scheme: 'HTTPS' })
-    expect(pod.containers[0].readinessProbe.httpGet.path).toBe('/readyz')
+    expect(pod.containers[0].readinessProbe.httpGet.path).toBe('/readyz/traffic')
     for (const probe of ['startupProbe', 'livenessProbe'])
       expect(pod.containers[0][probe].httpGet.path).toBe('/healthz')
   })
@@ -164,7 +179,10 @@ describe.each(Object.entries(variants))('the chart with the values "%s"', (_, fl
       one(manifests, 'NetworkPolicy').spec.podSelector.matchLabels,
       ...manifests.filter((each) => each.kind === 'Service').map((each) => each.spec.selector),
     ]
-    for (const selector of selectors) expect(labels).toMatchObject(selector)
+    for (const selector of selectors) {
+      expect(labels).toMatchObject(selector)
+      expect(one(manifests, 'Job').spec.template.metadata.labels).not.toMatchObject(selector)
+    }
     for (const each of manifests.filter(({ kind }) => kind !== 'Secret'))
       expect(JSON.stringify(each)).not.toContain(token)
   })
@@ -264,19 +282,32 @@ describe('gateways', () => {
     expect(toHttps.from).toEqual([{ podSelector: { matchLabels: selector } }])
   })
 
+  it('can start while clients still reach the nodes', async () => {
+    const clients = { ipBlock: { cidr: '10.0.0.0/8' } }
+    const flags = [
+      '--set',
+      'gateways.routeClients=false',
+      '--set-json',
+      `networkPolicy.clients=${JSON.stringify([clients])}`,
+    ]
+    const manifests = await render([...gateways, ...flags])
+    const nodes = one(manifests, 'StatefulSet').spec.selector.matchLabels
+    expect(one(manifests, 'Service', 'harbour-holdfast').spec.selector).toEqual(nodes)
+    const [toHttps] = one(manifests, 'NetworkPolicy', 'harbour-holdfast').spec.ingress
+    expect(toHttps.from).toEqual([{ podSelector: { matchLabels: selector } }, clients])
+  })
+
   it('have the rights and settings of a gateway, and the names that the Service had before them', async () => {
     const manifests = await render(gateways)
     const [container] = one(manifests, 'Deployment').spec.template.spec.containers
-    const own = Object.fromEntries(container.env.map(({ name, value }: Manifest) => [name, value]))
-    const shared = one(manifests, 'ConfigMap').data
-    const config = await loadConfig({ flags: {}, variables: { ...shared, ...own } })
+    const config = await loadConfig({ flags: {}, variables: variablesOf(manifests, 'Deployment') })
     expect(config.services).toContain('messaging')
     const mounted = container.volumeMounts.map(({ mountPath }: Manifest) => mountPath)
     for (const file of [config.gatewayCodeFile, config.metricsTokenFile])
       expect(mounted).toContain(dirname(file ?? ''))
     // The CA is made before they are switched on, and permits no other names.
-    const before = one(await render([...gateways, '--set', 'gateways.enabled=false']), 'ConfigMap').data
-    expect(shared).toEqual(before)
+    const before = variablesOf(await render([...gateways, '--set', 'gateways.enabled=false']))
+    expect(variablesOf(manifests)).toEqual(before)
     expect(config.publicNames).toEqual(before.HOLDFAST_PUBLIC_NAMES.split(','))
     expect(container.securityContext).toMatchObject({
       readOnlyRootFilesystem: true,
@@ -320,7 +351,7 @@ describe('the metrics token', () => {
       const mount = podOf(manifests).containers[0].volumeMounts.find(
         (each: Manifest) => each.name === 'secrets',
       )
-      const { HOLDFAST_METRICS_TOKEN_FILE: file } = one(manifests, 'ConfigMap').data
+      const { HOLDFAST_METRICS_TOKEN_FILE: file } = variablesOf(manifests)
       expect(file).toBe(`${mount.mountPath}/metrics-token`)
     }
   })
@@ -332,7 +363,7 @@ it('mounts a TLS Secret in nodes and gateways without subPath, so that renewals 
     '--set',
     'tls.existingSecret=site,tls.names={a.example.org,b.example.org}',
   ])
-  const config = await loadConfig({ flags: {}, variables: one(manifests, 'ConfigMap').data })
+  const config = await loadConfig({ flags: {}, variables: variablesOf(manifests) })
   const mountPath = dirname(config.tlsCertFile ?? '')
   expect(config).toMatchObject({
     tlsCertFile: `${mountPath}/tls.crt`,
@@ -349,6 +380,7 @@ it('mounts a TLS Secret in nodes and gateways without subPath, so that renewals 
 /** What the chart sets itself, or nothing may change, since its ports and folders are those of its other objects. */
 const ofTheChart = [
   ...['dataDir', 'backupDir', 'port', 'host', 'publicNames', 'clusterAddress', 'peerPort', 'raftPort'],
+  ...['clusterNodes', 'setupFile'],
   ...['etcdPort', 'metricsTokenFile', 'tlsCertFile', 'tlsKeyFile', 'tlsNames'],
   // No scanner runs in the pod.
   'clamdSocket',
@@ -364,31 +396,37 @@ describe('settings', () => {
     const allowed = configKeys.filter((key) => !ofTheChart.includes(key))
     expect(properties.settings.propertyNames.enum).toEqual(allowed)
     const settings = Object.fromEntries(allowed.map((key) => [key, `of ${key}`]))
-    expect(
-      one(await render(['--set-json', `settings=${JSON.stringify(settings)}`]), 'ConfigMap').data,
-    ).toMatchObject(Object.fromEntries(allowed.map((key) => [variableName(key), `of ${key}`])))
+    expect(variablesOf(await render(['--set-json', `settings=${JSON.stringify(settings)}`]))).toMatchObject(
+      Object.fromEntries(allowed.map((key) => [variableName(key), `of ${key}`])),
+    )
   })
 
   it('regression: large numbers of a values file stay whole numbers', async () => {
     const file = join(folder, 'values.yaml')
     writeFileSync(file, 'settings:\n  hstsSeconds: 31536000\n  raftHeartbeatMs: 200\n  logFormat: text\n')
-    expect(one(await render(['--values', file]), 'ConfigMap').data).toMatchObject({
+    expect(variablesOf(await render(['--values', file]))).toMatchObject({
       HOLDFAST_HSTS_SECONDS: '31536000',
       HOLDFAST_RAFT_HEARTBEAT_MS: '200',
       HOLDFAST_LOG_FORMAT: 'text',
     })
   })
 
-  it('restart the nodes when they change, and so does the token', async () => {
-    const annotations = async (...flags: string[]) =>
-      one(await render(flags), 'StatefulSet').spec.template.metadata.annotations
-    const before = await annotations('--set', `metrics.token=${token}`)
-    const changed = await annotations('--set', `metrics.token=${token}x`)
-    expect(changed['checksum/config']).toBe(before['checksum/config'])
-    expect(changed['checksum/secret']).not.toBe(before['checksum/secret'])
-    expect((await annotations('--set', 'settings.logLevel=debug'))['checksum/config']).not.toBe(
-      (await annotations())['checksum/config'],
-    )
+  it('restart the nodes when they change, and so does the token, but scaling does not', async () => {
+    const template = async (...flags: string[]) =>
+      one(await render(['--set', `metrics.token=${token}`, ...flags]), 'StatefulSet').spec.template
+    const before = await template()
+    expect(await template('--set', `metrics.token=${token}x`)).not.toEqual(before)
+    expect(await template('--set', 'settings.logLevel=debug')).not.toEqual(before)
+    expect(await template('--set', 'replicas=5')).toEqual(before)
+  })
+
+  it('stay in the ConfigMap for pods of 0.4.0, without those that such a pod refuses', async () => {
+    expect(Object.keys(one(await render([]), 'ConfigMap').data).toSorted()).toEqual([
+      'HOLDFAST_DATA',
+      'HOLDFAST_LOG_FORMAT',
+      'HOLDFAST_PUBLIC_NAMES',
+      'clusterNodes',
+    ])
   })
 })
 
@@ -432,6 +470,7 @@ describe('what Helm prints', () => {
     const three = await notes('--set', 'replicas=3')
     expect(three).toContain('harbour-holdfast-2.harbour-holdfast-nodes.sea.svc')
     expect(three).not.toContain('rollback')
+    expect(await notes('--set', 'replicas=3,setup.existingSecret=facility')).not.toContain('set-up code')
   })
 
   it('regression: at an upgrade is what to look at, and the way back', async () => {

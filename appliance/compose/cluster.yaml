@@ -1,5 +1,7 @@
 # A 3-node cluster on one machine, for a trial or for updates without downtime. To survive a machine failure, run each
 # node on its own machine; see docs/operating/containers.md.
+# For unattended set-up, `.env` has the absolute path HOLDFAST_SETUP_FILE and HOLDFAST_CLUSTER_NODES.
+x-setup: &setup "${HOLDFAST_SETUP_FILE:-/dev/null}:${HOLDFAST_SETUP_FILE:-/run/no-setup}:ro"
 x-node: &node
   image: localhost/holdfast:${HOLDFAST_VERSION:-0.5.0}
   pull_policy: never
@@ -28,7 +30,9 @@ services:
     environment:
       HOLDFAST_CLUSTER_ADDRESS: holdfast-1
       HOLDFAST_PUBLIC_NAMES: holdfast-1,holdfast-2,holdfast-3,${HOLDFAST_PUBLIC_NAMES:-localhost}
-    volumes: ["data-1:/data"]
+      HOLDFAST_CLUSTER_NODES: "${HOLDFAST_CLUSTER_NODES:-}"
+      HOLDFAST_SETUP_FILE: "${HOLDFAST_SETUP_FILE:-}"
+    volumes: ["data-1:/data", *setup]
   holdfast-2:
     <<: *node
     hostname: holdfast-2
@@ -36,7 +40,9 @@ services:
     environment:
       HOLDFAST_CLUSTER_ADDRESS: holdfast-2
       HOLDFAST_PUBLIC_NAMES: holdfast-1,holdfast-2,holdfast-3,${HOLDFAST_PUBLIC_NAMES:-localhost}
-    volumes: ["data-2:/data"]
+      HOLDFAST_CLUSTER_NODES: "${HOLDFAST_CLUSTER_NODES:-}"
+      HOLDFAST_SETUP_FILE: "${HOLDFAST_SETUP_FILE:-}"
+    volumes: ["data-2:/data", *setup]
   holdfast-3:
     <<: *node
     hostname: holdfast-3
@@ -44,7 +50,9 @@ services:
     environment:
       HOLDFAST_CLUSTER_ADDRESS: holdfast-3
       HOLDFAST_PUBLIC_NAMES: holdfast-1,holdfast-2,holdfast-3,${HOLDFAST_PUBLIC_NAMES:-localhost}
-    volumes: ["data-3:/data"]
+      HOLDFAST_CLUSTER_NODES: "${HOLDFAST_CLUSTER_NODES:-}"
+      HOLDFAST_SETUP_FILE: "${HOLDFAST_SETUP_FILE:-}"
+    volumes: ["data-3:/data", *setup]
 
 networks:
   nodes: {}

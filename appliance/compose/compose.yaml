@@ -16,8 +16,11 @@ services:
     environment:
       # Comma-separated host names and addresses that clients use to reach this machine.
       HOLDFAST_PUBLIC_NAMES: ${HOLDFAST_PUBLIC_NAMES:-localhost}
+      HOLDFAST_SETUP_FILE: "${HOLDFAST_SETUP_FILE:-}"
     volumes:
       - data:/data
+      # For unattended set-up, `.env` has the absolute path HOLDFAST_SETUP_FILE.
+      - "${HOLDFAST_SETUP_FILE:-/dev/null}:${HOLDFAST_SETUP_FILE:-/run/no-setup}:ro"
     healthcheck:
       test: [CMD, holdfast, health]
       interval: 15s

@@ -20,8 +20,13 @@ services:
       HOLDFAST_CLUSTER_ADDRESS: ${HOLDFAST_CLUSTER_ADDRESS:?set it to the name or address that the other machines use to reach this one}
       # Comma-separated host names and addresses that clients use to reach this machine.
       HOLDFAST_PUBLIC_NAMES: ${HOLDFAST_PUBLIC_NAMES:-localhost}
+      # The cluster addresses of all machines, in the same order everywhere.
+      HOLDFAST_CLUSTER_NODES: "${HOLDFAST_CLUSTER_NODES:-}"
+      HOLDFAST_SETUP_FILE: "${HOLDFAST_SETUP_FILE:-}"
     volumes:
       - data:/data
+      # For unattended set-up, `.env` has the absolute path HOLDFAST_SETUP_FILE.
+      - "${HOLDFAST_SETUP_FILE:-/dev/null}:${HOLDFAST_SETUP_FILE:-/run/no-setup}:ro"
     healthcheck:
       test: [CMD, holdfast, health]
       interval: 15s

@@ -1,7 +1,12 @@
 # values.schema.json validates every value.
 
-# 1, 3 or 5. To add the nodes after the first to the cluster, see docs/operating/kubernetes.md.
+# 1, 3 or 5. Remove nodes from the cluster before you lower it; see docs/operating/kubernetes.md.
 replicas: 1
+
+setup:
+  # An existing Secret whose key `setup.json` contains the file from `holdfast setup-file`. The pods then create the facility, join it
+  # and replace lost members by themselves. Empty: a person sets up the first node and adds the others.
+  existingSecret: ""
 
 image:
   # The image's name in your registry or in each machine's image store. Nothing is pulled from the internet.
@@ -14,6 +19,10 @@ image:
 # Node settings; see docs/reference/settings.md.
 settings:
   logFormat: json
+  # Clients outside Kubernetes cannot reach the pods' own names.
+  failover: load-balancer
+  # A pod keeps serving until its endpoint has been withdrawn. Raise it for a slow load balancer.
+  shutdownDelayMs: 5000
 
 # Host names and addresses that external clients use. They are added to the certificates.
 publicNames: []
@@ -49,6 +58,8 @@ deviceService:
 # Autoscaled pods that hold client connections. Clients then reach the gateways instead of the nodes.
 gateways:
   enabled: false
+  # False: the gateways run, but clients still reach the nodes. Use it while you turn gateways on or off.
+  routeClients: true
   # An existing Secret whose key `gateway-code` contains the code from `holdfast grant create gateway`.
   existingSecret: ""
   minReplicas: 2

@@ -69,3 +69,53 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end -}}
 {{- toJson $ports -}}
 {{- end -}}
+
+{{/* The stable name of the pod with the given name. */}}
+{{- define "holdfast.address" -}}
+{{- printf "%s.%s.%s.svc" .pod (include "holdfast.nodes" .root) .root.Release.Namespace -}}
+{{- end -}}
+
+{{- define "holdfast.clusterNodes" -}}
+{{- $addresses := list -}}
+{{- range until (int .Values.replicas) -}}
+{{- $pod := printf "%s-%d" (include "holdfast.name" $) . -}}
+{{- $addresses = append $addresses (include "holdfast.address" (dict "root" $ "pod" $pod)) -}}
+{{- end -}}
+{{- join "," $addresses -}}
+{{- end -}}
+
+{{/* Non-empty if the Service for clients selects the gateways. */}}
+{{- define "holdfast.routesToGateways" -}}
+{{- if and .Values.gateways.enabled (dig "routeClients" true .Values.gateways) }}true{{ end -}}
+{{- end -}}
+
+{{/* The variables that nodes and gateways share, as a YAML map. */}}
+{{- define "holdfast.variables" -}}
+HOLDFAST_DATA: /data/node
+HOLDFAST_PUBLIC_NAMES: {{ include "holdfast.publicNames" . | quote }}
+{{- if include "holdfast.metricsSecret" . }}
+HOLDFAST_METRICS_TOKEN_FILE: /run/secrets/holdfast/metrics-token
+{{- end }}
+{{- if (.Values.tls).existingSecret }}
+HOLDFAST_TLS_CERT_FILE: /run/secrets/tls/tls.crt
+HOLDFAST_TLS_KEY_FILE: /run/secrets/tls/tls.key
+{{- with .Values.tls.names }}
+HOLDFAST_TLS_NAMES: {{ join "," . | quote }}
+{{- end }}
+{{- end }}
+{{- if .Values.backups.existingClaim }}
+HOLDFAST_BACKUP_DIR: /backups
+{{- end }}
+{{- range $setting, $value := .Values.settings }}
+{{- /* Numbers of a values file are floating ones, which Helm writes with an exponent from a million on. */}}
+HOLDFAST_{{ $setting | snakecase | upper }}: {{ kindIs "float64" $value | ternary (printf "%.0f" $value) $value | quote }}
+{{- end }}
+{{- end -}}
+
+{{/* Those variables as a container's `env`, so that a pod keeps the settings of its revision. */}}
+{{- define "holdfast.env" -}}
+{{- range $name, $value := include "holdfast.variables" . | fromYaml }}
+- name: {{ $name }}
+  value: {{ $value | quote }}
+{{- end }}
+{{- end -}}

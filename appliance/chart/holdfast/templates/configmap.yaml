@@ -5,22 +5,7 @@ metadata:
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
 data:
-  HOLDFAST_DATA: /data/node
-  HOLDFAST_PUBLIC_NAMES: {{ include "holdfast.publicNames" . | quote }}
-  {{- if include "holdfast.metricsSecret" . }}
-  HOLDFAST_METRICS_TOKEN_FILE: /run/secrets/holdfast/metrics-token
-  {{- end }}
-  {{- if (.Values.tls).existingSecret }}
-  HOLDFAST_TLS_CERT_FILE: /run/secrets/tls/tls.crt
-  HOLDFAST_TLS_KEY_FILE: /run/secrets/tls/tls.key
-  {{- with .Values.tls.names }}
-  HOLDFAST_TLS_NAMES: {{ join "," . | quote }}
-  {{- end }}
-  {{- end }}
-  {{- if .Values.backups.existingClaim }}
-  HOLDFAST_BACKUP_DIR: /backups
-  {{- end }}
-  {{- range $setting, $value := .Values.settings }}
-  {{- /* Numbers of a values file are floating ones, which Helm writes with an exponent from a million on. */}}
-  HOLDFAST_{{ $setting | snakecase | upper }}: {{ kindIs "float64" $value | ternary (printf "%.0f" $value) $value | quote }}
-  {{- end }}
+  # Outside the pod template, so that scaling restarts no pod.
+  clusterNodes: {{ include "holdfast.clusterNodes" . | quote }}
+  # Only pods of chart 0.4.0 and older read the rest. They may restart during an upgrade, and refuse newer settings.
+  {{- omit (include "holdfast.variables" . | fromYaml) "HOLDFAST_FAILOVER" "HOLDFAST_SHUTDOWN_DELAY_MS" | toYaml | nindent 2 }}

@@ -19,11 +19,10 @@ spec:
     metadata:
       labels:
         {{- include "holdfast.gatewaySelector" . | nindent 8 }}
+      {{- with .Values.podAnnotations }}
       annotations:
-        checksum/config: {{ include (print $.Template.BasePath "/configmap.yaml") . | sha256sum }}
-        {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
-        {{- end }}
+      {{- end }}
     spec:
       serviceAccountName: {{ include "holdfast.name" . }}
       automountServiceAccountToken: false
@@ -56,10 +55,8 @@ spec:
           image: {{ include "holdfast.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [serve]
-          envFrom:
-            - configMapRef:
-                name: {{ include "holdfast.name" . }}
           env:
+            {{- include "holdfast.env" . | trim | nindent 12 }}
             - name: HOLDFAST_SERVICES
               value: log,messaging,presence,ui
             - name: HOLDFAST_GATEWAY_CODE_FILE

@@ -15,14 +15,17 @@ spec:
     - ports:
         - port: https
           protocol: TCP
-      {{- if .Values.gateways.enabled }}
+      {{- $isDirect := not (include "holdfast.routesToGateways" .) }}
+      {{- if or (not $isDirect) .Values.networkPolicy.clients }}
       from:
+        {{- if .Values.gateways.enabled }}
         - podSelector:
             matchLabels:
               {{- include "holdfast.gatewaySelector" . | nindent 14 }}
-      {{- else if .Values.networkPolicy.clients }}
-      from:
+        {{- end }}
+        {{- if $isDirect }}
         {{- toYaml .Values.networkPolicy.clients | nindent 8 }}
+        {{- end }}
       {{- end }}
     - ports:
         - port: https

@@ -1,4 +1,4 @@
-# For clients and browsers: any gateway, or any node if gateways are disabled.
+# For clients and browsers: any node, or any gateway if clients are routed to the gateways.
 apiVersion: v1
 kind: Service
 metadata:
@@ -16,7 +16,7 @@ spec:
   externalTrafficPolicy: Local
   {{- end }}
   selector:
-    {{- include (ternary "holdfast.gatewaySelector" "holdfast.selector" .Values.gateways.enabled) . | nindent 4 }}
+    {{- include (ternary "holdfast.gatewaySelector" "holdfast.selector" (ne (include "holdfast.routesToGateways" .) "")) . | nindent 4 }}
   ports:
     - name: https
       port: {{ .Values.service.port }}

@@ -21,8 +21,7 @@ spec:
       labels:
         {{- include "holdfast.labels" . | nindent 8 }}
       annotations:
-        # The nodes read both when they start.
-        checksum/config: {{ include (print $.Template.BasePath "/configmap.yaml") . | sha256sum }}
+        # The nodes read the token when they start.
         checksum/secret: {{ include (print $.Template.BasePath "/secret.yaml") . | sha256sum }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -71,7 +70,7 @@ spec:
         runAsUser: 10443
         runAsGroup: 10443
         fsGroup: 10443
-        # Otherwise every start would make the keys group-readable, which the node refuses.
+        # Otherwise the kubelet would change the mode of every file at every start.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
@@ -80,16 +79,23 @@ spec:
           image: {{ include "holdfast.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [serve]
-          envFrom:
-            - configMapRef:
-                name: {{ include "holdfast.name" . }}
           env:
+            {{- include "holdfast.env" . | trim | nindent 12 }}
             - name: POD_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
             - name: HOLDFAST_CLUSTER_ADDRESS
-              value: $(POD_NAME).{{ include "holdfast.nodes" . }}.{{ .Release.Namespace }}.svc
+              value: {{ include "holdfast.address" (dict "root" . "pod" "$(POD_NAME)") }}
+            - name: HOLDFAST_CLUSTER_NODES
+              valueFrom:
+                configMapKeyRef:
+                  name: {{ include "holdfast.name" . }}
+                  key: clusterNodes
+            {{- if (.Values.setup).existingSecret }}
+            - name: HOLDFAST_SETUP_FILE
+              value: /run/secrets/setup/setup.json
+            {{- end }}
           ports:
             - name: https
               containerPort: 7443
@@ -103,8 +109,9 @@ spec:
               path: /healthz
               port: https
               scheme: HTTPS
-            periodSeconds: 5
-            failureThreshold: 120
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 300
           livenessProbe:
             httpGet:
               path: /healthz
@@ -113,15 +120,15 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Ready once the node participates in its cluster; it waits for that for at most 1 minute after startup.
+          # Ready while the node can take an alarm. After a start, it waits at most 1 minute for its cluster.
           readinessProbe:
             httpGet:
-              path: /readyz
+              path: /readyz/traffic
               port: https
               scheme: HTTPS
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 5
-            failureThreshold: 2
+            failureThreshold: 3
           {{- with .Values.resources }}
           resources:
             {{- toYaml . | nindent 12 }}
@@ -146,6 +153,11 @@ spec:
               mountPath: /run/secrets/holdfast
               readOnly: true
             {{- end }}
+            {{- if (.Values.setup).existingSecret }}
+            - name: setup
+              mountPath: /run/secrets/setup
+              readOnly: true
+            {{- end }}
             {{- if (.Values.tls).existingSecret }}
             - name: tls
               mountPath: /run/secrets/tls
@@ -159,6 +171,14 @@ spec:
         - name: backups
           persistentVolumeClaim:
             claimName: {{ . }}
+        {{- end }}
+        {{- with (.Values.setup).existingSecret }}
+        - name: setup
+          secret:
+            secretName: {{ . | quote }}
+            defaultMode: 0440
+            # A member starts without it.
+            optional: true
         {{- end }}
         {{- with (.Values.tls).existingSecret }}
         - name: tls
