@@ -16,15 +16,15 @@ function fileWith(content: unknown): string {
 }
 
 const facility = { facility: 'Mill', owner: 'olga', password: 'correct-horse-battery' }
-const clusterKey = 'k'.repeat(32)
+const joinKey = 'k'.repeat(32)
 const cluster = { clusterAddress: 'a', clusterNodes: ['a', 'b', 'c'] }
 const check = (flags: object) => checkSettings({ dataDir, host: '127.0.0.1', ...flags })
 
 test.each([
   [{ syslogPort: 5514, snmpPort: 2525, smtpPort: 2525 }],
   [{ setupFile: fileWith(facility) }],
-  [{ ...cluster, setupFile: fileWith({ ...facility, clusterKey }) }],
-  [{ ...cluster, setupFile: fileWith({ clusterKey }) }],
+  [{ ...cluster, setupFile: fileWith({ ...facility, joinKey }) }],
+  [{ ...cluster, setupFile: fileWith({ joinKey }) }],
 ])('%j is valid', async (flags) => {
   await expect(check(flags)).resolves.toBeUndefined()
 })
@@ -38,9 +38,9 @@ test.each([
   [/cannot be read: it does not exist/, { setupFile: join(dataDir, 'none') }],
   [/is not valid JSON/, { setupFile: fileWith('') }],
   [/not valid at password/, { setupFile: fileWith({ ...facility, password: 'short' }) }],
-  [/not valid at clusterKey/, { setupFile: fileWith({ clusterKey: 'short' }) }],
+  [/not valid at joinKey/, { setupFile: fileWith({ joinKey: 'short' }) }],
   [/backupKey: its checksum/, { setupFile: fileWith({ ...facility, backupKey: `age1${'q'.repeat(58)}` }) }],
-  [/has no clusterKey/, { ...cluster, setupFile: fileWith(facility) }],
+  [/has no joinKey/, { ...cluster, setupFile: fileWith(facility) }],
   [/every node would create its own facility/, { clusterAddress: 'a', setupFile: fileWith(facility) }],
 ])('it refuses with %s', async (reason, flags) => {
   await expect(check(flags)).rejects.toThrow(reason)

@@ -115,7 +115,7 @@ test('3 nodes form 1 facility, replace a lost node, and return from a backup', {
   })
   writeFileSync(
     setupFile,
-    JSON.stringify({ ...JSON.parse(readFileSync(setupFile, 'utf8')), clusterKey: 'k'.repeat(32) }),
+    JSON.stringify({ ...JSON.parse(readFileSync(setupFile, 'utf8')), joinKey: 'k'.repeat(32) }),
   )
 
   // The first node loses its data, and takes its former member's place and name.
@@ -127,7 +127,7 @@ test('3 nodes form 1 facility, replace a lost node, and return from a backup', {
   expect(firstIn(after)?.nodeId).not.toBe(firstIn(before)?.nodeId)
   const audit = JSON.stringify(await after.api.audit.search.query({ action: 'cluster.node-removed' }))
   expect(audit).toContain('replaced by an empty node at its address')
-  expect(audit).toContain('cluster key')
+  expect(audit).toContain('join key')
 
   await after.api.backups.create.mutate()
   const backup = await eventually('a backup', async () =>

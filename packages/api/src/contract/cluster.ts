@@ -66,15 +66,15 @@ export const clusterJoin = z.object({
 })
 export type ClusterJoin = z.output<typeof clusterJoin>
 
-/** An empty node, as it asks for an invitation with the cluster key of its set-up file. */
+/** An empty node, as it asks for an invitation with the join key of its set-up file. */
 export const clusterRequest = clusterAdmit.pick({ nodeName: true, address: true, raftPort: true }).extend({
-  /** Base64url: an HMAC of the facility's CA fingerprint with the cluster key. */
+  /** Base64url: an HMAC of the facility's CA fingerprint with the join key. */
   proof: z.string().length(43),
 })
 export type ClusterRequest = z.output<typeof clusterRequest>
 
 export interface RequestedInvitation {
-  /** Shows that the facility has the cluster key too. */
+  /** Shows that the facility has the join key too. */
   proof: string
   code: string
   /** The name to join under: that of the replaced member, or a free one. */
@@ -307,7 +307,7 @@ export interface ClusterApi {
     caller: Caller,
   ): Promise<{ id: string; code: string; expiresAt: number } & { by: CarriedOut }>
   revokeInvitation(value: { id: string }, caller: Caller): Promise<void>
-  /** Called by an empty node that has the cluster key. A member that has stopped at its address is removed first. */
+  /** Called by an empty node that has the join key. A member that has stopped at its address is removed first. */
   requestInvitation(value: ClusterRequest, origin: Origin): Promise<RequestedInvitation>
   /** Called by a new node with the secret of its code; the secret is used up. */
   admit(value: ClusterAdmit, origin: Origin): Promise<Admission>

@@ -33,7 +33,7 @@ export function setupFileCommand(): Command {
     .option('--backup-key-out <file>', 'new file for the secret backup key', 'holdfast-recovery.key')
     .addHelpText(
       'after',
-      "\nThe set-up file holds the owner's password, a random cluster key, and the public and signing keys for backups.\nGive it to every node with the setting setupFile. Keep the backup key away from the nodes.",
+      "\nThe set-up file holds the owner's password, a random join key, and the public and signing keys for backups.\nGive it to every node with the setting setupFile. Keep the backup key away from the nodes.",
     )
     .action(write)
 }
@@ -51,7 +51,7 @@ async function write(flags: SetupFileFlags): Promise<void> {
   const keys = {
     backupKey: key.recipient,
     backupSigningKey: key.signingKey,
-    clusterKey: randomBytes(32).toString('hex'),
+    joinKey: randomBytes(32).toString('hex'),
   }
   const text = `${JSON.stringify({ facility, domain, owner, displayName, password, ...keys }, null, 2)}\n`
   await parseContainerSetup(Buffer.from(text), 'these options')
@@ -60,7 +60,7 @@ async function write(flags: SetupFileFlags): Promise<void> {
     await rm(backupKeyOut)
     throw error
   })
-  print(`The set-up is in ${out}. It holds the owner's password and the cluster key, so delete it after use.`)
+  print(`The set-up is in ${out}. It holds the owner's password and the join key, so delete it after use.`)
   print(
     `The backup key is in ${backupKeyOut}. No backup can be restored without it: keep 2 copies, away from the nodes.`,
   )

@@ -11,7 +11,7 @@ import {
 } from './setup-file.ts'
 
 /** An impostor can test guesses offline, so the key must be random. */
-const clusterKeySchema = z
+const joinKeySchema = z
   .string()
   .min(32, 'it must have at least 32 random characters, as from openssl rand -hex 32')
   .max(1024)
@@ -21,7 +21,7 @@ const facilitySchema = z
     ...facilityFields,
     backupKey: recipientSchema.optional(),
     backupSigningKey: backupKeyInput.shape.signingKey,
-    clusterKey: clusterKeySchema.optional(),
+    joinKey: joinKeySchema.optional(),
   })
   .superRefine(checkOwnerPassword)
   .refine((setup) => setup.backupSigningKey === undefined || setup.backupKey !== undefined, {
@@ -30,15 +30,15 @@ const facilitySchema = z
   })
 export type ContainerFacility = z.output<typeof facilitySchema>
 
-const keyOnlySchema = z.strictObject({ clusterKey: clusterKeySchema })
+const keyOnlySchema = z.strictObject({ joinKey: joinKeySchema })
 
 export type ContainerSetup = ContainerFacility | z.output<typeof keyOnlySchema>
 
 /** @throws SetupFileError */
 export async function parseContainerSetup(bytes: Uint8Array, origin: string): Promise<ContainerSetup> {
   const setup = parseSetup<ContainerSetup>(bytes, origin, {
-    needs: 'facility, owner and password, or clusterKey',
-    schemaFor: (fields) => (fields.join() === 'clusterKey' ? keyOnlySchema : facilitySchema),
+    needs: 'facility, owner and password, or joinKey',
+    schemaFor: (fields) => (fields.join() === 'joinKey' ? keyOnlySchema : facilitySchema),
   })
   if ('facility' in setup && setup.backupKey !== undefined) await checkBackupKey(setup.backupKey, origin)
   return setup

@@ -181,7 +181,7 @@ const createInvitation: Handler<Invitation> = (applying, p, actor) => {
   return storeInvitation(applying, { ...p, createdBy: actor.name, grantId: grantOf(applying, actor) }, actor)
 }
 
-/** For a node that has shown the cluster key. It replaces that node's open invitation, so that its retries cannot use up the limit. */
+/** For a node that has shown the join key. It replaces that node's open invitation, so that its retries cannot use up the limit. */
 const inviteKeyHolder: Handler<Invitation & { address: string }> = (applying, p, actor) => {
   checkLifetime(p)
   const createdBy = `${actor.name} at ${p.address}`
@@ -316,7 +316,7 @@ export const clusterHandlers = {
   // One that could not be added after all is taken out again.
   'node.remove': { apply: removeNode, by: 'node' },
   'invitation.create': { apply: createInvitation, by: 'person' },
-  'invitation.forKey': { apply: inviteKeyHolder, by: 'node', feature: 'clusterKey' },
+  'invitation.forKey': { apply: inviteKeyHolder, by: 'node', feature: 'joinKey' },
   'invitation.revoke': { apply: revokeInvitation, by: 'person' },
   'cluster.created': { apply: created, by: 'node' },
   'cluster.recovered': { apply: recovered, by: 'node' },

@@ -102,7 +102,7 @@ export class Bootstrap implements Part {
     }
   }
 
-  async #create({ clusterKey: _, ...facility }: ContainerFacility): Promise<void> {
+  async #create({ joinKey: _, ...facility }: ContainerFacility): Promise<void> {
     const { folder, config, setup, httpsPort, logger } = this.#o
     using _reserved = setup.reserve()
     await setup.create({

@@ -3,14 +3,14 @@ import { expect, test } from 'vitest'
 import { nextStep } from './next-step.ts'
 import { listedNodes } from './own-setup.ts'
 
-const clusterKey = 'k'.repeat(32)
-const facility = { facility: 'Mill', owner: 'olga', password: 'secret', publicNames: [], clusterKey }
+const joinKey = 'k'.repeat(32)
+const facility = { facility: 'Mill', owner: 'olga', password: 'secret', publicNames: [], joinKey }
 const other = fc.record({
   url: fc.webUrl(),
   state: fc.constantFrom('facility' as const, 'empty' as const, 'unreachable' as const),
 })
 const facts = fc.record({
-  setup: fc.constantFrom(null, { clusterKey }, facility),
+  setup: fc.constantFrom(null, { joinKey }, facility),
   others: fc.array(other, { maxLength: 4 }),
   isFirst: fc.boolean(),
   newestBackup: fc.constantFrom(null, '/backups/mill.hfbackup'),
@@ -32,7 +32,7 @@ test('a node with the key joins any node that has a facility, whatever the other
     { url: 'https://b', state: 'facility' as const },
   ]
   const known = { others, isFirst: true, newestBackup: '/backups/mill.hfbackup' }
-  expect(nextStep({ ...known, setup: facility })).toEqual({ do: 'join', urls: ['https://b'], clusterKey })
+  expect(nextStep({ ...known, setup: facility })).toEqual({ do: 'join', urls: ['https://b'], joinKey })
   expect(nextStep({ ...known, setup: null })).toMatchObject({ do: 'wait' })
 })
 

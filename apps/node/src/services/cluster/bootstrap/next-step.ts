@@ -21,7 +21,7 @@ export interface BootstrapFacts {
 
 export type BootstrapStep =
   | { do: 'create'; facility: ContainerFacility }
-  | { do: 'join'; urls: string[]; clusterKey: string }
+  | { do: 'join'; urls: string[]; joinKey: string }
   /** No facility exists, and none will be created unattended. */
   | { do: 'await-set-up' }
   | { do: 'wait'; reason: string }
@@ -30,9 +30,9 @@ export function nextStep({ setup, others, isFirst, newestBackup }: BootstrapFact
   const wait = (reason: string): BootstrapStep => ({ do: 'wait', reason })
   const urls = others.filter(({ state }) => state === 'facility').map(({ url }) => url)
   if (urls.length > 0)
-    return setup?.clusterKey === undefined
-      ? wait('Another node has a facility, and this node has no cluster key. Add it on the Nodes page.')
-      : { do: 'join', urls, clusterKey: setup.clusterKey }
+    return setup?.joinKey === undefined
+      ? wait('Another node has a facility, and this node has no join key. Add it on the Nodes page.')
+      : { do: 'join', urls, joinKey: setup.joinKey }
   const silent = others.find(({ state }) => state === 'unreachable')
   if (silent !== undefined) return wait(`An unreachable node may have the facility: ${silent.problem}`)
   if (newestBackup !== null)

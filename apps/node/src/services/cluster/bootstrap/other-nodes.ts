@@ -3,8 +3,8 @@ import { type Api, createApi } from '@holdfast/api/client/api'
 import { createNodeFetch, fetchUntrustedCa } from '@holdfast/api/client/node'
 import type { ClusterRequest, RequestedInvitation } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { keyProof } from '../../../cluster/join/cluster-key.ts'
 import { decodeJoinCode } from '../../../cluster/join/join-code.ts'
+import { keyProof } from '../../../cluster/join/join-key.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
 import { secretsEqual } from '../../../trust/tokens.ts'
 import type { OtherNode } from './next-step.ts'
@@ -32,7 +32,7 @@ export async function surveyNode(url: string, signal: AbortSignal): Promise<Othe
 
 /** Asks the nodes in turn. @throws the first node's refusal */
 export async function requestInvitation(
-  { urls, clusterKey }: { urls: readonly string[]; clusterKey: string },
+  { urls, joinKey }: { urls: readonly string[]; joinKey: string },
   node: Omit<ClusterRequest, 'proof'>,
   signal: AbortSignal,
 ): Promise<RequestedInvitation> {
@@ -40,11 +40,11 @@ export async function requestInvitation(
   for (const url of urls) {
     try {
       return await ask(url, async (api, caFingerprint) => {
-        const proof = keyProof(clusterKey, 'request', caFingerprint)
+        const proof = keyProof(joinKey, 'request', caFingerprint)
         const answer = await api.cluster.requestInvitation.mutate({ ...node, proof }, { signal })
-        const hasKey = secretsEqual(answer.proof, keyProof(clusterKey, 'answer', caFingerprint))
+        const hasKey = secretsEqual(answer.proof, keyProof(joinKey, 'answer', caFingerprint))
         if (hasKey && decodeJoinCode(answer.code).caFingerprint === caFingerprint) return answer
-        throw new HoldfastError('wrong-code', 'The node does not have the cluster key.')
+        throw new HoldfastError('wrong-code', 'The node does not have the join key.')
       })
     } catch (cause) {
       const isReadOnly = cause instanceof HoldfastError && cause.code === 'no-quorum'

@@ -16,9 +16,9 @@ export async function readOwnSetup({
     throw new SetupFileError(
       'With clusterAddress, a set-up file requires clusterNodes. Otherwise every node would create its own facility.',
     )
-  if (clusterNodes.length > 1 && setup.clusterKey === undefined)
+  if (clusterNodes.length > 1 && setup.joinKey === undefined)
     throw new SetupFileError(
-      `The set-up in ${setupFile} has no clusterKey, which nodes need to join each other. Add the output of openssl rand -hex 32.`,
+      `The set-up in ${setupFile} has no joinKey, which nodes need to join each other. Add the output of openssl rand -hex 32.`,
     )
   return setup
 }

@@ -27,8 +27,8 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Pace } from '@holdfast/api/contract/overview'
 import * as z from 'zod'
 import type { ClusterNode } from '../../../cluster/cluster-node.ts'
-import { checkKeyProof, keyHolder } from '../../../cluster/join/cluster-key.ts'
 import { encodeJoinCode } from '../../../cluster/join/join-code.ts'
+import { checkKeyProof, keyHolder } from '../../../cluster/join/join-key.ts'
 import { beginAgain } from '../../../cluster/join/rejoin.ts'
 import { sealCode } from '../../../cluster/join/sealed-code.ts'
 import { stolenReason } from '../../../cluster/key-rotation/former-keys.ts'
@@ -69,7 +69,7 @@ const requestCall = leaderCall(
   'cluster.requestInvitation',
   byActor.extend(clusterRequest.omit({ proof: true }).shape),
   z.object({ secret: z.string(), nodeName: z.string() }),
-  { feature: 'clusterKey' },
+  { feature: 'joinKey' },
 )
 const admitCall = leaderCall('cluster.admit', application, admissionSchema)
 const handOverCall = leaderCall('cluster.handOver', z.null(), noResult)
