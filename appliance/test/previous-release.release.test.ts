@@ -1,15 +1,14 @@
 /** The real image of 0.3.0, the last release without Secure Boot and TPM support, updates to this version. */
-import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { existsSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { releases as published } from '../../apps/node/test/compat/release-build.ts'
 import { releaseKeys } from '../image/keys.mjs'
 import { sha256 } from '../image/lib.mjs'
-import { etcdProgram } from '../lib/etcd.mjs'
-import { root, testFolder } from './built.ts'
+import { testFolder } from './built.ts'
 import { type CommandLine, setUpWithMessage, untilReady } from './node-over-https.ts'
 import { cacheFolder } from './programs.ts'
+import { checkOutRelease } from './release-checkout.ts'
 import { makeStick } from './sticks.ts'
 import { updateStick } from './update-stick.ts'
 import { pattern, releases } from './versions.ts'
@@ -22,17 +21,6 @@ let image: string
 let unconfirmed: string
 let good: string
 
-/** Releases up to 0.4.0 download a pinned revision of etcd, which Debian's mirrors drop when they replace it. */
-async function shareEtcd(checkout: string): Promise<void> {
-  const folder = dirname(await etcdProgram())
-  mkdirSync(join(checkout, '.tools'))
-  symlinkSync(dirname(folder), join(checkout, '.tools/etcd'))
-  writeFileSync(
-    join(checkout, 'scripts/lib/etcd.mjs'),
-    `export const version = '${basename(folder)}'\nexport async function installEtcd() {}\n`,
-  )
-}
-
 /** Built by the release's own scripts, with this checkout's keys and etcd. */
 async function previousImage(): Promise<string> {
   const keys = await releaseKeys()
@@ -40,20 +28,9 @@ async function previousImage(): Promise<string> {
   const file = join(cacheFolder, `holdfast-${previous.version}-${keysId}.raw`)
   if (existsSync(file)) return file
   const cwd = `${file}.source`
-  rmSync(cwd, { recursive: true, force: true })
-  mkdirSync(cwd, { recursive: true })
-  const inherited = Object.entries(process.env).filter(
-    ([name]) => !/^(npm_config_.*prefix|NODE_ENV)$/.test(name),
-  )
-  const env = { ...Object.fromEntries(inherited), HOLDFAST_KEYS: keys }
-  const run = (program: string, ...args: string[]) =>
-    execFileSync(program, args, { cwd, env, stdio: 'inherit' })
-  run('git', 'clone', '--quiet', '--no-checkout', root, '.')
-  run('git', 'checkout', '--quiet', previous.commit)
-  await shareEtcd(cwd)
-  run(process.execPath, 'scripts/appliance.mjs', 'image', '--formats', 'raw', '--fast')
+  using checkout = await checkOutRelease(previous, cwd, keys)
+  checkout.build('image', '--formats', 'raw', '--fast')
   renameSync(join(cwd, `.appliance/out/holdfast-${previous.version}.raw`), file)
-  rmSync(cwd, { recursive: true })
   return file
 }
 
