@@ -9,6 +9,7 @@ import { expandMacros } from './apps/admin/locales/macros.ts'
 const unitTimeoutMs = 180_000
 const integrationTimeoutMs = 180_000
 const packagesTimeoutMs = 900_000
+const kubernetesTimeoutMs = 1_800_000
 /** Of `expect.poll`, which by itself gives up after a second. */
 const expect = { poll: { timeout: 30_000 } }
 const maxWorkers = availableParallelism()
@@ -59,6 +60,8 @@ const ignored = ['**/node_modules/**', '**/out/**', '**/e2e/**', '**/.next/**']
 const integration = ['integration.test.ts']
 /** They build packages and start machines: run only by name. */
 const packages = ['packages.test.ts']
+/** They run inside the cluster of appliance/kubernetes: npm run test:kubernetes. */
+const kubernetes = ['kubernetes.test.ts']
 /** They start virtual machines: npm run test:vm and npm run test:release, see appliance/test/vitest.config.ts. */
 const machines = ['vm.test.ts', 'release.test.ts']
 
@@ -118,7 +121,7 @@ export default defineConfig({
           tags,
           setupFiles,
           include: files('test.ts'),
-          exclude: [...ignored, ...[...integration, ...packages, ...machines].flatMap(files)],
+          exclude: [...ignored, ...[...integration, ...packages, ...kubernetes, ...machines].flatMap(files)],
           ...sharedWorkers,
           server: { deps: { external: [nativeSources] } },
           maxWorkers,
@@ -140,6 +143,21 @@ export default defineConfig({
           hookTimeout: packagesTimeoutMs,
           expect,
           sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        test: {
+          name: 'kubernetes',
+          include: kubernetes.flatMap(files),
+          exclude: ignored,
+          pool: 'forks',
+          execArgv: [...execArgv, tlsFirst],
+          fileParallelism: false,
+          disableConsoleIntercept: true,
+          testTimeout: kubernetesTimeoutMs,
+          hookTimeout: kubernetesTimeoutMs,
+          expect,
+          sequence: { groupOrder: 3 },
         },
       },
     ],

@@ -11,12 +11,12 @@ const modules = '/usr/lib/python3/dist-packages'
 
 /** A program (or the whole path of a file), the package that brings it, and the runners that need it; `quick` is `npm test`. */
 const programs = [
-  { program: 'openssl', package: 'openssl', runners: ['quick', 'unit', 'integration', 'e2e'] },
+  { program: 'openssl', package: 'openssl', runners: ['quick', 'unit', 'integration', 'e2e', 'kubelet'] },
   // One-time codes as an app makes them.
   { program: 'oathtool', package: 'oathtool', runners: ['quick', 'unit', 'e2e'] },
-  { program: 'ip', package: 'iproute2', runners: ['quick', 'unit', 'integration', 'drill'] },
-  { program: 'curl', package: 'curl', runners: ['quick', 'integration', 'e2e', 'packages'] },
-  { program: 'jq', package: 'jq', runners: ['integration'] },
+  { program: 'ip', package: 'iproute2', runners: ['quick', 'unit', 'integration', 'drill', 'kubelet'] },
+  { program: 'curl', package: 'curl', runners: ['quick', 'integration', 'e2e', 'packages', 'kubelet'] },
+  { program: 'jq', package: 'jq', runners: ['integration', 'kubelet'] },
   { program: 'dbus-daemon', package: 'dbus', runners: ['integration'] },
   { program: 'avahi-daemon', package: 'avahi-daemon', runners: ['integration'] },
   { program: 'avahi-browse', package: 'avahi-utils', runners: ['integration'] },
@@ -35,7 +35,7 @@ const programs = [
   {
     program: 'chromium-headless-shell',
     package: 'chromium-headless-shell',
-    runners: ['quick', 'e2e', 'drill', 'vm'],
+    runners: ['quick', 'e2e', 'drill', 'vm', 'kubelet'],
   },
   { program: 'firefox-esr', package: 'firefox-esr', runners: ['browsers'] },
   { program: 'WebKitWebDriver', package: 'webkit2gtk-driver', runners: ['browsers'] },
@@ -89,9 +89,14 @@ const programs = [
   { program: 'docker-compose', package: 'docker-compose', runners: ['packages'] },
   { program: '/usr/lib/podman/netavark', package: 'netavark', runners: ['packages'] },
   { program: '/usr/lib/podman/aardvark-dns', package: 'aardvark-dns', runners: ['packages'] },
-  { program: 'iptables', package: 'iptables', runners: ['packages'] },
-  { program: 'runc', package: 'runc', runners: ['packages'] },
+  { program: 'iptables', package: 'iptables', runners: ['packages', 'kubelet'] },
+  { program: 'runc', package: 'runc', runners: ['packages', 'kubelet'] },
   { program: 'crun', package: 'crun', runners: ['packages'] },
+  // The Kubernetes node of appliance/kubernetes. Only the static busybox can serve as the pause image.
+  { program: 'containerd', package: 'containerd', runners: ['kubelet'] },
+  { program: '/usr/lib/cni/bridge', package: 'containernetworking-plugins', runners: ['kubelet'] },
+  { program: 'conntrack', package: 'conntrack', runners: ['kubelet'] },
+  { program: '/usr/share/doc/busybox-static', package: 'busybox-static', runners: ['kubelet'] },
   { program: 'mandoc', package: 'mandoc', runners: ['integration'] },
   { program: 'mmdebstrap', package: 'mmdebstrap', runners: ['image', 'oci', 'integration', 'packages'] },
   {

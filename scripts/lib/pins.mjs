@@ -3,6 +3,15 @@
 /** Programs from conda-forge that slow tests need in a newer version than Debian has. */
 export const condaPackages = ['go-nocgo=1.26', 'mbedtls=4.1.0', 'ntfy=2.21.0']
 
+/** The cluster of `npm run test:kubernetes`. */
+export const kubernetesPackages = [
+  'kubernetes-server=1.34.3',
+  'kubernetes-node=1.34.3',
+  'kubernetes-client=1.34.3',
+  'kubernetes-helm=4.2.0',
+  'coredns=1.8.4',
+]
+
 /** The older Node.js versions on which the SDK is tested. */
 export const olderNodeVersions = ['20.20.2', '22.24.0']
 

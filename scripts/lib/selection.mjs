@@ -13,11 +13,12 @@ const suffixes = {
   vm: '.vm.test.ts',
   packages: '.packages.test.ts',
   release: '.release.test.ts',
+  kubernetes: '.kubernetes.test.ts',
   e2e: '.spec.ts',
   unit: '.test.ts',
 }
 const fullRunners = ['unit', 'integration', 'e2e', 'drill', 'vm']
-export const runnerNames = [...checks, ...fullRunners, 'short-drill', 'packages', 'release']
+export const runnerNames = [...checks, ...fullRunners, 'short-drill', 'packages', 'release', 'kubernetes']
 
 /**
  * The integration tests of the quick tier. Every other one is in the CI tier by default. A file in this list needs neither root

@@ -25,7 +25,7 @@ const reducedEffort = '0.1'
 
 /** These need the whole machine, and run one after another when the queue is empty. */
 export const runsAlone = ({ runner }: Group): boolean =>
-  ['drill', 'vm', 'packages', 'release'].includes(runner)
+  ['drill', 'vm', 'packages', 'release', 'kubernetes'].includes(runner)
 
 export function runGroup({ runner, files = [] }: Group, { tier }: Plan, queue: Queue): Promise<Sums> {
   const isReduced = tier === 'quick' || tier === 'ci'
@@ -56,6 +56,10 @@ export function runGroup({ runner, files = [] }: Group, { tier }: Plan, queue: Q
       )
     case 'packages':
       return vitest(runner, [...vitestProject(runner), '--reporter=default'], files, env)
+    case 'kubernetes': {
+      const inCluster = [pinnedNode, 'appliance/kubernetes/main.ts', 'once']
+      return vitest(runner, [...inCluster, ...vitestProject(runner), '--reporter=default'], files, env)
+    }
     case 'e2e': {
       const tags = tier === 'quick' ? ['--grep=@quick'] : tier === 'ci' ? ['--grep-invert=@full'] : []
       return playwright([...tags, ...(shuffleSeed ? [`--shuffle=${shuffleSeed}`] : [])], files, queued)

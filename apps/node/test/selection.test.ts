@@ -11,8 +11,10 @@ const { settle, vitestSums } = await import(join(repoRoot, 'scripts/tests/report
 const filesOf = (groups): string[] => groups.flatMap(({ files = [] }) => files)
 const paths = sourceFiles().map(({ path }) => path)
 
-test('the full tier has every test file but those of packages and releases, and CI omits only VMs and the listed files', () => {
-  const all = paths.filter((path) => /(?<!\.packages|\.release)\.(test|spec)\.tsx?$/.test(path)).toSorted()
+test('the full tier has every test file but those of packages, releases and Kubernetes, and CI omits only VMs and the listed files', () => {
+  const all = paths
+    .filter((path) => /(?<!\.packages|\.release|\.kubernetes)\.(test|spec)\.tsx?$/.test(path))
+    .toSorted()
   expect(filesOf(selection.full()).toSorted()).toEqual(all)
   const inCi = filesOf(selection.ci())
   expect(inCi).toEqual(expect.arrayContaining(filesOf(selection.quick())))

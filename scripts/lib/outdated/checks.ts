@@ -5,7 +5,13 @@ import { join } from 'node:path'
 import semver from 'semver'
 import { suite } from '../debian-apt.mjs'
 import { etcdPackage, fetchedEtcd } from '../etcd.mjs'
-import { condaPackages, helmPackage, olderNodeVersions, passwordListPackage } from '../pins.mjs'
+import {
+  condaPackages,
+  helmPackage,
+  kubernetesPackages,
+  olderNodeVersions,
+  passwordListPackage,
+} from '../pins.mjs'
 import { pinnedNode, root } from '../prepare.mjs'
 import { condaVersions, debianStable, debianVersions, npmOutdated, npmVersions } from './registries.ts'
 import type { Check, Pin } from './report.ts'
@@ -116,11 +122,11 @@ export const checks: Check[] = [
   },
   {
     title: 'Test programs from conda-forge',
-    remedy: 'Change the version in scripts/lib/pins.mjs, then delete .tools/conda.',
+    remedy: 'Change the version in scripts/lib/pins.mjs, then delete .tools/conda or .tools/kubernetes.',
     async pins() {
       // micromamba locks its cache, so the searches run in turn.
       const pins: Pin[] = []
-      for (const spec of condaPackages) pins.push(await condaPin(spec))
+      for (const spec of [...condaPackages, ...kubernetesPackages]) pins.push(await condaPin(spec))
       return pins
     },
   },
