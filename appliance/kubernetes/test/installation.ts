@@ -6,6 +6,7 @@ import { basename, join } from 'node:path'
 import { type Api, createApi } from '@holdfast/api/client/api'
 import { login } from '@holdfast/api/client/login'
 import { createNodeFetch, fetchUntrustedCa } from '@holdfast/api/client/node'
+import type { ClusterView } from '@holdfast/api/contract/cluster'
 import { onTestFinished } from 'vitest'
 import { ownerName, testPassword } from '../../../apps/node/test/harness.ts'
 import { must, run } from '../../test/programs.ts'
@@ -21,6 +22,16 @@ export const smtpPort = 2525
 
 /** The cluster has only 1 machine, and the traffic includes mail. */
 const installArgs = ['--set', 'antiAffinity=none', '--set', `settings.smtpPort=${smtpPort}`]
+/** Answers the questions of the commands that a person would run at a terminal. */
+const answers = `holdfast() {
+  case "$1 \${2:-}" in
+    setup-file*) set -- "$@" --admin-password-file password ;;
+    login*) set -- "$@" --password-file password --no-device ;;
+    "cluster remove") set -- "$@" --password-file password --yes ;;
+    "grant create") set -- "$@" --password-file password ;;
+  esac
+  command holdfast "$@"
+}`
 const printedLogLines = 150
 
 interface ManualOptions {
@@ -30,7 +41,7 @@ interface ManualOptions {
   only?: RegExp
   /** Skips the commands that match. */
   except?: RegExp
-  /** The values of placeholders other than VERSION. */
+  /** The values of placeholders other than VERSION and OWNER. */
   values?: Record<string, string>
   /** Further arguments for `helm install`. */
   helmInstall?: string[]
@@ -75,18 +86,41 @@ export class Installation {
     const { build = current, only = /./, except, values, helmInstall = [] } = options
     const commands = commandsUnder(readManual(build.commit), heading)
       .filter((command) => only.test(command) && !except?.test(command))
-      .map((command) => substitute(command, { VERSION: build.version, ...values }))
+      .map((command) => substitute(command, { VERSION: build.version, OWNER: ownerName, ...values }))
       .map((command) => inNamespace(command, this.namespace))
     if (commands.length === 0) throw new Error(`No command under "${heading}" is selected.`)
     for (const command of commands) console.log(`$ ${command}`)
     const extra = [...installArgs, ...helmInstall].map(quote).join(' ')
     const helm = `helm() { [ "$1" != install ] || set -- "$@" ${extra}; command helm "$@"; }`
-    return this.shell([helm, ...commands].join('\n'))
+    return this.shell([helm, answers, ...commands].join('\n'))
   }
 
   /** Waits until every pod is ready and has the latest template. */
   async rolledOut(): Promise<void> {
     await this.kubectl('rollout', 'status', 'statefulset/holdfast', '--timeout=9m')
+  }
+
+  /** Waits until the cluster has exactly this many voters, and has replaced its keys after any removal. */
+  async whole(voters: number): Promise<ClusterView> {
+    await this.rolledOut()
+    return await until(`${voters} voters`, async () => {
+      const view: ClusterView = JSON.parse(await this.shell('holdfast cluster status --json'))
+      const online = view.members.filter(({ state }) => state === 'online')
+      const counts = [view.members.length, online.length, view.reachableVoters]
+      return counts.every((count) => count === voters) && view.acceptFormerKeys.length === 0 && view
+    })
+  }
+
+  /** Changes whenever a node's pod is replaced or restarts. */
+  pods(): Promise<string> {
+    const each = '{range .items[*]}{.metadata.uid} {.status.containerStatuses[0].restartCount}{"\\n"}{end}'
+    return this.kubectl('get', 'pods', '-l', 'app.kubernetes.io/name=holdfast', `--output=jsonpath=${each}`)
+  }
+
+  async logged(pod: string, text: string): Promise<void> {
+    await until(`"${text}" in the log of ${pod}`, async () =>
+      (await this.kubectl('logs', pod)).includes(text),
+    )
   }
 
   /** Waits for the set-up code in a pod's log. */

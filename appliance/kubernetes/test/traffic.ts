@@ -84,14 +84,9 @@ export class Traffic {
       )
     }
     const sendNext = () => {
-      const kind = cycle[this.#count % cycle.length] as Kind
-      const each = { kind, marker: `Reading R${String(++this.#count).padStart(6, '0')}`, outcome: 'pending' }
+      const each = this.#next(cycle[this.#count % cycle.length] as Kind)
       sent.push(each)
-      sending.push(
-        this.#send(each)
-          .catch(failureOf)
-          .then((outcome) => Object.assign(each, { outcome })),
-      )
+      sending.push(this.#deliver(each))
     }
     const timer = setInterval(sendNext, intervalMs)
     try {
@@ -110,6 +105,18 @@ export class Traffic {
       `Sent: ${sent.length}, refused connections: ${refused}, lost: ${lost.length}, duplicated: ${duplicated.length}`,
     )
     return { sent, refused, lost, duplicated }
+  }
+
+  sendOne(kind: Kind): Promise<Sent> {
+    return this.#deliver(this.#next(kind))
+  }
+
+  #next(kind: Kind): Sent {
+    return { kind, marker: `Reading R${String(++this.#count).padStart(6, '0')}`, outcome: 'pending' }
+  }
+
+  async #deliver(each: Sent): Promise<Sent> {
+    return Object.assign(each, { outcome: await this.#send(each).catch(failureOf) })
   }
 
   /** Compares with the channel's history, which the command line reads. A confirmed mail may still be in a spool, so a loss is reported only after a wait. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { current, previous } from '../builds.ts'
 import { Installation } from './installation.ts'
 import { Recipient } from './recipient.ts'
-import { Traffic } from './traffic.ts'
+import { isConfirmed, Traffic } from './traffic.ts'
 import { until } from './until.ts'
 
 /** The steps of 0.4.0: set up the first pod through port forwarding, create the cluster there, and add each other pod. */
@@ -10,14 +10,36 @@ async function formCluster(installation: Installation): Promise<void> {
   await installation.rolledOut()
   await using _forwarding = await installation.forwardPort('holdfast-0')
   await installation.setUp('holdfast-0')
-  await installation.shell('holdfast cluster create --password-file password')
+  // The browser of 0.4.0 chose the pod's IP address, which does not survive the upgrade.
+  const address = await installation.kubectl('get', 'pod', 'holdfast-0', '--output=jsonpath={.status.podIP}')
+  await installation.shell(`holdfast cluster create --address ${address} --password-file password`)
   await until('a writable cluster', () => installation.shell('holdfast cluster status'))
-  for (const pod of ['holdfast-1', 'holdfast-2'])
-    await installation.shell(
-      `holdfast cluster add ${pod}.holdfast-nodes.${installation.namespace}.svc --node ${pod} ` +
-        `--password-file password --setup-code-file - <<<${await installation.setupCode(pod)}`,
-    )
+  for (const pod of ['holdfast-1', 'holdfast-2']) await addByHand(installation, pod)
   await installation.rolledOut()
+}
+
+async function addByHand(installation: Installation, pod: string): Promise<void> {
+  await installation.shell(
+    `holdfast cluster add ${pod}.holdfast-nodes.${installation.namespace}.svc --node ${pod} ` +
+      `--password-file password --setup-code-file - <<<${await installation.setupCode(pod)}`,
+  )
+}
+
+/** Without a set-up Secret, a pod with a lost volume stays empty until a person adds it. */
+async function replaceByHand(installation: Installation, traffic: Traffic): Promise<void> {
+  await installation.manual('Replace a node')
+  await installation.logged('holdfast-2', 'this node has no join key')
+  const { sent, lost } = await traffic.during(async () => {
+    const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: 'holdfast-1' } }
+    const path = `/api/v1/namespaces/${installation.namespace}/pods/holdfast-1/eviction`
+    await expect(
+      installation.shell(`kubectl create --raw ${path} -f - <<<'${JSON.stringify(eviction)}'`),
+    ).rejects.toThrow(/disruption budget/)
+  })
+  expect({ lost, failed: sent.filter((each) => !isConfirmed(each)) }).toEqual({ lost: [], failed: [] })
+  await installation.shell('holdfast cluster remove holdfast-2 --yes --password-file password')
+  await addByHand(installation, 'holdfast-2')
+  await installation.whole(3)
 }
 
 async function expectOnline(installation: Installation, version: string): Promise<void> {
@@ -36,7 +58,7 @@ test(`an upgrade from the chart of ${previous.version} under load loses no confi
   const recipient = await Recipient.connect(installation, traffic)
 
   await installation.manual('Install', { only: /^ctr / })
-  // The pods of 0.4.0 have no preStop hook, so refused connections are only reported.
+  // The pods of 0.4.0 close their ports at once, so refused connections are only reported.
   const { sent, lost, duplicated } = await traffic.during(async () => {
     await installation.manual('Update', { only: /^helm upgrade / })
     await installation.rolledOut()
@@ -45,5 +67,11 @@ test(`an upgrade from the chart of ${previous.version} under load loses no confi
   expect({ lost, duplicated }).toEqual({ lost: [], duplicated: [] })
   await recipient.expectShown(sent)
   await expectOnline(installation, current.version)
+  const addresses = async () => (await installation.whole(3)).members.map(({ address }) => address)
+  await until('stable addresses', async () =>
+    (await addresses()).every((address) => address?.endsWith('.svc')),
+  )
+
+  await replaceByHand(installation, traffic)
   await installation.shell(`helm uninstall holdfast -n ${installation.namespace} --wait`)
 })
