@@ -80,3 +80,19 @@ test('regression: a node that goes away after it gave a challenge costs only ano
   const done = await login({ urls, name: 'anna', password: 'x', deviceKey, fetch: flaky })
   expect([done.binding, gone]).toEqual(['bound', 'a'])
 })
+
+test.each([
+  ['a 429 response', () => new Response('{}', { status: 429, headers: { 'retry-after': '0.001' } })],
+  ['a lost connection', () => Promise.reject(new TypeError('fetch failed'))],
+])('regression: a sign-in that is repeated after %s has a new proof', async (_, fail) => {
+  const { fetch } = cluster({})
+  let failures = 0
+  const overloaded: Fetch = async (url, init) => {
+    const answer = await fetch(url, init)
+    const isProven = url.endsWith('auth.login') && String(init.body).includes('proof')
+    return isProven && failures++ === 0 ? await fail() : answer
+  }
+  const deviceKey = await deviceKeyOf(await generateKeyPair({ extractable: false }))
+  const done = await login({ urls, name: 'anna', password: 'x', deviceKey, fetch: overloaded })
+  expect([done.binding, failures]).toEqual(['bound', 2])
+})

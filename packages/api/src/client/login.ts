@@ -157,10 +157,28 @@ async function attempt(options: SignInOptions, prove: boolean): Promise<SignedIn
     const atMs = Date.now() + clock.offsetMs
     return { proof: await deviceKey.proof({ htm: 'POST', htu: target(procedure), atMs }) }
   }
+  /** A proof is valid once, but the transport repeats a request after a 429 response or a lost connection. */
+  const renewingProof = (): Fetch => {
+    let isRepeat = false
+    return async (url, init) => {
+      const renewed = isRepeat && (await proofFor(url.slice(url.lastIndexOf('/') + 1)))
+      isRepeat = true
+      if (!renewed) return await fetch(url, init)
+      return await fetch(url, {
+        ...init,
+        body: JSON.stringify({ ...JSON.parse(String(init.body)), ...renewed }),
+      })
+    }
+  }
   const send = async (factor?: FactorProof) => {
     // Signing in twice leaves a session that nobody uses, and does no other harm; but a code is good once.
     const repeatable = factor === undefined
-    const api = createApi({ urls, fetch, repeatable, ...(shown !== undefined && { token: shown }) })
+    const api = createApi({
+      urls,
+      fetch: renewingProof(),
+      repeatable,
+      ...(shown !== undefined && { token: shown }),
+    })
     if (ticket !== undefined)
       return await api.auth.loginWithPasskey.mutate({
         factor: { kind: 'ticket', ticket },
