@@ -288,6 +288,31 @@ describe('how files look', () => {
   })
 })
 
+it('takes the options of outgoing TLS connections from trust/tls-client.ts', () => {
+  /** These connect only to the facility's own nodes or etcd, and pin their CA. */
+  const internal = [
+    'cli/node/doctor-checks.ts',
+    'cli/session/site-ca.ts',
+    'edge/link/',
+    'log/',
+    'peer/',
+    'platform/try-port.ts',
+    'services/cluster/copies/ask-copy.ts',
+    'trust/own-node.ts',
+  ]
+  const connects =
+    /^import (?!type )[^']*\b(connect|request|get|Agent)\b[^']*'node:(tls|https|http2)'|^import (\* as )?\w+ from 'node:(tls|https|http2)'|new (WebSocket|SmtpConnection)\(/m
+  const ownOptions = /\b(getCACertificates|allowPartialTrustChain|rejectUnauthorized)\b/
+  const found = nodeFiles
+    .filter(
+      ({ path }) => ![...internal, 'trust/tls-client.ts'].some((each) => path.startsWith(nodeSource + each)),
+    )
+    .filter(
+      ({ text }) => ownOptions.test(text) || (connects.test(text) && !text.includes('tlsClientOptions(')),
+    )
+  expect(found.map(({ path }) => path)).toEqual([])
+})
+
 it('keeps version literals in the feature table', () => {
   // 0.0.0 is a placeholder; tus and OpenAPI have versions of their own.
   const literal = /(?<!\b(tus|openapi).*)['"](?!0\.0\.0)\d+\.\d+\.\d+(-[\w.]+)?['"]/i

@@ -8,9 +8,8 @@
  *
  * Any other ending fails the whole batch.
  */
-import { isIP } from 'node:net'
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
-import { connect, getCACertificates } from 'node:tls'
+import { connect } from 'node:tls'
 import {
   type LogServer,
   type LogServerProblem,
@@ -18,6 +17,7 @@ import {
 } from '@holdfast/api/contract/audit-forwarding'
 import type { Clock } from '../../../platform/clock.ts'
 import { certificateProblem } from '../../../trust/certificate-problem.ts'
+import { tlsClientOptions } from '../../../trust/tls-client.ts'
 import { closedProblem, type Phase, socketProblem, timeoutProblem } from './problems.ts'
 
 export interface DeliveryOptions {
@@ -43,16 +43,7 @@ export async function deliver(
   let phase: Phase = 'connect'
   let isClosing = false
   signal.throwIfAborted()
-  const socket = connect({
-    host,
-    port,
-    ...(isIP(host) === 0 && { servername: host }),
-    ca: ca ?? [...getCACertificates('default'), ...getCACertificates('system')],
-    allowPartialTrustChain: ca !== null,
-    minVersion: 'TLSv1.2',
-    // `authorized` is checked below, before any write. Node's own rejection would discard the certificate's dates.
-    rejectUnauthorized: false,
-  })
+  const socket = connect({ host, port, ...tlsClientOptions({ host, ca, callerVerifies: true }) })
   const timer = setTimeout(() => resolve(timeoutProblem(phase, address, timeoutMs)), timeoutMs)
   const abort = () => reject(signal.reason)
   const transfer = async () => {

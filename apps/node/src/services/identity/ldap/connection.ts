@@ -8,8 +8,8 @@
  * It uses the messages of ldapts without its `Client`, which reconnects silently (unauthenticated, and after StartTLS in clear
  * text) and treats an empty page as the last one. The first would expose passwords; both would make users look removed.
  */
-import { connect, isIP, type Socket } from 'node:net'
-import { connect as connectTls, getCACertificates } from 'node:tls'
+import { connect, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import {
   BindRequest,
   ExtendedRequest,
@@ -23,6 +23,7 @@ import {
 } from 'ldapts'
 import type { Clock } from '../../../platform/clock.ts'
 import { certificateProblem } from '../../../trust/certificate-problem.ts'
+import { tlsClientOptions } from '../../../trust/tls-client.ts'
 import { LdapError, ldapError } from './ldap-error.ts'
 import { PasswordPolicyControl } from './password-policy.ts'
 import {
@@ -123,12 +124,7 @@ export class LdapConnection implements Disposable {
       connectTls({
         socket: this.#open(),
         host: this.#host,
-        ...(isIP(this.#host) === 0 && { servername: this.#host }),
-        ca: ca ?? [...getCACertificates('default'), ...getCACertificates('system')],
-        allowPartialTrustChain: ca !== null,
-        minVersion: 'TLSv1.2',
-        // `authorized` is checked below, before any write. Node's own rejection would discard the certificate's dates.
-        rejectUnauthorized: false,
+        ...tlsClientOptions({ host: this.#host, ca, callerVerifies: true }),
       }),
     )
     await this.#wait((done) => socket.once('secureConnect', done))

@@ -2,11 +2,11 @@
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { request } from 'node:https'
-import { isIP } from 'node:net'
-import { connect, getCACertificates } from 'node:tls'
+import { connect } from 'node:tls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Clock } from '../../../platform/clock.ts'
 import { certificateProblem, quote } from '../../../trust/certificate-problem.ts'
+import { tlsClientOptions } from '../../../trust/tls-client.ts'
 
 type Phase = 'connect' | 'handshake' | 'transfer'
 
@@ -35,12 +35,7 @@ export function providerFetch(ca: string | null, clock: Pick<Clock, 'now'>): Pro
     const socket = connect({
       host,
       port: Number(url.port || 443),
-      ...(isIP(host) === 0 && { servername: host }),
-      ca: ca ?? [...getCACertificates('default'), ...getCACertificates('system')],
-      allowPartialTrustChain: ca !== null,
-      minVersion: 'TLSv1.2',
-      // `authorized` is checked below, before any write. Node's own rejection would discard the certificate's dates.
-      rejectUnauthorized: false,
+      ...tlsClientOptions({ host, ca, callerVerifies: true }),
     })
     socket.on('error', () => {})
     socket.once('connect', () => {

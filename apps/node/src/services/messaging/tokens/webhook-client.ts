@@ -2,7 +2,7 @@
 import { createHmac } from 'node:crypto'
 import { request as httpRequest } from 'node:http'
 import { Agent, request as httpsRequest } from 'node:https'
-import { createSecureContext, getCACertificates } from 'node:tls'
+import { tlsClientOptions } from '../../../trust/tls-client.ts'
 
 /** By it the other server knows who sends, and a webhook that another one feeds refuses: the two would never end. */
 export const signatureHeader = 'Holdfast-Signature'
@@ -77,10 +77,8 @@ export class WebhookClient {
   #agent(cas: readonly string[]): Agent {
     if (this.#https?.cas === cas.join()) return this.#https.agent
     this.close()
-    // "default" includes NODE_EXTRA_CA_CERTS. A partial chain lets an issuing CA be trusted without its root.
-    const ca = [...new Set([...getCACertificates('default'), ...getCACertificates('system'), ...cas])]
-    const secureContext = createSecureContext({ ca, allowPartialTrustChain: true })
-    this.#https = { cas: cas.join(), agent: new Agent({ keepAlive: true, timeout: 5000, secureContext }) }
-    return this.#https.agent
+    const agent = new Agent({ keepAlive: true, timeout: 5000, ...tlsClientOptions({ extraCas: cas }) })
+    this.#https = { cas: cas.join(), agent }
+    return agent
   }
 }

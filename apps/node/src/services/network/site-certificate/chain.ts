@@ -6,6 +6,7 @@ import { connect, createSecureContext, TLSSocket } from 'node:tls'
 import { certificateLimits } from '@holdfast/api/contract/certificate'
 import { utc } from '../../../platform/alerts.ts'
 import { quote } from '../../../trust/certificate-problem.ts'
+import { tlsClientOptions } from '../../../trust/tls-client.ts'
 import { refusal } from './refusal.ts'
 
 /** A new certificate may come from a CA whose clock is slightly ahead. */
@@ -73,8 +74,7 @@ export async function testHandshake(
     const server = new TLSSocket(far, { isServer: true, secureContext: createSecureContext(served) })
     const client = connect({
       socket: near,
-      secureContext: createSecureContext({ ca: anchor.toString(), allowPartialTrustChain: true }),
-      rejectUnauthorized: true,
+      ...tlsClientOptions({ ca: anchor.toString() }),
       checkServerIdentity: () => undefined,
     })
     sockets.push(server, client)

@@ -6,6 +6,7 @@ import { isIP } from 'node:net'
 import { type ConnectionOptions, connect, TLSSocket } from 'node:tls'
 import type { Clock } from '../../../platform/clock.ts'
 import { chainOf } from '../../../trust/certificate-problem.ts'
+import { tlsClientOptions } from '../../../trust/tls-client.ts'
 
 const timeoutMs = 10_000
 const addressesPerName = 8
@@ -66,7 +67,7 @@ async function handshake(
   clock: Pick<Clock, 'now'>,
   ended: AbortSignal,
 ): Promise<unknown> {
-  const tls = { rejectUnauthorized: false, ...(isIP(host) === 0 && { servername: host }) }
+  const tls = tlsClientOptions({ host, callerVerifies: true })
   if (startTls === 'smtp') {
     const { default: SmtpConnection } = await import('nodemailer/lib/smtp-connection')
     ended.throwIfAborted()

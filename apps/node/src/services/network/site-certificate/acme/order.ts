@@ -9,10 +9,10 @@
  */
 import { Agent } from 'node:https'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { getCACertificates } from 'node:tls'
 import type { AcmeConfig } from '@holdfast/api/contract/certificate'
 import type { Client, Order } from 'acme-client'
 import { loadX509 } from '../../../../trust/ca.ts'
+import { tlsClientOptions } from '../../../../trust/tls-client.ts'
 import type { Challenge } from './responder.ts'
 
 const orderLimits = {
@@ -71,7 +71,7 @@ async function createClient({ config, accountKey, hmacKey, signal }: OrderOption
   const { axios, Client } = (await import('acme-client')).default
   const { directoryUrl, ca, eabKeyId: kid } = config
   Object.assign(axios.defaults, {
-    httpsAgent: new Agent({ ca: ca ?? [...getCACertificates('default'), ...getCACertificates('system')] }),
+    httpsAgent: new Agent(tlsClientOptions({ ca })),
     proxy: false,
     maxRedirects: 0,
     timeout: orderLimits.requestMs,

@@ -8,9 +8,10 @@
  */
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { getCACertificates, TLSSocket } from 'node:tls'
+import { TLSSocket } from 'node:tls'
 import type { MailRelay } from '@holdfast/api/contract/alerts'
 import { caFingerprints, certificateProblem, quote } from '../../../../trust/certificate-problem.ts'
+import { tlsClientOptions } from '../../../../trust/tls-client.ts'
 import { explainSmtpError, MailError, type Phase, type SmtpError } from './problems.ts'
 
 /** Section 4.5.3.2. Giving up before the reply to the message's end would deliver the mail twice. */
@@ -50,8 +51,8 @@ export async function sendMail(
   { recipients, signal }: { recipients: readonly string[]; signal: AbortSignal },
 ): Promise<Refusal[]> {
   const { default: SmtpConnection } = await import('nodemailer/lib/smtp-connection')
-  const { relay, password } = access
-  const { host, port, security, user, from } = relay
+  const { relay, password, facilityCa } = access
+  const { host, port, security, user, from, ca } = relay
   const message = await compose(from, mail)
   signal.throwIfAborted()
   const socket = connect({ host, port }).on('error', () => {})
@@ -62,7 +63,11 @@ export async function sendMail(
     secure: security === 'tls',
     requireTLS: security === 'starttls',
     ignoreTLS: security === 'none',
-    tls: tlsOptions(access),
+    tls: tlsClientOptions({
+      host,
+      extraCas: ca === null ? [facilityCa] : [facilityCa, ca],
+      callerVerifies: true,
+    }),
     // The library counts the greeting and the TLS handshake against both.
     connectionTimeout: smtpTimeouts.greetingMs,
     greetingTimeout: smtpTimeouts.greetingMs,
@@ -120,16 +125,6 @@ async function compose(from: string, { id, to, subject, text }: Mail): Promise<B
   // RFC 3834: the header stops out-of-office replies.
   const headers = { 'Auto-Submitted': 'auto-generated' }
   return await new MailComposer({ from, to: [...to], subject, text, messageId, headers }).compile().build()
-}
-
-function tlsOptions({ relay: { ca }, facilityCa }: MailAccess) {
-  const trusted = [...getCACertificates('default'), ...getCACertificates('system'), facilityCa]
-  return {
-    ca: [...new Set(ca === null ? trusted : [...trusted, ca])],
-    allowPartialTrustChain: ca !== null,
-    // `verifyCertificate` decides. Node's own rejection would discard the certificate.
-    rejectUnauthorized: false,
-  }
 }
 
 function verifyCertificate(socket: unknown, { relay: { host, ca }, nowMs }: MailAccess): void {
