@@ -19,6 +19,8 @@ export async function startPebble(pki: SitePki, settings: { tlsPort: number; [na
     privateKey: pki.path('pebble.key'),
     externalAccountMACKeys: { holdfast: hmacKey },
     httpPort,
+    // Pebble's default of 5 years would raise the notice about Apple's limit.
+    certificateValidityPeriod: 90 * 86_400,
     ...settings,
   }
   const env = { PATH: process.env.PATH, PEBBLE_VA_NOSLEEP: '1', PEBBLE_AUTHZREUSE: '0' }

@@ -39,7 +39,7 @@ export const staffSources = [
   'platform/listen-problem',
   'platform/version-window#whyTooOld',
   'trust/certificate-problem',
-  'services/network/site-certificate/{chain,lockout,name-rules,validate,formats/read-files,acme/order}',
+  'services/network/site-certificate/{chain,client-rules,edge-delivery,lockout,name-rules,validate,formats/read-files,acme/order,acme/renewal}',
   `${contract}/certificate#confirmationRequest`,
   'services/audit/forwarding/problems',
   'services/identity/ldap/problems',

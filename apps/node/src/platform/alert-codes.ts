@@ -382,6 +382,17 @@ export const alertCodes = [
     action: 'Correct the files.',
   },
   {
+    codes: ['site-certificate-incompatible'],
+    cause:
+      'The site certificate has a [defect for which browsers reject it](../operating/site-certificate.md#requirements). An earlier release accepted it, and it stays in use.',
+    action: 'Replace it. If its name does not work, open the node by IP address.',
+  },
+  {
+    codes: ['site-certificate-long-lived'],
+    cause: 'The site certificate is valid for more than 825 days, so iPhones, iPads and Safari reject it.',
+    action: 'If you use these clients, request a shorter lifetime.',
+  },
+  {
     codes: ['site-certificate-name:NAME'],
     cause:
       "A name of the site certificate has become a cluster address or `trust.DOMAIN`, and has the facility's certificate again.",
@@ -396,6 +407,13 @@ export const alertCodes = [
     codes: ['site-certificate-renewal:NAME'],
     cause: 'An ACME order failed.',
     action: 'Fix the stated cause, then run `holdfast certificate renew`.',
+  },
+  {
+    codes: ['site-certificate-short-lived:NAME'],
+    cause:
+      "An edge node's ACME certificate can [expire during a link outage](../operating/site-certificate.md#edge-nodes).",
+    action:
+      'Have the ACME server issue certificates with the stated lifetime, then run `holdfast certificate renew --edge NAME`.',
   },
   {
     codes: ['site-disconnected'],

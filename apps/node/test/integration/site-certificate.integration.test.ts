@@ -74,6 +74,10 @@ test('the command requests, imports, refuses and removes, while pinned clients k
     code: 2,
     err: expect.stringContaining('does not match'),
   })
+  pki.issue('unsigning', [name], { extensions: ['keyUsage=keyAgreement'] })
+  await expect(
+    node.owner.api.certificate.import.mutate({ files: pki.upload('unsigning'), confirm: true }),
+  ).rejects.toThrow('digitalSignature')
   expect(await servedFingerprint(node, name, root)).toBe(requested)
   expect(JSON.parse((await certificate('status --json')).out)).toMatchObject({
     certificate: { source: 'request', names: [name], state: 'expiring' },
@@ -203,7 +207,10 @@ test('files are reloaded, and refused files leave the previous certificate, also
   )
   expect(JSON.stringify(await node.owner.api.security.report.query())).toContain('files were refused')
   expect((await node.owner.api.certificate.status.query({})).files?.node).toBe('node1')
+  pki.issue('unsigning', [name], { extensions: ['keyUsage=keyAgreement'] })
+  mount('unsigning.crt', 'unsigning.key')
   await node.restart()
+  expect(await alertAt(node, 'site-certificate-files')).toContain('digitalSignature')
   expect(await servedFingerprint(node, name, root)).toBe(first)
   mount('second.crt', 'second.key')
   await serves(node, second)
@@ -303,6 +310,31 @@ test('an edge node gets only its own certificate, and serves it during an outage
   edge.line.repair()
   await serves(edge.node, null, host, pebble.root)
   await eventually('the removal', isDelivered)
+})
+
+test('a site is warned about a short-lived certificate, which is renewed when its link returns', {
+  tags: 'full',
+}, async () => {
+  await using core = await startNode()
+  await using edge = await startEdge(core)
+  const { certificate } = core.owner.api
+  const [host, target] = ['pier.site.test', { edge: 'pier' }]
+  const pebble = await startPebble(pki, { tlsPort: edge.node.port, certificateValidityPeriod: 86_400 })
+  const status = () => certificate.status.query(target)
+  await certificate.setAcme.mutate({ ...target, ...pebble.config, names: [host], challenge: 'tls-alpn-01' })
+  const { fingerprint } = await ordered(core, 'pier')
+  const alert = await eventually('the alert', () => alertAt(core, 'site-certificate-short-lived'))
+  expect(alert).toMatch(/first 8 h .* 72 h, .* 9 days/)
+  expect((await status()).warnings).toEqual([alert])
+
+  edge.line.cut()
+  await eventually('the outage', async () => {
+    await certificate.renew.mutate(target)
+    return (await ordered(core, 'pier')).error?.includes('The link to pier is down')
+  })
+  edge.line.repair()
+  await eventually('the renewal', async () => (await status()).certificate?.fingerprint !== fingerprint)
+  await serves(edge.node, (await ordered(core, 'pier')).fingerprint, host, pebble.root)
 })
 
 test('a joining member serves it, is offered by its site name, and answers automatic renewals', {

@@ -133,7 +133,7 @@ export const certificateStatus = z.object({
     .nullable(),
   /** Present if the answering node has `tlsCertFile`. `error` is the reason why it refuses the current files. */
   files: z.object({ node: z.string(), path: z.string(), error: z.string().nullable() }).nullable(),
-  /** About cluster nodes that the certificate does not name. */
+  /** About clients that reject the certificate, its lifetime, and cluster nodes that it does not name. */
   warnings: z.array(z.string()),
   /** The edge node has not received the last installation or removal. */
   isDeliveryPending: z.boolean(),

@@ -27,7 +27,7 @@ import type { ServedCertificate } from './served.ts'
 import { createKey, createRequest } from './signing-request.ts'
 import type { CertificateStore } from './store.ts'
 import { validate } from './validate.ts'
-import { coverageFindings } from './warnings.ts'
+import { clientFindings, coverageFindings, outageFindings } from './warnings.ts'
 
 type Options = NameContext & Pick<Authority, 'proposer' | 'clock'> & { siteCertificate: ServedCertificate }
 
@@ -48,7 +48,12 @@ export class CertificateService implements CertificateApi {
     const stored = siteCertificateOf(directory, scope)
     const { installed, request, acme } = stored
     const files = scope === coreScope ? this.#files.view() : null
-    const view = ((files && siteCertificate.local('files')) ?? installed)?.view
+    const { view, chain } = (files && siteCertificate.local('files')) ?? installed ?? {}
+    const findings = [
+      ...clientFindings(chain),
+      ...outageFindings(directory, scope),
+      ...coverageFindings(directory, scope),
+    ]
     return {
       certificate: view ? { ...view, state: expiryState(view, clock.now()) } : null,
       request: request && { names: request.names, csr: request.csr },
@@ -59,7 +64,7 @@ export class CertificateService implements CertificateApi {
         error: acme.error,
       },
       files,
-      warnings: coverageFindings(directory, scope).map(({ message }) => message),
+      warnings: findings.map(({ message }) => message),
       isDeliveryPending: scope !== coreScope && stored.delivered !== installationId(stored),
       edges: this.#edges().map(({ id, name }) => ({ id, name, names: installedNames(directory, id) })),
     }

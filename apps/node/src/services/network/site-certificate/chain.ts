@@ -63,7 +63,7 @@ export function checkDates(chain: readonly X509Certificate[], now: number): void
   }
 }
 
-/** A handshake in memory, in which OpenSSL checks signature algorithms, key usage, path length and name constraints. */
+/** A handshake in memory, in which OpenSSL checks key sizes, critical extensions, path length and name constraints. */
 export async function testHandshake(
   served: { key: string; cert: string },
   anchor: X509Certificate,
@@ -84,8 +84,6 @@ export async function testHandshake(
     const { code, reason, message } = error as Error & { code?: string; reason?: string }
     // `checkDates` uses the facility's time, which may differ from the machine's.
     if (code === 'CERT_NOT_YET_VALID' || code === 'CERT_HAS_EXPIRED') return
-    if (/(digest algorithm|md) too weak/.test(message))
-      throw refusal('The chain has a SHA-1 or MD5 signature, which browsers reject.')
     if (message.includes('subtree violation'))
       throw refusal('The certificate violates the name constraints of its CA.')
     throw refusal(`TLS clients would reject the chain: ${quote(reason ?? message)}.`)

@@ -1,3 +1,4 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { Authority } from '../../../data/authority.ts'
 import { nodeCall, noResult } from '../../../data/calls/definition.ts'
@@ -8,8 +9,11 @@ import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { coreScope, installationId } from '../../../state/site-certificate.ts'
 import { siteCertificateOf } from '../../../state/site-names.ts'
+import { caCertificates } from '../../../trust/certificate-problem.ts'
+import { refuseDefects } from './client-rules.ts'
+import type { ServedCertificate } from './served.ts'
 import type { CertificateStore } from './store.ts'
-import { validatedSchema } from './validate.ts'
+import { type Validated, validatedSchema } from './validate.ts'
 
 export const deliverCall = nodeCall(
   'certificate.deliver',
@@ -17,6 +21,19 @@ export const deliverCall = nodeCall(
   noResult,
   { feature: 'siteCertificates' },
 )
+
+/**
+ * On an edge node or gateway. The core may hold a certificate that an earlier release accepted, which must not replace a working one.
+ * A refusal fails the core's delivery job, which raises the alert.
+ */
+export function receive(
+  served: Pick<ServedCertificate, 'local' | 'setLocal'>,
+  certificate: Validated | null,
+): void {
+  const previous = served.local('core')
+  if (certificate && previous) refuseDefects(caCertificates(certificate.chain), previous.chain)
+  served.setLocal('core', certificate)
+}
 
 /** Edge nodes and gateways, each with the scope of its certificate. Relays do not terminate TLS. */
 export const servingEdges = ({ edges }: Pick<Directory, 'edges'>) =>
@@ -32,13 +49,16 @@ export function edgeDeliveryPart(
   /** The delivered version of the setting, by edge node. */
   const delivered = new Map<string, number>()
 
-  async function deliver({ id, scope }: { id: string; scope: string }): Promise<void> {
+  async function deliver({ id, name, scope }: { id: string; name: string; scope: string }): Promise<void> {
     const version = directory.settings.version(`certificate:${scope}`)
     const stored = siteCertificateOf(directory, scope)
     const current = installationId(stored)
     const isRecorded = scope === coreScope || stored.delivered === current
     if (isRecorded && version === (delivered.get(id) ?? 0)) return
-    await nodeCalls.call(deliverCall, id, { certificate: store.installed(scope) })
+    await nodeCalls.call(deliverCall, id, { certificate: store.installed(scope) }).catch((cause: Error) => {
+      if (!(cause instanceof HoldfastError) || cause.code !== 'bad-request') throw cause
+      throw new Error(`${name} keeps its previous site certificate. ${cause.message}`, { cause })
+    })
     if (!isRecorded) await proposer.propose('certificate.delivered', systemActor, { scope, id: current })
     // Recording the delivery changes the setting, which must not cause another delivery.
     delivered.set(id, isRecorded ? version : directory.settings.version(`certificate:${scope}`))

@@ -81,12 +81,14 @@ export class FileSource implements Part {
     )
     const hash = files.reduce((sum, { bytes }) => sum.update(bytes), createHash('sha256')).digest('hex')
     if (hash === this.#loadedHash) return
+    const previous = siteCertificate.local('files')
     const certificate = await validate(await readFiles(files), {
       source: 'files',
       now: clock.now(),
       rules: nameRules(this.#o),
       names: config.tlsNames.length > 0 ? config.tlsNames : undefined,
-      previous: siteCertificate.local('files'),
+      previous,
+      inService: previous?.chain,
     })
     siteCertificate.setLocal('files', certificate)
     this.#loadedHash = hash

@@ -2,7 +2,7 @@ import type { Part } from '../../../data/part.ts'
 import { AcmeRenewal, type RenewalOptions } from './acme/renewal.ts'
 import { challengeCall } from './acme/responder.ts'
 import { CertificateService } from './certificate-service.ts'
-import { deliverCall, edgeDeliveryPart } from './edge-delivery.ts'
+import { deliverCall, edgeDeliveryPart, receive } from './edge-delivery.ts'
 import { FileSource, type FileSourceOptions } from './file-source.ts'
 
 /** They start before the HTTPS port opens, so that the first client gets the site certificate. */
@@ -14,7 +14,7 @@ export function siteCertificateParts(
   const files = new FileSource(options)
   nodeCalls.handle(challengeCall, (challenges) => served.challenges.set(challenges))
   if (role === 'edge') {
-    nodeCalls.handle(deliverCall, ({ certificate }) => served.setLocal('core', certificate))
+    nodeCalls.handle(deliverCall, ({ certificate }) => receive(served, certificate))
     return [served, files]
   }
   return [

@@ -10,7 +10,7 @@ import { ChallengeResponder } from './acme/responder.ts'
 import { expiryFindings } from './expiry.ts'
 import { CertificateStore } from './store.ts'
 import { type Validated, validatedSchema } from './validate.ts'
-import { coverageFindings } from './warnings.ts'
+import { clientFindings, coverageFindings } from './warnings.ts'
 
 /** Certificates in node.db: the last valid one from this node's files, and the one that the core sent to this edge node. */
 type LocalSource = 'files' | 'core'
@@ -99,7 +99,13 @@ export class ServedCertificate implements Part {
     const reports = certificate !== null && config.services.includes('log') && (local !== null || leads())
     const conflicts = all.filter((name) => reserved.includes(name)).map(conflictFinding)
     this.#alerts.replace([
-      ...(reports ? [...expiryFindings(certificate.view, clock.now()), ...conflicts] : []),
+      ...(reports
+        ? [
+            ...expiryFindings(certificate.view, clock.now()),
+            ...clientFindings(certificate.chain),
+            ...conflicts,
+          ]
+        : []),
       ...(config.services.includes('log') && leads() ? coverageFindings(directory, coreScope) : []),
     ])
   }

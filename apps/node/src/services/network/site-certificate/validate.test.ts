@@ -96,7 +96,7 @@ test.each([
   ['"lapsed" expired', [name], { by: 'lapsed' }],
   ['name constraints', [name], { by: 'limited' }],
   ['would reject the chain', [name], { by: 'rsa' }],
-  ['SHA-1', [name], { digest: 'sha1' }],
+  ['SHA1', [name], { digest: 'sha1' }],
   ['key type', [name], { key: 'rsa:1024' }],
   ['key type', [name], { key: 'ed25519' }],
   ['server authentication', [name], { extensions: ['extendedKeyUsage=clientAuth'] }],

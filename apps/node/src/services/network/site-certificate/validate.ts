@@ -5,6 +5,7 @@ import { type CertificateView, certificateView } from '@holdfast/api/contract/ce
 import * as z from 'zod'
 import { caCertificates } from '../../../trust/certificate-problem.ts'
 import { buildChain, checkDates, commonName, isRoot, testHandshake } from './chain.ts'
+import { refuseDefects } from './client-rules.ts'
 import type { Material } from './formats/read-files.ts'
 import { droppedNamesRisk, refuseRisks, trustAnchorRisk } from './lockout.ts'
 import { chooseNames, type NameRules } from './name-rules.ts'
@@ -24,6 +25,8 @@ export interface Validation {
   /** Without a key in the files, the keys of these 2 are tried. */
   request?: { names: string[]; key: string } | null
   previous?: Validated | null
+  /** Of a renewal by files or ACME: PEM of the chain that it replaces. */
+  inService?: string | undefined
   /** Of an import. Files and ACME renew unattended, so they need no confirmation. */
   confirm?: boolean | undefined
 }
@@ -47,6 +50,7 @@ export async function validate({ certificates, keys }: Material, options: Valida
   const installed = caCertificates(previous?.chain ?? null)
   const path = buildChain(leaf, certificates, installed)
   checkDates(path, now)
+  refuseDefects(path, options.inService)
   const isRequested = request != null && pair.key === storedKeys[0]
   const names = chooseNames(
     leaf,

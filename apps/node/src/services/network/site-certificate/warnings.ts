@@ -1,6 +1,8 @@
-/** Problems that leave a site certificate valid. The status, the alerts and the security report share these texts. */
+/** Problems of a site certificate that stays in service. The status, the alerts and the security report share these texts. */
+import { limits } from '@holdfast/api/contract/limits'
 import type { Finding } from '../../../platform/alerts.ts'
 import type { Directory } from '../../../state/directory.ts'
+import { facilitySettings } from '../../../state/facility-settings.ts'
 import { sharedAddressOf } from '../../../state/shared-address.ts'
 import { coreScope } from '../../../state/site-certificate.ts'
 import {
@@ -10,6 +12,14 @@ import {
   sharedSiteNames,
   siteCertificateOf,
 } from '../../../state/site-names.ts'
+import { caCertificates } from '../../../trust/certificate-problem.ts'
+import { defectsOf } from './client-rules.ts'
+import { renewalTime } from './expiry.ts'
+
+const hourMs = 3_600_000
+const dayMs = 24 * hourMs
+/** Apple's limit for server certificates, which also applies to private CAs. */
+const appleMaxDays = 825
 
 type State = Pick<Directory, 'nodes' | 'settings'>
 
@@ -60,6 +70,48 @@ export function orderFindings(state: State, scope: string): Finding[] {
       level: 'warning',
       code: `site-certificate-renewal:${name}`,
       message: `The ACME order for ${name} failed, and will be retried. ${acme.error}`,
+    },
+  ]
+}
+
+/** The clients that refuse an installed chain. Only an earlier release can have accepted one with a defect. */
+export function clientFindings(pem: string | undefined): Finding[] {
+  const chain = caCertificates(pem ?? null)
+  const [leaf] = chain
+  if (leaf === undefined) return []
+  const findings: Finding[] = []
+  const [defect] = defectsOf(chain)
+  if (defect !== undefined)
+    findings.push({
+      level: 'warning',
+      code: 'site-certificate-incompatible',
+      message: `The site certificate stays in use, but some clients cannot connect by its names. ${defect.message}`,
+    })
+  const days = Math.ceil((+leaf.validToDate - +leaf.validFromDate) / dayMs)
+  if (days > appleMaxDays)
+    findings.push({
+      level: 'info',
+      code: 'site-certificate-long-lived',
+      message: `The site certificate is valid for ${days} days, but iPhones, iPads and Safari reject more than ${appleMaxDays} days. If you use them, request a shorter lifetime.`,
+    })
+  return findings
+}
+
+/** The core renews an edge node's certificate over the link, so an outage may begin just before the renewal is due. */
+export function outageFindings(state: State, scope: string): Finding[] {
+  const { acme, installed } = siteCertificateOf(state, scope)
+  if (scope === coreScope || acme === null || installed?.view.source !== 'acme') return []
+  // Without offline sign-in, sessions and pagers still have to outlast an outage.
+  const outageHours = facilitySettings(state).offlineSignInHours || limits.siteSignInMs / hourMs
+  const hours = Math.ceil((installed.view.notAfter - renewalTime(installed)) / hourMs)
+  if (hours >= outageHours) return []
+  const [name] = acme.config.names
+  const days = Math.ceil((3 * outageHours) / 24)
+  return [
+    {
+      level: 'warning',
+      code: `site-certificate-short-lived:${name}`,
+      message: `The site certificate for ${name} can expire within the first ${hours} h of a link outage, and browsers and pagers then cannot connect by that name. To outlast ${outageHours} h, have the ACME server issue certificates for at least ${days} days.`,
     },
   ]
 }

@@ -12,7 +12,12 @@ import { coreScope } from '../../../state/site-certificate.ts'
 import { siteCertificateOf } from '../../../state/site-names.ts'
 import { expiryState } from '../../network/site-certificate/expiry.ts'
 import type { ServedCertificate } from '../../network/site-certificate/served.ts'
-import { coverageFindings, orderFindings } from '../../network/site-certificate/warnings.ts'
+import {
+  clientFindings,
+  coverageFindings,
+  orderFindings,
+  outageFindings,
+} from '../../network/site-certificate/warnings.ts'
 
 export type Served = Pick<ServedCertificate, 'current' | 'view' | 'fileError'>
 
@@ -50,7 +55,12 @@ export function certificateWarnings(
   { id, kind }: Pick<SecurityNode, 'id' | 'kind'>,
 ): string[] {
   const scope = kind === 'edge' ? id : coreScope
-  return [...orderFindings(directory, scope), ...coverageFindings(directory, scope)].map(
-    ({ message }) => message,
-  )
+  const hasFiles = id in directory.settings.get('certificate.files')
+  const chain = hasFiles ? undefined : siteCertificateOf(directory, scope).installed?.chain
+  return [
+    ...clientFindings(chain),
+    ...outageFindings(directory, scope),
+    ...orderFindings(directory, scope),
+    ...coverageFindings(directory, scope),
+  ].map(({ message }) => message)
 }

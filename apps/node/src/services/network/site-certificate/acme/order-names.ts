@@ -1,4 +1,6 @@
 /** Chooses the names of an order, so that an unreachable node does not let the certificate expire on the others. */
+import { RetryLater } from './retry-after.ts'
+
 export interface Ordering {
   names: readonly string[]
   /** The names that the installed certificate lacks. */
@@ -13,6 +15,7 @@ export async function renewNames({ names, omittedNames, probe, order }: Ordering
   try {
     await order([...names])
   } catch (error) {
+    if (error instanceof RetryLater) throw error
     const states = await Promise.all(names.map(probe))
     const rest = names.filter(
       (name, index) => states[index] !== 'unreachable' && !omittedNames.includes(name),

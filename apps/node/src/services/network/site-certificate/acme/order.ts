@@ -12,15 +12,18 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { AcmeConfig } from '@holdfast/api/contract/certificate'
 import type { Client, Order } from 'acme-client'
 import { loadX509 } from '../../../../trust/ca.ts'
+import { quote } from '../../../../trust/certificate-problem.ts'
 import { tlsClientOptions } from '../../../../trust/tls-client.ts'
 import type { Challenge } from './responder.ts'
+import { RetryLater, retryAfterMs } from './retry-after.ts'
 
 const orderLimits = {
   requestMs: 30_000,
   responseBytes: 256 * 1024,
-  polls: 16,
   firstPollMs: 250,
   maxPollMs: 5000,
+  /** A longer Retry-After between polls is shortened, so that the order is checked again before its deadline. */
+  maxPollRetryAfterMs: 60_000,
 }
 
 interface OrderOptions {
@@ -30,18 +33,36 @@ interface OrderOptions {
   csr: string
   /** Resolves when the nodes answer the challenges. */
   publish(challenges: Challenge[]): Promise<void>
+  /** A TimeoutError as its reason is the order's deadline. */
   signal: AbortSignal
+}
+
+interface Session {
+  client: Client
+  signal: AbortSignal
+  /** Of the latest response; 0 if it had none. */
+  retryAfterMs: number
 }
 
 /** The library has 1 HTTP client per process, so orders must not overlap. @returns the chain, PEM */
 export async function orderCertificate(options: OrderOptions): Promise<string> {
-  const { config, csr, signal } = options
-  const client = await createClient(options)
+  try {
+    return await runOrder(await openSession(options), options)
+  } catch (cause) {
+    if (options.signal.reason?.name !== 'TimeoutError') throw cause
+    throw new Error('The ACME server did not complete the order in time.', { cause })
+  }
+}
+
+async function runOrder(session: Session, options: OrderOptions): Promise<string> {
+  const { config, csr } = options
+  const { client } = session
   const contact = config.email && { contact: [`mailto:${config.email}`] }
   // The library would turn a second creation into an empty update, which servers may reject.
-  await client
-    .createAccount({ onlyReturnExisting: true, ...contact })
-    .catch(() => client.createAccount({ termsOfServiceAgreed: true, ...contact }))
+  await client.createAccount({ onlyReturnExisting: true, ...contact }).catch((error) => {
+    if (error instanceof RetryLater) throw error
+    return client.createAccount({ termsOfServiceAgreed: true, ...contact })
+  })
   let order = await client.createOrder({ identifiers: config.names.map((value) => ({ type: 'dns', value })) })
   if (order.authorizations.length > config.names.length)
     throw new Error('The ACME server demands too many authorizations.')
@@ -60,12 +81,12 @@ export async function orderCertificate(options: OrderOptions): Promise<string> {
   }))
   await options.publish(await Promise.all(answers))
   for (const { challenge } of pending) await client.completeChallenge(challenge)
-  order = await waitFor('ready', client, order, signal)
-  order = await waitFor('valid', client, await client.finalizeOrder(order, csr), signal)
+  order = await waitFor('ready', session, order)
+  order = await waitFor('valid', session, await client.finalizeOrder(order, csr))
   return await client.getCertificate(order)
 }
 
-async function createClient({ config, accountKey, hmacKey, signal }: OrderOptions): Promise<Client> {
+async function openSession({ config, accountKey, hmacKey, signal }: OrderOptions): Promise<Session> {
   // The library imports @peculiar/x509, which needs its polyfill first.
   await loadX509()
   const { axios, Client } = (await import('acme-client')).default
@@ -90,25 +111,36 @@ async function createClient({ config, accountKey, hmacKey, signal }: OrderOption
       throw new Error('The ACME server’s certificate is from an unknown CA. Provide that CA’s certificate.')
     throw new Error(`The request to the ACME server failed: ${message || code}`)
   })
-  return new Client({
+  const client = new Client({
     directoryUrl,
     accountKey,
     ...(kid && hmacKey && { externalAccountBinding: { kid, hmacKey } }),
   })
+  const session = { client, signal, retryAfterMs: 0 }
+  response.use((answer) => {
+    const waitMs = retryAfterMs(answer.headers)
+    session.retryAfterMs = waitMs
+    if (waitMs === 0 || (answer.status !== 429 && answer.status !== 503)) return answer
+    const reason = quote(String(answer.data?.detail ?? `HTTP ${answer.status}`))
+    throw new RetryLater(`The ACME server asks to wait ${Math.ceil(waitMs / 1000)} s: ${reason}`, waitMs)
+  })
+  return session
 }
 
-async function waitFor(
-  status: 'ready' | 'valid',
-  client: Client,
-  first: Order,
-  signal: AbortSignal,
-): Promise<Order> {
+/** Polls until the deadline, at the pace that the server asks for (section 7.4). */
+async function waitFor(status: 'ready' | 'valid', session: Session, first: Order): Promise<Order> {
+  const { client, signal } = session
+  const { firstPollMs, maxPollMs, maxPollRetryAfterMs } = orderLimits
   let order = first
   for (let poll = 0; order.status !== status; poll++) {
-    if (order.status === 'invalid' || poll === orderLimits.polls)
-      throw new Error(await failureOf(client, order))
-    await sleep(Math.min(orderLimits.firstPollMs * 2 ** poll, orderLimits.maxPollMs), undefined, { signal })
-    order = await client.getOrder(order)
+    if (order.status === 'invalid') throw new Error(await failureOf(client, order))
+    const ownMs = Math.min(firstPollMs * 2 ** poll, maxPollMs)
+    await sleep(Math.max(ownMs, Math.min(session.retryAfterMs, maxPollRetryAfterMs)), undefined, { signal })
+    order = await client.getOrder(order).catch((error) => {
+      // Abandoning the order would have the CA issue a second certificate.
+      if (error instanceof RetryLater && error.waitMs <= maxPollRetryAfterMs) return order
+      throw error
+    })
   }
   return order
 }

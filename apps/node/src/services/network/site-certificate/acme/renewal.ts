@@ -4,7 +4,6 @@ import type { Authority } from '../../../../data/authority.ts'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
 import { AlertSet } from '../../../../platform/alerts.ts'
-import { backoffMs } from '../../../../platform/jobs/backoff.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import { sentence } from '../../../../platform/sentence.ts'
 import { systemActor } from '../../../../state/commands.ts'
@@ -18,15 +17,15 @@ import { type NameContext, nameRules } from '../name-rules.ts'
 import { createKey, createRequest } from '../signing-request.ts'
 import type { CertificateStore } from '../store.ts'
 import { validate } from '../validate.ts'
-import { orderFindings } from '../warnings.ts'
+import { orderFindings, outageFindings } from '../warnings.ts'
 import { orderCertificate } from './order.ts'
 import { type Ordering, renewNames, restoreNames } from './order-names.ts'
 import { type Challenge, challengeCall } from './responder.ts'
+import { RetrySchedule } from './retry-schedule.ts'
 
 const renewalLimits = {
   checkMs: 5000,
   orderMs: 4 * 60_000,
-  retry: { firstMs: 60_000, maxMs: 3_600_000 },
   errorChars: 600,
 }
 
@@ -44,6 +43,7 @@ export class AcmeRenewal implements Part {
   })
   readonly jobs = [this.#job]
   readonly committed: Listeners = {
+    edge: () => this.#job.wake(),
     setting: (keys) => {
       if (keys.some((key) => key.startsWith('certificate:'))) this.#job.wake()
     },
@@ -51,12 +51,12 @@ export class AcmeRenewal implements Part {
   readonly #o: RenewalOptions
   readonly #store: CertificateStore
   readonly #alerts: AlertSet
-  /** By scope. `retryAt` is monotonic. */
-  readonly #failures = new Map<string, { id: string; count: number; retryAt: number }>()
+  readonly #retries: RetrySchedule
 
   constructor(options: RenewalOptions, store: CertificateStore) {
     this.#o = options
     this.#store = store
+    this.#retries = new RetrySchedule(options.clock)
     this.#alerts = new AlertSet(options.alerts)
   }
 
@@ -64,7 +64,9 @@ export class AcmeRenewal implements Part {
     const { directory, leads } = this.#o
     const all = new Set([coreScope, ...servingEdges(directory).map(({ scope }) => scope)])
     const scopes = leads() && !isRestoreDrill(directory) ? [...all] : []
-    this.#alerts.replace(scopes.flatMap((scope) => orderFindings(directory, scope)))
+    this.#alerts.replace(
+      scopes.flatMap((scope) => [...orderFindings(directory, scope), ...outageFindings(directory, scope)]),
+    )
     for (const scope of scopes) await this.#renewIfDue(scope, signal)
   }
 
@@ -73,9 +75,9 @@ export class AcmeRenewal implements Part {
     const { acme, installed } = siteCertificateOf(directory, scope)
     if (acme === null) return
     const isDue = acme.isPending || installed === null || clock.now() >= renewalTime(installed)
-    if (this.#failures.get(scope)?.id !== acme.id) this.#failures.delete(scope)
-    const failed = this.#failures.get(scope)
-    if (failed !== undefined && clock.monotonic() < failed.retryAt) return
+    const edge = directory.edges.get(scope)
+    const attempt = { scope, acmeId: acme.id, linkChangedAt: edge?.metAt ?? null }
+    if (!this.#retries.allows(attempt)) return
     const nodeProblems: string[] = []
     const ordering: Ordering = {
       names: acme.config.names,
@@ -87,17 +89,15 @@ export class AcmeRenewal implements Part {
       },
     }
     try {
+      // The edge node has to answer the challenge, so an order would only count against the CA's rate limits.
+      if (isDue && edge?.node === null)
+        throw new Error(`The link to ${edge.name} is down. The order starts when the link returns.`)
       if (isDue) await renewNames(ordering)
       else if (!(await restoreNames(ordering))) return
-      this.#failures.delete(scope)
+      this.#retries.succeeded(attempt)
     } catch (cause) {
       signal.throwIfAborted()
-      const count = (failed?.count ?? 0) + 1
-      this.#failures.set(scope, {
-        id: acme.id,
-        count,
-        retryAt: clock.monotonic() + backoffMs(renewalLimits.retry, count),
-      })
+      this.#retries.failed(attempt, cause)
       const error = oneLine([sentence((cause as Error).message), ...new Set(nodeProblems)].join(' ')).slice(
         0,
         renewalLimits.errorChars,
@@ -162,7 +162,13 @@ export class AcmeRenewal implements Part {
     ])
     const certificate = await validate(
       { certificates, keys: [createPrivateKey(key)] },
-      { source: 'acme', now: clock.now(), rules: nameRules(this.#o, scope), names: config.names },
+      {
+        source: 'acme',
+        now: clock.now(),
+        rules: nameRules(this.#o, scope),
+        names: config.names,
+        inService: siteCertificateOf(directory, scope).installed?.chain,
+      },
     )
     await this.#store.install(scope, certificate, systemActor, acme.id)
   }
