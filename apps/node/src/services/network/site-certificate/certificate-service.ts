@@ -8,6 +8,7 @@ import type {
   CertificateTarget,
 } from '@holdfast/api/contract/certificate'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import { demandFeature } from '../../../data/calls/definition.ts'
 import { randomToken } from '../../../platform/random.ts'
@@ -29,7 +30,11 @@ import type { CertificateStore } from './store.ts'
 import { validate } from './validate.ts'
 import { clientFindings, coverageFindings, outageFindings } from './warnings.ts'
 
-type Options = NameContext & Pick<Authority, 'proposer' | 'clock'> & { siteCertificate: ServedCertificate }
+type Options = NameContext &
+  Pick<Authority, 'proposer' | 'clock'> & {
+    siteCertificate: ServedCertificate
+    config: Pick<Config, 'failover'>
+  }
 
 export class CertificateService implements CertificateApi {
   readonly #o: Options
@@ -52,7 +57,7 @@ export class CertificateService implements CertificateApi {
     const findings = [
       ...clientFindings(chain),
       ...outageFindings(directory, scope),
-      ...coverageFindings(directory, scope),
+      ...coverageFindings(directory, scope, this.#o.config),
     ]
     return {
       certificate: view ? { ...view, state: expiryState(view, clock.now()) } : null,

@@ -17,7 +17,7 @@ type LocalSource = 'files' | 'core'
 
 interface Options
   extends Pick<Authority, 'directory' | 'folder' | 'proposer' | 'values' | 'alerts' | 'clock'> {
-  config: Pick<Config, 'host' | 'services'>
+  config: Pick<Config, 'host' | 'services' | 'failover'>
   parts: Pick<Parts, 'tell'>
   leads: () => boolean
 }
@@ -106,7 +106,7 @@ export class ServedCertificate implements Part {
             ...conflicts,
           ]
         : []),
-      ...(config.services.includes('log') && leads() ? coverageFindings(directory, coreScope) : []),
+      ...(config.services.includes('log') && leads() ? coverageFindings(directory, coreScope, config) : []),
     ])
   }
 }

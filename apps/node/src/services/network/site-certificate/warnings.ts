@@ -1,5 +1,6 @@
 /** Problems of a site certificate that stays in service. The status, the alerts and the security report share these texts. */
 import { limits } from '@holdfast/api/contract/limits'
+import type { Config } from '../../../config/config.ts'
 import type { Finding } from '../../../platform/alerts.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
@@ -24,8 +25,14 @@ const appleMaxDays = 825
 type State = Pick<Directory, 'nodes' | 'settings'>
 
 /** The nodes that the certificate does not name. */
-export const coverageFindings = (state: State, scope: string): Finding[] =>
-  scope === coreScope ? [...failoverFindings(state), ...omissionFindings(state)] : []
+export function coverageFindings(
+  state: State,
+  scope: string,
+  { failover }: Pick<Config, 'failover'>,
+): Finding[] {
+  if (scope !== coreScope) return []
+  return [...(failover === 'clients' ? failoverFindings(state) : []), ...omissionFindings(state)]
+}
 
 const omittedNames = (state: State) => siteCertificateOf(state, coreScope).acme?.omittedNames ?? []
 

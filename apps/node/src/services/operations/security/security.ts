@@ -7,6 +7,7 @@ import type {
   SecurityNode,
   SecurityReport,
 } from '@holdfast/api/contract/security'
+import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import type { NodeCall } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
@@ -29,6 +30,7 @@ const answerTimeoutMs = 10_000
 
 interface Options extends Pick<Authority, 'folder' | 'directory' | 'proposer' | 'clock'> {
   nodeCalls: Pick<NodeCalls, 'call' | 'find'>
+  config: Pick<Config, 'failover'>
   standing: Pick<Standing, 'mode'>
   edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
 }
@@ -66,7 +68,11 @@ export class SecurityService implements Part, SecurityApi {
       nodes: nodes.map((node) => {
         const isBehind =
           isVersion(node.version) && versions.some((other) => compareVersions(other, node.version) > 0)
-        const context = { now, isBehind, certificateWarnings: certificateWarnings(directory, node) }
+        const context = {
+          now,
+          isBehind,
+          certificateWarnings: certificateWarnings(directory, node, this.#o.config),
+        }
         return { ...node, findings: nodeFindings(node, context) }
       }),
     }

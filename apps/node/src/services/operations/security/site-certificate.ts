@@ -7,6 +7,7 @@ import {
   type SecurityNode,
   securityLimits,
 } from '@holdfast/api/contract/security'
+import type { Config } from '../../../config/config.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { coreScope } from '../../../state/site-certificate.ts'
 import { siteCertificateOf } from '../../../state/site-names.ts'
@@ -53,6 +54,7 @@ export function acmePorts(
 export function certificateWarnings(
   directory: Directory,
   { id, kind }: Pick<SecurityNode, 'id' | 'kind'>,
+  config: Pick<Config, 'failover'>,
 ): string[] {
   const scope = kind === 'edge' ? id : coreScope
   const hasFiles = id in directory.settings.get('certificate.files')
@@ -61,6 +63,6 @@ export function certificateWarnings(
     ...clientFindings(chain),
     ...outageFindings(directory, scope),
     ...orderFindings(directory, scope),
-    ...coverageFindings(directory, scope),
+    ...coverageFindings(directory, scope, config),
   ].map(({ message }) => message)
 }
