@@ -23,6 +23,8 @@ const refusals = {
   busy: [452, 'Too many large mails are being received. Try again.'],
   notStored: [451, 'The mail could not be stored. Try again.'],
 } as const
+/** An idle connection keeps a stopped process alive for this long. Waiting mails are confirmed before. */
+const closeTimeoutMs = 5000
 type Refusal = keyof typeof refusals
 
 function errorOf(refusal: Refusal): Error {
@@ -36,6 +38,7 @@ export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) 
   const server: DeviceSmtpServer = new DeviceSmtpServer(
     {
       ...deviceTls(trust),
+      closeTimeout: closeTimeoutMs,
       disableReverseLookup: true,
       maxClients: maxConnections.all,
       maxRecipients: mailLimits.recipients,

@@ -57,11 +57,15 @@ export class Dispatcher {
     for (const wake of this.#wakers.values()) wake()
     await Promise.race([Promise.all(this.#workers.values()), deadline])
     this.#state = 'stopped'
+    // The next start posts them from the spool.
+    for (const entry of this.#unconfirmed.keys()) this.#confirm(entry)
   }
 
   /** @returns whether the alarm is stored, or is delayed and on disk */
   async add(alarm: SpooledAlarm, enclosure: Enclosure | null, canRefuse = false): Promise<boolean> {
     const { spool, drops, poster } = this.#o
+    // The spool belongs to the next start. The sender is told to retry.
+    if (this.#state === 'stopped' && canRefuse) return false
     const last = spool.laneFor(alarm)?.waiting.at(-1)
     if (last && alarm.run === 'continues' && isIdentical(last.alarm, alarm)) {
       drops.add(alarm, 'repeat', alarm.device)

@@ -151,3 +151,18 @@ test('alerts about input survive a restart, and end after a day', async () => {
   facility.clock.advance(alertLimits.keepDroppedMs)
   expect(await raised()).toBe('')
 })
+
+test('a stopping node answers every waiting sender, and posts the confirmed alarm after its restart', async () => {
+  const facility = new TestFacility()
+  const { send, intake } = facility.start()
+  facility.stall = new Promise(() => {})
+  const waiting = send('leak', { awaitsConfirmation: true })
+  await intake.stop()
+  expect(await waiting).toBe(true)
+  expect(await send('too late', { awaitsConfirmation: true })).toBe(false)
+  facility.stall = null
+  const restarted = facility.start()
+  await restarted.intake.start()
+  await restarted.drained()
+  expect(facility.texts()).toEqual(['leak'])
+})
