@@ -1,6 +1,6 @@
 # values.schema.json validates every value.
 
-# 1, 3 or 5. Remove nodes from the cluster before you lower it; see docs/operating/kubernetes.md.
+# 1, 3 or 5. Lowering it removes no member from the cluster; see docs/operating/kubernetes.md.
 replicas: 1
 
 setup:

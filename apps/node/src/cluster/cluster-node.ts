@@ -269,6 +269,10 @@ export class ClusterNode {
     return this.core === null ? this.o.version : commonVersion(this.core.directory)
   }
 
+  get isRemoved(): boolean {
+    return this.fenced !== null
+  }
+
   /** One line when this node must not serve; null: it may. */
   get unfitBecause(): string | null {
     if (this.fenced !== null) return this.fenced

@@ -18,6 +18,7 @@ export function standingOf(cluster: ClusterNode): Standing {
     leads: () => cluster.log.leads,
     readOnly: () => (cluster.log.writable ? null : (cluster.log.reason ?? 'The cluster is read-only.')),
     unfit: () => cluster.unfitBecause,
+    isRemoved: () => cluster.isRemoved,
     leader: () => cluster.leader()?.id ?? null,
     voters: () => cluster.voterCount,
     confirmations: () => confirmationsOf(cluster),

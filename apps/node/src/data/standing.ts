@@ -33,6 +33,8 @@ export interface Standing {
   readOnly(): string | null
   /** Why this process must not serve, in one line; null: it may. */
   unfit(): string | null
+  /** Whether this node was removed from its facility, so that nothing on its disk will be delivered. */
+  isRemoved(): boolean
   /** Id of the node that leads; null while none does, and on a single node. */
   leader(): string | null
   /** How many nodes vote, and how many of them were heard of lately; null on a single node. */
@@ -54,6 +56,7 @@ export const singleStanding = (holds: Holds): Standing => ({
   leads: () => true,
   readOnly: () => holds.reason,
   unfit: () => null,
+  isRemoved: () => false,
   leader: () => null,
   voters: () => null,
   confirmations: () => [],
@@ -69,6 +72,7 @@ export const besideStanding = ({ peers }: Pick<BesideLog, 'peers'>): Standing =>
   leads: () => true,
   readOnly: () => null,
   unfit: () => null,
+  isRemoved: () => false,
   leader: () => null,
   voters: () => null,
   confirmations: () => [],
@@ -85,6 +89,7 @@ export const edgeStanding = (home: Home & Pick<EdgeLog, 'peers'>): Standing => (
   readOnly: () => home.state.refused,
   // A removed node learns of no revocation, so it must not serve its replica.
   unfit: () => home.state.refused,
+  isRemoved: () => home.state.refused !== null,
   leader: () => null,
   voters: () => null,
   confirmations: () => [],

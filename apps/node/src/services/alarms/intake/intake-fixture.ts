@@ -31,6 +31,7 @@ export class TestFacility {
   onSleep: (ms: number) => void = () => {}
   /** Numbers of the nodes that have no quorum. */
   readonly isolated = new Set<number>()
+  readonly removed = new Set<number>()
   /** Until it resolves, requests to the log get no answer. */
   stall: Promise<void> | null = null
   /** The number of joined messages of each open alarm, by key. */
@@ -117,6 +118,7 @@ export class TestFacility {
     const path = join(this.folder, String(no))
     const intake = new Intake({
       heartbeats: { heard: () => {} },
+      standing: { isRemoved: () => this.removed.has(no) },
       ...{
         alerts,
         isEdge,

@@ -8,6 +8,7 @@ import type Database from 'better-sqlite3'
 import { readEnvironment } from '../../../config/env.ts'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Part, Status } from '../../../data/part.ts'
+import type { Standing } from '../../../data/standing.ts'
 import { appliancePaths } from '../../../machine/paths.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
@@ -52,7 +53,8 @@ const protocols = {
 export interface IntakeOptions
   extends InputPortsOptions,
     Pick<AlarmPosterOptions, 'log' | 'liveAlarms'>,
-    Pick<SpoolAnnouncerOptions, 'standing' | 'disk' | 'unstored'> {
+    Pick<SpoolAnnouncerOptions, 'disk' | 'unstored'> {
+  standing: Pick<Standing, 'readOnly' | 'isRemoved'>
   folder: { readonly trust: Trust; readonly path: string }
   directory: Directory
   db: Database.Database
@@ -178,6 +180,8 @@ export class Intake implements Part {
 
   /** Confirms delayed alarms to their senders, and updates the alerts. @throws if the spool cannot be written */
   async checkSpool(): Promise<void> {
+    // Syslog has no refusal, but its senders notice a closed port. An edge node may be accepted again.
+    if (this.#o.standing.isRemoved() && !this.#o.isEdge) this.ports.stop()
     this.#dispatcher.confirmOverdue()
     this.#dispatcher.repostClosedFaults()
     this.#alerts.update()

@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Standing } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { Directory, PersonRecord } from '../../../../state/directory.ts'
 import type { Budgets } from '../../../messaging/budgets/budgets.ts'
@@ -27,6 +28,7 @@ export interface DispatcherOptions {
   repeats: DroppedRepeats | null
   poster: Pick<AlarmPoster, 'appliedSeqs' | 'channelsOf' | 'isRepeat' | 'post' | 'routeOf'>
   directory: Pick<Directory, 'people'>
+  standing: Pick<Standing, 'isRemoved'>
   hasToken: (programId: string) => boolean
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
   drops: Pick<Drops, 'add'>
@@ -244,7 +246,8 @@ export class Dispatcher {
 
   async #isOnDisk({ written }: Waiting): Promise<boolean> {
     await written
-    return await this.#o.spool.journal.isOnDisk()
+    // A removed node never posts its spool, so the sender must retry at another node.
+    return (await this.#o.spool.journal.isOnDisk()) && !this.#o.standing.isRemoved()
   }
 }
 

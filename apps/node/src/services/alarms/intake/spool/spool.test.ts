@@ -166,3 +166,12 @@ test('a stopping node answers every waiting sender, and posts the confirmed alar
   await restarted.drained()
   expect(facility.texts()).toEqual(['leak'])
 })
+
+test('a removed node confirms no alarm from its spool', async () => {
+  const facility = new TestFacility()
+  const { send } = facility.start()
+  facility.isolated.add(1)
+  expect(await send('leak', { awaitsConfirmation: true })).toBe(true)
+  facility.removed.add(1)
+  expect(await send('fire', { awaitsConfirmation: true })).toBe(false)
+})
