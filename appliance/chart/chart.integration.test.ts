@@ -113,7 +113,7 @@ describe.each(Object.entries(variants))('the chart with the values "%s"', (_, fl
     const config = await loadConfig({ flags: {}, variables })
     expect(config.clusterNodes).toHaveLength(one(manifests, 'StatefulSet').spec.replicas)
     expect(config.clusterNodes[0]).toBe(config.clusterAddress)
-    expect(config).toMatchObject({ failover: 'load-balancer', shutdownDelayMs: 5000 })
+    expect(config).toMatchObject({ failover: 'load-balancer', shutdownDelayMs: 5000, publicPort: 443 })
     expect(config.setupFile).toBe(flags === full ? '/run/secrets/setup/setup.json' : null)
     // The hook checks the same settings.
     const { HOLDFAST_METRICS_TOKEN_FILE: _, ...checked } = variables

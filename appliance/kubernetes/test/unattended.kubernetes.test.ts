@@ -86,7 +86,6 @@ test('3 pods form a cluster, repair it, scale, and return from a backup', async 
     /at least 5 times raftHeartbeatMs/,
   )
   expect(await installation.pods()).toBe(pods)
-  await installation.shell(`helm rollback holdfast -n ${installation.namespace}`)
 
   for (const procedure of [
     async () => {

@@ -93,6 +93,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- define "holdfast.variables" -}}
 HOLDFAST_DATA: /data/node
 HOLDFAST_PUBLIC_NAMES: {{ include "holdfast.publicNames" . | quote }}
+HOLDFAST_PUBLIC_PORT: {{ eq .Values.service.type "NodePort" | ternary .Values.service.nodePort nil | default .Values.service.port | int | quote }}
 {{- if include "holdfast.metricsSecret" . }}
 HOLDFAST_METRICS_TOKEN_FILE: /run/secrets/holdfast/metrics-token
 {{- end }}

@@ -233,7 +233,7 @@ export const configSchema = z
       .enum(['clients', 'load-balancer'])
       .default('clients')
       .describe(
-        'Who selects another node when one fails. `clients`: the node tells clients the addresses of all nodes. `load-balancer`: clients keep the address that they have, because they cannot reach single nodes.',
+        'Who selects another node when one fails. `clients`: the node tells clients the addresses of all nodes. `load-balancer`: clients keep the address that they have, because they cannot reach single nodes. Codes for edge nodes and scripts then also name the first of `publicNames`, at `publicPort`.',
       ),
     shutdownDelayMs: integerIn(settingRanges.shutdownDelayMs)
       .default(0)

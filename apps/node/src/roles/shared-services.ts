@@ -1,4 +1,4 @@
-import { reachedAt } from '../cluster/membership/client-addresses.ts'
+import { loadBalancerOf, reachedAt } from '../cluster/membership/client-addresses.ts'
 import type { Config, ConfigInput } from '../config/config.ts'
 import { readEnvironment } from '../config/env.ts'
 import { SettingsFile } from '../config/settings-file.ts'
@@ -176,11 +176,14 @@ export function sharedServices(
     setup: new SetupService({ ...core, version, siteCertificate, onSetUp: () => parts.tell('setUp') }),
     /** How scripts and new edge nodes reach the facility, and by what they know it. */
     facility: () => ({
-      members: reachedAt(directory, {
-        nodeId: folder.identity.nodeId,
-        httpsPort: httpsPort(),
-        address: config.clusterAddress,
-      }),
+      members: [
+        ...reachedAt(directory, {
+          nodeId: folder.identity.nodeId,
+          httpsPort: httpsPort(),
+          address: config.clusterAddress,
+        }),
+        ...loadBalancerOf(config, httpsPort()),
+      ],
       caFingerprint: folder.caFingerprint.hex,
     }),
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Directory } from '../../state/directory.ts'
-import { clientAddresses } from './client-addresses.ts'
+import { clientAddresses, loadBalancerOf } from './client-addresses.ts'
 
 test('members with a known address are named, IPv6 in brackets, and oneself where that is wanted', () => {
   const rows = [
@@ -14,4 +14,12 @@ test('members with a known address are named, IPv6 in brackets, and oneself wher
   expect(clientAddresses(directory)).toEqual([one, two])
   expect(clientAddresses(directory, 'n_1')).toEqual([two])
   expect(clientAddresses(directory, 'n_1', () => false)).toEqual([{ ...two, isHeard: false }])
+})
+
+test('a code names the load balancer only if clients depend on it', () => {
+  const names = { publicNames: ['chat.example.lan', 'holdfast.svc'], publicPort: 443 }
+  expect(loadBalancerOf({ ...names, failover: 'load-balancer' }, 7443)).toEqual([
+    { address: 'chat.example.lan', httpsPort: 443 },
+  ])
+  expect(loadBalancerOf({ ...names, failover: 'clients' }, 7443)).toEqual([])
 })

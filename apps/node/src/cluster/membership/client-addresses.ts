@@ -1,4 +1,5 @@
 import type { OtherNode } from '@holdfast/api/contract/services'
+import type { Config } from '../../config/config.ts'
 import { httpsUrl, lanAddresses } from '../../platform/addresses.ts'
 import type { Directory } from '../../state/directory.ts'
 import { isSiteHost, ownSiteName } from '../../state/site-names.ts'
@@ -49,4 +50,14 @@ export function reachedAt(
   if (members.length > 0) return members
   const own = address === null ? [...lanAddresses(), 'localhost'] : [address]
   return own.map((each) => ({ address: each, httpsPort }))
+}
+
+/** The load balancer in front of the nodes, for the holders of a code who cannot reach single nodes. */
+export function loadBalancerOf(
+  { failover, publicNames: [address], publicPort }: Pick<Config, 'failover' | 'publicNames' | 'publicPort'>,
+  httpsPort: number,
+): FacilityCode['members'] {
+  return failover === 'load-balancer' && address !== undefined
+    ? [{ address, httpsPort: publicPort || httpsPort }]
+    : []
 }
