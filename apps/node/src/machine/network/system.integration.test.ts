@@ -43,6 +43,47 @@ test('the firewall opens exactly the enabled inputs, and none during an update t
   expect(await opened()).toEqual([])
 })
 
+test('regression: on a LAN with public addresses, the node reaches every port, and other programs reach DNS', async () => {
+  const script = [
+    'ip link add lan type veth peer name switch',
+    'ip link set switch up',
+    'ip link set lan up',
+    'ip address add 198.51.100.5/24 dev lan',
+    'ip address add 2001:db8::5/64 dev lan nodad',
+    `nft -f ${overlay}/etc/nftables.conf`,
+    // A later chain sees only the packets that the appliance's rules accept.
+    'nft add table inet test',
+    'nft add set inet test sent "{ type inet_proto . inet_service; flags dynamic; }"',
+    'nft add chain inet test output "{ type filter hook output priority 100; }"',
+    'nft add rule inet test output meta l4proto "{ 6, 17 }" add @sent "{ meta l4proto . th dport }" reject',
+  ]
+  await using space = await namespace(script.join('; '))
+  const ports = ['tcp/22', 'tcp/25', 'tcp/445', 'tcp/53', 'tcp/636', 'tcp/8200', 'udp/123', 'udp/53']
+  const allowed = async (user: string, server: string) => {
+    await space.run('nft', ['flush set inet test sent'])
+    // TCP retries a dropped packet, so the attempts are ended once each has sent its first one.
+    const send = `
+import socket, sys
+for protocol, port in (each.split('/') for each in sys.argv[2:]):
+    kind = socket.SOCK_STREAM if protocol == 'tcp' else socket.SOCK_DGRAM
+    with socket.socket(socket.AF_INET6 if ':' in sys.argv[1] else socket.AF_INET, kind) as client:
+        client.setblocking(False)
+        client.connect_ex((sys.argv[1], int(port)))
+        try: client.send(b'x')
+        except OSError: pass`
+    await space.run('setpriv', [`--reuid=${user}`, '/usr/bin/python3', '-c', send, server, ...ports])
+    const text = await space.run('nft', ['--numeric', 'list', 'set', 'inet', 'test', 'sent'])
+    const elements = [...text.matchAll(/(6|17) \. (\d+)/g)]
+    return elements.map(([, protocol, port]) => `${protocol === '6' ? 'tcp' : 'udp'}/${port}`).sort()
+  }
+  const users = readFileSync(join(overlay, 'usr/lib/sysusers.d/00-holdfast-appliance.conf'), 'utf8')
+  const nodeUser = /^u holdfast (\d+)/m.exec(users)![1]!
+  for (const server of ['198.51.100.9', '2001:db8::9']) {
+    expect(await allowed(nodeUser, server)).toEqual(ports)
+    expect(await allowed('0', server)).toEqual(['tcp/53', 'udp/123', 'udp/53'])
+  }
+})
+
 test('systemd-networkd gives each card its own address, gateway and routes', async () => {
   const routes = [{ destination: '10.8.0.0/16', gateway: '10.0.1.254' }]
   await writeNetworkd(machine.paths, [
