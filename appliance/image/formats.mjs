@@ -123,7 +123,8 @@ const item = (fields) =>
     .map(([name, value]) => `<rasd:${name}>${value}</rasd:${name}>`)
     .join('')}</Item>`
 
-function ovf({ disk, bytes, capacity, version }) {
+/** vCenter refuses VirtualBox's name for a SATA controller. Both import LSI Logic SCSI, whose driver is mptspi. */
+export function ovf({ disk, bytes, capacity, version }) {
   return `<?xml version="1.0" encoding="UTF-8"?>
 <Envelope xmlns="http://schemas.dmtf.org/ovf/envelope/1" xmlns:ovf="http://schemas.dmtf.org/ovf/envelope/1" xmlns:rasd="http://schemas.dmtf.org/wbem/wscim/1/cim-schema/2/CIM_ResourceAllocationSettingData" xmlns:vmw="http://www.vmware.com/schema/ovf" xmlns:vssd="http://schemas.dmtf.org/wbem/wscim/1/cim-schema/2/CIM_VirtualSystemSettingData">
 <References><File ovf:id="file1" ovf:href="${disk}" ovf:size="${bytes}"/></References>
@@ -135,7 +136,7 @@ function ovf({ disk, bytes, capacity, version }) {
 <System><vssd:ElementName>Hardware</vssd:ElementName><vssd:InstanceID>0</vssd:InstanceID><vssd:VirtualSystemIdentifier>holdfast</vssd:VirtualSystemIdentifier><vssd:VirtualSystemType>vmx-13</vssd:VirtualSystemType></System>
 ${item({ ElementName: '2 processors', InstanceID: 1, ResourceType: 3, VirtualQuantity: 2 })}
 ${item({ AllocationUnits: 'byte * 2^20', ElementName: '2048 MB of memory', InstanceID: 2, ResourceType: 4, VirtualQuantity: 2048 })}
-${item({ Address: 0, ElementName: 'SATA controller', InstanceID: 3, ResourceSubType: 'AHCI', ResourceType: 20 })}
+${item({ Address: 0, ElementName: 'SCSI controller', InstanceID: 3, ResourceSubType: 'lsilogic', ResourceType: 6 })}
 ${item({ AddressOnParent: 0, ElementName: 'disk', HostResource: 'ovf:/disk/disk1', InstanceID: 4, Parent: 3, ResourceType: 17 })}
 ${item({ AutomaticAllocation: 'true', Connection: 'LAN', ElementName: 'network', InstanceID: 5, ResourceSubType: 'E1000', ResourceType: 10 })}
 <vmw:Config ovf:required="false" vmw:key="firmware" vmw:value="efi"/>
