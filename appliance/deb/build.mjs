@@ -20,9 +20,8 @@ import { seconds, step } from '../../scripts/lib/run.mjs'
 import { releaseKeys } from '../image/keys.mjs'
 import { productVersion, sha256, sourceDate, tool } from '../image/lib.mjs'
 import { etcdProgram } from '../lib/etcd.mjs'
-import { licences } from '../lib/licences.mjs'
 import { debianVersion, markRelease } from '../lib/release.mjs'
-import { settle, stage } from '../lib/stage.mjs'
+import { exportThirdParty, settle, stage, stageThirdParty } from '../lib/stage.mjs'
 
 const here = join(root, 'appliance/deb')
 const architecture = { x64: 'amd64', arm64: 'arm64' }[process.arch]
@@ -44,7 +43,9 @@ const conffiles = ['/etc/default/holdfast']
 async function buildDeb({ out, work, version = productVersion() }) {
   const epochSeconds = sourceDate()
   const tree = join(work, 'deb')
-  await stage({ to: tree, epochSeconds, etcd: await etcdProgram() })
+  const etcd = await etcdProgram()
+  await stage({ to: tree, epochSeconds, etcd })
+  await stageThirdParty({ tree, name: 'Holdfast', version, epochSeconds, etcd })
   cpSync(join(here, 'files'), tree, { recursive: true })
   manuals(tree, epochSeconds)
   documents(tree, version, epochSeconds)
@@ -57,6 +58,7 @@ async function buildDeb({ out, work, version = productVersion() }) {
   await tool('dpkg-deb', ['--root-owner-group', '-Zzstd', `-z${zstdLevel}`, '--build', tree, file], {
     env: { SOURCE_DATE_EPOCH: String(epochSeconds) },
   })
+  exportThirdParty(tree, file)
   return file
 }
 
@@ -114,7 +116,6 @@ function withoutLinksOut(path) {
 
 function documents(tree, version, epochSeconds) {
   const folder = join(tree, 'usr/share/doc/holdfast')
-  write(join(folder, 'copyright'), licences())
   for (const path of handbook) write(join(folder, path), withoutLinksOut(path))
   // Debian's policy (12.7) names release notes NEWS.gz.
   write(join(folder, 'NEWS.gz'), gzip(withoutLinksOut('../CHANGELOG.md')))

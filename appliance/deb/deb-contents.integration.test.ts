@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { buildPackage, buildTimeoutMs } from '../test/package-builds.ts'
 import { cacheFolder, must, needs } from '../test/programs.ts'
 import { findSecrets } from '../test/secrets.ts'
+import { expectThirdParty } from '../test/third-party.ts'
 
 let folder: string
 let file: string
@@ -41,6 +42,10 @@ describe('the Debian package', () => {
       'README\\.md',
     ])
       expect(contents).toMatch(new RegExp(`/app/sdk/${name}$`, 'm'))
+  })
+
+  it('has licence notices and an SBOM', () => {
+    expectThirdParty(tree, file)
   })
 
   it('matches its checksums and contains no secret', async () => {

@@ -7,14 +7,13 @@ import { installPrograms } from '../../scripts/lib/debian.mjs'
 import { prepare, root } from '../../scripts/lib/prepare.mjs'
 import { StepError, seconds, step } from '../../scripts/lib/run.mjs'
 import { etcdProgram } from '../lib/etcd.mjs'
-import { stage } from '../lib/stage.mjs'
+import { exportThirdParty, stage, stageThirdParty } from '../lib/stage.mjs'
 import { makeDisk } from './disk.mjs'
 import { makeOva, makeQcow2, makeVhdx } from './formats.mjs'
 import { makeInstaller } from './installer.mjs'
 import { releaseKeys, signFile } from './keys.mjs'
 import { productVersion, sha256, sourceDate } from './lib.mjs'
 import { makeRootfs, makeSquashfs } from './rootfs.mjs'
-import { sbom } from './sbom.mjs'
 
 const allFormats = ['raw', 'qcow2', 'ova', 'vhdx', 'iso', 'usb']
 /** A slot has 512 MB; what is larger than this takes too long to carry and to write. */
@@ -42,16 +41,25 @@ async function buildImage({ out, work, version = productVersion(), formats = all
   await step('Installing Debian into the root file system', () =>
     makeRootfs({ to: rootfs, product, keys, version, date, work }),
   )
+  await step('Writing the licence notices and the SBOM', () =>
+    stageThirdParty({
+      tree: rootfs,
+      system: rootfs,
+      name: 'Holdfast appliance',
+      version,
+      epochSeconds: date,
+      etcd,
+    }),
+  )
   await step('Compressing the root file system', () =>
     makeSquashfs({ from: rootfs, to: squashfs, date, fast }),
   )
   const { size } = statSync(squashfs)
   if (size > maxSquashfsBytes && !fast)
     throw new StepError(`the root file system has ${size} bytes compressed, over ${maxSquashfsBytes}`)
-  writeFileSync(path('.cdx.json'), sbom({ rootfs, version, date }))
   const raw = path('.raw')
   await step('Laying out the disk', () => makeDisk({ rootfs, squashfs, to: raw, date }))
-  const made = [squashfs, path('.cdx.json'), raw]
+  const made = [squashfs, ...exportThirdParty(rootfs, path('')), raw]
   if (formats.includes('qcow2')) {
     await step('Writing qcow2', () => makeQcow2(raw, path('.qcow2')))
     made.push(path('.qcow2'))

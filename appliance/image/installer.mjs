@@ -3,6 +3,7 @@
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { exportThirdParty } from '../lib/stage.mjs'
 import { efiFiles, makeBiosCore, makeEsp } from './disk.mjs'
 import { checksum, here, tool } from './lib.mjs'
 
@@ -33,6 +34,7 @@ export async function makeInstaller({ raw, rootfs, squashfs, to, version, date }
     // Detects a faulty disk; SHA256SUMS authenticates the medium.
     writeFileSync(file('disk.raw.md5'), `${await checksum('md5', raw)}\n`)
     writeFileSync(file('version'), `${version}\n`)
+    exportThirdParty(rootfs, file('holdfast'))
     rmSync(to, { force: true })
     const args = [
       ['-as', 'mkisofs', '-quiet', '-r', '-V', label, '--set_all_file_dates', `@${date}`],

@@ -1,5 +1,5 @@
 // The root file system: Debian by mmdebstrap, our files over it, one squashfs.
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { debianSources, suite } from '../../scripts/lib/debian-apt.mjs'
 import { StepError } from '../../scripts/lib/run.mjs'
@@ -85,17 +85,4 @@ export async function makeSquashfs({ from, to, date, fast = false }) {
   await tool('mksquashfs', [from, to, ...args, '-action', readByGrub], {
     env: { SOURCE_DATE_EPOCH: String(date) },
   })
-}
-
-/** Packages of Debian in the tree: name, version, architecture, licences unknown here. */
-export function debianPackages(rootfs) {
-  const status = readFileSync(join(rootfs, 'var/lib/dpkg/status'), 'utf8')
-  return status
-    .split('\n\n')
-    .filter((block) => /^Status: install ok installed$/m.test(block))
-    .map((block) => {
-      const field = (name) => block.match(new RegExp(`^${name}: (.*)$`, 'm'))?.[1] ?? ''
-      return { name: field('Package'), version: field('Version'), arch: field('Architecture') }
-    })
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
 }

@@ -7,6 +7,7 @@
 //   usr/lib/holdfast/ui/                 the admin UI
 //   usr/lib/holdfast/etcd/               etcd, where the caller gives it
 //   usr/lib/{systemd/system,sysusers.d,tmpfiles.d}/   where the caller wants units
+//   usr/share/doc/holdfast/              the licence notices and the SBOM, from stageThirdParty()
 import {
   chmodSync,
   cpSync,
@@ -18,8 +19,8 @@ import {
   rmSync,
   symlinkSync,
 } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
-import { bundleDaemon, pinnedNode, root, toolEnv } from '../../scripts/lib/prepare.mjs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { bundleDaemon, pinnedNode, root, runNode, toolEnv } from '../../scripts/lib/prepare.mjs'
 import { must, StepError } from '../../scripts/lib/run.mjs'
 
 const product = 'usr/lib/holdfast'
@@ -69,6 +70,38 @@ export async function stage({ to, epochSeconds, etcd = null, units = true }) {
   if (etcd !== null) cpSync(etcd, into(`${product}/etcd/${basename(etcd)}`))
   if (units) cpSync(join(root, 'appliance/systemd'), into('usr/lib'), { recursive: true })
   settle(to, epochSeconds)
+}
+
+/** The licence notices and the SBOM in a tree. */
+const thirdPartyFiles = (tree) => ({
+  notices: join(tree, 'usr/share/doc/holdfast/copyright'),
+  sbom: join(tree, 'usr/share/doc/holdfast/sbom.cdx.json'),
+})
+
+/**
+ * Writes the licence notices and the SBOM into a staged tree. It is a step of its own, because the appliance's
+ * Debian packages are installed after the product is staged.
+ * @param {object} options
+ * @param {string} options.tree the staged tree, or a root file system that contains it
+ * @param {string} options.name the artefact's name in the SBOM
+ * @param {string} options.etcd path of the fetched etcd binary
+ * @param {string} [options.system] the artefact's Debian root file system, with a dpkg status file
+ */
+export async function stageThirdParty({ tree, name, version, epochSeconds, etcd, system }) {
+  const files = thirdPartyFiles(resolve(tree))
+  const modules = resolve(tree, product, 'app/node_modules')
+  const request = { ...files, modules, name, version, epochSeconds, etcd, system: system && resolve(system) }
+  mkdirSync(dirname(files.notices), { recursive: true })
+  await runNode('appliance/lib/third-party/write.ts', JSON.stringify(request))
+  settle(dirname(files.notices), epochSeconds)
+}
+
+/** Copies both files to PREFIX.cdx.json and PREFIX.notices.txt, for readers outside the artefact, and returns those paths. */
+export function exportThirdParty(tree, prefix) {
+  const { sbom, notices } = thirdPartyFiles(tree)
+  cpSync(sbom, `${prefix}.cdx.json`)
+  cpSync(notices, `${prefix}.notices.txt`)
+  return [`${prefix}.cdx.json`, `${prefix}.notices.txt`]
 }
 
 const executables = [`${product}/app/holdfast.mjs`, `${product}/node/bin/node`, `${product}/etcd/`]

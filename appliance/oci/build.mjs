@@ -25,15 +25,15 @@ import { StepError, seconds, step } from '../../scripts/lib/run.mjs'
 import { releaseKeys } from '../image/keys.mjs'
 import { productVersion, sha256, sourceDate, tool } from '../image/lib.mjs'
 import { etcdProgram } from '../lib/etcd.mjs'
-import { licences } from '../lib/licences.mjs'
 import { markRelease } from '../lib/release.mjs'
-import { settle, stage } from '../lib/stage.mjs'
+import { exportThirdParty, settle, stage, stageThirdParty } from '../lib/stage.mjs'
 
 /** What Node is linked with; etcd needs nothing. */
 const libraries = ['libc6', 'libgcc-s1', 'libstdc++6']
 /** Programs and their packages. setpriv makes etcd end with the daemon; smbclient copies backups to SMB shares. */
 const programs = { 'usr/bin/setpriv': 'util-linux', 'usr/bin/smbclient': 'smbclient' }
-const programLicences = /^usr\/share\/doc\/(lib|samba|smb|util-linux|zlib)[^/]*\/copyright$/
+/** The folder of an extracted tree that keeps the archives of its packages. */
+const archives = 'archives'
 /** Owner of /data and of the process. Above what systems give to their own people and services. */
 const user = 10_443
 /** Carried on a stick and kept on every machine. */
@@ -79,7 +79,7 @@ async function buildOci({ out, work, version = productVersion() }) {
   rmSync(place, { recursive: true, force: true })
   mkdirSync(place, { recursive: true })
   const debian = await debianTree(place)
-  const { runtime, product } = await productTrees(place, epochSeconds)
+  const { runtime, product } = await productTrees({ place, debian, version, epochSeconds })
   markRelease({ tree: product, kind: 'container', version, epochSeconds, keys: await releaseKeys() })
   // The dynamic loader is a program, though it lies among the libraries.
   settle(debian, epochSeconds, (path) => path.startsWith('usr/bin/') || /\/ld-linux-[^/]+$/.test(path))
@@ -101,6 +101,7 @@ async function buildOci({ out, work, version = productVersion() }) {
   const { size } = statSync(file)
   if (size > maxArchiveBytes) throw new StepError(`${file} has ${size} bytes, over ${maxArchiveBytes}`)
   writeFileSync(`${file}.digest`, `${digest}\n`)
+  exportThirdParty(product, file)
   return { file, digest }
 }
 
@@ -108,22 +109,23 @@ async function buildOci({ out, work, version = productVersion() }) {
 async function debianTree(place) {
   const tree = join(place, 'debian')
   const base = await extract(place, 'libraries', libraries)
-  for (const path of ['usr/lib', 'usr/lib64', 'usr/share/doc', 'etc/ld.so.conf.d']) {
+  for (const path of ['usr/lib', 'usr/lib64', 'etc/ld.so.conf.d']) {
     if (existsSync(join(base, path)))
       cpSync(join(base, path), join(tree, path), { recursive: true, verbatimSymlinks: true })
   }
-  const whole = realpathSync(await extract(place, 'programs', Object.values(programs)))
+  const whole = realpathSync(await extract(place, 'programs', [...libraries, ...Object.values(programs)]))
   const available = readdirSync(whole, { recursive: true, encoding: 'utf8' })
   const loader = available.find((path) => /^usr\/lib\/[^/]+\/ld-linux-[^/]+$/.test(path))
-  const needed = [
-    ...Object.keys(programs).flatMap((program) => [program, ...linkedLibraries(whole, loader, program)]),
-    ...available.filter((path) => programLicences.test(path)),
-  ]
+  const needed = Object.keys(programs).flatMap((program) => [
+    program,
+    ...linkedLibraries(whole, loader, program),
+  ])
   for (const path of needed) {
     if (existsSync(join(tree, path))) continue
     mkdirSync(dirname(join(tree, path)), { recursive: true })
     cpSync(join(whole, path), join(tree, path), { verbatimSymlinks: true })
   }
+  recordPackages(tree, whole)
   for (const name of ['lib', 'lib64'])
     if (existsSync(join(tree, 'usr', name))) symlinkSync(`usr/${name}`, join(tree, name))
   for (const folder of ['data', 'tmp', 'proc', 'sys', 'dev', 'etc'])
@@ -134,6 +136,25 @@ async function debianTree(place) {
   etc('nsswitch.conf', 'passwd: files\ngroup: files\nhosts: files dns\n')
   etc('os-release', 'ID=holdfast\nID_LIKE=debian\nNAME=Holdfast\nVERSION_CODENAME=trixie\n')
   return tree
+}
+
+/**
+ * Gives `tree` a dpkg status entry and the copyright file of each package from which it has a file.
+ * @param whole an extracted tree with all of those packages
+ */
+function recordPackages(tree, whole) {
+  const entries = []
+  for (const archive of readdirSync(join(whole, archives)).sort()) {
+    const controlFile = (name) =>
+      execFileSync('dpkg-deb', ['--info', join(whole, archives, archive), name], { encoding: 'utf8' })
+    const paths = controlFile('md5sums').match(/(?<=^\w+ {2}).+/gm) ?? []
+    if (!paths.some((path) => existsSync(join(tree, path)))) continue
+    entries.push(`${controlFile('control').trimEnd()}\nStatus: install ok installed\n`)
+    const copyright = join('usr/share/doc', archive.split('_')[0], 'copyright')
+    cpSync(join(whole, copyright), join(tree, copyright), { dereference: true })
+  }
+  mkdirSync(join(tree, 'var/lib/dpkg'), { recursive: true })
+  writeFileSync(join(tree, 'var/lib/dpkg/status'), entries.join('\n'))
 }
 
 /**
@@ -169,6 +190,7 @@ async function extract(place, name, packages) {
     `--architectures=${architecture}`,
     '--dpkgopt=path-exclude=/usr/share/doc/*',
     '--dpkgopt=path-include=/usr/share/doc/*/copyright',
+    `--extract-hook=cd "$1" && mkdir ${archives} && cp var/cache/apt/archives/*.deb ${archives}`,
     suite,
     folder,
     sources,
@@ -176,15 +198,15 @@ async function extract(place, name, packages) {
   return folder
 }
 
-async function productTrees(place, epochSeconds) {
+async function productTrees({ place, debian, version, epochSeconds }) {
   const product = join(place, 'product')
   const runtime = join(place, 'runtime')
-  await stage({ to: product, epochSeconds, etcd: await etcdProgram(), units: false })
+  const etcd = await etcdProgram()
+  await stage({ to: product, epochSeconds, etcd, units: false })
+  await stageThirdParty({ tree: product, system: debian, name: 'Holdfast', version, epochSeconds, etcd })
   const folder = 'usr/lib/holdfast'
   mkdirSync(join(runtime, folder), { recursive: true })
   for (const part of ['node', 'etcd']) renameSync(join(product, folder, part), join(runtime, folder, part))
-  mkdirSync(join(product, 'usr/share/doc/holdfast'), { recursive: true })
-  writeFileSync(join(product, 'usr/share/doc/holdfast/copyright'), licences())
   return { runtime, product }
 }
 

@@ -11,6 +11,7 @@ import { serverPassword, serverUser, startSamba } from '../../apps/node/test/fil
 import { buildContainerImage, buildTimeoutMs } from '../test/package-builds.ts'
 import { cacheFolder, must, needsRoot, repoRoot } from '../test/programs.ts'
 import { findSecrets } from '../test/secrets.ts'
+import { expectThirdParty } from '../test/third-party.ts'
 
 const maxArchiveBytes = 125e6
 /** In the manifest's order. Each layer has its own limit, so that a failure names the part that grew. */
@@ -85,6 +86,14 @@ describe('the container image', () => {
     expect(image.config).toMatchObject({ User: '10443:10443', Volumes: { '/data': {} } })
     expect(image.config.Env.join(' ')).not.toMatch(/PASSWORD|SECRET|TOKEN|KEY/)
     expect(JSON.stringify(image)).not.toContain(repoRoot)
+  })
+
+  it('has licence notices and an SBOM, with only those Debian packages from which it has a file', () => {
+    const { names, notices } = expectThirdParty(join(folder, 'product'), archive)
+    expect(names).toEqual(expect.arrayContaining(['libc6', 'libgcc-s1', 'smbclient', 'util-linux']))
+    expect(names).not.toContain('samba-common')
+    expect(notices).toMatch(/^samba \d\S+ https:/m)
+    expect(notices).toContain('Version 3, 29 June 2007')
   })
 
   it.each(['setpriv', 'smbclient'])('contains the libraries that %s links to', async (program) => {

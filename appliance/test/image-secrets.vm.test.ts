@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { built, testFolder } from './built.ts'
 import { must } from './programs.ts'
 import { findSecrets } from './secrets.ts'
+import { expectThirdParty } from './third-party.ts'
 
 /** In front of the first slot lies the boot loader, unpacked. */
 const loaderBytes = 50 * 1024 * 1024
@@ -23,6 +24,16 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 test('the system holds no key, password, token or path of the builder', () => {
   expect(readdirSync(join(tree, 'usr/lib/holdfast')).length).toBeGreaterThan(3)
   expect(findSecrets(tree)).toEqual([])
+})
+
+test('the system has licence notices and an SBOM, and lists the sources of its GPL programs', () => {
+  const { notices } = expectThirdParty(tree, built('.squashfs').replace(/\.squashfs$/, ''))
+  for (const source of ['linux', 'grub2', 'busybox', 'samba'])
+    expect(notices).toMatch(new RegExp(`^${source} \\d\\S+ https:`, 'm'))
+})
+
+test('the initramfs has the driver of the OVA’s disk controller', () => {
+  expect(readFileSync(join(tree, 'usr/lib/holdfast/boot-modules'), 'utf8')).toMatch(/^mptspi$/m)
 })
 
 test('the boot loader in front of it holds none either', async () => {
