@@ -188,8 +188,6 @@ async function extract(place, name, packages) {
     '--variant=extract',
     `--include=${packages.join(',')}`,
     `--architectures=${architecture}`,
-    '--dpkgopt=path-exclude=/usr/share/doc/*',
-    '--dpkgopt=path-include=/usr/share/doc/*/copyright',
     `--extract-hook=cd "$1" && mkdir ${archives} && cp var/cache/apt/archives/*.deb ${archives}`,
     suite,
     folder,

@@ -31,8 +31,8 @@ const layers = [
     maxUnpackedBytes: 160e6,
     programs: ['/usr/lib/holdfast/etcd/etcd', '/usr/lib/holdfast/node/bin/node'],
   },
-  // Each release adds its SDK, which keeps its address.
-  { name: 'product', maxUnpackedBytes: 56e6, programs: ['/usr/lib/holdfast/app/holdfast.mjs'] },
+  // Each release adds its SDK, which keeps its address. The licence notices and the SBOM have about 2 MB.
+  { name: 'product', maxUnpackedBytes: 58e6, programs: ['/usr/lib/holdfast/app/holdfast.mjs'] },
 ].map((layer, index) => ({ ...layer, index }))
 
 interface Descriptor {
