@@ -11,6 +11,8 @@ export interface VmOptions {
   folder: string
   /** Disk image; use `overlayOf` to keep the original as it is. */
   disk: string
+  /** QEMU's name of the SCSI controller of `disk`. The default is a virtio disk. */
+  controller?: 'mptsas1068' | 'pvscsi'
   /** `secure-boot` has Microsoft's keys. Each kind keeps its own variables. */
   firmware?: 'bios' | 'uefi' | 'secure-boot'
   /** Names its TPM, whose state stays in the folder. */
@@ -32,6 +34,8 @@ export interface VmOptions {
   plug?: LanPlug
   /** Alone, but QEMU offers a way to elsewhere: a router and a name server. */
   outside?: boolean
+  /** Further options of QEMU's user network, such as its addresses. */
+  network?: string
   /** Name of a snapshot in its disk, with memory, from which it goes on instead of starting. */
   snapshot?: string
   /** Without it, the machine runs on the host's clock. */
@@ -44,7 +48,7 @@ const httpsPort = 443
 /** Of each packet its headers are kept. */
 const capturedBytes = 128
 
-export const formatOf = (file: string) => /\.(qcow2|vhdx)$/.exec(file)?.[1] ?? 'raw'
+export const formatOf = (file: string) => /\.(qcow2|vhdx|vmdk)$/.exec(file)?.[1] ?? 'raw'
 
 export const monitorOf = ({ folder, name }: VmOptions) => join(folder, `${name}.monitor`)
 
@@ -61,10 +65,15 @@ export function qemu(options: VmOptions, { port, capture }: { port: number; capt
   const command = [...(plug?.within ?? []), ...(options.clock?.commandPrefix() ?? [])]
   command.push('qemu-system-x86_64', '-nodefaults', '-display', 'none')
   command.push('-accel', 'tcg', '-cpu', cpuModel, '-smp', '1', '-m', `${memoryMib}`, '-serial', 'stdio')
-  for (const each of [disk, options.secondDisk])
-    if (each) command.push('-drive', `if=virtio,format=${formatOf(each)},file=${each},cache=unsafe`)
+  const drive = (file: string) => `format=${formatOf(file)},file=${file},cache=unsafe`
+  if (options.controller) {
+    command.push('-drive', `if=none,id=disk,${drive(disk)}`)
+    // Linux ignores a SAS disk without an address, which QEMU takes from the WWN.
+    command.push('-device', options.controller, '-device', 'scsi-hd,drive=disk,wwn=0x5000c50000000001')
+  } else command.push('-drive', `if=virtio,${drive(disk)}`)
+  if (options.secondDisk) command.push('-drive', `if=virtio,${drive(options.secondDisk)}`)
   const alone = `user,hostfwd=tcp:127.0.0.1:${port}-:${httpsPort}${options.outside ? '' : ',restrict=on'}`
-  command.push('-netdev', `${plug?.netdev ?? alone},id=lan`)
+  command.push('-netdev', `${plug?.netdev ?? alone},id=lan${options.network ? `,${options.network}` : ''}`)
   if (options.secondCard) {
     command.push('-netdev', 'hubport,id=uplink,hubid=0,netdev=lan')
     for (const index of [0, 1]) {
