@@ -148,7 +148,7 @@ test('without a Secret, helm waits for empty pods, and a person sets them up', a
   const installation = new Installation('by-hand')
   await installation.manual('Install', { only: /^ctr / })
   expect(await installation.manual('Set up by hand', { except: /port-forward/ })).toMatch(
-    /^Certificate +[\dA-F:]{95}$/m,
+    /^Certificate: +[\dA-F:]{95}$/m,
   )
   await using _forwarding = await installation.forwardPort('holdfast-0')
   await installation.setUp('holdfast-0')
