@@ -112,7 +112,7 @@ test('3 pods form a cluster, repair it, scale, and return from a backup', async 
   ])
     sent.push(...(await underLoad(traffic, procedure)))
   await recipient.expectShown(sent)
-  const { events } = await (await installation.api()).audit.search.query({ action: 'cluster.node-removed' })
+  const events = await (await installation.api()).audit.search.query({ action: 'cluster.node-removed' })
   expect(JSON.stringify(events)).toContain('replaced by an empty node at its address')
 
   sent.push(...(await surviveAlone(installation, traffic)))

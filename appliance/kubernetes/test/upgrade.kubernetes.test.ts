@@ -19,10 +19,11 @@ async function formCluster(installation: Installation): Promise<void> {
 }
 
 async function addByHand(installation: Installation, pod: string): Promise<void> {
-  await installation.shell(
+  const add =
     `holdfast cluster add ${pod}.holdfast-nodes.${installation.namespace}.svc --node ${pod} ` +
-      `--password-file password --setup-code-file - <<<${await installation.setupCode(pod)}`,
-  )
+    `--password-file password --setup-code-file - <<<${await installation.setupCode(pod)}`
+  // CoreDNS caches the absence of a new pod's name for 30 s.
+  await until(`${pod} to be added`, () => installation.shell(add))
 }
 
 /** Without a set-up Secret, a pod with a lost volume stays empty until a person adds it. */
