@@ -380,7 +380,8 @@ export const alertCodes = [
   },
   {
     codes: ['site-certificate-files'],
-    cause: 'The node refuses `tlsCertFile` or `tlsKeyFile`, and keeps its previous certificate.',
+    cause:
+      'The node refuses `tlsCertFile` or `tlsKeyFile`, and keeps its previous certificate, if it has one.',
     action: 'Correct the files.',
   },
   {

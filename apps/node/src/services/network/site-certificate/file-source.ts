@@ -3,10 +3,11 @@ import { readFile, stat } from 'node:fs/promises'
 import { type CertificateStatus, certificateLimits } from '@holdfast/api/contract/certificate'
 import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
-import type { Part } from '../../../data/part.ts'
+import type { Part, Status } from '../../../data/part.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { systemActor } from '../../../state/commands.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
+import { siteNamesOf } from '../../../state/site-names.ts'
 import { type CertificateFile, readFiles } from './formats/read-files.ts'
 import { nameRules } from './name-rules.ts'
 import { refusal } from './refusal.ts'
@@ -49,6 +50,20 @@ export class FileSource implements Part {
     else if (siteCertificate.local('files') !== null) siteCertificate.setLocal('files', null)
   }
 
+  /** A new node has no previous certificate to keep. Clients that trust only the site's CA must go to the nodes that have one. */
+  status(): Pick<Status, 'noTraffic'> {
+    const { directory, folder, siteCertificate } = this.#o
+    const { nodeId } = folder.identity
+    const isLacking =
+      siteCertificate.fileError !== null && siteCertificate.current === null && directory.nodes.has(nodeId)
+    const isServedElsewhere = () =>
+      [...directory.nodes.keys()].some((id) => id !== nodeId && siteNamesOf(directory, id).length > 0)
+    return {
+      noTraffic:
+        isLacking && isServedElsewhere() ? 'the node lacks the site certificate of the other nodes' : null,
+    }
+  }
+
   view(): CertificateStatus['files'] {
     const { config, folder, siteCertificate } = this.#o
     const path = config.tlsCertFile
@@ -69,7 +84,9 @@ export class FileSource implements Part {
       alerts.raise(
         'warning',
         'site-certificate-files',
-        `The site certificate files were refused, and the previous certificate stays in use. ${problem}`,
+        siteCertificate.current === null
+          ? `The site certificate files were refused, and the node has no site certificate. ${problem}`
+          : `The site certificate files were refused, and the previous certificate stays in use. ${problem}`,
       )
     }
   }
