@@ -85,6 +85,9 @@ test('3 pods form a cluster, repair it, scale, and return from a backup', async 
   await expect(upgrade(installation, 'settings.raftHeartbeatMs=1000')).rejects.toThrow(
     /at least 5 times raftHeartbeatMs/,
   )
+  await expect(upgrade(installation, 'backups.existingClaim=bakups')).rejects.toThrow(
+    /no PersistentVolumeClaim named bakups/,
+  )
   expect(await installation.pods()).toBe(pods)
 
   for (const procedure of [

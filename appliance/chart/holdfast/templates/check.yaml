@@ -1,4 +1,10 @@
 {{- $first := printf "%s-0" (include "holdfast.name" .) }}
+{{- /* Helm finds the ConfigMap only in an upgrade of a real installation, not when it merely renders the chart. */}}
+{{- with .Values.backups.existingClaim }}
+{{- if and (lookup "v1" "ConfigMap" $.Release.Namespace (include "holdfast.name" $)) (not (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace .)) }}
+{{- fail (printf "backups.existingClaim is wrong: the namespace has no PersistentVolumeClaim named %s" .) }}
+{{- end }}
+{{- end }}
 # The new image checks the settings and the set-up Secret. If it fails, Helm changes nothing.
 apiVersion: batch/v1
 kind: Job

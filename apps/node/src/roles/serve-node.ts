@@ -33,6 +33,8 @@ export interface ServingNode {
   host: string
   /** The one-time code, while the node is not set up. */
   setupCode: string | null
+  /** An empty node looks for its facility at other nodes, or in a set-up file. */
+  findsFacility: boolean
   caFingerprint: string
   stop(reason: string): Promise<void>
 }
@@ -70,6 +72,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
     host: config.host,
     caFingerprint,
     setupCode,
+    findsFacility: config.setupFile !== null || config.clusterNodes.length > 0,
     stop: async (reason) => {
       logger.info({ reason }, 'stopping')
       await manager.stopping()

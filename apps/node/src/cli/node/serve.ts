@@ -59,7 +59,9 @@ async function serve(flags: Record<string, string | undefined>): Promise<void> {
   if (node.setupCode !== null)
     lines.push(
       `  Set-up code     ${node.setupCode}`,
-      `  Open the address in a browser and enter the code to set up the node.`,
+      node.findsFacility
+        ? '  The node is empty and looks for its facility. The code is needed only to set it up or add it by hand.'
+        : '  Open the address in a browser and enter the code to set up the node.',
     )
   // Standard output is for the log, so these lines for people go to standard error.
   // The listener is in place before the node says that it serves: it may be stopped at once.

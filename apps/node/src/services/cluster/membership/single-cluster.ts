@@ -15,21 +15,24 @@ export interface SingleClusterOptions extends NewcomerOptions {
   startedAt: number
 }
 
-const alone = () =>
-  Promise.reject(new HoldfastError('conflict', 'This is a single node. Create a cluster first.'))
-
 /** What the API does about clusters on a node that is alone: it founds one, or joins one. */
 export class SingleCluster extends Newcomer<SingleClusterOptions> implements ClusterApi {
-  readonly invite = alone
-  readonly revokeInvitation = alone
-  readonly admit = alone
-  readonly add = alone
-  readonly remove = alone
-  readonly renewKeys = alone
-  readonly setAddress = alone
-  readonly recoveryPlan = alone
-  readonly recover = alone
-  readonly recoverAsRoot = alone
+  readonly #alone = (): Promise<never> => {
+    const why = this.o.setup.setUp
+      ? 'This is a single node. Create a cluster first.'
+      : 'This node has no facility yet.'
+    return Promise.reject(new HoldfastError('conflict', why))
+  }
+  readonly invite = this.#alone
+  readonly revokeInvitation = this.#alone
+  readonly admit = this.#alone
+  readonly add = this.#alone
+  readonly remove = this.#alone
+  readonly renewKeys = this.#alone
+  readonly setAddress = this.#alone
+  readonly recoveryPlan = this.#alone
+  readonly recover = this.#alone
+  readonly recoverAsRoot = this.#alone
   /** Stays set until the node has restarted as a member. */
   #creation: Promise<{ address: string }> | null = null
 
