@@ -7,6 +7,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs'
 import { createServer } from 'node:net'
@@ -94,10 +95,12 @@ test('a key that cannot be read', async () => {
   expect(line).toContain(join(folder, 'secrets'))
 })
 
-test('a key that everybody can read', async () => {
+test('a key that everybody can read is restricted instead, because a container has no chmod', async () => {
   const folder = freshFolder()
   for (const key of keyFiles(folder)) chmodSync(key, 0o644)
-  expect(oneLine(await start(folder))).toMatch(/chmod|0600|600/)
+  await using node = await startNode({ setUp: false, dataDir: folder })
+  expect(new Set(keyFiles(folder).map((key) => statSync(key).mode & 0o777))).toEqual(new Set([0o600]))
+  expect(node.log).toContain('other users had access to secret files')
 })
 
 test('a damaged key', async () => {

@@ -1,14 +1,5 @@
 /** Empty nodes with a set-up file form a cluster, repair it and rebuild it from a backup. */
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -151,12 +142,4 @@ test('3 nodes form 1 facility, replace a lost node, and return from a backup', {
   const restored = await formed([first, second, third])
   expect(JSON.stringify(await restored.api.channels.list.query())).toContain('boilers')
   expect((await holdfast(restore)).code).toBe(1)
-
-  // The only survivor of a power cut has had its modes widened, as by fsGroup.
-  await Promise.all([first, second, third].map((node) => node.kill('SIGKILL')))
-  const key = join(first.dataDir, 'secrets', 'node.pem')
-  chmodSync(key, 0o660)
-  await first.startAgain()
-  expect(statSync(key).mode & 0o777).toBe(0o600)
-  expect(first.log).toContain('other users had access to secret files')
 })
