@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, rmSync, statfsSync, truncateSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync, statfsSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** A small disk of its own (tmpfs(5)) that a test can fill. Mounting it takes root. */
@@ -38,9 +38,12 @@ export class Volume implements Disposable {
 
   /** Takes all but this much of the volume; the last of it while others may be writing. */
   fill(leftBytes: number): void {
+    const ballast = join(this.dataDir, 'ballast')
+    const ballastBytes = statSync(ballast, { throwIfNoEntry: false })?.size ?? 0
     for (;;) {
       const { bavail, bsize } = statfsSync(this.path)
-      const overBytes = bavail * bsize - leftBytes
+      // A node that notices the full disk meanwhile frees its reserve, which is not the filler's to take.
+      const overBytes = bavail * bsize - leftBytes - (existsSync(ballast) ? 0 : ballastBytes)
       if (overBytes <= 0) return
       const offset = String(this.#fillerBytes)
       // Half at a time: if a node writes meanwhile, a request for all free space fails and is undone.
