@@ -17,8 +17,8 @@ const openTab = (page: Page, name: string) => page.getByRole('tab', { name }).cl
 async function makeCluster(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Create cluster' }).click()
   const dialog = page.getByRole('dialog')
-  await dialog.getByLabel('A host name or another address').check()
-  await dialog.getByRole('textbox', { name: 'Host name or address' }).fill(clusterAddress)
+  // The node has the setting clusterAddress, so the dialog does not ask.
+  await expect(dialog.getByText(`The other nodes will connect to ${clusterAddress},`)).toBeVisible()
   await dialog.getByRole('button', { name: 'Create cluster' }).click()
   await expect(page.getByRole('heading', { name: 'No fault tolerance' })).toBeVisible({
     timeout: growTimeoutMs,

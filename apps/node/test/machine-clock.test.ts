@@ -33,6 +33,7 @@ const readers: Record<string, string> = {
   'services/network/discovery/beacon-service.ts': 'durations',
   'services/network/discovery/beacon-receiver.ts': 'durations',
   'services/network/discovery/mdns.ts': 'durations',
+  'services/network/site-certificate/acme/retry-after.ts': 'turns an outside server’s date into a delay',
   'services/audit/segments.ts': 'dates an alert',
   'services/operations/updates/update-run.ts': 'ages of files',
   'services/operations/backup/machine-sticks.ts': 'how long root takes',
