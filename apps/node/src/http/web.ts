@@ -207,7 +207,7 @@ export class Web implements Part {
       readiness: () => readiness(parts),
       trafficRefusal: () => {
         const { noTraffic, awaitsSetUp } = parts.status()
-        return noTraffic ?? (setup.setUp || awaitsSetUp ? null : noFacility)
+        return noTraffic ?? (setup.isComplete || awaitsSetUp ? null : noFacility)
       },
       diskRefusal: () => core.disk.refusal()?.message ?? null,
       closed,

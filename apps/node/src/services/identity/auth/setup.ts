@@ -62,6 +62,11 @@ export class SetupService {
     return this.o.directory.people.size > 0
   }
 
+  /** After its first commit, a set-up still stores the backup key and replaces the served CA certificate. */
+  get isComplete(): boolean {
+    return this.setUp && !this.reserved
+  }
+
   state(origin?: Origin): ReturnType<Services['setup']['state']> {
     const { folder, directory, version, clock } = this.o
     const domain = directory.settings.get('domain')
