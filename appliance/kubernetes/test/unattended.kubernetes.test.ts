@@ -1,7 +1,8 @@
 /** The manual's procedures on an installation with a set-up Secret. */
+import { fetchUntrustedCa } from '@holdfast/api/client/node'
 import { expect, test } from 'vitest'
 import { chartOf, current } from '../builds.ts'
-import { Installation } from './installation.ts'
+import { Installation, serviceUrl } from './installation.ts'
 import { Recipient } from './recipient.ts'
 import { isConfirmed, type Sent, Traffic } from './traffic.ts'
 import { until } from './until.ts'
@@ -20,9 +21,12 @@ async function install(installation: Installation, replicas: number): Promise<vo
   )
   const startedAt = performance.now()
   await installation.manual('Install', {
-    only: /^(helm install|kubectl .* exec|holdfast (login|send)) /,
+    only: /^helm install /,
     helmInstall: ['--set', `replicas=${replicas}`, '--set', 'backups.existingClaim=backups'],
   })
+  // Helm waits for the pods, but not for kube-proxy, which routes to them up to 1 s later.
+  await until('a route to the Service', () => fetchUntrustedCa(serviceUrl))
+  await installation.manual('Install', { only: /^(kubectl .* exec|holdfast (login|send)) / })
   console.log(
     `From helm install to the first message, replicas=${replicas}: ${Math.round((performance.now() - startedAt) / 1000)} s`,
   )
