@@ -410,6 +410,9 @@ export interface Tables {
     escalatedHelp: string | null
     firstTakenAt: number | null
     wasSilenced: number | null
+    state: string | null
+    fault: string | null
+    earlier: string | null
   }
   alarm_recipients: {
     id: string

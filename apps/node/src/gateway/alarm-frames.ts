@@ -84,7 +84,7 @@ export class AlarmFrames implements BoardListener {
     this.#o.fanOut.inOrder(current.alarm.channelNo, connections, (connection) => {
       const alarm = this.#o.board.viewFor(current, connection.personNo)
       if (alarm === null) return
-      const variant = `${alarm.mine} ${alarm.canManage} ${alarm.needsHelp} ${alarm.text === ''} ${alarm.helpTakenBy} ${alarm.standby} ${alarm.canClear}`
+      const variant = `${alarm.mine} ${alarm.canManage} ${alarm.needsHelp} ${alarm.text === ''} ${alarm.helpTakenBy} ${alarm.standby} ${alarm.canClear} ${alarm.shelveKey}`
       const frame = frames.get(variant) ?? frameOf({ t: 'alarm', alarm })
       frames.set(variant, frame)
       connection.sendFrame(frame)
@@ -99,7 +99,7 @@ const helpTakers = ({ alarm }: BoardAlarm): Map<number, number | null> =>
   new Map(alarm.help.map(({ personNo, takenBy }) => [personNo, takenBy ?? null]))
 
 /** A change of this value goes to every member of the channel. */
-const publicState = ({ alarm, text, files, routing }: BoardAlarm): string =>
+const publicState = ({ alarm, text, earlierTexts, files, routing }: BoardAlarm): string =>
   JSON.stringify([
     alarm.seq,
     alarm.step,
@@ -107,6 +107,9 @@ const publicState = ({ alarm, text, files, routing }: BoardAlarm): string =>
     alarm.closed?.reason,
     alarm.revision,
     alarm.clearedAt,
+    alarm.state,
+    routing.isHeard,
+    earlierTexts,
     routing.onDuty,
     routing.silencedUntil,
     text,

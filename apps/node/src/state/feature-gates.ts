@@ -1,4 +1,5 @@
 /** Version gates over the table in contract/features.ts. */
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { type Feature, features } from '@holdfast/api/contract/features'
 import { compareVersions, isVersion } from '../platform/versions.ts'
 import type { Directory } from './directory.ts'
@@ -20,4 +21,13 @@ export function coreSupports(
   if (typeof followed === 'string' && !supports(followed, feature)) return false
   for (const { version } of nodes.values()) if (!supports(version, feature)) return false
   return true
+}
+
+/** @throws HoldfastError `conflict` unless every core node supports the feature */
+export function demandFeature(directory: Parameters<typeof coreSupports>[0], feature: Feature): void {
+  if (!coreSupports(directory, feature))
+    throw new HoldfastError(
+      'conflict',
+      `This feature needs version ${features[feature]} on every core node; update them first.`,
+    )
 }

@@ -40,6 +40,7 @@ import { settingsHandlers } from './apply/settings.ts'
 import { sharedAddressHandlers } from './apply/shared-address.ts'
 import { siteCertificateHandlers } from './apply/site-certificate.ts'
 import { siteUpdateHandlers } from './apply/site-updates.ts'
+import { sourceRuleHandlers } from './apply/source-rules.ts'
 import { timeHandlers } from './apply/time.ts'
 import { tokenHandlers } from './apply/tokens.ts'
 import { topologyHandlers } from './apply/topology.ts'
@@ -59,6 +60,7 @@ const table = {
   ...importHandlers,
   ...grantHandlers,
   ...tokenHandlers,
+  ...sourceRuleHandlers,
   ...membershipReviewHandlers,
   ...authHandlers,
   ...noticeHandlers,

@@ -52,6 +52,7 @@ const meanings: {
       'The sender’s name for the condition. A message with the key of an open alarm joins that alarm.',
     occurrence:
       'The source’s name for one period of the condition, such as its start time. Another value makes a repeat a new fault.',
+    fault: 'The result of a source’s rules, which a node adds to the input of equipment and webhooks.',
     escalates: 'Reserved for the escalation steps that a node posts; rejected from any other sender.',
     allClear: 'Closes the sender’s open alarm with this `alarmKey`.',
     format: '`markdown`: clients render the text as Markdown. Absent: plain text.',

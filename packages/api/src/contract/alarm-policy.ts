@@ -77,6 +77,8 @@ export const alarmPolicySet = z.object({
   repeat: escalationRepeat.nullable().optional(),
   /** An alarm for anyone rings again if it is not cleared within this time after it was taken; null: never. */
   clearWithinMs: delayMs.nullable().optional(),
+  /** Whether members who are not managers may shelve a fault. */
+  allowsShelving: z.boolean().optional(),
   steps: z
     .array(escalationStep)
     .max(alarmPolicyLimits.steps, `A channel can have at most ${alarmPolicyLimits.steps} escalation steps.`)
@@ -130,6 +132,7 @@ export interface AlarmPolicyView {
   ringFirst: { id: string; name: string }[]
   repeat: EscalationRepeat | null
   clearWithinMs: number | null
+  allowsShelving: boolean
   templates: AlarmTemplate[]
 }
 

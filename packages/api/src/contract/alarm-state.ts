@@ -22,6 +22,25 @@ export const alarmId = ({ from, id }: Pick<AlarmRef, 'from' | 'id'>): string => 
 
 export type CloseReason = 'acknowledged' | 'all-clear' | 'cancelled' | 'expired'
 
+/**
+ * The states of ISA-18.2. `taken`: acknowledged, and still active. `cleared`: over, but nobody has acknowledged it. An alarm that
+ * 0.4.0 closed is never `cleared`.
+ */
+export type AlarmState = 'ringing' | 'taken' | 'cleared' | 'ended'
+
+/** Whether an alarm in this state waits for an acknowledgement. */
+export const isUnacknowledged = (state: AlarmState): boolean => state === 'ringing' || state === 'cleared'
+
+/** The state of a view, also of one from a node before 0.5.0. */
+export const stateOfView = ({
+  state,
+  closed,
+}: Pick<AlarmView, 'closed'> & { state?: AlarmState }): AlarmState =>
+  state ?? (closed === null ? 'ringing' : 'ended')
+
+/** A report of a source that repeats rings again this long after the acknowledgement, unless its rule has another time. */
+export const defaultRingAgainMs = 3_600_000
+
 export interface AlarmActor {
   /** The person's ID. */
   person: string
@@ -38,6 +57,13 @@ export interface AlarmView extends AlarmRef {
   senderName: string
   /** The whole current text, as plain text: that of the latest message or edit. */
   text: string
+  /** Earlier texts that nobody has acknowledged, newest first. Show them with `text`: an acknowledgement covers them. */
+  earlierTexts?: string[]
+  state: AlarmState
+  /** It lists the events of a maintenance silence. Its state is `cleared`, so it rings once and does not escalate. */
+  summary?: true
+  /** The `key` of the `silence` operation that shelves it; absent if the user may not shelve it. */
+  shelveKey?: string
   /**
    * Client ID of the message or edit that last asked for acknowledgement. Pass it as `shown` to `acknowledge`. Absent while a core
    * node is older than 0.4.0.
@@ -62,7 +88,7 @@ export interface AlarmView extends AlarmRef {
   onDuty?: string[]
   /** The end of the maintenance silence during which the alarm neither rings nor escalates. */
   silencedUntil?: number
-  /** Because of `onDuty` or `silencedUntil`, the alarm must not ring this user, who can still acknowledge it. */
+  /** The alarm must not ring this user, who can still acknowledge it: because of `onDuty` or `silencedUntil`, or it is cleared and has rung. */
   standby?: true
   /** The current revision asks again because the alarm was taken but not cleared. Its text is unchanged. */
   reopened?: true
@@ -82,6 +108,7 @@ export interface AlarmView extends AlarmRef {
   step: number
   /** Number of later messages that were grouped into this alarm. */
   grouped: number
+  /** Null while it rings and escalates. An all-clear closes an alarm even if its `state` is still `cleared`. */
   closed: { reason: CloseReason; at: number; by: AlarmActor | null } | null
   /** The user's own answer; null: the user is not a recipient. */
   mine: 'waiting' | 'acknowledged' | null
@@ -106,7 +133,7 @@ export interface AlarmRecipient {
   needsHelp?: true
   /** Display name of the person who acknowledged the escalation of that request. */
   helpTakenBy?: string
-  /** A muted channel or quiet hours silence this alarm, so `reachable` is null. */
+  /** Only from a node before 0.5.0: a muted channel or quiet hours silence this alarm, so `reachable` is null. */
   silenced?: true
   /** The alarm does not ring the person now, because others are on duty or because of maintenance. */
   standby?: true

@@ -16,8 +16,11 @@ export type AlarmTarget = z.infer<typeof alarmTarget>
 export const alarmsQuery = z
   .object({
     channel: reference.optional(),
-    /** `all` adds closed alarms. `taken` lists only those that were taken within 7 days, and still wait to be cleared. */
-    state: z.enum(['open', 'all', 'taken']).default('open'),
+    /**
+     * `open`: `closed` is null. `unacknowledged` adds the cleared alarms that nobody has acknowledged, and `all` every closed one.
+     * `taken` lists only those that wait to be cleared.
+     */
+    state: z.enum(['open', 'all', 'taken', 'unacknowledged']).default('open'),
     /** With `channel`: the alarms of these messages, open or closed. A grouped message yields the alarm that it joined. */
     seqs: z.array(seqSchema).max(limits.pageEntries).optional(),
     /** Only the alarms that wait for the caller's answer, without those on `standby`. */
@@ -31,7 +34,7 @@ export type AlarmsQuery = z.infer<typeof alarmsQuery>
 
 export const unreachableQuery = z.object({
   channel: reference,
-  /** The alarm's priority, by default urgent. Below urgent, a muted channel or quiet hours also make a member unreachable. */
+  /** Has no effect: an alarm of any priority overrides a muted channel. */
   priority: z.enum(priorities).optional(),
 })
 export type UnreachableQuery = z.infer<typeof unreachableQuery>

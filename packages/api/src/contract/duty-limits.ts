@@ -20,4 +20,10 @@ export const dutyLimits = {
   unreachableWarningMs: 3_600_000,
 } as const
 
-export const silenceLimits = { perChannel: 50, durationMs: 7 * dayMs, reasonLength: 200 } as const
+export const silenceLimits = {
+  perChannel: 50,
+  durationMs: 7 * dayMs,
+  /** A silence of 1 key for at most this long is shelving, which needs no manager. */
+  shelveMs: 12 * 3_600_000,
+  reasonLength: 200,
+} as const

@@ -1,6 +1,7 @@
 /** The `data` of a message: optional fields that an older client ignores, so a message must make sense without them. */
 import type { AckRequest, AlarmRef } from './alarm-state.ts'
 import type { Mentions } from './mentions.ts'
+import type { FaultData } from './operations.ts'
 
 export interface MessageData {
   /** Absent: plain text. */
@@ -16,6 +17,7 @@ export interface MessageData {
   alarmKey?: string
   occurrence?: string
   allClear?: true
+  fault?: FaultData
   /** Lets cluster nodes recognize an alarm that equipment sent to several of them. Only a node sets it. */
   intake?: {
     receivedAt: number
@@ -26,7 +28,7 @@ export interface MessageData {
   }
   /** Sequence of the message whose alarm this one joined. Only the core sets it. */
   joins?: number
-  /** An unchanged repeat of an alarm that someone has acknowledged. It notifies nobody. Only the core sets it. */
+  /** A repeat or a reading of an alarm that someone has acknowledged. It notifies nobody. Only the core sets it. */
   repeats?: true
   /** It was sent during a maintenance silence, and notifies nobody. Only a node sets it. */
   silenced?: true

@@ -58,9 +58,36 @@ export const alarmFields = {
   allClear: z.literal(true).optional(),
 }
 
+/** The members of a fault that a monitor reports as a group. */
+export const maxFaultMembers = 200
+const memberName = z.string().max(16)
+
+/** What a source's rules and format say about a report. */
+export const faultSchema = z.object({
+  /** Its key only stands for its text, so the alarm ends with its acknowledgement. */
+  event: z.literal(true).optional(),
+  /** The source repeats an active fault. A repeat rings again this long after the acknowledgement. */
+  ringAgainMs: z.int().min(1000).max(limits.ackDeadlineMs).optional(),
+  readings: z.literal(true).optional(),
+  latching: z.literal(true).optional(),
+  /** It has rung while it waited in a spool, and its all-clear follows. */
+  isOver: z.literal(true).optional(),
+  /** A hash of the report, if its message has more than its text. */
+  content: z.string().max(64).optional(),
+  /** The active members of a group, each with its occurrence, which may be empty. */
+  members: z
+    .array(z.tuple([memberName, memberName]))
+    .max(maxFaultMembers)
+    .optional(),
+  /** The members that have recovered. An all-clear that names them ends no others. */
+  resolved: z.array(memberName).max(maxFaultMembers).optional(),
+})
+export type FaultData = z.infer<typeof faultSchema>
+
 /** With `escalates`, which a node accepts only from its alarm program. It is in the frame so that an edge node can forward it. */
 export const alarmDataSchema = z.object({
   ...alarmFields,
+  fault: faultSchema.optional(),
   escalates: queuedSchema
     .extend({
       channel: idSchema,

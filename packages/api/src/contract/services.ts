@@ -19,6 +19,7 @@ import type { DevicesApi } from './devices.ts'
 import type { DiscoveryApi } from './discovery.ts'
 import type { DutyApi } from './duty.ts'
 import type { EdgesApi } from './edges.ts'
+import type { EquipmentApi } from './equipment.ts'
 import type { FactorsApi } from './factors.ts'
 import type { FailoverApi } from './failover.ts'
 import type { FilesApi } from './files.ts'
@@ -97,6 +98,7 @@ export interface Services {
   imports: ImportsApi
   profiles: ProfilesApi
   tokens: TokensApi
+  equipment: EquipmentApi
   groups: GroupsApi
   channels: ChannelsApi
   alarms: AlarmsApi

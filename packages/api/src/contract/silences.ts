@@ -14,13 +14,15 @@ export interface SilenceView {
   source: { id: string; name: string; displayName: string } | null
   /** Null: all messages of `source`. */
   alarmKey: string | null
+  /** It shelves 1 fault, so anyone who may acknowledge can end it. */
+  shelved?: true
   reason: string
   /** Display name of its author. */
   by: string
   at: number
   until: number
   remainingMs: number
-  /** Open alarms that will ring at its end. */
+  /** Unacknowledged alarms that will ring at its end. */
   openAlarms: number
   canEnd: boolean
 }

@@ -31,13 +31,19 @@ export const pushCaSchema = z
   .refine((pem) => !pem.includes('PRIVATE KEY'), 'contains a private key; provide only the certificate')
   .refine((pem) => pem.includes('-----BEGIN CERTIFICATE-----'), 'must be a certificate in PEM format')
 
-/** A device's alarms of at least `minPriority` ask for acknowledgement. */
+/** A source's input of at least `minPriority` asks for acknowledgement, unless another rule matches it. */
 export interface DeviceRule {
   ack: AckRequest
   minPriority: Priority
+  /** Its alarms keep the sender's priority; absent: they are urgent. */
+  keepsPriority?: true | undefined
 }
 
-export const deviceRule = z.object({ ack: ackRequestSchema, minPriority: prioritySchema.default('normal') })
+export const deviceRule = z.object({
+  ack: ackRequestSchema,
+  minPriority: prioritySchema.default('normal'),
+  keepsPriority: z.literal(true).optional(),
+})
 
 const expectEveryMs = z.int().min(heartbeatIntervalMs.min).max(heartbeatIntervalMs.max)
 
@@ -58,7 +64,7 @@ export const tokenCreate = z.object({
     .optional(),
   /** PEM certificates to trust for `pushTo`, in addition to the default CAs. */
   pushCa: pushCaSchema.optional(),
-  /** Only for a device. */
+  /** Only for a device or a program that posts. It applies to device input, webhooks and ntfy posts. */
   alarmRule: deviceRule.optional(),
   /** The heartbeat interval; only for a program that posts. */
   expectEveryMs: expectEveryMs.optional(),

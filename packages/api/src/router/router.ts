@@ -15,6 +15,7 @@ import { devices } from './devices.ts'
 import { discovery } from './discovery.ts'
 import { duty } from './duty.ts'
 import { edges } from './edges.ts'
+import { equipment } from './equipment.ts'
 import { factors } from './factors.ts'
 import { files } from './files.ts'
 import { grants } from './grants.ts'
@@ -70,6 +71,7 @@ export const appRouter = router({
   people,
   profiles,
   tokens,
+  equipment,
   groups,
   channels,
   alarms,

@@ -8,8 +8,7 @@ import { admit, isManager, type Participant } from '../conversation.ts'
 import { type Directory, type PersonRecord, readsNothing } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
-import { type Alarm, type AlarmSource, type Audience, senderIdOf } from './alarm.ts'
-import { transitionsOf } from './alarm-lifecycle.ts'
+import { type Alarm, type AlarmSource, type Audience, isAnswerable, senderIdOf } from './alarm.ts'
 import type { AlarmRows } from './alarm-rows.ts'
 
 export const isAlarmOperation = (name: OperationName): boolean =>
@@ -52,10 +51,10 @@ export const isAwaited = (
   personNo: number,
 ): boolean => ack.rollCall === true || members.has(personNo)
 
-export const followsMembers = (directory: Directory, { ack, closed }: Alarm): boolean =>
-  closed === null && ack.from === 'any' && coreSupports(directory, 'alarmLifecycle')
+export const followsMembers = (directory: Directory, { ack, closed, state }: Alarm): boolean =>
+  (closed === null || state === 'cleared') && ack.from === 'any' && coreSupports(directory, 'alarmLifecycle')
 
-/** An open alarm for anyone waits for the channel's current members. The others have a stored list. */
+/** An unacknowledged alarm for anyone waits for the channel's current members. The others have a stored list. */
 export const recipientsOf = (
   source: Pick<AlarmSource, 'recipients'>,
   directory: Directory,
@@ -115,7 +114,7 @@ export function admitAlarmOperation(
       'A heartbeat alarm ends when its source sends again. Acknowledge it, start maintenance, or remove the heartbeat.',
     )
   if (name === 'clearAlarm') {
-    if (alarm.ack.from === 'all' || alarm.escalates !== null)
+    if ((alarm.ack.from === 'all' && alarm.state !== 'taken') || alarm.escalates !== null)
       throw new HoldfastError(
         'bad-request',
         'An escalation or an alarm for everyone cannot be marked as cleared.',
@@ -139,7 +138,7 @@ function admitHelp(alarm: Alarm): void {
       'bad-request',
       'Only an alarm that waits for everyone accepts a request for help.',
     )
-  if (transitionsOf(alarm).answer !== 'settle')
+  if (!isAnswerable(alarm))
     throw new HoldfastError(
       'conflict',
       'This alarm has ended, so nobody was called. To get help, raise a new alarm.',

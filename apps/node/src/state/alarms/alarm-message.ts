@@ -8,21 +8,35 @@ import type { Operation } from '../operations/codec.ts'
 import type { AlarmMessage } from './alarm.ts'
 import type { AlarmRows } from './alarm-rows.ts'
 
+/** Identifies a report's content. */
+export const digestOf = (
+  { body, files }: Pick<Operation, 'body' | 'files'>,
+  { occurrence, fault }: Pick<AlarmMessage, 'occurrence' | 'fault'>,
+): string =>
+  fault?.content ??
+  createHash('sha256')
+    .update(JSON.stringify([body, occurrence, files]))
+    .digest('base64url')
+    .slice(0, 22)
+
 /**
  * A `send` operation as the alarm rules see it.
  * @returns null for an ordinary message
  */
 export function alarmMessageOf(
-  { data, channelNo, personNo, clientId, priority, body, files }: Operation,
+  operation: Operation,
   place: Pick<AlarmMessage, 'seq' | 'position' | 'at'>,
   rows: Pick<AlarmRows, 'ofRef'>,
   directory: Directory,
 ): AlarmMessage | null {
+  const { data, channelNo, personNo, clientId, priority } = operation
   if (data?.ack === undefined && data?.alarmKey === undefined) return null
-  const fields = alarmDataSchema.safeParse(data).data
+  // 0.4.0 does not read `fault`.
+  const isCurrent = coreSupports(directory, 'alarmStates')
+  const fields = alarmDataSchema.safeParse(isCurrent ? data : { ...data, fault: undefined }).data
   const sender = directory.peopleByNo.get(personNo)
   if (fields === undefined || sender === undefined) return null
-  const { ack, escalates, occurrence } = fields
+  const { ack, escalates } = fields
   const hasLifecycle = coreSupports(directory, 'alarmLifecycle')
   const isRollCall = hasLifecycle && ack?.rollCall === true && ack.from === 'all'
   const revision = (hasLifecycle && escalates?.revision) || (escalates?.id ?? '')
@@ -35,10 +49,7 @@ export function alarmMessageOf(
     isFromPerson: sender.kind === 'person',
     clearsUntil: (data as MessageData).intake?.clearsUntil,
     isSilenced: data.silenced === true,
-    digest: createHash('sha256')
-      .update(JSON.stringify([body, occurrence, files]))
-      .digest('base64url')
-      .slice(0, 22),
+    digest: digestOf(operation, fields),
     ack: ack && { withinMs: ack.withinMs, from: ack.from, ...(isRollCall && { rollCall: true }) },
     escalates: escalates && {
       id: original?.id ?? alarmId(escalates),

@@ -3,6 +3,8 @@ import {
   type Alarm,
   type AlarmSource,
   type AlarmStore,
+  type Collector,
+  isCollector,
   type Origin,
   subkeySeparator,
 } from './alarm.ts'
@@ -50,6 +52,11 @@ export class AlarmOverlay implements AlarmStore {
     return queued ?? this.get(this.#base.latestWithKey(origin, key)?.id ?? '')
   }
 
+  openCollector(origin: Origin, kind: Collector): Alarm | undefined {
+    const stored = this.#base.openCollector(origin, kind)
+    return this.#merged(stored ? [stored] : [], term(origin, kind)).findLast(isOpen)
+  }
+
   unclearedWithKey(origin: Origin, key: string): Alarm[] {
     return this.#merged(this.#base.unclearedWithKey(origin, key), keyTerm(origin, key)).filter(
       ({ alarmKey, clearedAt }) =>
@@ -89,7 +96,8 @@ export class AlarmOverlay implements AlarmStore {
     const { id, alarmKey, digest, escalates } = alarm
     this.alarms.set(id, alarm)
     const content = alarmKey === null ? term(alarm, digest ?? '') : keyTerm(alarm, alarmKey)
-    for (const each of [term(alarm), escalates ?? content])
+    const collectors = (['roll-call', 'summary'] as const).filter((kind) => isCollector(alarm, kind))
+    for (const each of [term(alarm), escalates ?? content, ...collectors.map((kind) => term(alarm, kind))])
       this.#index.set(each, (this.#index.get(each) ?? new Set<string>()).add(id))
   }
 

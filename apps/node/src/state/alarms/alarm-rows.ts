@@ -1,6 +1,6 @@
 /** Reads the tables `alarm`, `alarm_recipients` and `acknowledgement`, on core and edge nodes. */
 
-import type { AckRequest, AlarmRef, CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { AckRequest, AlarmRef, AlarmState, CloseReason } from '@holdfast/api/contract/alarm-state'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { FileView } from '@holdfast/api/contract/files'
 import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
@@ -10,16 +10,26 @@ import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { RowReader } from '../authors.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
-import { type Acknowledgement, type Alarm, type AlarmSource, type Origin, subkeySeparator } from './alarm.ts'
+import {
+  type Acknowledgement,
+  type Alarm,
+  type AlarmSource,
+  type Collector,
+  type Origin,
+  subkeySeparator,
+} from './alarm.ts'
 
 interface AlarmRow extends Row<'alarm'> {
   ackFrom: AckRequest['from']
   closeReason: CloseReason | null
+  state: AlarmState | null
 }
 
 export const alarmRowOf = ({ ack, isMixed, taken, closed, ...same }: Alarm): AlarmRow => ({
   ...same,
   help: same.help.length === 0 ? null : JSON.stringify(same.help),
+  fault: same.fault && JSON.stringify(same.fault),
+  earlier: same.earlier.length === 0 ? null : JSON.stringify(same.earlier),
   isEscalationTaken: Number(same.isEscalationTaken),
   wasSilenced: same.wasSilenced ? 1 : null,
   isRollCall: Number(ack.rollCall === true),
@@ -50,6 +60,8 @@ function alarmOf(row: AlarmRow): Alarm {
     ...same,
     ack: { withinMs, from: ackFrom, ...(isRollCall === 1 && { rollCall: true }) },
     help: row.help === null ? [] : JSON.parse(row.help),
+    fault: row.fault === null ? null : JSON.parse(row.fault),
+    earlier: row.earlier === null ? [] : JSON.parse(row.earlier),
     isEscalationTaken: row.isEscalationTaken === 1,
     wasSilenced: row.wasSilenced === 1,
     isMixed: isMixed === 1,
@@ -84,6 +96,14 @@ export class AlarmRows implements AlarmSource {
   /** All open alarms, oldest first. */
   open(): Alarm[] {
     return this.#select('closeReason IS NULL ORDER BY at, seq, channelNo')
+  }
+
+  /** The closed alarms in one of the 2 states that outlast the closing, oldest first; by default of all channels. */
+  inState(state: 'taken' | 'cleared', channelNo?: number): Alarm[] {
+    const where = 'state = ? AND +closeReason IS NOT NULL'
+    return channelNo === undefined
+      ? this.#select(`${where} ORDER BY +at, +seq`, state)
+      : this.#select(`${where} AND channelNo = +? ORDER BY +seq`, state, channelNo)
   }
 
   openIn(channelNo: number): Alarm[] {
@@ -137,6 +157,11 @@ export class AlarmRows implements AlarmSource {
     )[0]
   }
 
+  openCollector({ channelNo, senderNo }: Origin, kind: Collector): Alarm | undefined {
+    const filter = kind === 'summary' ? "fault ->> 'summary'" : 'isRollCall'
+    return this.#select(`${openOfOrigin} AND ${filter} ORDER BY +seq DESC LIMIT 1`, channelNo, senderNo)[0]
+  }
+
   unclearedWithKey({ channelNo, senderNo }: Origin, key: string): Alarm[] {
     const prefix = key + subkeySeparator
     const where = `channelNo = ? AND senderNo = ? AND clearedAt IS NULL AND alarmKey BETWEEN ? AND ?
@@ -173,8 +198,14 @@ export class AlarmRows implements AlarmSource {
   /** A channel's alarms for anyone that were taken in this period, and are neither cleared nor deleted. */
   takenBetween(channelNo: number, from: number, until: number): Alarm[] {
     const where = `channelNo = ? AND clearedAt IS NULL AND closedAt BETWEEN ? AND ? AND +closeReason = 'acknowledged' AND ackFrom = 'any'
-      AND +escalates IS NULL AND (SELECT body <> '' FROM message WHERE key = alarm.channelNo * 4294967296 + alarm.seq)`
+      AND +escalates IS NULL AND +state IS NOT 'ended' AND (SELECT body <> '' FROM message WHERE key = alarm.channelNo * 4294967296 + alarm.seq)`
     return this.#select(where, channelNo, from, until)
+  }
+
+  /** The same for those that were taken or reported from this time on. */
+  takenSince(channelNo: number, from: number): Alarm[] {
+    const reported = this.#select("state = 'taken' AND channelNo = +? AND +reportedAt >= ?", channelNo, from)
+    return [...this.takenBetween(channelNo, from, Infinity), ...reported]
   }
 
   /** The alarm that a stored message opened or joined. */
@@ -240,11 +271,11 @@ export class AlarmRows implements AlarmSource {
 /**
  * Removes a channel's alarms from sequence `from` up to, but excluding, `to`, together with their change notes. Edge nodes
  * need no notes, because they follow the channel's floor.
- * @returns the IDs of those that were open
+ * @returns the IDs of those that were unacknowledged
  */
 export function removeAlarms(rows: RowReader, channelNo: number, from: number, to: number): string[] {
-  const removed = rows.all<{ id: string; closeReason: string | null }>(
-    'DELETE FROM alarm WHERE channelNo = ? AND seq >= ? AND seq < ? RETURNING id, closeReason',
+  const removed = rows.all<{ id: string; closeReason: string | null; state: string | null }>(
+    'DELETE FROM alarm WHERE channelNo = ? AND seq >= ? AND seq < ? RETURNING id, closeReason, state',
     ...[channelNo, from, to],
   )
   for (const { id } of removed)
@@ -255,5 +286,7 @@ export function removeAlarms(rows: RowReader, channelNo: number, from: number, t
       'DELETE FROM alarm_recipients WHERE id = ?',
     ])
       rows.all(`${sql} RETURNING 1`, id)
-  return removed.filter(({ closeReason }) => closeReason === null).map(({ id }) => id)
+  return removed
+    .filter(({ closeReason, state }) => closeReason === null || state === 'cleared')
+    .map(({ id }) => id)
 }

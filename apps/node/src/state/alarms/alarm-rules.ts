@@ -1,9 +1,6 @@
-/**
- * Performs the actions of alarm-lifecycle.ts. The rules use no clock and no database: the state machine runs them on its rows, and a
- * site on an `AlarmOverlay` for its queued operations. alarm-access.ts has the permissions.
- */
-
-import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
+/** Applies reports and all-clears by the table in alarm-states.ts. */
+import type { AckRequest, AlarmState, CloseReason } from '@holdfast/api/contract/alarm-state'
+import { maxFaultMembers } from '@holdfast/api/contract/operations'
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import {
@@ -12,321 +9,228 @@ import {
   type AlarmEdit,
   type AlarmMessage,
   type AlarmStore,
-  type Answer,
-  type Audience,
-  helpId,
-  isCurrentCopy,
-  isReopened,
-  newAlarm,
+  type Fault,
+  isAnswerable,
   type Reply,
   type Rules,
-  reopenId,
-  revisionId,
+  strictestTerms,
   timerOf,
 } from './alarm.ts'
-import { audienceOf, isAwaited, recipientsOf } from './alarm-access.ts'
+import { audienceOf } from './alarm-access.ts'
+import { AlarmActions } from './alarm-actions.ts'
 import {
-  isClearable,
-  lifecycleLimits,
+  alarmLimits,
+  isWaiting,
+  membersOf,
+  nextState,
   type ReportAction,
   reportAction,
-  strictestTerms,
-  transitionsOf,
-} from './alarm-lifecycle.ts'
-import { LegacyRules } from './legacy-rules.ts'
+  stateOf,
+} from './alarm-states.ts'
+import { Rules030 } from './legacy/rules-0.3.ts'
+import { Rules040 } from './legacy/rules-0.4.ts'
 
 /** The rules that every core node knows. */
-export const rulesFor = (store: AlarmStore, directory: Directory): Rules =>
-  coreSupports(directory, 'alarmLifecycle')
-    ? new AlarmRules(store, directory)
-    : new LegacyRules(store, audienceOf(directory))
+export function rulesFor(store: AlarmStore, directory: Directory): Rules {
+  if (coreSupports(directory, 'alarmStates')) return new AlarmRules(store, directory)
+  if (coreSupports(directory, 'alarmLifecycle')) return new Rules040(store, directory)
+  return new Rules030(store, audienceOf(directory))
+}
 
-class AlarmRules implements Rules {
-  readonly #store: AlarmStore
-  readonly #directory: Directory
-  readonly #audience: Audience
+interface Match {
+  alarm: Alarm
+  /** `note`: the message asks for nothing, and is only counted. */
+  action: ReportAction | 'note'
+}
 
-  constructor(store: AlarmStore, directory: Directory) {
-    this.#store = store
-    this.#directory = directory
-    this.#audience = audienceOf(directory)
-  }
-
+class AlarmRules extends AlarmActions {
   joinData(message: AlarmMessage): ReturnType<Rules['joinData']> {
     const match = this.#match(message)
-    if (match?.action !== 'count' && match?.action !== 'revise') return undefined
+    if (match === undefined || match.action === 'open' || match.action === 'resume') return undefined
     const { alarm, action } = match
-    const isSilent = action === 'count' && alarm.taken !== null && message.ack !== undefined
-    return { joins: alarm.seq, ...(isSilent && { repeats: true }) }
+    return { joins: alarm.seq, ...(action === 'count' && alarm.taken !== null && { repeats: true }) }
   }
 
   post(message: AlarmMessage): string | undefined {
-    const { ack, at, digest, position, clientId } = message
     if (message.allClear) return void this.#clear(message)
+    const { ack, at, position, clientId } = message
     const match = this.#match(message)
-    if (match === undefined || match.action === 'open') return ack && this.#open(message, ack, null)
+    if (match === undefined || match.action === 'open' || match.action === 'resume')
+      return ack && this.#openFor(message, ack, match)
     const { alarm, action } = match
-    if (action === 'resume') return ack && this.#open(message, ack, timerOf(alarm))
-    const counted = { grouped: alarm.grouped + 1, reportedAt: Math.max(at, alarm.reportedAt ?? 0) }
-    if (action === 'count') {
-      if (alarm.closed === null) this.#addRecipients(alarm)
-      this.#store.update({ ...alarm, ...counted }, 'grouped')
-    } else {
-      const changes = { ...counted, ...strictestTerms(alarm, message), digest, clearedAt: null }
-      this.#revise(alarm, { clientId, position, textSeq: position, at }, changes)
+    const grouped = alarm.grouped + 1
+    if (action === 'note') this.update({ ...alarm, grouped }, 'grouped')
+    else {
+      const reportedAt = Math.max(at, alarm.reportedAt ?? 0)
+      const changes = { grouped, reportedAt, clearedAt: null, ...reported(alarm, message, action) }
+      if (action === 'revise') this.revise(alarm, { clientId, position, textSeq: position, at }, changes)
+      else {
+        if (alarm.closed === null) this.addRecipients(alarm)
+        this.update({ ...alarm, ...changes }, 'grouped')
+      }
     }
     return alarm.id
   }
 
   edit(id: string, edit: AlarmEdit): void {
-    const alarm = this.#store.get(id)
-    if (alarm !== undefined && transitionsOf(alarm).edit === 'revise')
-      this.#revise(alarm, edit, { digest: null })
+    const alarm = this.store.get(id)
+    if (alarm === undefined || edit.isNote || !isAnswerable(alarm)) return
+    const earlier =
+      alarm.taken === null ? textsOf(alarm).filter(([position]) => position !== edit.textSeq) : []
+    this.revise(alarm, edit, { digest: null, earlier: limited(earlier) })
   }
 
-  acknowledge(id: string, acknowledgement: Acknowledgement, { answer, isOutdated }: Reply = {}): boolean {
-    const alarm = this.#store.get(id)
-    if (alarm === undefined) return false
-    const help = helpAfter(alarm, acknowledgement, answer)
-    const isNew = !this.#store.hasAcknowledged(id, acknowledgement.personNo)
-    if (!isNew && help === alarm.help && !isEarliest(alarm, acknowledgement)) return false
-    const reopens = help.length > 0 && transitionsOf(alarm).answer === 'settle'
-    const answered = { ...alarm, help, closed: reopens ? null : alarm.closed }
-    if (help !== alarm.help) this.#store.update(answered, answer === 'help' ? 'help' : 'safe')
-    if (isOutdated) return help !== alarm.help
-    this.#answer(answered, acknowledgement, true)
-    if (alarm.escalates !== null) this.#takeOriginal(alarm, acknowledgement)
+  /** Each return of a flapping fault is a new alarm, so the button that someone presses may belong to an earlier one. */
+  override acknowledge(id: string, acknowledgement: Acknowledgement, reply: Reply = {}): boolean {
+    const alarm = this.store.get(id)
+    if (alarm === undefined || !super.acknowledge(id, acknowledgement, reply)) return false
+    const latest = alarm.closed && alarm.alarmKey !== null && this.store.latestWithKey(alarm, alarm.alarmKey)
+    if (latest && !reply.isOutdated && acknowledgement.at >= latest.at && isSameReturn(alarm, latest))
+      super.acknowledge(latest.id, acknowledgement)
     return true
   }
 
-  remind(id: string, reminderId: string): boolean {
-    const alarm = this.#store.get(id)
-    if (alarm === undefined || alarm.closed !== null || alarm.reminderId === reminderId) return false
-    this.#store.update({ ...alarm, reminders: alarm.reminders + 1, reminderId }, 'reminded')
-    return true
+  /** Cancelling also ends a taken or cleared alarm, and expiry a cleared one. */
+  override close(id: string, reason: CloseReason, at: number, by: number | null): boolean {
+    if (super.close(id, reason, at, by)) return true
+    const alarm = this.store.get(id)
+    const ends = reason === 'cancelled' || (reason === 'expired' && alarm?.state === 'cleared')
+    return ends && this.#end(alarm)
   }
 
-  reopen(id: string, clientId: string, at: number): boolean {
-    const alarm = this.#store.get(id)
-    if (!alarm?.closed || !isClearable(alarm) || clientId !== reopenId(alarm)) return false
-    const { seq, revisionSeq, textSeq } = alarm
-    this.#revise(alarm, { clientId, position: revisionSeq ?? seq, textSeq: textSeq ?? seq, at }, {})
-    return true
+  protected stateFor(alarm: Alarm): AlarmState {
+    const { channelsByNo, settings } = this.directory
+    const stored = alarm.state === null && this.store.get(alarm.id)
+    const { clearing } = settings.get(`alarms.policy.${channelsByNo.get(alarm.channelNo)?.id}`)
+    return nextState(alarm, alarm.state ?? (stored ? stateOf(stored) : 'ringing'), Boolean(clearing))
   }
 
-  markCleared(id: string, at: number, by: number | null): boolean {
-    const alarm = this.#store.get(id)
-    if (alarm === undefined || !isClearable(alarm)) return false
-    this.#store.update({ ...alarm, clearedAt: at }, 'cleared')
-    this.close(id, 'all-clear', at, by)
-    return true
-  }
-
-  close(id: string, reason: CloseReason, at: number, by: number | null): boolean {
-    const alarm = this.#store.get(id)
-    if (alarm === undefined || transitionsOf(alarm).end === 'ignore') return false
-    if (alarm.ack.from === 'any') this.#addRecipients(alarm)
-    this.#store.update({ ...alarm, closed: { reason, at, by } }, 'closed')
-    this.#reconcile(id, at, by)
-    return true
-  }
-
-  closeIfComplete(alarm: Alarm, at: number): void {
-    if (alarm.taken !== null && this.#isComplete(alarm)) this.close(alarm.id, 'acknowledged', at, null)
-  }
-
-  /** The latest alarm about the same condition as the message. */
-  #match(message: AlarmMessage): { alarm: Alarm; action: ReportAction } | undefined {
-    const { alarmKey, allClear, escalates, digest } = message
+  #match(message: AlarmMessage): Match | undefined {
+    const { ack, allClear, escalates, isFromPerson, isSilenced, at } = message
     if (allClear || escalates) return undefined
-    const store = this.#store
+    const rollCall =
+      ack?.rollCall && !isFromPerson && !isSilenced && this.store.openCollector(message, 'roll-call')
+    if (rollCall) {
+      const isOver =
+        rollCall.clearedAt !== null || at - (rollCall.reportedAt ?? 0) > alarmLimits.rollCallPauseMs
+      return { alarm: rollCall, action: isOver ? 'revise' : 'count' }
+    }
+    const alarm = this.#latestAbout(message)
+    if (ack === undefined) return alarm?.closed === null ? { alarm, action: 'note' } : undefined
+    const match = alarm && { alarm, action: reportAction(alarm, message) }
+    const summary =
+      alarm?.closed !== null && isForSummary(message) && this.store.openCollector(message, 'summary')
+    return summary ? { alarm: summary, action: 'revise' } : match
+  }
+
+  /** Without a key, the text identifies a program's fault. Each alarm that a person raises is a new one. */
+  #latestAbout(message: AlarmMessage): Alarm | undefined {
+    const { alarmKey, digest, isFromPerson } = message
+    if (alarmKey === undefined && isFromPerson) return undefined
     const alarm =
-      alarmKey === undefined ? store.openWithDigest(message, digest) : store.latestWithKey(message, alarmKey)
-    if (alarm === undefined || alarm.isMixed) return undefined
-    if (alarmKey === undefined && store.countOpen(message) < lifecycleLimits.separateRepeats) return undefined
-    return { alarm, action: reportAction(alarm, message) }
+      alarmKey === undefined
+        ? this.store.openWithDigest(message, digest)
+        : this.store.latestWithKey(message, alarmKey)
+    return alarm?.isMixed || alarm?.fault?.summary ? undefined : alarm
   }
 
-  #open(message: AlarmMessage, ack: AckRequest, timer: string | null): string {
-    const { id, at, digest, position, escalates } = message
-    const alarm: Alarm = {
-      ...newAlarm(message, ack),
-      ...{ digest, timer, reportedAt: at, revisionSeq: position, textSeq: position },
-      ...{ copiedRevision: escalates?.revision ?? null, escalatedHelp: escalates?.help ?? null },
+  #openFor(message: AlarmMessage, ack: AckRequest, match: Match | undefined): string {
+    if (isForSummary(message))
+      return this.open(message, { withinMs: ack.withinMs, from: 'any' }, { fault: { summary: true } })
+    this.#end(match?.alarm)
+    const { at, senderNo } = message
+    const fault = faultOf(message)
+    const resumed = match?.action === 'resume' && {
+      ...reported(match.alarm, message, 'resume'),
+      textSeq: message.position,
+      timer: timerOf(match.alarm),
     }
-    this.#store.create(alarm, this.#members(alarm))
-    // A site forwards urgent messages first, so an escalation may precede its alarm.
-    for (const escalation of escalates ? [alarm] : this.#store.escalationsOf(id)) this.#link(escalation)
-    // The repeats of 1 fault must not crowd other alarms off a pager.
-    for (const copy of escalates?.replaces ? this.#store.escalationsOf(escalates.id, 'open') : [])
-      if (
-        copy.step === escalates?.replaces &&
-        copy.channelNo === alarm.channelNo &&
-        copy.escalatedHelp === alarm.escalatedHelp &&
-        copy.copiedRevision === alarm.copiedRevision
-      )
-        this.close(copy.id, 'cancelled', at, null)
-    return id
-  }
-
-  /** Asks everyone again. Requests for help stay, and escalate with the new text. */
-  #revise(alarm: Alarm, { clientId, position, textSeq, at }: AlarmEdit, changes: Partial<Alarm>): void {
-    const revised: Alarm = {
-      ...{ ...alarm, ...changes, revision: clientId, revisionSeq: position, textSeq },
-      ...{ taken: null, closed: null, isEscalationTaken: false },
-      firstTakenAt: alarm.firstTakenAt ?? alarm.taken?.at ?? null,
-      help: alarm.help.map(({ takenBy: _, ...request }) => request),
-    }
-    // A running deadline is never postponed. People who answered before it passed get their time again.
-    const hasPassed = alarm.step > 0 || at - (alarm.reportedAt ?? alarm.at) > alarm.ack.withinMs
-    const restarts = alarm.closed !== null || (alarm.taken !== null && hasPassed)
-    this.#store.removeAcknowledgements(alarm.id)
-    this.#addRecipients(alarm)
-    this.#store.update(
-      restarts ? { ...revised, timer: revisionId(revised), step: 0 } : revised,
-      isReopened(revised) ? 'reopened' : 'revised',
-    )
-    this.#reconcile(alarm.id, at, null)
+    const isOver = message.fault?.isOver && !fault.latching && !ack.rollCall
+    return this.open(message, ack, {
+      ...resumed,
+      fault: isOver ? { ...fault, isOver: true } : fault,
+      ...(isOver && { closed: { reason: 'all-clear', at, by: senderNo } }),
+    })
   }
 
   #clear(message: AlarmMessage): void {
-    const { alarmKey, at, senderNo, clearsUntil = at } = message
-    for (const alarm of alarmKey === undefined ? [] : this.#store.unclearedWithKey(message, alarmKey)) {
-      // An all-clear that was queued at a site, or in an isolated node's log, says nothing about a later report.
-      if (alarm.isMixed || Math.min(at, clearsUntil) < (alarm.reportedAt ?? 0)) continue
-      const closes = transitionsOf(alarm).allClear === 'close' && this.#endsAtAllClear(alarm)
-      this.#store.update({ ...alarm, clearedAt: at }, closes ? 'changed' : 'cleared')
-      if (closes) this.close(alarm.id, 'all-clear', at, senderNo)
-    }
-  }
-
-  /** A detector's reset does not account for missing people, so only a person's all-clear ends a roll call. */
-  #endsAtAllClear({ ack, help, senderNo }: Alarm): boolean {
-    return help.length === 0 && (!ack.rollCall || this.#directory.peopleByNo.get(senderNo)?.kind === 'person')
-  }
-
-  #answer(alarm: Alarm, acknowledgement: Acknowledgement, isRecipient: boolean): void {
-    const store = this.#store
-    const { id, ack } = alarm
-    const { personNo, at } = acknowledgement
-    const isFirst = isEarliest(alarm, acknowledgement)
-    if (isRecipient && (isFirst || !store.hasAcknowledged(id, personNo)))
-      store.addAcknowledgement(alarm, acknowledgement)
-    const settles = transitionsOf(alarm).answer === 'settle'
-    let { closed } = alarm
-    if (ack.from === 'any' && closed?.reason === 'acknowledged' && at < closed.at)
-      closed = { ...closed, at, by: personNo }
-    if (isFirst || closed !== alarm.closed)
-      store.update({ ...alarm, closed, taken: isFirst ? { personNo, at } : alarm.taken }, 'taken')
-    if (settles && (ack.from === 'any' || this.#isComplete(alarm)))
-      this.close(id, 'acknowledged', at, personNo)
-    else if (alarm.clearedAt !== null && this.#endsAtAllClear(alarm))
-      this.close(id, 'all-clear', at, alarm.senderNo)
-    this.#reconcile(id, at, personNo)
-  }
-
-  /** Answering an escalation takes its original, but never reports anybody as safe. */
-  #takeOriginal(escalation: Alarm, acknowledgement: Acknowledgement): void {
-    const original = this.#store.get(escalation.escalates ?? '')
-    if (original === undefined || !isCurrentCopy(this.#store, escalation, original)) return
-    const { personNo, at } = acknowledgement
-    if (escalation.escalatedHelp !== null) {
-      const help = original.help.map((each) =>
-        helpId(each) === escalation.escalatedHelp ? { takenBy: personNo, ...each } : each,
-      )
-      this.#store.update({ ...original, help }, 'changed')
-      this.#reconcile(original.id, at, personNo)
-    } else {
-      const taken = { ...original, isEscalationTaken: true }
-      const isRecipient =
-        !taken.ack.rollCall && recipientsOf(this.#store, this.#directory, taken).includes(personNo)
-      this.#store.update(taken, 'changed')
-      this.#answer(taken, acknowledgement, isRecipient)
-    }
-  }
-
-  /** Connects a new escalation with its original, which may have been answered or revised elsewhere during an outage. */
-  #link(escalation: Alarm): void {
-    const original = this.#store.get(escalation.escalates ?? '')
-    if (original === undefined) return
-    const { step, escalatedHelp, taken, at } = escalation
-    if (escalatedHelp === null && step > original.step && isCurrentCopy(this.#store, escalation, original))
-      this.#store.update({ ...original, step }, 'escalated')
-    if (taken !== null) this.#takeOriginal(escalation, { ...taken, site: null })
-    this.#reconcile(original.id, at, null)
-  }
-
-  /** Closes the escalations that an alarm no longer needs, and names its earliest taker in them. */
-  #reconcile(id: string, at: number, by: number | null): void {
-    const original = this.#store.get(id)
-    if (original === undefined || original.escalates !== null) return
-    const { ack, taken, closed } = original
-    const hasTaker = ack.from === 'any' && taken !== null
-    for (const escalation of this.#store.escalationsOf(id, hasTaker ? 'all' : 'open')) {
-      const reason = escalation.closed === null ? this.#obsolescence(escalation, original) : null
-      if (reason !== null) this.close(escalation.id, reason, at, closed?.by ?? by)
-      const current = reason === null ? escalation : this.#store.get(escalation.id)
-      if (
-        !hasTaker ||
-        current?.closed?.reason !== 'acknowledged' ||
-        !isCurrentCopy(this.#store, current, original)
-      )
+    const { isSilenced, fault } = message
+    for (const alarm of this.clearedBy(message)) {
+      if (alarm.fault?.summary) continue
+      const members = fault?.resolved && remainingMembers(alarm, message).filter(([name]) => name !== '')
+      if (members?.length) {
+        this.update({ ...alarm, fault: { ...alarm.fault, members } }, 'changed')
         continue
-      if (current.taken?.personNo !== taken.personNo)
-        this.#store.update({ ...current, taken, closed: { ...current.closed, by: taken.personNo } }, 'taken')
+      }
+      // A fault that came and went during maintenance concerns nobody, even if it is latching.
+      const wasTest = isSilenced === true && alarm.wasSilenced && alarm.help.length === 0
+      this.recordAllClear(alarm, message, alarm.closed === null && (wasTest || this.endsAtAllClear(alarm)))
+      if (isSilenced) this.#end(this.store.get(alarm.id))
     }
   }
 
-  /** The reason to close an escalation; null: it is still needed. */
-  #obsolescence(escalation: Alarm, original: Alarm): CloseReason | null {
-    const { escalatedHelp } = escalation
-    if (!isCurrentCopy(this.#store, escalation, original)) return 'cancelled'
-    if (escalatedHelp !== null) {
-      const request = original.help.find((each) => helpId(each) === escalatedHelp)
-      if (request === undefined) return 'all-clear'
-      return original.closed?.reason ?? (request.takenBy === undefined ? null : 'acknowledged')
-    }
-    const isNobodyMissing = original.help.length > 0 && this.#isComplete({ ...original, help: [] })
-    return original.closed?.reason ?? (original.isEscalationTaken || isNobodyMissing ? 'acknowledged' : null)
-  }
-
-  #members({ channelNo, senderNo }: Alarm): number[] {
-    return this.#audience.members(channelNo).filter((no) => no !== senderNo)
-  }
-
-  /** The stored list has everyone who was asked, including those who have left since. */
-  #addRecipients(alarm: Alarm): void {
-    const stored = this.#store.recipients(alarm.id)
-    const all = new Set([...stored, ...this.#members(alarm)])
-    if (all.size > stored.length) this.#store.setRecipients(alarm.id, [...all])
-  }
-
-  #isComplete(alarm: Alarm): boolean {
-    const { id, channelNo, help } = alarm
-    // Every answer comes here, and a roll call waits for its recipients whether or not they are still members.
-    const members = new Set(alarm.ack.rollCall ? [] : this.#audience.members(channelNo))
-    const recipients = this.#store.recipients(id)
-    const expected = alarm.ack.rollCall
-      ? recipients
-      : recipients.filter((no) => isAwaited(alarm, members, no))
-    return (
-      help.length === 0 &&
-      this.#store.countAcknowledged(id) >= expected.length &&
-      expected.every((no) => this.#store.hasAcknowledged(id, no))
-    )
+  /** @returns whether a taken or cleared alarm has ended */
+  #end(alarm: Alarm | undefined): boolean {
+    if (!alarm?.closed || stateOf(alarm) === 'ended') return false
+    this.update({ ...alarm, state: 'ended' }, 'ended')
+    return true
   }
 }
 
-const isEarliest = ({ taken }: Alarm, { at }: Acknowledgement): boolean => taken === null || at < taken.at
+const isEvent = ({ alarmKey, fault }: AlarmMessage): boolean =>
+  alarmKey === undefined || fault?.event === true
 
-/** @returns the same list if the answer changes nothing */
-function helpAfter(
-  { help }: Alarm,
-  { personNo, at }: Acknowledgement,
-  answer: Answer | undefined,
-): Alarm['help'] {
-  const own = help.find((each) => each.personNo === personNo)
-  if (answer === 'help' && own === undefined) return [...help, { personNo, at }]
-  // An answer that was queued at a site does not withdraw a later request.
-  return answer === 'safe' && own !== undefined && at >= own.at ? help.filter((each) => each !== own) : help
+/** No all-clear can tell whether an event is still active at the end of a silence, so 1 alarm lists them all. */
+const isForSummary = (message: AlarmMessage): boolean =>
+  message.isSilenced === true && !message.isFromPerson && !message.escalates && isEvent(message)
+
+const isSameReturn = (alarm: Alarm, latest: Alarm): boolean =>
+  timerOf(latest) === timerOf(alarm) &&
+  isWaiting(latest) &&
+  latest.ack.from === 'any' &&
+  latest.priority === alarm.priority &&
+  textsOf(latest).every(([, digest]) => textsOf(alarm).some(([, shown]) => shown === digest))
+
+const textsOf = ({ earlier, textSeq, seq, digest }: Alarm): Alarm['earlier'] => [
+  ...earlier,
+  [textSeq ?? seq, digest],
+]
+
+/** Above the limit, the first text stays, because it often names the cause. */
+const limited = (texts: Alarm['earlier']): Alarm['earlier'] =>
+  texts.toSpliced(1, Math.max(0, texts.length - alarmLimits.earlierTexts))
+
+/** The alarm's members that the message neither reports nor resolves. */
+function remainingMembers(alarm: Alarm, message: AlarmMessage): NonNullable<Fault['members']> {
+  const named = new Set([...membersOf(message).map(([name]) => name), ...(message.fault?.resolved ?? [])])
+  return (alarm.fault?.members ?? []).filter(([name]) => !named.has(name))
+}
+
+function faultOf(message: AlarmMessage, alarm?: Alarm): Fault {
+  const members = [...(alarm ? remainingMembers(alarm, message) : []), ...membersOf(message)]
+  const { event, readings, latching = alarm?.fault?.latching } = message.fault ?? {}
+  return {
+    ...(event && { event }),
+    ...(readings && { readings }),
+    ...(latching && { latching }),
+    ...(members.length > 0 && { members: members.slice(-maxFaultMembers) }),
+  }
+}
+
+/** The fields that a further report changes. A text stays visible until it is acknowledged, or a reading replaces it. */
+function reported(alarm: Alarm, message: AlarmMessage, action: ReportAction): Partial<Alarm> {
+  const { digest, position, alarmKey = null, fault } = message
+  const isReplaced = fault?.readings && !alarm.ack.rollCall && remainingMembers(alarm, message).length === 0
+  const isAcknowledged = alarm.taken !== null && (action !== 'count' || alarm.closed !== null)
+  const kept = isAcknowledged ? [] : isReplaced ? alarm.earlier : textsOf(alarm)
+  const texts = { digest, earlier: limited(kept.filter(([, each]) => each !== digest)) }
+  // The key of its latest event keeps a summary under that event's silence.
+  if (alarm.fault?.summary)
+    return { ...texts, alarmKey, priority: Math.max(alarm.priority, message.priority) }
+  return {
+    ...texts,
+    ...strictestTerms(alarm, message),
+    ...(digest !== alarm.digest && { textSeq: position }),
+    fault: faultOf(message, alarm),
+  }
 }

@@ -5,10 +5,11 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import { priorities } from '@holdfast/api/contract/names'
 import { firstReadable, mayRead } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
+import { mayShelve } from '../duty/silences.ts'
 import { coreSupports } from '../feature-gates.ts'
-import { type Alarm, isReopened, queuedPositions, revisionOf } from './alarm.ts'
+import { type Alarm, faultKeyOf, isReopened, queuedPositions, revisionOf } from './alarm.ts'
 import { canAnswer, canManageAlarm, isHeartbeatAlarm } from './alarm-access.ts'
-import { needsClearing } from './alarm-lifecycle.ts'
+import { isWaiting, needsClearing, stateOf } from './alarm-states.ts'
 
 /** The fields of a view that are the same for every user. */
 export type SharedAlarmView = Omit<AlarmView, 'mine' | 'canManage'>
@@ -27,8 +28,12 @@ export function sharedAlarmView(
   alarm: Alarm,
   {
     files,
+    earlierTexts,
     ...facts
-  }: Pick<AlarmView, 'text' | 'remainingMs' | 'recipients' | 'acknowledged'> & { files: FileView[] },
+  }: Pick<AlarmView, 'text' | 'remainingMs' | 'recipients' | 'acknowledged'> & {
+    files: FileView[]
+    earlierTexts: string[]
+  },
 ): SharedAlarmView {
   const { seq, at, ack, step, grouped, taken, closed, textSeq, clearedAt, help } = alarm
   const currentSeq = textSeq !== null && textSeq > queuedPositions ? 0 : (textSeq ?? seq)
@@ -41,6 +46,9 @@ export function sharedAlarmView(
     ...alarmRefOf(directory, alarm),
     ...{ seq, at, ack, step, grouped },
     ...facts,
+    state: stateOf(alarm),
+    ...(alarm.fault?.summary && { summary: true }),
+    ...(earlierTexts.length > 0 && { earlierTexts }),
     ...(files.length > 0 && { files }),
     ...(coreSupports(directory, 'alarmLifecycle') && { revision: revisionOf(alarm) }),
     ...(currentSeq !== seq && { textSeq: currentSeq }),
@@ -56,18 +64,31 @@ export function sharedAlarmView(
   }
 }
 
-/** Clearing is offered for a fault with a key, and for any alarm that rings again. */
+/** Clearing is offered for a taken alarm, and for any alarm that rings again. */
 export function clearingFields(
   directory: Directory,
   { alarm, reopensAt }: { alarm: Alarm; reopensAt: number | undefined },
   personNo: number,
 ): Pick<AlarmView, 'reopensAt' | 'canClear'> {
-  const isUseful = reopensAt !== undefined || alarm.alarmKey !== null || isReopened(alarm)
+  const isUseful = reopensAt !== undefined || stateOf(alarm) === 'taken' || isReopened(alarm)
   if (!isUseful || !needsClearing(alarm) || !coreSupports(directory, 'dutyRoles')) return {}
   const canClear =
     !isHeartbeatAlarm(directory, alarm) &&
     (canAnswer(directory.peopleByNo.get(personNo)) || mayManage(directory, alarm, personNo))
   return { ...(reopensAt !== undefined && { reopensAt }), ...(canClear && { canClear }) }
+}
+
+/** A roll call and an escalation are not noise from a source, so they cannot be shelved. */
+export function shelvingFields(
+  directory: Directory,
+  alarm: Alarm,
+  personNo: number,
+): Pick<AlarmView, 'shelveKey'> {
+  const channel = directory.channelsByNo.get(alarm.channelNo)
+  const person = directory.peopleByNo.get(personNo)
+  const isFromSource = directory.peopleByNo.get(alarm.senderNo)?.kind !== 'person' && alarm.escalates === null
+  if (!isFromSource || alarm.ack.rollCall || alarm.fault?.summary || !channel || !person) return {}
+  return mayShelve(directory, { channel, person }) ? { shelveKey: faultKeyOf(alarm) } : {}
 }
 
 export function helpFields(
@@ -79,6 +100,13 @@ export function helpFields(
   const taker = directory.peopleByNo.get(request?.takenBy ?? 0)
   return request ? { needsHelp: true, ...(taker && { helpTakenBy: taker.displayName }) } : {}
 }
+
+/** The position of the oldest message whose text the alarm shows. */
+export const firstTextSeq = (alarm: Alarm): number =>
+  Math.min(
+    alarm.textSeq ?? (alarm.seq || Number.MAX_SAFE_INTEGER),
+    ...(isWaiting(alarm) ? alarm.earlier : []).map(([position]) => position),
+  )
 
 /**
  * A user's access to an alarm. `asked`: its text precedes the user's history, which must not hide it from the next shift while it
@@ -92,7 +120,7 @@ export function accessTo(
 ): 'history' | 'asked' | null {
   const channel = directory.channelsByNo.get(alarm.channelNo)
   if (channel === undefined || !mayRead(channel, personNo)) return null
-  if (alarm.seq === 0 || (alarm.textSeq ?? alarm.seq) >= firstReadable(channel, personNo)) return 'history'
+  if (alarm.seq === 0 || firstTextSeq(alarm) >= firstReadable(channel, personNo)) return 'history'
   return channel.kind !== 'direct' && coreSupports(directory, 'alarmLifecycle') && isRecipient()
     ? 'asked'
     : null

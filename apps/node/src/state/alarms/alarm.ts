@@ -1,6 +1,7 @@
 /** An alarm's state, and the storage interface that the rules need. People and channels are identified by their numbers. */
 import { hash } from 'node:crypto'
-import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { AckRequest, AlarmState, CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { FaultData } from '@holdfast/api/contract/operations'
 
 /** Entries that are queued at a site have positions above this, and so after every sequence. */
 export const queuedPositions = 2 ** 32
@@ -24,7 +25,7 @@ export interface Alarm {
   /** The highest escalation step that was posted; of an escalation, its own step. */
   readonly step: number
   readonly grouped: number
-  /** Messages about other conditions have joined it under legacy-rules.ts, so an all-clear does not close it. */
+  /** Messages about other conditions have joined it under the rules of 0.3.0, so an all-clear does not close it. */
   readonly isMixed: boolean
   /** Number of reminders. A node rings when it grows. */
   readonly reminders: number
@@ -40,7 +41,7 @@ export interface Alarm {
   readonly textSeq: number | null
   /** Identifies the content of the latest message; null: unknown or edited. */
   readonly digest: string | null
-  /** Time of the latest message; null: legacy-rules.ts stored all of them. */
+  /** Time of the latest message; null: the rules of 0.3.0 stored all of them. */
   readonly reportedAt: number | null
   readonly clearedAt: number | null
   /** The name under which nodes measure the deadline; null: `id`. The alarms of a flapping fault share it. */
@@ -56,6 +57,19 @@ export interface Alarm {
   readonly firstTakenAt: number | null
   /** It opened during a maintenance silence, so its time to acknowledge means nothing. */
   readonly wasSilenced: boolean
+  /** Null: only the rules of an earlier release have written it. Use `stateOf`. */
+  readonly state: AlarmState | null
+  readonly fault: Fault | null
+  /** The texts before the current one that nobody has acknowledged, oldest first. */
+  readonly earlier: readonly (readonly [position: number, digest: string | null])[]
+}
+
+/** What the alarm's reports said about it. */
+export interface Fault extends Pick<FaultData, 'event' | 'readings' | 'latching' | 'isOver'> {
+  /** It collects the events of a maintenance silence. */
+  summary?: true | undefined
+  /** The occurrence of each active member. A fault that is no group has the 1 member `''`, if its source names the occurrence. */
+  members?: FaultData['members']
 }
 
 export interface HelpRequest {
@@ -71,6 +85,7 @@ export interface Reply {
   /** Its author has not seen the current content, so only a request for help counts. */
   isOutdated?: boolean
 }
+export type Collector = 'roll-call' | 'summary'
 export type Origin = Pick<Alarm, 'channelNo' | 'senderNo'>
 
 export interface AlarmMessage extends Origin, Pick<Alarm, 'id' | 'seq' | 'priority' | 'at'> {
@@ -84,6 +99,7 @@ export interface AlarmMessage extends Origin, Pick<Alarm, 'id' | 'seq' | 'priori
   alarmKey?: string | undefined
   occurrence?: string | undefined
   allClear?: true | undefined
+  fault?: FaultData | undefined
   clearsUntil?: number | undefined
   /** `id` is that of the original alarm. */
   escalates?:
@@ -94,6 +110,8 @@ export interface AlarmMessage extends Origin, Pick<Alarm, 'id' | 'seq' | 'priori
 export interface AlarmEdit extends Pick<AlarmMessage, 'clientId' | 'position' | 'at'> {
   /** Position of the edited message. */
   textSeq: number
+  /** The edited message asks for no acknowledgement. */
+  isNote?: boolean
 }
 
 /** The channel's current members, as far as they can answer. */
@@ -117,6 +135,8 @@ export interface AlarmSource {
   /** The newest open alarm with this content and no key. */
   openWithDigest(origin: Origin, digest: string): Alarm | undefined
   latestWithKey(origin: Origin, key: string): Alarm | undefined
+  /** The newest open alarm that collects further reports. */
+  openCollector(origin: Origin, kind: Collector): Alarm | undefined
   /** The alarms that an all-clear with this key covers. */
   unclearedWithKey(origin: Origin, key: string): Alarm[]
   escalationsOf(id: string, state?: 'all' | 'open'): Alarm[]
@@ -139,6 +159,7 @@ export type AlarmEvent =
   | 'reopened'
   | 'cleared'
   | 'changed'
+  | 'ended'
   | Answer
 
 export interface AlarmStore extends AlarmSource {
@@ -180,6 +201,42 @@ export function newAlarm(message: AlarmMessage, ack: AckRequest): Alarm {
     ...{ timer: null, help: [], isEscalationTaken: false, copiedRevision: null, escalatedHelp: null },
     firstTakenAt: null,
     wasSilenced: message.isSilenced === true,
+    ...{ state: null, fault: null, earlier: [] },
+  }
+}
+
+/** Whether an edit or a request for help still asks again. */
+export const isAnswerable = ({ closed, clearedAt }: Alarm): boolean =>
+  closed === null || (closed.reason === 'acknowledged' && clearedAt === null)
+
+/** Only an alarm whose current text someone has acknowledged can be marked as cleared. */
+export const isClearable = (alarm: Alarm): boolean =>
+  alarm.state === 'taken' ||
+  (alarm.ack.from === 'any' &&
+    alarm.escalates === null &&
+    (alarm.closed === null ? isReopened(alarm) : isAnswerable(alarm)))
+
+export const isCollector = ({ ack, fault }: Alarm, kind: Collector): boolean =>
+  kind === 'summary' ? fault?.summary === true : ack.rollCall === true
+
+/** The key by which a silence names an alarm or a report. Without a key of its own, its content stands in. */
+export const faultKeyOf = ({
+  alarmKey,
+  digest,
+}: {
+  alarmKey?: string | null | undefined
+  digest: string | null
+}): string => alarmKey ?? `text:${digest}`
+
+export function strictestTerms(alarm: Alarm, message: AlarmMessage): Pick<Alarm, 'priority' | 'ack'> {
+  const { ack = alarm.ack } = message
+  return {
+    priority: Math.max(alarm.priority, message.priority),
+    ack: {
+      withinMs: Math.min(alarm.ack.withinMs, ack.withinMs),
+      from: ack.from === 'all' ? 'all' : alarm.ack.from,
+      ...((alarm.ack.rollCall || ack.rollCall) && { rollCall: true }),
+    },
   }
 }
 

@@ -14,7 +14,8 @@ import { openPair } from './channels.ts'
 import { announceRecipients } from './escalation-notices.ts'
 import { insertPerson, personOf } from './people.ts'
 
-interface PolicyPayload extends Pick<AlarmPolicySet, 'ringFirst' | 'repeat' | 'clearWithinMs'> {
+interface PolicyPayload
+  extends Pick<AlarmPolicySet, 'ringFirst' | 'repeat' | 'clearWithinMs' | 'allowsShelving'> {
   channel: string
   version?: number | undefined
   /** With IDs. */
@@ -148,7 +149,7 @@ const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
   const channel = demandPolicyManager(directory.channels.get(p.channel), directory.people.get(actor.id))
   if (p.version !== undefined && p.version !== directory.settings.version(`alarms.policy.${channel.id}`))
     refuse('conflict', 'Someone else changed the alarm settings; reload them and try again.')
-  let { senderId, steps, templates, authors, ...rules } = directory.settings.get(
+  let { senderId, steps, templates, authors, forbidsShelving, ...rules } = directory.settings.get(
     `alarms.policy.${channel.id}`,
   )
   if (p.steps !== undefined) {
@@ -168,7 +169,13 @@ const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
     const detail = { name: channel.name, templates: templates.map(({ text: _, ...facts }) => facts) }
     applying.audit(actor, { action: 'channel.templates-changed', target: channel.id, detail })
   }
+  if (p.allowsShelving !== undefined && coreSupports(directory, 'alarmStates')) {
+    forbidsShelving = p.allowsShelving ? undefined : true
+    const detail = { name: channel.name, allowsShelving: p.allowsShelving }
+    applying.audit(actor, { action: 'channel.shelving-changed', target: channel.id, detail })
+  }
   storeSetting(applying, `alarms.policy.${channel.id}`, {
+    ...(forbidsShelving && { forbidsShelving }),
     senderId,
     steps,
     templates,

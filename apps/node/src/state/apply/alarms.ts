@@ -17,10 +17,10 @@ import {
   notAnAlarm,
   shownAlarm,
 } from '../alarms/alarm-access.ts'
-import { lifecycleLimits } from '../alarms/alarm-lifecycle.ts'
 import { alarmMessageOf } from '../alarms/alarm-message.ts'
 import { AlarmRows, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
 import { rulesFor } from '../alarms/alarm-rules.ts'
+import { alarmLimits } from '../alarms/alarm-states.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { type Actor, systemActor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
@@ -110,8 +110,8 @@ export function withAlarm(
 ): Stored {
   const operation = maySilence(sent, person)
     ? withSilence(
+        applying.directory,
         sent,
-        person,
         applying.directory.settings.get(`alarms.silences.${channel.id}`),
         timeOf(applying, sent),
       )
@@ -127,7 +127,7 @@ export function withAlarm(
   if (
     hasOpened &&
     coreSupports(applying.directory, 'alarmLifecycle') &&
-    alarms.countOpen(message) > lifecycleLimits.openAlarms
+    alarms.countOpen(message) > alarmLimits.openAlarms
   )
     alarms.rules.close(alarms.leastUrgent(message, message.id)?.id ?? '', 'expired', applying.at, null)
   return stored
@@ -143,7 +143,9 @@ export function reviseAlarm(
   const alarms = new StoredAlarms(applying, actorOf(person))
   const textSeq = target ?? 0
   const alarm = alarms.ofMessage(channelNo, textSeq)
-  if (alarm !== undefined) alarms.rules.edit?.(alarm.id, { clientId, position, textSeq, at: applying.at })
+  if (alarm === undefined) return
+  const isNote = alarms.message(channelNo, textSeq)?.data?.ack === undefined
+  alarms.rules.edit?.(alarm.id, { clientId, position, textSeq, isNote, at: applying.at })
 }
 
 /** Whether an acknowledgement covers the current content. Without `shown`, it covers the entries that its node had. */
@@ -205,7 +207,9 @@ export function cancelAlarmOf(applying: Applying, key: number, actor: Actor): vo
 export function cancelAlarmsIn(applying: Applying, channel: ChannelRecord, actor: Actor): void {
   const alarms = new StoredAlarms(applying, actor)
   const by = applying.directory.people.get(actor.id)?.no ?? null
-  for (const { id } of alarms.openIn(channel.no)) alarms.rules.close(id, 'cancelled', applying.at, by)
+  const lasting = (['cleared', 'taken'] as const).flatMap((state) => alarms.inState(state, channel.no))
+  for (const { id } of [...alarms.openIn(channel.no), ...lasting])
+    alarms.rules.close(id, 'cancelled', applying.at, by)
 }
 
 /** Closes the alarms that waited only for users who have left their channel or are suspended. */
@@ -216,7 +220,7 @@ export function closeCompleteAlarms(applying: Applying, actor: Actor): void {
 
 /** Removes the alarms of the messages that retention removes. Open ones expire first, which closes their escalations. */
 export function dropAlarms(applying: Applying, channel: ChannelRecord, floor: number): void {
-  const sql = 'SELECT id FROM alarm WHERE channelNo = ? AND seq < ? AND closeReason IS NULL ORDER BY seq'
+  const sql = `SELECT id FROM alarm WHERE channelNo = ? AND seq < ? AND (closeReason IS NULL OR state = 'cleared') ORDER BY seq`
   const ids = applying.all<{ id: string }>(sql, channel.no, floor).map(({ id }) => id)
   expire(applying, { ids }, systemActor)
   removeAlarms(applying, channel.no, 0, floor)

@@ -1,8 +1,10 @@
 /** Takes and releases duty roles, and starts and ends silences. Each change appends a notice, whose client ID also detects a retry. */
+
 import { hash } from 'node:crypto'
 import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { operations } from '@holdfast/api/contract/operations'
 import { newAlarmSender } from '../alarm-policy.ts'
+import { AlarmRows } from '../alarms/alarm-rows.ts'
 import type { Applying } from '../applying.ts'
 import type { Participant } from '../conversation.ts'
 import { admitDutyOperation, admitSilenceOperation } from '../duty/admit.ts'
@@ -67,7 +69,7 @@ export const applySilence = withNotice((applying, operation, by) => {
   const [actor, target, at] = [actorOf(by.person), by.channel.id, timeOf(applying, operation)]
   admitSilenceOperation(directory, operation, by, applying.at)
   const before = directory.settings.get(`alarms.silences.${target}`)
-  const after = afterSilenceOperation(before, operation, actor.id, at)
+  const after = afterSilenceOperation({ directory, alarms: new AlarmRows(applying) }, before, operation, at)
   if (after === before) return null
   // The alarm program reopens the faults that outlast the silence.
   if (directory.settings.get('alarms.sender') === null) {
@@ -75,7 +77,13 @@ export const applySilence = withNotice((applying, operation, by) => {
     ensureSender(applying, newAlarmSender(directory, id), actor)
   }
   storeSetting(applying, `alarms.silences.${target}`, after)
-  const { source, key, until, reason: note } = after.find((each) => !before.includes(each)) as Silence
+  const {
+    source,
+    key,
+    until,
+    reason: note,
+    shelved,
+  } = after.find((each) => !before.includes(each)) as Silence
   const subject = [directory.people.get(source ?? '')?.displayName, key?.replaceAll(/\s+/g, ' ')]
     .filter(Boolean)
     .join(' / ')
@@ -84,5 +92,6 @@ export const applySilence = withNotice((applying, operation, by) => {
     return `Ended the maintenance silence of "${subject}".`
   }
   applying.audit(actor, { action: 'alarm.silenced', target, detail: { source, key, until, reason: note } })
+  if (shelved) return `Shelved "${subject}" for ${formatDeadline(until - at)}: "${note}".`
   return `Silenced "${subject}" for ${formatDeadline(until - at)} of maintenance: "${note}".`
 })

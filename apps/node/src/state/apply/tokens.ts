@@ -34,13 +34,13 @@ export interface PushCa {
   fingerprints: string[]
 }
 
-function demandSpeaker(applying: Applying, actor: Actor): void {
+export function demandSpeaker(applying: Applying, actor: Actor): void {
   const by = applying.directory.people.get(actor.id)
   if (by === undefined || !maySpeakForServices(by.role))
     refuse('forbidden', 'Only owners and security officers can create tokens for programs.')
 }
 
-function programOf(applying: Applying, id: string): PersonRecord {
+export function programOf(applying: Applying, id: string): PersonRecord {
   const person = personOf(applying, id)
   return person.can === null ? refuse('conflict', `${person.name} is not a program with tokens.`) : person
 }
@@ -88,6 +88,8 @@ const create: Handler<{
   applying.changed('person', id)
   if (isRouted({ can, pushTo }) && coreSupports(applying.directory, 'membershipOrigins'))
     storeSetting(applying, `program.channels.${id}`, p.channels)
+  if (can.includes('device') && coreSupports(applying.directory, 'alarmStates'))
+    storeSetting(applying, `alarms.source.${id}`, { rules: [], presets: [], keysSpanTopics: false })
   const expiresAt = insertToken(applying, id, p.token)
   for (const channel of channels) {
     addMembers(applying, { id: channel.id, members: [id], groups: [], byRole: true }, actor)
@@ -192,24 +194,35 @@ const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (
   })
 }
 
-function demandDevice({ name, can }: Pick<PersonRecord, 'name' | 'can'>): void {
-  if (!can?.includes('device'))
+export function demandSource({ name, can }: Pick<PersonRecord, 'name' | 'can'>): void {
+  if (!can?.includes('post') && !can?.includes('device'))
+    refuse('conflict', `${name} cannot have rules: it needs the permission post or device.`)
+}
+
+/** A node of 0.4.0 applies an alarm rule only to a device. */
+function demandRuleFor({ directory }: Applying, program: Pick<PersonRecord, 'name' | 'can'>): void {
+  if (coreSupports(directory, 'alarmStates')) demandSource(program)
+  else if (!program.can?.includes('device'))
     refuse(
       'conflict',
-      `${name} is not a device, so it cannot have an alarm rule. For a webhook, add ack=10m to its URL.`,
+      `${program.name} is not a device, so it cannot have an alarm rule. For a webhook, add ack=10m to its URL.`,
     )
 }
 
 const setAlarmRule: Handler<{ program: string; alarmRule: DeviceRule | null }> = (applying, p, actor) => {
   demandSpeaker(applying, actor)
   const program = programOf(applying, p.program)
-  demandDevice(program)
+  demandRuleFor(applying, program)
   const { alarmRule: rule } = p
   storeSetting(applying, `alarms.rule.${program.id}`, rule)
   applying.audit(actor, {
     action: rule === null ? 'token.alarm-rule-removed' : 'token.alarm-rule-set',
     target: program.id,
-    detail: { name: program.name, ...(rule && { ...rule.ack, minPriority: rule.minPriority }) },
+    detail: {
+      name: program.name,
+      ...(rule && { ...rule.ack, minPriority: rule.minPriority }),
+      ...(rule?.keepsPriority && coreSupports(applying.directory, 'alarmStates') && { keepsPriority: true }),
+    },
   })
 }
 
@@ -219,7 +232,7 @@ const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: D
   p,
   actor,
 ) => {
-  demandDevice(p)
+  demandRuleFor(applying, p)
   create(applying, p, actor)
   setAlarmRule(applying, { program: p.id, alarmRule: p.alarmRule }, actor)
 }

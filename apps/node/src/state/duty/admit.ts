@@ -7,9 +7,10 @@ import { managesAlarms } from '../alarm-policy.ts'
 import { canAnswer } from '../alarms/alarm-access.ts'
 import { isMember, type Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import { type DutyRole, handleOf } from './roles.ts'
-import type { SilenceFields } from './silences.ts'
+import { isShelving, mayShelve, type Silence, type SilenceFields } from './silences.ts'
 
 export const isDutyOperation = (name: OperationName): boolean => name === 'takeDuty' || name === 'releaseDuty'
 export const isSilenceOperation = (name: OperationName): boolean =>
@@ -58,15 +59,12 @@ export function admitDutyOperation(
 /** @throws HoldfastError unless the user may start or end the silence */
 export function admitSilenceOperation(
   directory: Directory,
-  { name, data }: Operation,
+  operation: Operation,
   { channel, person }: Participant,
   now: number,
 ): void {
-  if (!managesAlarms(channel, person))
-    throw new HoldfastError(
-      'forbidden',
-      'Only a manager of the channel may start or end a maintenance silence.',
-    )
+  if (!managesAlarms(channel, person)) admitShelving(directory, operation, { channel, person }, now)
+  const { name, data } = operation
   if (name === 'endSilence') return
   const { source = null, key = null } = data as SilenceFields
   if (source === null && key === null)
@@ -87,4 +85,23 @@ export function admitSilenceOperation(
       'too-many',
       `A channel can have ${silenceLimits.perChannel} silences; end one first.`,
     )
+}
+
+/** A member may shelve a fault, but must not end or replace a manager's longer silence. */
+function admitShelving(directory: Directory, { name, data }: Operation, by: Participant, now: number): void {
+  const fields = data as SilenceFields
+  const isAffected = ({ id, source, key }: Silence) =>
+    name === 'endSilence' ? id === data?.silence : source === (fields.source ?? null) && key === fields.key
+  const isMaintenance =
+    (name === 'silence' && !isShelving(fields)) ||
+    directory.settings
+      .get(`alarms.silences.${by.channel.id}`)
+      .some((each) => each.until > now && !each.shelved && isAffected(each))
+  if (isMaintenance || !coreSupports(directory, 'alarmStates'))
+    throw new HoldfastError(
+      'forbidden',
+      'Only a manager of the channel may start or end a maintenance silence.',
+    )
+  if (!mayShelve(directory, by))
+    throw new HoldfastError('forbidden', 'In this channel, only a manager may shelve an alarm.')
 }

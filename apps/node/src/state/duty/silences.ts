@@ -1,9 +1,16 @@
 /** The rules of maintenance silences. The state machine runs them on a channel's setting, and a site on its queue. */
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import { priorities } from '@holdfast/api/contract/names'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
-import { subkeySeparator } from '../alarms/alarm.ts'
-import type { PersonRecord } from '../directory.ts'
+import { managesAlarms } from '../alarm-policy.ts'
+import { type Alarm, type AlarmSource, faultKeyOf, senderIdOf, subkeySeparator } from '../alarms/alarm.ts'
+import { canAnswer } from '../alarms/alarm-access.ts'
+import { digestOf } from '../alarms/alarm-message.ts'
+import { stateOf } from '../alarms/alarm-states.ts'
+import type { Participant } from '../conversation.ts'
+import type { Directory, PersonRecord } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Setting } from '../settings/table.ts'
 
@@ -18,21 +25,75 @@ export const endedSilenceMs = 3 * 86_400_000
 /** The deadline of an urgent message that a silence turns into an alarm. */
 const deferredAck = { withinMs: 15 * 60_000, from: 'any' } as const
 
-export const matches = (
-  { source, key }: Silence,
-  senderId: string,
-  alarmKey: string | null | undefined,
-): boolean =>
-  (source === null || source === senderId) &&
-  (key === null || alarmKey === key || alarmKey?.startsWith(key + subkeySeparator) === true)
+/** An alarm or a report, as a silence sees it. */
+export interface Subject {
+  senderId: string
+  key: string | undefined
+  /** Of a group. */
+  members?: readonly string[] | undefined
+  isRollCall?: boolean | undefined
+}
+
+const membersOf = (members: readonly (readonly [string, string])[] = []): string[] =>
+  members.flatMap(([name]) => name || [])
+
+export const subjectOf = (alarm: Alarm): Subject => ({
+  senderId: senderIdOf(alarm),
+  key: faultKeyOf(alarm),
+  members: membersOf(alarm.fault?.members),
+  isRollCall: alarm.ack.rollCall,
+})
+
+export const matches = ({ source, key, members, isByMember }: Silence, subject: Subject): boolean =>
+  (source === null || source === subject.senderId) &&
+  (key === null || subject.key === key || subject.key?.startsWith(key + subkeySeparator) === true) &&
+  (members === undefined || (subject.members ?? []).every((name) => members.includes(name))) &&
+  !(isByMember && subject.isRollCall)
+
+/** Whether a user may start and end the silences that are `shelved`. */
+export const mayShelve = (directory: Directory, { channel, person }: Participant): boolean =>
+  coreSupports(directory, 'alarmStates') &&
+  channel.kind !== 'direct' &&
+  (managesAlarms(channel, person) ||
+    (canAnswer(person) && !directory.settings.get(`alarms.policy.${channel.id}`).forbidsShelving))
+
+export const isShelving = ({ key, forMs }: SilenceFields): boolean =>
+  key !== undefined && forMs <= silenceLimits.shelveMs
+
+export interface SilenceContext {
+  directory: Directory
+  alarms: Pick<AlarmSource, 'latestWithKey'>
+}
+
+/** The silence of a group's key covers the members that are active now, so that it does not hide the next host's fault. */
+function scopeOf(
+  { directory, alarms }: SilenceContext,
+  { channelNo, personNo, data }: Operation,
+): Partial<Silence> {
+  const fields = data as SilenceFields
+  const { source, key } = fields
+  const [channel, author] = [directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo)]
+  if (!channel || !author || key === undefined || !coreSupports(directory, 'alarmStates')) return {}
+  const members = directory
+    .programs()
+    .filter(({ id, no }) => channel.members.has(no) && (source ?? id) === id)
+    .flatMap(({ no }) => alarms.latestWithKey({ channelNo, senderNo: no }, key) ?? [])
+    .flatMap((alarm) => (stateOf(alarm) === 'ended' ? [] : membersOf(alarm.fault?.members)))
+  return {
+    ...(isShelving(fields) && { shelved: true }),
+    ...(!managesAlarms(channel, author) && { isByMember: true }),
+    ...(members.length > 0 && { members: members.sort() }),
+  }
+}
 
 /** Applies `silence` or `endSilence`. @returns the same list if nothing changes */
 export function afterSilenceOperation(
+  context: SilenceContext,
   silences: Silence[],
-  { name, clientId, data }: Operation,
-  by: string,
+  operation: Operation,
   at: number,
 ): Silence[] {
+  const { name, clientId, personNo, data } = operation
   if (name === 'endSilence') {
     const ends = ({ id, until }: Silence) => id === data?.silence && until > at
     return silences.some(ends)
@@ -40,13 +101,23 @@ export function afterSilenceOperation(
       : silences
   }
   const { source = null, key = null, forMs, reason } = data as SilenceFields
+  const by = context.directory.peopleByNo.get(personNo)?.id ?? ''
   const active = silences.filter(({ until }) => until > at)
   const ended = silences.filter(({ until }) => until <= at && until > at - endedSilenceMs)
   const replaced = active.find((each) => each.source === source && each.key === key && each.at <= at)
   return [
     ...ended.slice(-silenceLimits.perChannel),
     ...active.filter((each) => each !== replaced),
-    { id: clientId, source, key, reason: reason.trim(), by, at: replaced?.at ?? at, until: at + forMs },
+    {
+      id: clientId,
+      source,
+      key,
+      reason: reason.trim(),
+      by,
+      at: replaced?.at ?? at,
+      until: at + forMs,
+      ...scopeOf(context, operation),
+    },
   ]
 }
 
@@ -54,18 +125,26 @@ export function afterSilenceOperation(
 export const maySilence = ({ name, data }: Operation, sender: PersonRecord): boolean =>
   name === 'send' && (sender.kind !== 'person' || data?.alarmKey !== undefined)
 
-/** Marks a message that is sent during a silence. A program's urgent fault becomes an alarm, or it could not ring at the end. */
+/** Marks a message that is sent during a silence. A program's urgent message becomes an alarm, or it could not ring at the end. */
 export function withSilence(
+  directory: Directory,
   operation: Operation,
-  sender: PersonRecord,
   silences: readonly Silence[],
   at: number,
 ): Operation {
-  const { data, priority } = operation
-  const key = data?.alarmKey as string | undefined
-  if (!silences.some((each) => each.at <= at && at < each.until && matches(each, sender.id, key)))
+  const active = silences.filter((each) => each.at <= at && at < each.until)
+  const sender = directory.peopleByNo.get(operation.personNo)
+  if (active.length === 0 || sender === undefined) return operation
+  const data: MessageData = operation.data ?? {}
+  const { alarmKey, allClear, ack, fault } = data
+  // 0.4.0 identifies only the messages that have a key.
+  const key = coreSupports(directory, 'alarmStates')
+    ? faultKeyOf({ alarmKey, digest: digestOf(operation, data) })
+    : alarmKey
+  const members = allClear ? fault?.resolved : membersOf(fault?.members)
+  if (!active.some((each) => matches(each, { senderId: sender.id, key, members, isRollCall: ack?.rollCall })))
     return operation
-  const isFault =
-    sender.can !== null && key !== undefined && !data?.allClear && priorities[priority] === 'urgent'
-  return { ...operation, data: { ...(isFault && { ack: deferredAck }), ...data, silenced: true } }
+  const isAlarm =
+    sender.can !== null && key !== undefined && !allClear && priorities[operation.priority] === 'urgent'
+  return { ...operation, data: { ...(isAlarm && { ack: deferredAck }), ...data, silenced: true } }
 }

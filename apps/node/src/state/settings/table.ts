@@ -10,6 +10,7 @@ import { oidcConfig } from '@holdfast/api/contract/oidc'
 import { settingsUpdate } from '@holdfast/api/contract/settings'
 import { sharedAddressSchema } from '@holdfast/api/contract/shared-address'
 import { snmpUserView } from '@holdfast/api/contract/snmp-users'
+import { sourceSettings } from '@holdfast/api/contract/source-rules'
 import { deviceRule } from '@holdfast/api/contract/tokens'
 import { drawingSchema, topologySetPicture } from '@holdfast/api/contract/topology'
 import * as z from 'zod'
@@ -199,6 +200,8 @@ export const settingsByPrefix = {
       repeat: escalationRepeat.nullish(),
       /** The time to clear a taken alarm. It does not apply to those that were taken before `since`. */
       clearing: z.object({ withinMs: z.number(), since: time }).nullish(),
+      /** Only managers may shelve. */
+      forbidsShelving: z.literal(true).optional(),
     }),
     { senderId: null, steps: [], templates: [] },
     'channel',
@@ -214,6 +217,11 @@ export const settingsByPrefix = {
         by: text,
         at: time,
         until: time,
+        shelved: z.literal(true).optional(),
+        /** Its author is no manager, so it does not cover a roll call. */
+        isByMember: z.literal(true).optional(),
+        /** It covers only these members of a monitor's group. */
+        members: z.array(text).optional(),
       }),
     ),
     [],
@@ -223,6 +231,8 @@ export const settingsByPrefix = {
   'duty.role.': optional(dutyRoleSchema, 'all'),
   /** By program. A removed rule is stored as null, so that edge nodes learn of it. */
   'alarms.rule.': optional(deviceRule, 'program'),
+  /** By program. Its default is that of a source that was created before 0.5.0. */
+  'alarms.source.': setting(sourceSettings, { rules: [], presets: [], keysSpanTopics: true }, 'program'),
   /** By program. A removed heartbeat is stored as null, so that its alarm is still cleared. */
   'heartbeat.': optional(z.object({ everyMs: z.number(), setAt: time }), 'program'),
   /** By device or outgoing webhook: its assigned channels. */

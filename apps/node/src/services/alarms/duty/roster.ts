@@ -1,6 +1,8 @@
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import type Database from 'better-sqlite3'
 import type { Home } from '../../../data/standing.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
+import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { canHold, isDutyOperation, isSilenceOperation, storedRoles } from '../../../state/duty/admit.ts'
 import { afterRelease, afterTake, type DutyRole } from '../../../state/duty/roles.ts'
@@ -15,6 +17,7 @@ const horizonMs = dutyLimits.calendarDays * dayMs
 
 interface RosterOptions {
   directory: Directory
+  db: Database.Database
   clock: Pick<FacilityTime, 'now' | 'offMs'>
   home: Pick<Home, 'state'> | null
 }
@@ -72,11 +75,12 @@ export class Roster implements DutyContext {
 
   /** Includes those that ended recently. */
   silences(channelId: string): Silence[] {
-    const { settings, channelsByNo } = this.#o.directory
+    const { directory, db } = this.#o
+    const { settings, channelsByNo } = directory
     let silences = settings.get(`alarms.silences.${channelId}`)
     for (const entry of this.#queue)
       if (isSilenceOperation(entry.name) && channelsByNo.get(entry.channelNo)?.id === channelId)
-        silences = afterSilenceOperation(silences, entry, this.#authorOf(entry), entry.at)
+        silences = afterSilenceOperation({ directory, alarms: AlarmRows.of(db) }, silences, entry, entry.at)
     return silences
   }
 
@@ -128,8 +132,8 @@ export class Roster implements DutyContext {
       const sender = directory.peopleByNo.get(operation.personNo)
       if (sender === undefined || !maySilence(operation, sender)) return operation
       return withSilence(
+        directory,
         operation,
-        sender,
         this.silences(directory.channelsByNo.get(operation.channelNo)?.id ?? ''),
         clock.now(),
       )

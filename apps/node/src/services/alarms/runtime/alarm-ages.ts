@@ -1,9 +1,10 @@
 import * as z from 'zod'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Clock } from '../../../platform/clock.ts'
-import { lifecycleLimits } from '../../../state/alarms/alarm-lifecycle.ts'
 
 const storageKey = 'alarmAges'
+/** A node that follows the rules of 0.4.0 resumes the timer of a closed alarm within this time. */
+const keepUnusedMs = 10 * 60_000
 const savedSchema = z.record(z.string(), z.array(z.tuple([z.number(), z.number()])))
 
 export type AgeStore = Pick<NodeValues, 'read' | 'note'>
@@ -49,6 +50,10 @@ export class AlarmAges {
     else starts?.set(-withinMs, starts.get(0) ?? 0)
   }
 
+  has(id: string): boolean {
+    return this.#starts.has(id)
+  }
+
   /** The next `begin` counts from 0. */
   reset(id: string): void {
     this.#starts.delete(id)
@@ -74,7 +79,7 @@ export class AlarmAges {
       const since = this.#unusedSince.get(id) ?? now
       this.#unusedSince.delete(id)
       if (used.has(id)) continue
-      if (now - since > lifecycleLimits.maxFlappingMs) this.#starts.delete(id)
+      if (now - since > keepUnusedMs) this.#starts.delete(id)
       else this.#unusedSince.set(id, since)
     }
   }

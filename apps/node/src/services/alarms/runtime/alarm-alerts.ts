@@ -7,8 +7,8 @@ import type { Standing } from '../../../data/standing.ts'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import { firstEscalated } from '../../../state/alarm-policy.ts'
-import { lifecycleLimits } from '../../../state/alarms/alarm-lifecycle.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
+import { alarmLimits } from '../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import type { AlarmBoard, BoardAlarm } from './alarm-board.ts'
@@ -83,11 +83,14 @@ export class AlarmAlerts {
   *#floods(): Generator<Finding> {
     const { board, directory } = this.#o
     if (board.open.size < alertLimits.flood) return
-    const groups = Map.groupBy(board.open.values(), ({ ref }) => `${ref.channel} ${ref.from}`)
+    const groups = Map.groupBy(
+      [...board.open.values()].filter(({ alarm }) => alarm.closed === null),
+      ({ ref }) => `${ref.channel} ${ref.from}`,
+    )
     const senders = [...groups.values()].flatMap((all) =>
       all.length < alertLimits.flood ? [] : (directory.people.get(all[0]?.ref.from ?? '')?.name ?? []),
     )
-    const message = `At least ${alertLimits.flood} alarms from ${[...new Set(senders)].join(', ')} are open in a channel. Beyond ${lifecycleLimits.openAlarms}, the oldest expire unacknowledged.`
+    const message = `At least ${alertLimits.flood} alarms from ${[...new Set(senders)].join(', ')} are open in a channel. Beyond ${alarmLimits.openAlarms}, the oldest expire unacknowledged.`
     if (senders.length > 0) yield { level: 'alert', code: 'alarm-flood', message }
   }
 

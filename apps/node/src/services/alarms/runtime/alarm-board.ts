@@ -9,6 +9,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { type Alarm, acknowledgementOf, revisionId, timerOf } from '../../../state/alarms/alarm.ts'
 import { followsMembers, recipientsOf } from '../../../state/alarms/alarm-access.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
+import { isWaiting, ringsOnce, stateOf } from '../../../state/alarms/alarm-states.ts'
 import {
   accessTo,
   alarmRefOf,
@@ -17,6 +18,7 @@ import {
   helpFields,
   mayManage,
   sharedAlarmView,
+  shelvingFields,
 } from '../../../state/alarms/alarm-view.ts'
 import type { EntriesEffect, PendingEffect } from '../../../state/effects.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
@@ -25,6 +27,7 @@ import { timersOf } from './alarm-deadlines.ts'
 import { concernsAlarms, QueuedAlarms, type QueuedAlarmsOptions } from './queued-alarms.ts'
 import { reopenTime } from './reopening/reopen-time.ts'
 import { AlarmRouter, type AlarmRouterOptions, type Routing, routingFields } from './routing/alarm-router.ts'
+import { hearingTimer } from './routing/hearing.ts'
 
 const boardLimits = {
   /** The newest entries of the outbox that are read at start. */
@@ -40,6 +43,8 @@ export interface BoardAlarm {
   readonly alarm: Alarm
   readonly ref: AlarmRef
   readonly text: string
+  /** Newest first. */
+  readonly earlierTexts: string[]
   readonly files: FileView[]
   /** Undefined: the message has not reached this edge node yet. */
   readonly data: MessageData | undefined
@@ -62,7 +67,7 @@ export interface AlarmBoardOptions extends Omit<QueuedAlarmsOptions, 'rows'>, Al
   home: Pick<Home, 'pending' | 'state'> | null
 }
 
-/** The open alarms in memory. It turns commits and a site's queued operations into changes of single alarms. */
+/** The unacknowledged alarms in memory. It turns commits and a site's queued operations into changes of single alarms. */
 export class AlarmBoard {
   readonly committed: Listeners
   readonly #o: AlarmBoardOptions
@@ -118,6 +123,7 @@ export class AlarmBoard {
     return this.#overlay
   }
 
+  /** The alarms that are ringing or cleared. */
   get open(): ReadonlyMap<string, BoardAlarm> {
     return this.#open
   }
@@ -150,19 +156,21 @@ export class AlarmBoard {
     const { alarm, recipients, acknowledged } = current
     const access = accessTo(directory, alarm, personNo, () => recipients.has(personNo))
     if (access === null) return null
-    const text = access === 'asked' && alarm.closed !== null ? '' : current.text
+    const text = access === 'asked' && !isWaiting(alarm) ? '' : current.text
     const counts = { recipients: recipients.size, acknowledged: acknowledged.size }
     const answer = acknowledged.has(personNo) ? 'acknowledged' : 'waiting'
     return {
       ...sharedAlarmView(directory, alarm, {
         ...counts,
         text,
+        earlierTexts: current.earlierTexts,
         files: current.files,
         remainingMs: this.remainingMs(alarm),
       }),
       ...helpFields(directory, alarm, personNo),
       ...routingFields(directory, current.routing, personNo),
       ...clearingFields(directory, current, personNo),
+      ...shelvingFields(directory, alarm, personNo),
       mine: recipients.has(personNo) ? answer : null,
       canManage: mayManage(directory, alarm, personNo),
     }
@@ -180,7 +188,9 @@ export class AlarmBoard {
     }
     if (clock.monotonic() < this.#sweepAt) return
     this.#sweepAt = clock.monotonic() + boardLimits.sweepEveryMs
-    ages.sweep(new Set([...this.#open.values()].flatMap(({ alarm }) => timersOf(alarm))))
+    ages.sweep(
+      new Set([...this.#open.values()].flatMap(({ alarm }) => [...timersOf(alarm), hearingTimer(alarm)])),
+    )
   }
 
   #reroute(): void {
@@ -195,11 +205,12 @@ export class AlarmBoard {
 
   #route(current: Omit<BoardAlarm, 'routing'>, previous: BoardAlarm | undefined): Routing {
     const { alarm } = current
-    const continues = previous?.alarm.closed === null && timerOf(previous.alarm) === timerOf(alarm)
+    const continues =
+      previous !== undefined && isWaiting(previous.alarm) && timerOf(previous.alarm) === timerOf(alarm)
     return this.#router.route(current, {
       previous: continues ? previous.routing : undefined,
       original: this.#open.get(alarm.escalates ?? '')?.routing,
-      isOverdue: this.remainingMs(alarm) === 0,
+      isOverdue: !ringsOnce(alarm) && this.remainingMs(alarm) === 0,
     })
   }
 
@@ -253,7 +264,8 @@ export class AlarmBoard {
     if (this.#listener === null) return
     this.#queue = new Map(queued.filter(concernsAlarms).map((entry) => [keyOf(entry), entry]))
     this.#replay()
-    this.#refreshAll([...this.#open.keys(), ...this.#rows.open().map(({ id }) => id)])
+    const stored = [...this.#rows.inState('cleared'), ...this.#rows.open()]
+    this.#refreshAll([...this.#open.keys(), ...stored.map(({ id }) => id)])
   }
 
   #enqueue(entries: readonly PendingEffect[]): void {
@@ -297,7 +309,10 @@ export class AlarmBoard {
       if (!isRevised && !text.includes('"joins":')) continue
       for (const { alarm } of this.#open.values()) {
         const isLegacy = alarm.reportedAt === null
-        if (alarm.channelNo === channelNo && (isLegacy || (isRevised && alarm.grouped > 0)))
+        if (
+          alarm.channelNo === channelNo &&
+          (isLegacy || (isRevised && alarm.grouped + alarm.earlier.length > 0))
+        )
           stale.push(alarm.id)
       }
     }
@@ -321,9 +336,9 @@ export class AlarmBoard {
     const current = this.#readSnapshot(id, previous)
     if (current === undefined) return undefined
     this.#remember(current)
-    const { closed, clearedAt } = current.alarm
-    const isClearedLater = closed?.reason === 'acknowledged' && clearedAt !== null
-    if (previous !== undefined || closed === null || isClearedLater) listener.changed(current, previous)
+    const { alarm } = current
+    const wasTaken = alarm.closed?.reason === 'acknowledged' && stateOf(alarm) === 'ended'
+    if (previous !== undefined || isWaiting(alarm) || wasTaken) listener.changed(current, previous)
     for (const personNo of previous ? current.acknowledged : [])
       if (!previous?.acknowledged.has(personNo)) listener.acknowledged(current, personNo)
     return current
@@ -336,15 +351,17 @@ export class AlarmBoard {
       // The core has rejected or grouped a queued alarm, or retention has removed a stored one.
       const closed =
         previous?.alarm.closed ?? ({ reason: 'cancelled', at: this.#o.clock.now(), by: null } as const)
-      return previous && { ...previous, alarm: { ...previous.alarm, closed } }
+      return previous && { ...previous, alarm: { ...previous.alarm, closed, state: 'ended' } }
     }
     const { alarm, content, isComplete } = this.#overlay.withContent(latest, previous?.alarm)
-    if (!isComplete && alarm.closed === null) this.#incomplete.add(id)
+    if (!isComplete && isWaiting(alarm)) this.#incomplete.add(id)
+    const text = content ? alarmText(content) : (previous?.text ?? '')
     const current = {
       alarm,
       reopensAt: reopenTime(this.#o, this.#overlay, alarm),
       ref: alarmRefOf(this.#o.directory, alarm),
-      text: content ? alarmText(content) : (previous?.text ?? ''),
+      text,
+      earlierTexts: this.#overlay.earlierTextsOf(alarm, text),
       files: this.#overlay.filesOf(alarm),
       data: content?.data,
       recipients: this.#recipientsOf(alarm),
@@ -355,8 +372,8 @@ export class AlarmBoard {
   }
 
   #remember(current: BoardAlarm): void {
-    const { id, closed } = current.alarm
-    if (closed === null) {
+    const { id } = current.alarm
+    if (isWaiting(current.alarm)) {
       this.#closed.delete(id)
       this.#open.set(id, current)
       // The deadline and the expiry count from the end of a silence.

@@ -1,12 +1,15 @@
 /** The current text of a stored alarm. */
+
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Alarm } from '../../../state/alarms/alarm.ts'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
+import { alarmLimits } from '../../../state/alarms/alarm-states.ts'
 import { alarmText } from '../../../state/alarms/alarm-view.ts'
 
 /** The newest messages that are read for an alarm that 0.3.0 grouped. */
 const groupedMessages = 200
+const moreNote = '… The channel has more messages of this alarm.'
 
 export interface AlarmContent {
   body: string
@@ -23,6 +26,25 @@ export function storedContent(rows: AlarmRows, alarm: Alarm): AlarmContent | und
   return content.body === '' ? rows.message(channelNo, rows.joinedSeqs(alarm, 1)[0] ?? seq) : content
 }
 
+/** The different texts among an alarm's earlier messages, newest first, as far as they fit the size of a message. */
+export function earlierTexts(contents: readonly (AlarmContent | undefined)[], current: string): string[] {
+  const texts = [...new Set(contents.map(alarmText).reverse())].filter(
+    (text) => text !== '' && text !== current,
+  )
+  const shown = fitting(texts)
+  return shown.length < texts.length || contents.length >= alarmLimits.earlierTexts
+    ? [...shown, moreNote]
+    : shown
+}
+
+function fitting(texts: readonly string[]): string[] {
+  let bytes = 0
+  return texts.filter((text, index) => {
+    bytes += Buffer.byteLength(text) + 2
+    return index === 0 || bytes <= limits.bodyBytes
+  })
+}
+
 /** The rules of 0.3.0 group different faults, so such an alarm lists them, newest first. */
 function allTexts(
   rows: AlarmRows,
@@ -31,12 +53,7 @@ function allTexts(
 ): AlarmContent {
   const seqs = [...rows.joinedSeqs(alarm, groupedMessages), alarm.seq]
   const texts = [...new Set(seqs.map((seq) => alarmText(rows.message(alarm.channelNo, seq))))]
-  let bytes = 0
-  const shown = texts.filter((text, index) => {
-    bytes += Buffer.byteLength(text) + 2
-    return index === 0 || bytes <= limits.bodyBytes
-  })
-  if (shown.length < texts.length || alarm.grouped > groupedMessages)
-    shown.push('… The channel has more messages of this alarm.')
+  const shown = fitting(texts)
+  if (shown.length < texts.length || alarm.grouped > groupedMessages) shown.push(moreNote)
   return { body: shown.join('\n\n'), data }
 }

@@ -1,9 +1,13 @@
 /** When escalation steps and expiry are due. These rules use only ages, never the wall clock. */
+
 import { type Alarm, type HelpRequest, helpId, revisionId, timerOf } from '../../../state/alarms/alarm.ts'
+import { ringsOnce } from '../../../state/alarms/alarm-states.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 
 /** An alarm expires this long after its last deadline. */
 export const expiryMs = 86_400_000
+/** A cleared alarm does not escalate, so it waits longer for someone who can hear it. */
+const clearedExpiryMs = 7 * expiryMs
 
 /** `isEmpty`: it would reach nobody, so the next step does not wait, unless it starts a repeat. */
 type Steps = readonly { afterMs: number; isEmpty?: boolean; round?: number }[]
@@ -48,11 +52,8 @@ export function advanceSteps(
 }
 
 /** Counts from the current revision, so that new content never expires before it has rung. */
-export function hasExpired(
-  alarm: Pick<Alarm, 'id' | 'revision' | 'ack' | 'escalates'>,
-  steps: Steps,
-  ages: AlarmAges,
-): boolean {
+export function hasExpired(alarm: Alarm, steps: Steps, ages: AlarmAges): boolean {
+  if (ringsOnce(alarm)) return ages.ageMs(revisionId(alarm)) >= clearedExpiryMs
   const laterMs = alarm.escalates === null ? steps.slice(1).reduce((sum, { afterMs }) => sum + afterMs, 0) : 0
   return ages.ageMs(revisionId(alarm)) >= alarm.ack.withinMs + laterMs + expiryMs
 }

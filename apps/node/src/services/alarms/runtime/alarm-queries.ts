@@ -9,6 +9,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { type Alarm, isCurrentCopy } from '../../../state/alarms/alarm.ts'
 import { audienceOf, isAwaited, notAnAlarm, recipientsOf } from '../../../state/alarms/alarm-access.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
+import { isWaiting } from '../../../state/alarms/alarm-states.ts'
 import {
   accessTo,
   alarmText,
@@ -16,6 +17,7 @@ import {
   helpFields,
   mayManage,
   sharedAlarmView,
+  shelvingFields,
 } from '../../../state/alarms/alarm-view.ts'
 import { admit, firstReadable } from '../../../state/conversation.ts'
 import type { ChannelRecord } from '../../../state/directory.ts'
@@ -67,18 +69,21 @@ export class AlarmQueries implements Part, AlarmsApi {
     const stored = [...firstSeqs].flatMap(([no, first]) => [
       ...this.#rows.openIn(no),
       ...(state === 'all' ? this.#rows.newest(no, first, offset + limit) : []),
+      ...(state === 'unacknowledged' ? this.#rows.inState('cleared', no) : []),
+      // The rows of 0.4.0 have no state, and include events that no all-clear will end.
       ...(state === 'taken'
-        ? this.#rows.takenBetween(no, this.#o.clock.now() - limits.ackDeadlineMs, Infinity)
+        ? [
+            ...this.#rows.inState('taken', no),
+            ...this.#rows.takenBetween(no, this.#o.clock.now() - limits.ackDeadlineMs, Infinity),
+          ]
         : []),
     ])
     const queued = this.#o.liveAlarms.overlay.alarms.values()
     const alarms = [...new Map([...stored, ...queued].map((alarm) => [alarm.id, alarm])).values()]
       .filter((alarm) => firstSeqs.has(alarm.channelNo) && this.#mayRead(alarm, personNo))
-      .filter((alarm) => !waiting || (alarm.closed === null && this.#answerOf(alarm, personNo) === 'waiting'))
+      .filter((alarm) => !waiting || (isWaiting(alarm) && this.#answerOf(alarm, personNo) === 'waiting'))
       .filter((alarm) => !waiting || rings(this.#routingOf(alarm), personNo))
-      .filter((alarm) =>
-        state === 'taken' ? this.#isTaken(alarm) : state === 'all' || alarm.closed === null,
-      )
+      .filter((alarm) => this.#isIn(state, alarm))
       .sort((a, b) => b.at - a.at || b.seq - a.seq)
     const page = alarms.slice(offset, offset + limit).map((alarm) => this.#view(alarm, personNo))
     return { alarms: page, ...(state !== 'all' && { total: alarms.length }) }
@@ -172,15 +177,17 @@ export class AlarmQueries implements Part, AlarmsApi {
     return this.#o.liveAlarms.open.get(id)?.routing ?? everyone
   }
 
-  /** An alarm without a key is finished when it is taken, unless its channel asks for more. */
-  #isTaken(alarm: Alarm): boolean {
-    return alarm.alarmKey === null
+  #isIn(state: AlarmsQuery['state'], alarm: Alarm): boolean {
+    if (state === 'all') return true
+    if (state !== 'taken') return state === 'open' ? alarm.closed === null : isWaiting(alarm)
+    // In a row of 0.4.0, only the channel's policy tells whether an event must be cleared.
+    return alarm.state === null && alarm.alarmKey === null
       ? reopenTime(this.#o, this.#source, alarm) !== undefined
       : awaitsClearing(this.#source, alarm)
   }
 
   #mayRead(alarm: Alarm, personNo: number): boolean {
-    const isAsked = () => alarm.closed === null && this.#answerOf(alarm, personNo) !== null
+    const isAsked = () => isWaiting(alarm) && this.#answerOf(alarm, personNo) !== null
     return accessTo(this.#o.directory, alarm, personNo, isAsked) !== null
   }
 
@@ -198,9 +205,11 @@ export class AlarmQueries implements Part, AlarmsApi {
     const { directory, liveAlarms } = this.#o
     const { id } = latest
     const { alarm, content } = this.#source.withContent(latest, liveAlarms.open.get(id)?.alarm)
+    const text = alarmText(content)
     return {
       ...sharedAlarmView(directory, alarm, {
-        text: alarmText(content),
+        text,
+        earlierTexts: this.#source.earlierTextsOf(alarm, text),
         files: this.#source.filesOf(alarm),
         remainingMs: liveAlarms.remainingMs(alarm),
         recipients: this.#recipientsOf(alarm).size,
@@ -209,6 +218,7 @@ export class AlarmQueries implements Part, AlarmsApi {
       ...helpFields(directory, alarm, personNo),
       ...routingFields(directory, this.#routingOf(alarm), personNo),
       ...clearingFields(directory, { alarm, reopensAt: reopenTime(this.#o, this.#source, alarm) }, personNo),
+      ...shelvingFields(directory, alarm, personNo),
       mine: this.#answerOf(alarm, personNo),
       canManage: mayManage(directory, alarm, personNo),
     }

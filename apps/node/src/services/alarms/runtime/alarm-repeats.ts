@@ -1,5 +1,6 @@
 import { priorities } from '@holdfast/api/contract/names'
 import { isReopened } from '../../../state/alarms/alarm.ts'
+import { isWaiting, ringsOnce } from '../../../state/alarms/alarm-states.ts'
 import type { AlarmBoard, BoardAlarm, BoardListener } from './alarm-board.ts'
 import type { AlarmReach } from './alarm-reach.ts'
 import { type AlarmRinger, repeatIntervalMs } from './alarm-ringer.ts'
@@ -26,11 +27,12 @@ export class AlarmRepeats implements BoardListener {
     ringer.set(
       {
         ref,
-        intervalMs: repeatIntervalMs(priority, alarm.ack.withinMs),
+        intervalMs: ringsOnce(alarm) ? Infinity : repeatIntervalMs(priority, alarm.ack.withinMs),
+        hasReadings: alarm.fault?.readings === true,
         viewFor: (personNo) => board.viewFor(current, personNo),
         notifies: (personNo) => reach.notifies(current, personNo),
       },
-      alarm.closed === null
+      isWaiting(alarm)
         ? [...recipients].filter((personNo) => !acknowledged.has(personNo) && rings(routing, personNo))
         : [],
     )
@@ -40,6 +42,8 @@ export class AlarmRepeats implements BoardListener {
         alarm.id,
         routing.holders.filter((personNo) => !reach.notifies({ alarm, data: current.data }, personNo)),
       )
+    // A client does not sound a message that is already over.
+    if (previous === undefined && ringsOnce(alarm)) ringer.remind(alarm.id)
     // An edit, a reopening or a message without `ack`, does not ring by itself.
     const isSilent =
       alarm.revisionSeq !== alarm.textSeq || current.data?.ack === undefined || isReopened(alarm)

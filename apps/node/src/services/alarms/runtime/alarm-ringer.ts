@@ -20,7 +20,10 @@ export function repeatIntervalMs(priority: Priority, withinMs: number): number {
 
 export interface RingingAlarm {
   ref: AlarmRef
+  /** Infinity: it does not repeat. */
   intervalMs: number
+  /** A changed text does not ask again. */
+  hasReadings?: boolean
   /** Null: the user is no longer a member of the channel. */
   viewFor(personNo: number): AlarmView | null
   /** Whether the user's notification rules allow a repeat now. */
@@ -197,7 +200,10 @@ function describe(alarm: RingingAlarm, personNos: readonly number[]): Pick<Known
     const view = alarm.viewFor(personNo)
     if (view === null) continue
     const { id, revision = id, priority, text } = view
-    return { content: `${revision} ${priority} ${text}`, queue: priority === 'urgent' ? 'urgent' : 'other' }
+    return {
+      content: `${revision} ${priority} ${alarm.hasReadings ? text === '' : text}`,
+      queue: priority === 'urgent' ? 'urgent' : 'other',
+    }
   }
   return { content: '', queue: 'other' }
 }

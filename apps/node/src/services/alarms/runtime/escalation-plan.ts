@@ -1,6 +1,8 @@
 import { firstEscalated, type StoredStep } from '../../../state/alarm-policy.ts'
 import { type Alarm, timerOf } from '../../../state/alarms/alarm.ts'
 import { audienceOf, isAwaited } from '../../../state/alarms/alarm-access.ts'
+import { ringsOnce } from '../../../state/alarms/alarm-states.ts'
+import { firstTextSeq } from '../../../state/alarms/alarm-view.ts'
 import { may } from '../../../state/conversation.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
@@ -34,9 +36,8 @@ export class EscalationPlan {
   }
 
   /** A channel's steps and their repeats, without the targets that reach nobody or whose author may not read the alarm. Default: a new alarm. */
-  stepsOf(channelId: string, alarm?: Pick<Alarm, 'seq' | 'textSeq'>): PlannedStep[] {
-    // A queued alarm has the sequence 0.
-    const seq = (alarm?.textSeq ?? alarm?.seq) || Number.MAX_SAFE_INTEGER
+  stepsOf(channelId: string, alarm?: Alarm): PlannedStep[] {
+    const seq = alarm ? firstTextSeq(alarm) : Number.MAX_SAFE_INTEGER
     return this.#reachingSteps(channelId).map(({ targets: all, ...step }) => {
       const targets = all.filter(({ from }) => from <= seq).map(({ id }) => id)
       return { ...step, targets, isEmpty: targets.length === 0 }
@@ -81,7 +82,7 @@ export class EscalationPlan {
   /** The chains that nobody has taken yet. */
   chainsOf(current: BoardAlarm): Chain[] {
     const { alarm } = current
-    if (alarm.escalates !== null || current.routing.silencedUntil !== null) return []
+    if (alarm.escalates !== null || ringsOnce(alarm) || current.routing.silencedUntil !== null) return []
     const chains = alarm.help.flatMap((help): Chain[] =>
       help.takenBy === undefined
         ? [{ timer: helpTimer(alarm, help), hasStarted: true, postedStep: 0, help }]

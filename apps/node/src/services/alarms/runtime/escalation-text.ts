@@ -17,9 +17,10 @@ const maxNames = 100
 
 export function escalationText(
   directory: Directory,
-  { alarm, text, files, acknowledged }: BoardAlarm,
+  { alarm, text: latest, earlierTexts, files, acknowledged }: BoardAlarm,
   { step, help, missing }: Reason,
 ): string {
+  const text = [latest, ...earlierTexts.map((each) => `• ${each}`)].join('\n')
   const nameOf = (personNo: number) => directory.peopleByNo.get(personNo)?.displayName ?? 'Unknown'
   const channel = directory.channelsByNo.get(alarm.channelNo)?.name
   const source = `from ${nameOf(alarm.senderNo)} in #${channel} (escalation step ${step}).`

@@ -17,11 +17,12 @@ import { alarmMessageOf } from '../../../state/alarms/alarm-message.ts'
 import { AlarmOverlay } from '../../../state/alarms/alarm-overlay.ts'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { rulesFor } from '../../../state/alarms/alarm-rules.ts'
+import { isWaiting } from '../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { isDutyOperation, isSilenceOperation } from '../../../state/duty/admit.ts'
 import type { PendingEffect } from '../../../state/effects.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
-import { type AlarmContent, storedContent } from './alarm-content.ts'
+import { type AlarmContent, earlierTexts, storedContent } from './alarm-content.ts'
 
 export interface QueuedAlarmsOptions {
   directory: Directory
@@ -89,9 +90,21 @@ export class QueuedAlarms extends AlarmOverlay {
     return { alarm, content, isComplete: content !== undefined && !isAhead }
   }
 
-  /** The attachments of an open alarm. Files that would have delayed its text follow in a reply. */
+  /** Newest first. @param text the current one */
+  earlierTextsOf(alarm: Alarm, text: string): string[] {
+    if (!isWaiting(alarm)) return []
+    const { channelNo, earlier } = alarm
+    const contentAt = (position: number) =>
+      this.#contents.get(`${channelNo} ${position}`) ?? this.#o.rows.message(channelNo, position)
+    return earlierTexts(
+      earlier.map(([position]) => contentAt(position)),
+      text,
+    )
+  }
+
+  /** The attachments of an unacknowledged alarm. Files that would have delayed its text follow in a reply. */
   filesOf(alarm: Alarm): FileView[] {
-    if (alarm.closed !== null) return []
+    if (!isWaiting(alarm)) return []
     const position = this.#textPosition(alarm)
     const stored = position < queuedPositions ? this.#o.rows.files(alarm, position) : []
     const all = [...stored, ...(this.#files.get(`${alarm.channelNo} ${alarm.senderNo} ${position}`) ?? [])]
@@ -169,7 +182,8 @@ export class QueuedAlarms extends AlarmOverlay {
     const before = this.#contents.get(key) ?? this.#o.rows.message(channelNo, textSeq)
     if (isStored || personNo !== alarm.senderNo || body === before?.body) return
     this.#contents.set(key, { body, data: editedData(before?.data, data) ?? {} })
-    this.#rules.edit?.(alarm.id, { clientId, position: this.#place(entry), textSeq, at })
+    const isNote = before?.data?.ack === undefined
+    this.#rules.edit?.(alarm.id, { clientId, position: this.#place(entry), textSeq, isNote, at })
   }
 
   #acknowledge(entry: PendingEffect, target: Alarm): void {

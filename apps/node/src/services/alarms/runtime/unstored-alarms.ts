@@ -85,7 +85,7 @@ export class UnstoredAlarms implements Part {
   readonly #heard = new Map<string, { list: UnstoredList; goneAt?: number }>()
   #merged = emptyList
   /** By alarm ID. `head` is the channel's at the latest search for a copy. */
-  #known = new Map<string, { listedAt: number; head: number; isStored: boolean }>()
+  #known = new Map<string, { listedAt: number; head: number; isStored: boolean; hasRung?: true }>()
   readonly #followers = new Set<(list: UnstoredList) => void>()
   readonly #listeners: (() => void)[] = []
 
@@ -144,6 +144,11 @@ export class UnstoredAlarms implements Part {
     return this.#known.get(id)?.listedAt
   }
 
+  /** Whether it was given to a device here while it rang. */
+  hasRung(id: string): boolean {
+    return this.#known.get(id)?.hasRung === true
+  }
+
   /** The IDs of the channels that have unstored alarms. */
   channels(): string[] {
     return channelsOf(this.#merged)
@@ -181,6 +186,8 @@ export class UnstoredAlarms implements Part {
   }
 
   #view({ copy: _, ...alarm }: ListedAlarm): UnstoredAlarm {
+    const known = this.#known.get(alarm.id)
+    if (known && alarm.rings) known.hasRung = true
     return { ...alarm, sender: this.#o.directory.people.get(alarm.from)?.displayName ?? '' }
   }
 

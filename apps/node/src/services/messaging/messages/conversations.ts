@@ -1,6 +1,5 @@
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { MessagePost } from '@holdfast/api/contract/messages'
@@ -43,7 +42,7 @@ import {
   isDutyOperation,
   isSilenceOperation,
 } from '../../../state/duty/admit.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
+import { demandFeature } from '../../../state/feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../../../state/keys.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import {
@@ -83,6 +82,7 @@ export interface Participant {
 }
 
 export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear'> {
+  fault?: MessageData['fault']
   /** Only for the alarm program. */
   escalates?: MessageData['escalates']
   /** Ignored unless the message comes from a device port. */
@@ -249,11 +249,7 @@ export class Conversations {
     const acting = isOffline && person ? { ...person, role: 'member' as const } : person
     const by = admitParticipant(directory, operation, acting)
     const feature = featureFor(operation)
-    if (feature !== undefined && !coreSupports(directory, feature))
-      throw new HoldfastError(
-        'conflict',
-        `This feature needs version ${features[feature]} on every core node; update them first.`,
-      )
+    if (feature !== undefined) demandFeature(directory, feature)
     admitEscalation(directory, operation)
     // A connected node may not have a new role yet, so it leaves an unknown one to the state machine.
     if (

@@ -49,7 +49,10 @@ export class SitePrograms {
     const tokens = [...added].flatMap((id) => directory.sessionsOf(id))
     const withUser = [...added].filter((id) => snmpUserOf(directory, id) !== null)
     const settings = [...added]
-      .flatMap((id) => [`alarms.rule.${id}`, `heartbeat.${id}`, `program.channels.${id}`] as const)
+      .flatMap(
+        (id) =>
+          [`alarms.rule.${id}`, `alarms.source.${id}`, `heartbeat.${id}`, `program.channels.${id}`] as const,
+      )
       .filter((key) => directory.settings.has(key))
     return [
       ...(hasRingingRule(directory, channel.no) ? [{ kind: 'setting' as const, id: 'alerts.config' }] : []),

@@ -117,7 +117,8 @@ export class AlarmDispatch implements AlarmListener {
   ): void {
     const { subscriptions, alarms, liveAlarms, sendMessages } = this.#o
     const alarm = liveAlarms.open.get(id)?.alarm ?? liveAlarms.overlay.get(id)
-    if (page !== null && alarm?.closed) sendMessages(alarms.endedPages(page, alarm))
+    const isOver = liveAlarms.open.get(id)?.routing.isHeard ?? !liveAlarms.open.has(id)
+    if (page !== null && alarm?.closed && isOver) sendMessages(alarms.endedPages(page, alarm))
     const head = page === null ? undefined : { id: page.id, at: page.entry.at }
     const ask: Ask = { id, cause: alarm?.revision && !isReopened(alarm) ? 'updated' : 'new', head }
     const step = this.#step(ask)

@@ -7,6 +7,7 @@ import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { type Alarm, isReopened, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
+import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import { isBuiltInSender } from '../../../../state/built-in-programs.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
@@ -24,6 +25,13 @@ const outcomes: Record<CloseReason, (say: Say, by: string | null) => string> = {
 
 const priorityOf = (priority: Priority | undefined, isAlarm: boolean): Item['priority'] =>
   priority === 'urgent' ? 5 : priority === 'high' || isAlarm ? 4 : 3
+
+function kindOf(alarm: Alarm, say: Say): string {
+  if (alarm.ack.rollCall && alarm.ack.from === 'all') return say`Roll call`
+  if (alarm.fault?.summary) return say`Events during maintenance`
+  if (alarm.state === 'cleared') return say`Cleared alarm`
+  return isReopened(alarm) ? say`Uncleared alarm` : say`Alarm`
+}
 
 const pathOf = (channel: string, seq: number): string =>
   `/messages?id=${encodeURIComponent(channel)}${seq === 0 || seq > queuedPositions ? '' : `&seq=${seq}`}`
@@ -93,6 +101,13 @@ export class Items {
     return { title: outcome, message: `${(this.#hasText() && text) || withoutText(say)}${hint}`, priority: 2 }
   }
 
+  /** The silent form of a cleared alarm that has rung. Its button acknowledges it. */
+  cleared(current: BoardAlarm, say: Say): Item {
+    const { title, message, alarm } = this.of(current, say)
+    const outcome = current.alarm.fault?.summary ? title : say`All clear`
+    return { ...this.notice(say, current.alarm, message, outcome), ...(alarm && { alarm }) }
+  }
+
   /** Why an alarm no longer waits for the user. */
   outcome({ closed, taken, ack, help, escalates }: Alarm, personNo: number, say: Say): string {
     if (escalates !== null && closed?.reason === 'cancelled' && closed.by === null)
@@ -127,19 +142,22 @@ export class Items {
     return name ? say`${sender} in #${name}` : sender
   }
 
-  #alarm({ alarm, ref, text, files }: BoardAlarm, say: Say): Item {
+  #alarm({ alarm, ref, text, earlierTexts, files }: BoardAlarm, say: Say): Item {
     const isRollCall = alarm.ack.rollCall === true && alarm.ack.from === 'all'
-    const kind = isRollCall ? say`Roll call` : isReopened(alarm) ? say`Uncleared alarm` : say`Alarm`
+    const kind = kindOf(alarm, say)
+    const earlier = earlierTexts.map((each) => `\n• ${this.translate(each.trim(), ref, say)}`).join('')
     const attached = files.length === 0 ? '' : `\n${say`Tap to open: ${fileNames(files)}`}`
-    const message = this.#hasText() ? this.translate(text.trim(), ref, say) + attached : ''
+    const message = this.#hasText() ? this.translate(text.trim(), ref, say) + earlier + attached : ''
     // A pager cannot play a voice note.
     const isReadable = text.trim() !== '' && files.every((file) => voiceNoteSeconds(file) === null)
     const hasButtons =
       isReadable && (this.#hasText() || facilitySettings(this.#directory).pagerAckWithoutText)
+    const source = this.#source(ref, say)
+    const title = ringsOnce(alarm)
+      ? say`${kind} from ${source}`
+      : say`${kind} from ${source}, deadline ${say.deadline(alarm.ack.withinMs)}`
     return {
-      title: this.#hasText()
-        ? say`${kind} from ${this.#source(ref, say)}, deadline ${say.deadline(alarm.ack.withinMs)}`
-        : kind,
+      title: this.#hasText() ? title : kind,
       message: message || withoutText(say),
       priority: priorityOf(priorities[alarm.priority], true),
       path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq),

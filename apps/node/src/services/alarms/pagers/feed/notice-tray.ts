@@ -44,7 +44,8 @@ export class NoticeTray {
   update(id: string, item: Item | null): void {
     if (this.#due.delete(id)) this.add(id, item)
     this.#visible.forEach((items, slot) => {
-      if (!items.has(id) || items.get(id)?.title === item?.title) return
+      const shown = items.get(id)
+      if (shown === undefined || (shown.title === item?.title && !shown.alarm === !item.alarm)) return
       if (item === null) items.delete(id)
       else items.set(id, item)
       this.#write(slot, items, 0)

@@ -116,6 +116,9 @@ export class PagerAlarms {
           ),
           priority: 3,
         }
+      const current = liveAlarms.open.get(id)
+      if (current?.routing.isHeard && current.recipients.has(personNo))
+        return this.#items.cleared(current, say)
       const isWithdrawn = isHelp && (alarm.closed === null || alarm.help.length === 0)
       const outcome = isWithdrawn
         ? say`Request for help withdrawn`
@@ -157,7 +160,7 @@ export class PagerAlarms {
   /** The reason why an open alarm does not ring the user. */
   #standby({ id }: Alarm, personNo: number, say: Say): string | undefined {
     const routing = this.#o.liveAlarms.open.get(id)?.routing
-    if (routing === undefined || rings(routing, personNo)) return undefined
+    if (routing === undefined || routing.isHeard || rings(routing, personNo)) return undefined
     return routing.silencedUntil === null ? say`Handed over` : say`Silenced for maintenance`
   }
 

@@ -12,6 +12,7 @@ import { allowed } from '@holdfast/api/contract/policy'
 import type Database from 'better-sqlite3'
 import type { Clock } from '../../../../platform/clock.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
+import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import { accessTo, mayManage } from '../../../../state/alarms/alarm-view.ts'
 import { may, mayRead } from '../../../../state/conversation.ts'
 import { isServedAt, sitesOf } from '../../../../state/edge-scope.ts'
@@ -48,7 +49,9 @@ export class AlarmHealth implements AlarmHealthApi {
     const { channels, sparse, recipients, unreachable, pagerOwners } = await this.#coverage()
     const personNo = directory.people.get(caller.personId)?.no ?? 0
     liveAlarms.update()
-    const open = [...liveAlarms.open.values()].filter(({ alarm }) => alarm.escalates === null)
+    const open = [...liveAlarms.open.values()].filter(
+      ({ alarm }) => alarm.escalates === null && !ringsOnce(alarm),
+    )
     const overdue = open
       .filter(({ alarm, routing }) => routing.silencedUntil === null && liveAlarms.remainingMs(alarm) === 0)
       .sort((a, b) => a.alarm.at - b.alarm.at)

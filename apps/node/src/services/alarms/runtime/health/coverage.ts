@@ -65,10 +65,13 @@ function alarmChannels(directory: Directory, rows: Pick<AlarmRows, 'hasAny'>): C
   for (const programId of [...lastIssuedTokens(directory).keys(), settings.get('alerts.config').senderId]) {
     const program = people.get(programId ?? '')
     if (program?.status !== 'active') continue
+    const { rules, presets } = settings.get(`alarms.source.${program.id}`)
+    const hasRule =
+      settings.get(`alarms.rule.${program.id}`) !== null ||
+      presets.length > 0 ||
+      rules.some((rule) => rule.do === 'ring')
     const rings = (channelNo: number) =>
-      program.can?.includes('device')
-        ? settings.get(`alarms.rule.${program.id}`) !== null
-        : rows.hasAny({ channelNo, senderNo: program.no })
+      hasRule || (!program.can?.includes('device') && rows.hasAny({ channelNo, senderNo: program.no }))
     for (const { id, no, kind } of assignedChannels(directory, program))
       if (kind !== 'direct' && rings(no)) ids.add(id)
   }

@@ -9,7 +9,6 @@ import type {
 } from '@holdfast/api/contract/alarm-policy'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import { allowed } from '@holdfast/api/contract/policy'
 import type { Part } from '../../../../data/part.ts'
 import type { Proposer } from '../../../../log/proposer.ts'
@@ -20,7 +19,7 @@ import { callerActor } from '../../../../state/commands.ts'
 import { may, mayRead } from '../../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
 import { demandRole, storedRoles } from '../../../../state/duty/admit.ts'
-import { coreSupports } from '../../../../state/feature-gates.ts'
+import { demandFeature } from '../../../../state/feature-gates.ts'
 import { withOutageGaps } from './outage-gaps.ts'
 
 /** Escalation steps and alarm templates. See DESIGN.md. */
@@ -49,6 +48,7 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
       ringFirst = [],
       repeat = null,
       clearing,
+      forbidsShelving,
     } = directory.settings.get(`alarms.policy.${id}`)
     const sender = directory.people.get(senderId ?? '')
     const withAuthor = (target: EscalationTarget): EscalationTarget =>
@@ -73,6 +73,7 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
       ringFirst: storedRoles(directory, ringFirst).map(({ id, name }) => ({ id, name })),
       repeat,
       clearWithinMs: clearing?.withinMs ?? null,
+      allowsShelving: !forbidsShelving,
     }
   }
 
@@ -86,14 +87,9 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
       ...new Set(value.ringFirst.map((role) => demandRole(directory, role).id)),
     ]
     // An older node would ignore these fields.
-    if (
-      [ringFirst, value.repeat, value.clearWithinMs].some((each) => each !== undefined) &&
-      !coreSupports(directory, 'dutyRoles')
-    )
-      throw new HoldfastError(
-        'conflict',
-        `This feature needs version ${features.dutyRoles} on every core node; update them first.`,
-      )
+    if ([ringFirst, value.repeat, value.clearWithinMs].some((each) => each !== undefined))
+      demandFeature(directory, 'dutyRoles')
+    if (value.allowsShelving !== undefined) demandFeature(directory, 'alarmStates')
     await this.#proposer.propose('alarmPolicy.set', callerActor(caller), {
       ...value,
       channel,

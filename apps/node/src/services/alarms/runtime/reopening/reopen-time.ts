@@ -1,7 +1,7 @@
-import { type Alarm, type AlarmSource, senderIdOf } from '../../../../state/alarms/alarm.ts'
-import { lifecycleLimits, needsClearing } from '../../../../state/alarms/alarm-lifecycle.ts'
+import type { Alarm, AlarmSource } from '../../../../state/alarms/alarm.ts'
+import { needsClearing } from '../../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../../state/directory.ts'
-import { matches } from '../../../../state/duty/silences.ts'
+import { matches, subjectOf } from '../../../../state/duty/silences.ts'
 import type { Roster } from '../../duty/roster.ts'
 
 export interface ReopenOptions {
@@ -15,23 +15,25 @@ export const awaitsClearing = (source: AlarmSource, alarm: Alarm): boolean =>
   needsClearing(alarm) &&
   (alarm.alarmKey === null || source.latestWithKey(alarm, alarm.alarmKey)?.id === alarm.id)
 
-/** The time at which a taken alarm rings again: after its channel's time to clear it, or at the end of its maintenance. */
+/** The time at which a taken alarm rings again: after its channel's time to clear it, or at the end of a silence in which it was reported or taken. */
 export function reopenTime(
   { directory, roster }: ReopenOptions,
   source: AlarmSource,
   alarm: Alarm,
 ): number | undefined {
-  const { closed, alarmKey } = alarm
+  const { closed, alarmKey, fault, reportedAt, ack } = alarm
   const channel = directory.channelsByNo.get(alarm.channelNo)
-  if (closed === null || channel?.archivedAt !== null) return undefined
+  if (closed === null || ack.from === 'all' || channel?.archivedAt !== null) return undefined
   const { clearing } = directory.settings.get(`alarms.policy.${channel.id}`)
   const silences = roster
     .silences(channel.id)
-    .filter((each) => each.until > closed.at && matches(each, senderIdOf(alarm), alarmKey))
-  // Without a key, no all-clear can tell whether the fault is still active.
-  const isUnderRepair =
-    alarmKey !== null && silences.some(({ at }) => closed.at >= at - lifecycleLimits.takenOccurrenceMs)
-  const dueAt = isUnderRepair
+    .filter((each) => each.until > closed.at && matches(each, subjectOf(alarm)))
+  // No all-clear can tell whether an event is still active.
+  const wasHeldBack =
+    alarmKey !== null &&
+    !fault?.event &&
+    silences.some(({ at }) => Math.max(closed.at, reportedAt ?? 0) >= at)
+  const dueAt = wasHeldBack
     ? closed.at
     : clearing && closed.at >= clearing.since
       ? closed.at + clearing.withinMs

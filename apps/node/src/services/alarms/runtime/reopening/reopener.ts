@@ -2,7 +2,6 @@ import type Database from 'better-sqlite3'
 import type { Standing } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { type Alarm, reopenId } from '../../../../state/alarms/alarm.ts'
-import { lifecycleLimits } from '../../../../state/alarms/alarm-lifecycle.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { alarmRefOf } from '../../../../state/alarms/alarm-view.ts'
 import type { PersonRecord } from '../../../../state/directory.ts'
@@ -59,9 +58,7 @@ export class Reopener {
         yield* this.#rows.takenBetween(no, Math.max(clearing.since, latest - reopenLimits.overdueMs), latest)
       }
       const ended = roster.silences(id).filter(({ until }) => until <= now && until > now - endedSilenceMs)
-      if (ended.length === 0) continue
-      const from = Math.min(...ended.map(({ at }) => at)) - lifecycleLimits.takenOccurrenceMs
-      yield* this.#rows.takenBetween(no, from, Math.max(...ended.map(({ until }) => until)))
+      if (ended.length > 0) yield* this.#rows.takenSince(no, Math.min(...ended.map(({ at }) => at)))
     }
   }
 

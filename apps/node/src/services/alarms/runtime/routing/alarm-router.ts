@@ -1,12 +1,14 @@
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Home } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
-import { senderIdOf } from '../../../../state/alarms/alarm.ts'
+import { isWaiting, ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
-import { matches } from '../../../../state/duty/silences.ts'
+import { matches, subjectOf } from '../../../../state/duty/silences.ts'
 import type { Roster } from '../../duty/roster.ts'
+import type { AlarmAges } from '../alarm-ages.ts'
 import type { AlarmReachOptions, Ringing } from '../alarm-reach.ts'
+import { hasBeenHeard } from './hearing.ts'
 
 /** A holder whose Wi-Fi drops for a moment must not wake the whole channel. */
 const reconnectMs = 30_000
@@ -20,12 +22,16 @@ export interface Routing {
   readonly silencedUntil: number | null
   /** Monotonic time since which nobody on duty can be rung. */
   readonly unreachableSince?: number
+  /** It is cleared and has rung, so it rings nobody. */
+  readonly isHeard?: true
 }
 
 export const everyone: Routing = { onDuty: null, silencedUntil: null }
 
-export const rings = ({ onDuty, silencedUntil }: Routing, personNo: number): boolean =>
-  silencedUntil === null && (onDuty?.includes(personNo) ?? true)
+const heard: Routing = { ...everyone, isHeard: true }
+
+export const rings = ({ onDuty, silencedUntil, isHeard }: Routing, personNo: number): boolean =>
+  !isHeard && silencedUntil === null && (onDuty?.includes(personNo) ?? true)
 
 export function routingFields(
   directory: Directory,
@@ -43,8 +49,11 @@ export function routingFields(
 export interface AlarmRouterOptions extends Pick<AlarmReachOptions, 'directory' | 'presence'> {
   clock: Clock
   roster: Roster
+  ages: AlarmAges
   home: Pick<Home, 'state'> | null
 }
+
+type Routed = Ringing & { recipients: ReadonlySet<number> }
 
 interface Circumstances {
   /** The routing so far, within the same deadline. */
@@ -58,6 +67,8 @@ interface Circumstances {
 export class AlarmRouter {
   readonly #o: AlarmRouterOptions
   readonly #holders = new Map<DutyRole, number[]>()
+  /** Whether any of these people is reachable. */
+  readonly #audible = new Map<Iterable<number>, boolean>()
 
   constructor(options: AlarmRouterOptions) {
     this.#o = options
@@ -65,16 +76,40 @@ export class AlarmRouter {
 
   reset(): void {
     if (this.#holders.size > 0) this.#holders.clear()
+    if (this.#audible.size > 0) this.#audible.clear()
   }
 
   /** @returns `previous` itself if nothing has changed */
-  route(
-    current: Ringing & { recipients: ReadonlySet<number> },
-    { previous, original, isOverdue }: Circumstances,
-  ): Routing {
+  route(current: Routed, circumstances: Circumstances): Routing {
+    const { alarm, data, recipients } = current
+    const { previous } = circumstances
+    const routing = this.#byDuty(
+      current,
+      previous === heard ? { ...circumstances, previous: undefined } : circumstances,
+    )
+    const mayBeCleared = isWaiting(alarm) && (alarm.alarmKey !== null || ringsOnce(alarm))
+    // An edge node receives an alarm before its text.
+    const isAudible = () =>
+      routing.silencedUntil === null &&
+      data !== undefined &&
+      this.#reaches(routing.onDuty ?? recipients, alarm)
+    return mayBeCleared && hasBeenHeard(this.#o, alarm, isAudible) && ringsOnce(alarm) ? heard : routing
+  }
+
+  #reaches(people: Iterable<number>, { channelNo }: Ringing['alarm']): boolean {
+    const { directory, presence } = this.#o
+    const channel = directory.channelsByNo.get(channelNo)
+    const isReachable = (no: number) =>
+      presence.reachOf(directory.peopleByNo.get(no)?.id ?? '', channel) !== null
+    const isAudible = this.#audible.get(people) ?? [...people].some(isReachable)
+    this.#audible.set(people, isAudible)
+    return isAudible
+  }
+
+  #byDuty(current: Routed, { previous, original, isOverdue }: Circumstances): Routing {
     const { directory, clock, home, presence } = this.#o
     const { alarm, recipients } = current
-    if (alarm.closed !== null || alarm.help.length > 0) return everyone
+    if (!isWaiting(alarm) || alarm.help.length > 0) return everyone
     const channelId = directory.channelsByNo.get(alarm.channelNo)?.id ?? ''
     const silencedUntil = original?.silencedUntil ?? this.#silencedUntil(current, channelId)
     if (silencedUntil !== null)
@@ -108,7 +143,7 @@ export class AlarmRouter {
     const { roster, clock } = this.#o
     const ends = roster
       .silences(channelId)
-      .flatMap((each) => (matches(each, senderIdOf(alarm), alarm.alarmKey) ? each.until : []))
+      .flatMap((each) => (matches(each, subjectOf(alarm)) ? each.until : []))
     return ends.length > 0 && Math.max(...ends) > clock.now() ? Math.max(...ends) : null
   }
 

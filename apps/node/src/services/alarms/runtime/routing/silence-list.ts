@@ -4,8 +4,8 @@ import type { Part } from '../../../../data/part.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { managesAlarms } from '../../../../state/alarm-policy.ts'
 import { admitReader, mayRead } from '../../../../state/conversation.ts'
-import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
-import { matches } from '../../../../state/duty/silences.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
+import { matches, mayShelve, subjectOf } from '../../../../state/duty/silences.ts'
 import { demandDevice } from '../../../identity/auth/device-policy.ts'
 import type { Roster } from '../../duty/roster.ts'
 import type { AlarmBoard } from '../alarm-board.ts'
@@ -37,23 +37,25 @@ export class SilenceList implements Part, SilencesApi {
         : [admitReader(directory.findChannel(channel), me)]
     const silences = channels.flatMap((each) =>
       me && mayRead(each, me.no) && each.archivedAt === null
-        ? this.#views(each, managesAlarms(each, { ...me, role: caller.role }))
+        ? this.#views(each, { ...me, role: caller.role })
         : [],
     )
     return { silences: silences.sort((a, b) => a.until - b.until) }
   }
 
-  #views(channel: ChannelRecord, canEnd: boolean): SilenceView[] {
+  #views(channel: ChannelRecord, person: PersonRecord): SilenceView[] {
     const { directory, roster, clock, liveAlarms } = this.#o
     const now = clock.now()
     return roster
       .silences(channel.id)
       .filter(({ until }) => until > now)
       .map((silence) => {
-        const { id, key, reason, at, until } = silence
+        const { id, key, reason, at, until, shelved } = silence
+        const canEnd = shelved ? mayShelve(directory, { channel, person }) : managesAlarms(channel, person)
         const source = directory.people.get(silence.source ?? '')
         const open = [...liveAlarms.open.values()].filter(
-          ({ ref, alarm }) => ref.channel === channel.id && matches(silence, ref.from, alarm.alarmKey),
+          ({ ref, alarm, routing }) =>
+            ref.channel === channel.id && !routing.isHeard && matches(silence, subjectOf(alarm)),
         )
         return {
           ...{
@@ -68,6 +70,7 @@ export class SilenceList implements Part, SilencesApi {
           },
           source: source ? { id: source.id, name: source.name, displayName: source.displayName } : null,
           by: directory.people.get(silence.by)?.displayName ?? '',
+          ...(shelved && { shelved }),
           remainingMs: until - now,
           openAlarms: open.length,
         }

@@ -9,7 +9,7 @@ import {
   type Audience,
   newAlarm,
   type Rules,
-} from './alarm.ts'
+} from '../alarm.ts'
 
 /** From this many open alarms of one sender in one channel on, a further one may join one of them. */
 export const maxOpenAlarms = 20
@@ -31,7 +31,7 @@ function alarmToJoin(source: AlarmSource, message: AlarmMessage): Alarm | undefi
   )
 }
 
-export class LegacyRules implements Rules {
+export class Rules030 implements Rules {
   readonly #store: AlarmStore
   readonly #audience: Audience
 

@@ -1,0 +1,123 @@
+/** The rules that decide what a source's input does. docs/concepts/alarms.md explains them to staff. */
+import * as z from 'zod'
+import { limits } from './limits.ts'
+import { lineSchema, priorities, prioritySchema } from './names.ts'
+import { ackRequestSchema } from './operations.ts'
+
+export const sourceRuleLimits = {
+  /** A source's own rules. */
+  rules: 100,
+  presets: 20,
+  /** Of 1 rule. */
+  phrases: 4,
+  fields: 8,
+  /** Of 1 field. */
+  values: 30,
+  /** Of a phrase, a field's name or value, and a key. */
+  textLength: 100,
+  /** The latest inputs that a node keeps per source. */
+  inputs: 50,
+  inputTextLength: 4000,
+} as const
+
+/** The deadline of a rule that rings, unless the rule, the request or the source's alarm rule has one. */
+export const defaultDeadlineMs = 5 * 60_000
+
+export const ruleActions = ['ring', 'clear', 'post', 'ignore'] as const
+export type RuleAction = (typeof ruleActions)[number]
+
+/** `low`: a syslog message below warning. */
+export const severities = ['low', ...priorities] as const
+export type Severity = (typeof severities)[number]
+
+const text = (name: string) =>
+  lineSchema(sourceRuleLimits.textLength).refine((value) => value !== '', `${name} must not be empty.`)
+
+/** All parts must hold. A rule without any matches every input. */
+const ruleCondition = z.strictObject({
+  /** Each phrase occurs in the text as whole words, in any case. */
+  contains: z.array(text('A phrase')).max(sourceRuleLimits.phrases).optional(),
+  /** Each field has 1 of its values, in any case. Without values, the field only has to be present. */
+  fields: z
+    .array(
+      z.strictObject({
+        name: text("A field's name"),
+        values: z.array(text("A field's value")).max(sourceRuleLimits.values),
+      }),
+    )
+    .max(sourceRuleLimits.fields)
+    .optional(),
+  minSeverity: z.enum(severities).optional(),
+})
+
+const ringOptions = ['priority', 'ack', 'repeats', 'readings', 'ringAgainMs', 'latching'] as const
+
+export const sourceRule = z
+  .strictObject({
+    when: ruleCondition,
+    do: z.enum(ruleActions),
+    /**
+     * Names the fault; default: the sender's key, or else the whole text. `{NAME}` stands for a field's value, and `{before}` and
+     * `{after}` for the rest of the line around the first phrase.
+     */
+    key: text('A key')
+      .refine(
+        (key) => !/[{}]/.test(key.replaceAll(/\{[^{}]+\}/g, '')),
+        'In a key, braces must enclose the name of a field, as in {host}.',
+      )
+      .optional(),
+    /** Default: the sender's. */
+    priority: prioritySchema.optional(),
+    ack: ackRequestSchema.optional(),
+    /** The source repeats its report while the fault is active, so a repeat does not ring a taken alarm. */
+    repeats: z.literal(true).optional(),
+    /** A changed text is a new reading of the same fault. It implies `repeats`. */
+    readings: z.literal(true).optional(),
+    /** With `repeats` or `readings`: a report rings again this long after the acknowledgement. Default: `defaultRingAgainMs`. */
+    ringAgainMs: z.int().min(1000).max(limits.ackDeadlineMs).optional(),
+    /** The alarm rings and escalates until it is acknowledged, even after its all-clear. */
+    latching: z.literal(true).optional(),
+  })
+  .refine(
+    (rule) => rule.do === 'ring' || ringOptions.every((name) => rule[name] === undefined),
+    'Only a rule that rings can have a priority, a deadline or options.',
+  )
+  .refine(
+    ({ ringAgainMs, repeats, readings }) => ringAgainMs === undefined || repeats || readings,
+    'A time to ring again needs the option repeats or readings.',
+  )
+export type SourceRule = z.infer<typeof sourceRule>
+
+/** A source's replicated settings, apart from its alarm rule. */
+export const sourceSettings = z.object({
+  rules: z
+    .array(sourceRule)
+    .max(sourceRuleLimits.rules, `A source can have at most ${sourceRuleLimits.rules} rules.`),
+  /** Names of presets, whose rules follow the source's own. */
+  presets: z.array(text("A preset's name")).max(sourceRuleLimits.presets),
+  /** An MQTT key names the same fault in every topic, as it does for a source that was created before 0.5.0. */
+  keysSpanTopics: z.boolean(),
+})
+export type SourceSettings = z.infer<typeof sourceSettings>
+
+export interface PresetRule extends SourceRule {
+  /** The format's own specification says so. The rule then identifies this input for every source, but makes none ring. */
+  always?: true
+}
+
+export interface Preset {
+  name: string
+  title: string
+  /** The protocols by which its sender reports. */
+  protocols: InputProtocol[]
+  rules: PresetRule[]
+}
+
+export type InputProtocol = 'webhook' | 'ntfy' | 'syslog' | 'snmp' | 'smtp' | 'mqtt'
+
+/** The rule that decided. Positions start at 1. */
+export type MatchedRule =
+  | { origin: 'source'; position: number }
+  | { origin: 'preset'; preset: string; position: number }
+  /** No rule matched. `sender`: the input itself asks for acknowledgement or is an all-clear. */
+  | { origin: 'sender' | 'alarm-rule' | 'default' }
