@@ -8,6 +8,7 @@ import type { Secret } from '../config/secrets.ts'
 import type { Clock } from '../platform/clock.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { TimeSlices } from '../platform/time-slices.ts'
+import type { Submitter } from '../services/alarms/intake/submit.ts'
 import type { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import type { Files } from '../services/files/files.ts'
 import type { SiteFiles } from '../services/files/site/site-files.ts'
@@ -131,6 +132,8 @@ export interface HttpDependencies {
   }
   /** Absent in a worker process: the main process serves pagers. */
   pagerFeed?: PagerFeed
+  /** Absent in a worker process and at a gateway, which have no spool. */
+  submitter?: Pick<Submitter, 'submit'>
   /** An edge node's file cache. */
   site?: SiteFiles
   /** Takes over a WebSocket of the client protocol. */

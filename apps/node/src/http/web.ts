@@ -62,7 +62,15 @@ export interface WebOptions {
 export interface WebRoutes
   extends Pick<
     HttpDependencies,
-    'listeningSockets' | 'socketPath' | 'backups' | 'files' | 'site' | 'pagerFeed' | 'home' | 'isSiteMember'
+    | 'listeningSockets'
+    | 'socketPath'
+    | 'backups'
+    | 'files'
+    | 'site'
+    | 'pagerFeed'
+    | 'submitter'
+    | 'home'
+    | 'isSiteMember'
   > {
   /** Takes the lines of edge nodes. */
   edges?: Pick<EdgeLinks, 'accept'>

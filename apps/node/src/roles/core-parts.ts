@@ -5,10 +5,11 @@ import { presencePart } from '../gateway/presence-frames.ts'
 import { profilesPart } from '../gateway/profiles-part.ts'
 import { DutyAlerts } from '../services/alarms/duty/duty-alerts.ts'
 import { DutyService } from '../services/alarms/duty/duty-service.ts'
-import { Intake } from '../services/alarms/intake/intake.ts'
+import type { Intake } from '../services/alarms/intake/intake.ts'
 import type { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
 import { AlarmReportService } from '../services/alarms/report/alarm-report.ts'
+import { EquipmentService } from '../services/alarms/rules/equipment.ts'
 import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
@@ -66,6 +67,7 @@ interface RoleParts {
   fileCopies: Part | false
   backups: Backups
   pagerFeed: PagerFeed
+  intake: Intake
   edges: ReturnType<typeof edgesParts>['edges']
   isReachable: (nodeId: string) => boolean
 }
@@ -74,10 +76,9 @@ interface RoleParts {
 export function coreParts(
   shared: ReturnType<typeof sharedServices>,
   options: NodeRoleOptions,
-  { lost, files, fileCopies, backups, pagerFeed, edges, isReachable }: RoleParts,
+  { lost, files, fileCopies, backups, pagerFeed, intake, edges, isReachable }: RoleParts,
 ): (Part | false)[] {
   const { core } = shared
-  const intake = new Intake({ ...shared, uploads: files.nodeUploads })
   const nodeConfig = nodeConfigPart(shared, intake)
   return [
     new Timekeeper(core),
@@ -127,6 +128,7 @@ export function coreParts(
     files,
     fileCopies,
     intake,
+    new EquipmentService(shared),
     importsPart({ ...shared, files }),
     nodeConfig,
     devicesPart(shared),

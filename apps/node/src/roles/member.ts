@@ -12,6 +12,7 @@ import { makeAuthority } from '../data/authority.ts'
 import type { Membership } from '../data/membership.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { Intake } from '../services/alarms/intake/intake.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { addressRepair } from '../services/cluster/bootstrap/address-repair.ts'
 import { copiesPart } from '../services/cluster/copies/copies-part.ts'
@@ -99,7 +100,9 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     },
   })
   const pagerFeed = new PagerFeed(shared)
-  const web: Web = new Web(shared, { pagerFeed, listeningSockets, files, backups, edges })
+  const intake = new Intake({ ...shared, uploads: files.nodeUploads })
+  const { submitter } = intake
+  const web: Web = new Web(shared, { pagerFeed, submitter, listeningSockets, files, backups, edges })
   const pace = () => shared.overview.pace.latest
   const service = new MemberCluster({ ...shared, cluster, startedAt: clock.now(), pace, restart })
   const others = (hostHeader?: string) =>
@@ -113,7 +116,16 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const memberName = () => core.directory.nodes.get(folder.identity.nodeId)?.name
   const isReachable = (id: string) => cluster.attendance.isThere(id)
   parts.use([
-    ...coreParts(shared, options, { lost, files, backups, pagerFeed, edges, fileCopies, isReachable }),
+    ...coreParts(shared, options, {
+      lost,
+      files,
+      backups,
+      pagerFeed,
+      intake,
+      edges,
+      fileCopies,
+      isReachable,
+    }),
     updates,
     sites,
     new ClusterRollout({ core, cluster, machines, updates }),

@@ -6,6 +6,7 @@ import { holdsPart } from '../gateway/node-notices.ts'
 import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { Intake } from '../services/alarms/intake/intake.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { Bootstrap } from '../services/cluster/bootstrap/bootstrap.ts'
 import { copiesPart } from '../services/cluster/copies/copies-part.ts'
@@ -75,7 +76,17 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
   })
   const processes = processesPart(shared, copies)
   const pagerFeed = new PagerFeed(shared)
-  const web: Web = new Web(shared, { pagerFeed, listeningSockets, files, backups, edges, processes })
+  const intake = new Intake({ ...shared, uploads: files.nodeUploads })
+  const { submitter } = intake
+  const web: Web = new Web(shared, {
+    pagerFeed,
+    submitter,
+    listeningSockets,
+    files,
+    backups,
+    edges,
+    processes,
+  })
   const cluster = new SingleCluster({ ...shared, startedAt: clock.now(), restart })
   const list = [
     ...coreParts(shared, options, {
@@ -83,6 +94,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
       files,
       backups,
       pagerFeed,
+      intake,
       edges,
       fileCopies: false,
       isReachable: () => true,

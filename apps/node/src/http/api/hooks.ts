@@ -2,21 +2,22 @@
  * Messages by one plain request, for alarm systems and scripts: `POST /hooks/CHANNEL/TOKEN`, or `/hooks/CHANNEL` with the token
  * in the header. A cookie does not count here, so a page from elsewhere sends nothing in the name of who looks at it.
  *
- * 1. The token says whose budget this uses · 2. the body is read, within its bound · 3. the message is stored, or queued at an
- * edge node, and the answer says which.
+ * 1. The token says whose budget this uses · 2. the body is read, within its bound · 3. the report is submitted, and the answer
+ * says whether it is stored, queued at an edge node or ignored.
  */
+
 import { createHmac } from 'node:crypto'
 import { type IncomingMessage, STATUS_CODES } from 'node:http'
 import { refusalOf } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import type { MessagePost, PostedView } from '@holdfast/api/contract/messages'
-import { redactionMark } from '../../platform/credentials/redact.ts'
+import type { Receipt, Submission } from '../../services/alarms/intake/submit.ts'
 import { signatureHeader } from '../../services/messaging/tokens/webhook-client.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 import { keptOut } from '../errors.ts'
 import { gotifyAnswer } from '../hook-formats/gotify.ts'
+import { submissionOf } from '../hook-formats/hook-report.ts'
 import { type HookMessage, hookMessage } from '../hook-formats/message.ts'
 import type { Admission } from '../limits/admission.ts'
 import type { Routed } from '../proxy/onward.ts'
@@ -24,7 +25,6 @@ import { originOf, queryOf } from '../request.ts'
 import { methodAllowed } from '../server/answers.ts'
 import { type HookAddress, hookAddressOf } from './hook-address.ts'
 import type { HookRefusals } from './hook-refusals.ts'
-import type { HookRetries } from './hook-retries.ts'
 import { answerCall, type PlainCall } from './plain-call.ts'
 import { localPosts, urgentPosts } from './site-posts.ts'
 
@@ -35,7 +35,6 @@ export async function handleHook(
   admission: Admission,
   { request, response, path, onward }: Routed,
   refusals: HookRefusals,
-  retries: HookRetries,
 ): Promise<void> {
   const address = hookAddressOf(request, path.slice(hooksPrefix.length))
   const { channel, token } = address
@@ -58,26 +57,8 @@ export async function handleHook(
     ...(address.isGotify && { errorAnswer: gotifyError }),
     work: async (caller, bytes) => {
       const message = await messageOf(request, address, bytes)
-      const { sourceId, post, gotify } = message
-      if (gotify !== undefined) return gotifyAnswer(await postMessage(dependencies, message, caller), gotify)
-      if (sourceId === undefined || post.id === undefined) return postMessage(dependencies, message, caller)
-      return retries.post({
-        source: JSON.stringify([caller.personId, channel, sourceId]),
-        // Readers see the message's id, and could try every PIN against a plain hash of the request.
-        digest: post.text.includes(redactionMark)
-          ? createHmac('sha256', token ?? '')
-              .update(post.id)
-              .digest('base64url')
-          : post.id,
-        post: (id) => postMessage(dependencies, message, caller, id),
-        storedAt: async (duplicate) =>
-          (
-            await dependencies.services.messages.sent(
-              { channel: duplicate.channel, id: duplicate.id },
-              caller,
-            )
-          )?.at,
-      })
+      const answer = await postMessage(dependencies, message, caller, token ?? '')
+      return message.gotify === undefined ? answer : gotifyAnswer(answer, message.gotify)
     },
   })
 }
@@ -97,14 +78,25 @@ const isProbe = (request: IncomingMessage): boolean =>
 
 async function postMessage(
   dependencies: HttpDependencies,
-  { post, isTruncated, fallbacks: [next, ...fallbacks] = [] }: HookMessage,
+  message: HookMessage,
   caller: Caller,
-  id: string | undefined = post.id,
-): Promise<PostedView & { ok: true; truncated?: true }> {
+  token: string,
+): Promise<Receipt & { ok: true }> {
+  const { post, facts, sourceId, isTruncated, fallbacks: [next, ...fallbacks] = [] } = message
+  const submission: Submission = { ...submissionOf(post, facts), protocol: 'webhook' }
+  // Readers see the message's id, and could try every PIN against a plain hash of the request.
+  if (sourceId !== undefined)
+    Object.assign(submission, {
+      sourceId,
+      id: undefined,
+      digest: createHmac('sha256', token)
+        .update(post.id ?? '')
+        .digest('base64url'),
+    })
   try {
     // Slack clients treat a JSON answer without `ok` as a failure.
     return {
-      ...(await postAs(dependencies, { ...post, id }, caller)),
+      ...(await submitAs(dependencies, submission, caller)),
       ok: true,
       ...(isTruncated && { truncated: true }),
     }
@@ -112,21 +104,23 @@ async function postMessage(
     // After a temporary failure the sender retries with all options, and the message may already be stored.
     const status = error instanceof HoldfastError ? errorStatus[error.code] : 500
     if (next === undefined || status === 429 || status >= 500) throw error
-    return postMessage(dependencies, { ...next, fallbacks }, caller, id)
+    return postMessage(dependencies, { ...message, ...next, fallbacks }, caller, token)
   }
 }
 
-export async function postAs(
+export async function submitAs(
   dependencies: HttpDependencies,
-  post: MessagePost,
+  submission: Submission,
   caller: Caller,
-): Promise<PostedView> {
+): Promise<Receipt> {
+  const { submitter, refusedPosts } = dependencies
   // The token may have been revoked while the body came.
   const lapse = dependencies.lapseOf(caller)
   if (lapse !== null) throw lapse
-  const posted = await dependencies.services.messages.post(post, caller)
-  dependencies.refusedPosts?.accepted(caller.personId)
-  return posted
+  if (submitter === undefined) throw new HoldfastError('no-quorum', 'This gateway cannot reach the core.')
+  const receipt = await submitter.submit(submission, caller)
+  refusedPosts?.accepted(caller.personId)
+  return receipt
 }
 
 /** The program whose token it is. @throws HoldfastError why it may not come in */

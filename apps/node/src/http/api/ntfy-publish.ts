@@ -2,9 +2,11 @@
  * ntfy's publish requests, for tools with an ntfy integration: `PUT|POST /TOPIC`, `PUT|POST /` with JSON, and
  * `GET /TOPIC/publish`. The topic is a channel, and the credential a program's token. They take the same steps as a webhook.
  */
+
 import type { IncomingMessage } from 'node:http'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { HttpDependencies } from '../dependencies.ts'
+import { submissionOf } from '../hook-formats/hook-report.ts'
 import { hasTextBesideBody, ntfyPublication, PublishError, topicIn } from '../hook-formats/ntfy.ts'
 import type { Admission } from '../limits/admission.ts'
 import { httpBounds } from '../limits/bounds.ts'
@@ -14,7 +16,7 @@ import { discardedBody, queryOf } from '../request.ts'
 import { isForeign } from '../server/other-pages.ts'
 import { gotifyKeyHeader } from './hook-address.ts'
 import type { HookRefusals } from './hook-refusals.ts'
-import { bodyLimit, hooksPrefix, postAs, postingProgram } from './hooks.ts'
+import { bodyLimit, hooksPrefix, postingProgram, submitAs } from './hooks.ts'
 import { answerCall } from './plain-call.ts'
 import { localPosts, urgentPosts } from './site-posts.ts'
 
@@ -80,12 +82,13 @@ export async function handlePublish(
           : error,
       ),
     work: async (caller, bytes) => {
-      const { post, echo } = ntfyPublication({
+      const { post, facts, echo } = ntfyPublication({
         topic,
         bytes: bytes === discardedBody ? null : bytes,
         ...parameters,
       })
-      const { id, at } = await postAs(dependencies, post, caller)
+      const { id: defaultId, ...submission } = submissionOf(post, facts)
+      const { id, at } = await submitAs(dependencies, { ...submission, defaultId, protocol: 'ntfy' }, caller)
       return { id, time: Math.floor(at / 1000), event: 'message', ...echo }
     },
   })

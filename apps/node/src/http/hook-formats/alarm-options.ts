@@ -35,14 +35,22 @@ export function alarmFieldsOf(options: Fields, source: Omit<Notification, 'text'
   const ack = options.ack === undefined ? undefined : ackOf(options)
   const isClear = options.clear !== undefined && flagOf(options.clear)
   if (ack === undefined && !isClear) return {}
-  const key = textIn(options.key) || source.key
+  const { key, occurrence } = faultOf(options, source)
   if (isClear && !key) throw refusal('clear: An all-clear needs the key of its alarm, such as key=pump-3.')
-  const keyed = key ? { alarmKey: shortKey(key) } : {}
-  if (isClear || source.level === 'resolved') return key ? { ...keyed, allClear: true } : {}
-  const occurrence = textIn(options.occurrence) || source.occurrence
-  return source.isInformational
-    ? {}
-    : { ...keyed, ack, ...(occurrence && { occurrence: shortKey(occurrence) }) }
+  if (isClear || source.level === 'resolved') return key ? { alarmKey: key, allClear: true } : {}
+  return { ...(key && { alarmKey: key }), ack, ...(occurrence && { occurrence }) }
+}
+
+/** The request's options override its format's. */
+export function faultOf(
+  options: Fields,
+  source: Omit<Notification, 'text'> = {},
+): Pick<Notification, 'key' | 'occurrence'> {
+  const [key, occurrence] = [
+    textIn(options.key) || source.key,
+    textIn(options.occurrence) || source.occurrence,
+  ]
+  return { ...(key && { key: shortKey(key) }), ...(occurrence && { occurrence: shortKey(occurrence) }) }
 }
 
 /**

@@ -2,8 +2,16 @@
 
 import type { PostedView } from '@holdfast/api/contract/messages'
 import type { Priority } from '@holdfast/api/contract/names'
-import { type Fields, fieldsIn, highest, joined, type Notification, textIn } from './notification.ts'
-import { fieldsText, levelOf } from './unknown-json.ts'
+import {
+  type Fields,
+  fieldsIn,
+  highest,
+  joined,
+  labelPriority,
+  type Notification,
+  textIn,
+} from './notification.ts'
+import { fieldsText } from './unknown-json.ts'
 
 /** Extras in these namespaces instruct Gotify's own apps. */
 const isForApps = (name: string): boolean => /^(client|android|ios|web)::/.test(name)
@@ -40,9 +48,8 @@ export function gotifyMessage(body: Fields, isGotify: boolean): Notification | n
       ...extraEntries.filter(([name]) => !isForApps(name)),
     ]),
   ])
-  const named = levelOf(body)
-  const level = named === 'resolved' || !isNumber ? named : highest([named, priorityFor(Number(priority))])
-  return { text, level, ...(isMarkdown && { format: 'markdown' }) }
+  const level = highest([labelPriority(body), isNumber ? priorityFor(Number(priority)) : undefined])
+  return { text, level, fields: { title: textIn(title) }, ...(isMarkdown && { format: 'markdown' }) }
 }
 
 /** Adds the fields of Gotify's answer, whose `id` is a number. */

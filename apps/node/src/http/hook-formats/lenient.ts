@@ -43,11 +43,9 @@ export function lenientDrafts(
     const offered = Object.fromEntries(Object.entries(fields).filter(([name]) => !ignored.includes(name)))
     const inBody = validOptionsIn(offered)
     const { alarm, applied } = alarmOf(query, 'text' in offered ? offered : {}, rendered)
-    const isResolved = rendered.level === 'resolved'
-    // `state=closed` may well be a device's alarm, so only a certain recovery is exempt from the URL's priority.
-    const floor =
-      alarm.allClear || (isResolved && rendered.isKnownFormat) ? undefined : urlPriority(query, alarm)
-    const implied = isResolved || alarm.allClear ? undefined : alarm.ack ? 'urgent' : rendered.level
+    const isRecovery = alarm.allClear || rendered.level === 'resolved'
+    const floor = isRecovery ? undefined : urlPriority(query, alarm)
+    const implied = isRecovery ? undefined : alarm.ack ? 'urgent' : rendered.level
     const priority = highest([priorityOf(floor), priorityOf(inBody.priority)]) ?? floor ?? implied
     applied.push(...Object.keys(inBody).filter((name) => name !== 'priority' || inBody.priority === priority))
     const unused = (rendered.omitted ?? [])

@@ -1,16 +1,26 @@
 /** Turns a webhook request into a message: 1. decode the body · 2. render its format · 3. apply the options · 4. validate. */
+
 import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { type MessagePost, messagePost } from '@holdfast/api/contract/messages'
 import { redactBody } from '../../platform/credentials/redact.ts'
-import { alarmFieldsOf, alarmOptionsIn, areValidAlarmOptions, foreignAlarmOptions } from './alarm-options.ts'
+import {
+  alarmFieldsOf,
+  alarmOptionNames,
+  alarmOptionsIn,
+  areValidAlarmOptions,
+  faultOf,
+  foreignAlarmOptions,
+} from './alarm-options.ts'
 import { type Body, decodeBody } from './body.ts'
 import { isGotifyPriority } from './gotify.ts'
+import type { HookFacts } from './hook-report.ts'
 import { type Draft, lenientDrafts } from './lenient.ts'
 import { type Fields, fieldsIn, formatOf, highest, isFields, priorityOf } from './notification.ts'
 import { optionsOf, urlPriority, validOptionsIn } from './post-options.ts'
 import { isNative, render } from './render.ts'
+import { fieldsText } from './unknown-json.ts'
 
 export interface HookRequest {
   channel: string
@@ -24,13 +34,16 @@ export interface HookRequest {
 export interface HookMessage {
   post: MessagePost
   isTruncated: boolean
+  facts: HookFacts
   /** The message with fewer options, to try in order if the node refuses it. */
-  fallbacks?: HookMessage[]
+  fallbacks?: Finished[]
   /** The `id` in the body, where it may name a device rather than a message. `post.id` is then a hash of the request. */
   sourceId?: string
   /** The fields of a Gotify request, which its answer repeats. */
   gotify?: Fields
 }
+
+type Finished = Pick<HookMessage, 'post' | 'isTruncated'>
 
 const truncationMark = '\n[truncated]'
 
@@ -81,29 +94,44 @@ function messageOf(
     // A form without the field `text` arrives here, as does JSON that is not declared as such.
     const shown = body.text === '' ? text : redactBody(text)
     const draft = { ...options, ...alarm, channel, text: shown }
-    return shown === text ? { post: validated(draft), isTruncated: false } : finished(draft)
+    const message = shown === text ? { post: validated(draft), isTruncated: false } : finished(draft)
+    return { ...message, facts: faultOf(alarmOptionsIn(inQuery)) }
   }
   const withUrlText = (json: unknown) =>
     isFields(json) && 'text' in inQuery ? { text: inQuery.text, ...json } : json
   const value = withUrlText(body.value)
+  const {
+    text: rendered,
+    omitted = [],
+    ...notification
+  } = render(value, { ...(body.kind === 'lenient' && body), isGotify })
   if (body.kind === 'lenient') {
+    const facts = { ...notification, ...faultOf(alarmOptions(inQuery, fieldsIn(value)), notification) }
     const [draft, ...fallbacks] = lenientDrafts({ ...body, value, isGotify }, inQuery, channel)
-    return { ...finished(draft), fallbacks: fallbacks.map(finished), ...sourceOf(fieldsIn(value)) }
+    return { ...finished(draft), facts, fallbacks: fallbacks.map(finished), ...sourceOf(fieldsIn(value)) }
   }
-  const notification = render(value, { isGotify })
   const { level } = notification
   const inBody = bodyOptions(fieldsIn(value), bytes)
   const options = { ...optionsOf(inQuery), ...inBody }
-  const alarm = alarmFieldsOf(alarmOptions(inQuery, fieldsIn(value)), notification)
+  const alarmOptionsUsed = alarmOptions(inQuery, fieldsIn(value))
+  const alarm = alarmFieldsOf(alarmOptionsUsed, notification)
   // The URL is the same for a monitor's alerts and its recoveries, so its priority applies only to the alerts.
   const isRecovery = level === 'resolved' || alarm.allClear
   const floor = isNative(fieldsIn(value)) ? undefined : priorityOf(urlPriority(inQuery, alarm))
   const asked = floor ? highest([floor, priorityOf(inBody.priority)]) : options.priority
   const priority = isRecovery ? inBody.priority : (asked ?? (alarm.ack ? 'urgent' : level))
   // Only the text uses the literal numbers: as a key, an ID or a status, 1.0 equals 1.
-  const { text } = body.literal === undefined ? notification : render(withUrlText(body.literal), { isGotify })
+  const literal = body.literal === undefined ? undefined : withUrlText(body.literal)
+  const text = literal === undefined ? rendered : render(literal, { isGotify }).text
   const message = finished({ ...options, ...alarm, ...formatOf(notification), priority, channel, text })
-  return isNative(fieldsIn(value)) ? message : { ...message, ...sourceOf(fieldsIn(value)) }
+  const facts = { ...notification, ...faultOf(alarmOptionsUsed, notification) }
+  if (isNative(fieldsIn(value))) return { ...message, facts }
+  const shown = fieldsIn(literal ?? value)
+  const isApplied = (name: string) =>
+    (name !== 'id' && name in inBody) ||
+    (alarmOptionNames.some((each) => each === name) && alarmOptionsUsed[name] === fieldsIn(value)[name])
+  const details = fieldsText(omitted.filter((name) => !isApplied(name)).map((name) => [name, shown[name]]))
+  return { ...message, facts: { ...facts, details: fitted(details).text }, ...sourceOf(fieldsIn(value)) }
 }
 
 function sourceOf(body: Fields): Pick<HookMessage, 'sourceId'> {
@@ -111,7 +139,7 @@ function sourceOf(body: Fields): Pick<HookMessage, 'sourceId'> {
   return typeof id === 'string' ? { sourceId: id } : {}
 }
 
-function finished(draft: Draft): HookMessage {
+function finished(draft: Draft): Finished {
   const { text, isTruncated } = fitted(draft.text)
   return { post: validated({ ...draft, text }), isTruncated }
 }

@@ -1,6 +1,7 @@
 /** The native webhook bodies of Alertmanager, Grafana and Uptime Kuma. Each reader returns null for another sender's body. */
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
+import { maxFaultMembers } from '@holdfast/api/contract/operations'
 import {
   type Fields,
   fieldsIn,
@@ -43,7 +44,35 @@ export function alertGroup(body: Fields): Notification | null {
     : joined([joined([heading, note]), ...alerts.map(({ text }) => text)], '\n\n')
   const text =
     fits(whole) || alerts.length === 1 ? whole : shortList(joined([heading, note]), alerts, firing.length)
-  return { text, level, key, occurrence }
+  // The labels of the most important alert. A rule's `severity` must not describe a group with a worse one.
+  const labels = hidesFiring || omitted > 0 ? {} : Object.fromEntries(publicEntries(alerts[0]?.labels ?? {}))
+  const fields = { ...labels, format: 'alertmanager', status: level === 'resolved' ? 'resolved' : 'firing' }
+  return { text, level, key, occurrence, fields, ...membersOf(alerts, omitted > 0 ? text : undefined) }
+}
+
+const shortHash = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('base64url').slice(0, 11)
+
+/** @param partialText the text of a group whose alerts are not all listed, which then counts as its only member */
+function membersOf(
+  alerts: readonly Alert[],
+  partialText: string | undefined,
+): Pick<Notification, 'members' | 'resolved'> {
+  const nameOf = ({ labels }: Alert) => shortHash(publicEntries(labels).sort())
+  const [firing, resolved] = [false, true].map((is) =>
+    alerts.filter(({ level }) => (level === 'resolved') === is),
+  ) as [Alert[], Alert[]]
+  if (partialText !== undefined || alerts.length > maxFaultMembers)
+    return {
+      members: [['', shortHash([partialText, firing.map((alert) => [nameOf(alert), alert.startsAt])])]],
+    }
+  return {
+    members: firing.map((alert) => [
+      nameOf(alert),
+      Date.parse(alert.startsAt) > 0 ? Date.parse(alert.startsAt).toString(36) : '',
+    ]),
+    resolved: resolved.map(nameOf),
+  }
 }
 
 interface Alert extends Notification {
@@ -152,17 +181,17 @@ export function grafanaLegacy(body: Fields): Notification | null {
     textIn(body.ruleUrl),
   ])
   const key = `grafana ${textIn(body.ruleId) || textIn(body.ruleName)}`
-  if (state === 'ok') return { text, level: 'resolved', key }
-  if (state !== 'alerting' && state !== 'no_data') return { text, level: 'normal', isInformational: true }
-  return { text, level: labelPriority(tags) ?? 'high', key }
+  const fields = { ...Object.fromEntries(publicEntries(tags)), format: 'grafana-legacy', state }
+  if (state === 'ok') return { text, level: 'resolved', key, fields }
+  const isFault = state === 'alerting' || state === 'no_data'
+  return { text, level: isFault ? (labelPriority(tags) ?? 'high') : 'normal', key, fields }
 }
 
-/** By heartbeat status: down, up, pending, maintenance. */
-const heartbeatLevels = new Map<string, Notification['level']>([
-  ['0', 'high'],
-  ['1', 'resolved'],
-  ['2', 'normal'],
-  ['3', 'normal'],
+const heartbeatStates = new Map<string, [status: string, level: Notification['level']]>([
+  ['0', ['down', 'high']],
+  ['1', ['up', 'resolved']],
+  ['2', ['pending', 'normal']],
+  ['3', ['maintenance', 'normal']],
 ])
 
 /**
@@ -173,11 +202,12 @@ export function uptimeKuma(body: Fields): Notification | null {
   if (!('heartbeat' in body && 'monitor' in body && 'msg' in body)) return null
   const [heartbeat, monitor] = [fieldsIn(body.heartbeat), fieldsIn(body.monitor)]
   const text = textIn(body.msg) || labelled(textIn(monitor.name), textIn(heartbeat.msg))
-  const level = heartbeatLevels.get(textIn(heartbeat.status))
-  if (level === undefined) return { text }
+  const [status, level] = heartbeatStates.get(textIn(heartbeat.status)) ?? []
+  if (status === undefined) return { text }
+  const fields = { format: 'uptime-kuma', status, monitor: textIn(monitor.name) }
   const key = `uptime-kuma ${textIn(monitor.id) || textIn(heartbeat.monitorID) || textIn(monitor.name)}`
-  if (level !== 'high') return { text, level, key, isInformational: level === 'normal' }
+  if (level !== 'high') return { text, level, key, fields }
   const tags = listIn(monitor.tags).map(fieldsIn)
   const tagged = highest(tags.map(({ name, value }) => labelPriority({ [textIn(name)]: value })))
-  return { text, level: tagged ?? level, key }
+  return { text, level: tagged ?? level, key, fields }
 }

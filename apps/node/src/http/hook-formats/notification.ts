@@ -1,22 +1,23 @@
 /** The result of reading a sender's JSON, and the helpers that all formats share. */
+
 import type { Priority } from '@holdfast/api/contract/names'
+import type { Report } from '../../services/alarms/rules/report.ts'
 
 export type Fields = Record<string, unknown>
 
-export interface Notification {
+export interface Notification extends Pick<Report, 'fields' | 'members' | 'resolved'> {
   text: string
   format?: 'markdown'
-  /** `resolved`: the notification reports a recovery. Absent: the sender gave no severity. */
+  /** `resolved`: the format's specification says that this is a recovery. Absent: the sender gave no severity. */
   level?: Priority | 'resolved' | undefined
   /** The monitor's name for the condition, equal in an alert and its recovery. */
   key?: string | undefined
   /** Equal in the notifications about one period of the condition. */
   occurrence?: string | undefined
-  /** The monitor reports neither a problem nor a recovery, so nobody is asked to acknowledge. */
-  isInformational?: boolean
 }
 
-export const formatOf = ({ format }: Notification): Pick<Notification, 'format'> => (format ? { format } : {})
+export const formatOf = ({ format }: Pick<Notification, 'format'>): Pick<Notification, 'format'> =>
+  format ? { format } : {}
 
 /** Nested values below this depth are not rendered. */
 export const maxDepth = 16

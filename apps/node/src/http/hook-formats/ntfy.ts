@@ -1,14 +1,17 @@
 /** Turns an ntfy publish request into a message. The format is that of https://docs.ntfy.sh/publish/. */
+
 import { isUtf8 } from 'node:buffer'
 import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 import { decodeText } from '@holdfast/api/client/text-file'
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagePost } from '@holdfast/api/contract/messages'
+import type { Priority } from '@holdfast/api/contract/names'
 import { parseJson } from '../../platform/parse-json.ts'
 import { decodeLegacyText } from '../../services/alarms/intake/legacy-text.ts'
-import { alarmFieldsOf, alarmOptionsIn } from './alarm-options.ts'
+import { alarmFieldsOf, alarmOptionsIn, faultOf } from './alarm-options.ts'
 import { literalJson } from './body.ts'
+import type { HookFacts } from './hook-report.ts'
 import { fitted, validated } from './message.ts'
 import { type Fields, isFields, joined, labelled, textIn } from './notification.ts'
 
@@ -23,6 +26,7 @@ export interface PublishRequest {
 
 export interface Publication {
   post: MessagePost
+  facts: HookFacts
   /** The fields of ntfy's answer that repeat the request. */
   echo: Fields
 }
@@ -101,7 +105,12 @@ export function ntfyPublication(request: PublishRequest): Publication {
     ...(click && { click }),
     ...(isMarkdown && { content_type: 'text/markdown' }),
   }
-  return { post, echo }
+  const facts: HookFacts = {
+    ...faultOf(alarmOptionsIn(fields)),
+    fields: { title, message },
+    level: priorityFor(number ?? 3),
+  }
+  return { post, facts, echo }
 }
 
 /** Whether the headers or the URL have a text, or declare the body a file. */
@@ -110,7 +119,7 @@ export function hasTextBesideBody(request: Pick<PublishRequest, 'headers' | 'que
   return Boolean(message || title || filename)
 }
 
-const priorityFor = (number: number) => (number === 5 ? 'urgent' : number === 4 ? 'high' : 'normal')
+const priorityFor = (number: number): Priority => (number === 5 ? 'urgent' : number === 4 ? 'high' : 'normal')
 
 function priorityNumberOf(value: unknown): number | undefined {
   const word = textIn(value).toLowerCase()

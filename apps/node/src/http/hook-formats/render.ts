@@ -3,15 +3,13 @@ import { messagePost } from '@holdfast/api/contract/messages'
 import { alarmOptionNames } from './alarm-options.ts'
 import { gotifyMessage } from './gotify.ts'
 import { alertGroup, grafanaLegacy, uptimeKuma } from './monitors.ts'
-import { type Fields, isFields, listIn, type Notification, textIn } from './notification.ts'
+import { type Fields, isFields, labelPriority, listIn, type Notification, textIn } from './notification.ts'
 import { hasSlackFields, loneText, slackFields, slackMessage } from './slack.ts'
-import { levelOf, unknownJson } from './unknown-json.ts'
+import { unknownJson } from './unknown-json.ts'
 
 export interface Rendered extends Notification {
   /** Top-level fields that are neither in the text nor part of the sender's format. */
   omitted?: string[]
-  /** The format defines `level`; otherwise it is guessed from field names. */
-  isKnownFormat?: boolean
 }
 
 /** The format that the request itself indicates. */
@@ -28,20 +26,19 @@ export function render(value: unknown, { isSlack = false, isGotify = false }: Di
     // A device may have its own `username` or `channel`.
     const isKnownFormat = isSlack || [value.attachments, value.blocks].flatMap(listIn).some(isFields)
     const known = isKnownFormat ? [...slackFields, 'channel'] : []
-    return { ...slack, isKnownFormat, omitted: omitted.filter((name) => !known.includes(name)) }
+    return { ...slack, omitted: omitted.filter((name) => !known.includes(name)) }
   }
   const monitor = alertGroup(value) ?? grafanaLegacy(value) ?? uptimeKuma(value)
   // A Microsoft Teams card keeps its title and facts outside `text`.
   if (value['@type'] === 'MessageCard') return unknownJson(value)
   if (typeof value.text === 'string' && (textIn(value.text) !== '' || isNative(value)))
     return {
-      ...(monitor === null ? { omitted } : { ...monitor, isKnownFormat: true }),
+      ...(monitor ?? { omitted }),
       text: loneText(value.text),
-      level: monitor?.level ?? (isNative(value) ? undefined : levelOf(value)),
+      level: monitor?.level ?? (isNative(value) ? undefined : labelPriority(value)),
     }
   if (typeof value.text === 'number') return { text: String(value.text), omitted }
-  if (monitor !== null) return { ...monitor, isKnownFormat: true }
-  return gotifyMessage(value, isGotify) ?? unknownJson(value)
+  return monitor ?? gotifyMessage(value, isGotify) ?? unknownJson(value)
 }
 
 /** Whether the body has only the fields of Holdfast's own format. A `key` without `ack` or `clear` belongs to another format. */

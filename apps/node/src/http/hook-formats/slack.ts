@@ -45,7 +45,14 @@ export function slackMessage(body: Fields): Notification | null {
   const shown = new Set(content.split('\n'))
   const isRepeated = lead.split('\n').every((line) => shown.has(line))
   const text = joined([isRepeated ? '' : lead, content])
-  return text === '' ? null : { text, level: highest(attachments.map(levelOf)) }
+  // The default titles of Alertmanager and Grafana state a recovery. A colour does not: some senders use green for everything.
+  const isResolved =
+    attachments.length > 0 && attachments.every(({ title }) => textIn(title).startsWith('[RESOLVED'))
+  const level = isResolved ? 'resolved' : highest(attachments.map(levelOf))
+  const { title, color } = attachments[0] ?? {}
+  return text === ''
+    ? null
+    : { text, level, fields: { format: 'slack', title: markup(title), color: textIn(color) } }
 }
 
 function attachmentText(attachment: Fields): string {
@@ -147,7 +154,7 @@ function levelOf(attachment: Fields): Notification['level'] {
   const colour = colourLevel(textIn(attachment.color).toLowerCase())
   if (title.startsWith('[FIRING'))
     return firingLevel(title, textIn(attachment.text)) ?? fieldLevel(attachment) ?? 'high'
-  if (title.startsWith('[RESOLVED') || colour === 'resolved') return 'resolved'
+  if (title.startsWith('[RESOLVED')) return undefined
   return fieldLevel(attachment) ?? colour
 }
 
@@ -166,16 +173,14 @@ function firingLevel(title: string, text: string): Notification['level'] {
   return highest(listed) ?? highest(words.map(priorityOf))
 }
 
-/** Monitors use red for a failure and green for a recovery, in shades of their own. */
+/** Monitors use red for a failure, in shades of their own. */
 function colourLevel(colour: string): Notification['level'] {
   if (['danger', 'warning', 'red'].includes(colour)) return 'high'
-  if (['good', 'green'].includes(colour)) return 'resolved'
   const [, hex] = /^#?([\da-f]{6}|[\da-f]{3})$/.exec(colour) ?? []
   if (hex === undefined) return undefined
   const [red = 0, green = 0, blue = 0] = Buffer.from(
     hex.length === 3 ? hex.replace(/./g, '$&$&') : hex,
     'hex',
   )
-  if (red >= 128 && red > 1.6 * Math.max(green, blue)) return 'high'
-  return green > 1.3 * Math.max(red, blue) ? 'resolved' : undefined
+  return red >= 128 && red > 1.6 * Math.max(green, blue) ? 'high' : undefined
 }

@@ -1,4 +1,4 @@
-/** JSON of no known format, as one `path: value` line per value, with credentials redacted. */
+/** JSON of no known format, as one `path: value` line per value, with credentials redacted. Only a source's rules give its states a meaning. */
 import { limits } from '@holdfast/api/contract/limits'
 import {
   pairNameKeys,
@@ -20,11 +20,17 @@ import {
 
 /** Top-level fields that are shown first and without their names. */
 const headlines = ['title', 'subject', 'summary', 'text', 'message', 'msg', 'content', 'body']
-const recovered = ['resolved', 'recovered', 'recovery', 'ok', 'up', 'cleared', 'closed']
 
 export function unknownJson(value: unknown): Notification {
   const items: unknown[] = Array.isArray(value) ? value : [value]
-  return { text: limitedText(itemLines(items)), level: highest(items.map(levelOf)) }
+  const named = headlines
+    .map((name) => [name, fieldsIn(value)[name]])
+    .filter(([, text]) => typeof text === 'string')
+  return {
+    text: limitedText(itemLines(items)),
+    level: highest(items.map((item) => labelPriority(fieldsIn(item)))),
+    fields: Object.fromEntries(named),
+  }
 }
 
 /** One `name: value` line per value. Names may repeat. */
@@ -76,12 +82,4 @@ function* lines(path: string, value: unknown, depth: number, secrecy: Secrecy = 
 function secrecyIn(object: object, key: string, parent: Secrecy): Secrecy {
   const name = key === 'value' && pairNameKeys.map((each) => textIn(fieldsIn(object)[each])).find(Boolean)
   return name ? secrecyOfPair(name, parent) : secrecyOf(key, parent)
-}
-
-export function levelOf(item: unknown): Notification['level'] {
-  const fields = fieldsIn(item)
-  const isRecovery = [fields.status, fields.state].some((each) =>
-    recovered.includes(textIn(each).toLowerCase()),
-  )
-  return isRecovery ? 'resolved' : labelPriority(fields)
 }

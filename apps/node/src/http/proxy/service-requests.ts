@@ -12,7 +12,6 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Service } from '../../config/config.ts'
 import type { Processes } from '../../services/cluster/processes/processes.ts'
 import { apiPrefix } from '../api/api.ts'
-import { hooksPrefix } from '../api/hooks.ts'
 import { trpcPrefix } from '../api/trpc-http.ts'
 import { countElsewhere } from '../limits/open-connections.ts'
 import { decodePath, onwardHeaders } from '../request.ts'
@@ -127,7 +126,6 @@ const mixed = () =>
 /** The areas of the API that a request is about: one for each call. */
 function areasOf(path: string): string[] {
   if (path.startsWith(filesPrefix)) return ['files']
-  if (path.startsWith(hooksPrefix)) return ['messages']
   const prefix = [trpcPrefix, apiPrefix].find((each) => path.startsWith(each))
   const calls = prefix === undefined ? [] : decodePath(path.slice(prefix.length)).split(',')
   return calls.map((call) => call.split('.')[0] ?? '')

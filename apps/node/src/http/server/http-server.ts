@@ -11,7 +11,6 @@ import { Job } from '../../platform/jobs/job.ts'
 import { apiPrefix, handleApi } from '../api/api.ts'
 import { handleHeartbeat, isHeartbeatPath } from '../api/heartbeat.ts'
 import { HookRefusals } from '../api/hook-refusals.ts'
-import { HookRetries } from '../api/hook-retries.ts'
 import { handleHook, hooksPrefix } from '../api/hooks.ts'
 import { handlePublish, publishRouteOf } from '../api/ntfy-publish.ts'
 import { handleTrpc, trpcPrefix } from '../api/trpc-http.ts'
@@ -66,7 +65,6 @@ export class HttpServer implements AsyncDisposable {
   readonly #open: OpenConnections
   readonly #admission: Admission
   readonly #hookRefusals: HookRefusals
-  readonly #hookRetries: HookRetries
   readonly #counters = new HttpCounters()
   readonly #upgrades: Upgrades
   readonly #proxies: Proxies
@@ -90,7 +88,6 @@ export class HttpServer implements AsyncDisposable {
     const { maxConnections, maxConnectionsPerAddress } = dependencies.config
     const countsAddresses = maxConnectionsPerAddress > 0
     this.#hookRefusals = new HookRefusals(dependencies)
-    this.#hookRetries = new HookRetries(dependencies.clock)
     this.#admission = new Admission({
       budgets,
       clock,
@@ -333,7 +330,7 @@ export class HttpServer implements AsyncDisposable {
     }
     if (refusal) throw refusal
     if (path.startsWith(hooksPrefix))
-      return handleHook(this.#dependencies, this.#admission, call, this.#hookRefusals, this.#hookRetries)
+      return handleHook(this.#dependencies, this.#admission, call, this.#hookRefusals)
     if (path.startsWith(apiPrefix)) return handleApi(this.#dependencies, this.#admission, call)
     if (onward) {
       const site = path.startsWith(filesPrefix) ? this.#site : undefined

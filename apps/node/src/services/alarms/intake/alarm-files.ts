@@ -157,4 +157,5 @@ export const attachmentsLater = (alarm: SpooledAlarm): SpooledAlarm => ({
   ...{ id: newId('m'), kind: 'attachments', priority: 'normal', run: 'begins', storedIn: [] },
   text: `Attachments of: ${shortName(alarm.text)} …`,
   fingerprint: hashOf([alarm.fingerprint]),
+  terms: { fault: {}, isAlarmSource: false },
 })

@@ -1,46 +1,35 @@
-import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessageData } from '@holdfast/api/contract/message-data'
-import type { MessagePost, MessagesApi, PostedView } from '@holdfast/api/contract/messages'
+import type { MessagePost, PostedView } from '@holdfast/api/contract/messages'
 import { findByName } from '@holdfast/api/contract/name-text'
-import type Database from 'better-sqlite3'
 import type { Log } from '../../../log/log.ts'
-import type { Clock } from '../../../platform/clock.ts'
 import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
-import { deviceSession } from '../../../state/newest-token.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
 import type { Enclosure, Received, SpooledAlarm } from './alarm.ts'
 import { AlarmFiles, type AlarmUploads, deferred, type StoredAttachments } from './alarm-files.ts'
-import { type RuleContext, ruleFields } from './alarm-rule.ts'
-import { messageText, utcTime } from './alarm-text.ts'
+import { messageText } from './alarm-text.ts'
 import type { Drops } from './drops.ts'
 import { AlarmHistory } from './history/alarm-history.ts'
-import type { History, Lookup } from './history/entry.ts'
+import { type History, historyLimits, type Lookup } from './history/entry.ts'
 import { SiteHistory } from './history/site-history.ts'
+import { alarmFields, callerOf, delayNotes, inChannel, outdatedNote } from './message-fields.ts'
+import { RequestPoster, type RequestPosterOptions } from './request-poster.ts'
 import type { Journal } from './spool/journal.ts'
 
 const postLimits = {
-  /** An alarm that has waited this long shows its time of receipt. */
-  noteAfterMs: 10_000,
   /** Least time between 2 writes to the log that only verify a repeat. */
   verifyEveryMs: 100,
   /** From its receipt, a possible copy waits this long for the device's next alarm. */
   doubtMs: 500,
-  /** Ids tried for one alarm while other nodes keep storing alarms from the same address. */
-  attempts: 20,
 } as const
 
-export interface AlarmPosterOptions extends RuleContext {
-  db: Database.Database
+export interface AlarmPosterOptions extends RequestPosterOptions {
   log: Pick<Log, 'admit' | 'readIndex'>
   journal: Journal
-  messages: Pick<MessagesApi, 'post'>
   uploads: AlarmUploads
-  isEdge: boolean
   drops: Pick<Drops, 'add'>
-  clock: Pick<Clock, 'monotonic' | 'now'>
   sleep: (ms: number) => Promise<void>
 }
 
@@ -52,17 +41,18 @@ export interface Delivery {
   onStored: (channel: string) => void
 }
 
+type Addressed = Pick<Received, 'program' | 'to' | 'request'>
+
 /** Only a definite refusal drops an alarm. */
 export const isTemporary = (error: unknown): boolean =>
   !(error instanceof HoldfastError) || errorStatus[error.code] === 429 || errorStatus[error.code] >= 500
-
-const outdatedNote = 'This all-clear closes no alarm, because the fault may have returned after it.'
 
 /** Stores an alarm in its channels, unless it is a repeat. At an edge node, an alarm in the outbox counts as stored. */
 export class AlarmPoster {
   readonly #files: AlarmFiles
   readonly #o: AlarmPosterOptions
   readonly history: History
+  readonly requests: RequestPoster
   /** This node has applied everything that the cluster committed before this monotonic time. */
   #currentAt = Number.NEGATIVE_INFINITY
 
@@ -70,6 +60,7 @@ export class AlarmPoster {
     this.#files = new AlarmFiles(options)
     this.#o = options
     this.history = options.isEdge ? new SiteHistory(options) : new AlarmHistory(options)
+    this.requests = new RequestPoster(options, this.history)
   }
 
   appliedSeqs(alarm: SpooledAlarm): Record<string, number> {
@@ -83,7 +74,9 @@ export class AlarmPoster {
 
   /** As far as this node knows now. */
   isRepeat(delivery: Delivery): boolean {
-    return this.channelsOf(delivery.alarm).every(({ id }) => this.#lookUp(delivery, id).repeats !== null)
+    return this.channelsOf(delivery.alarm).every(
+      (channel) => this.#lookUp(delivery, channel).repeats !== null,
+    )
   }
 
   /** @throws if a channel does not have the alarm; a temporary failure takes precedence */
@@ -93,6 +86,11 @@ export class AlarmPoster {
     const isCurrent =
       this.#currentAt > Math.max(alarm.receivedAt, clock.monotonic() - postLimits.verifyEveryMs)
     if (this.#isCluster && !isCurrent) await this.#catchUp()
+    const { request } = alarm
+    if (request !== undefined) {
+      const hasPosted = await this.requests.postSpooled({ ...alarm, request }, delivery.queue().slice(1))
+      return { hasPosted, hasDeferredFiles: false }
+    }
     let uploading: Promise<StoredAttachments> | undefined
     const attachments = () => (uploading ??= this.#files.store(delivery, callerOf(alarm)))
     const errors: unknown[] = []
@@ -126,16 +124,18 @@ export class AlarmPoster {
   }
 
   /** The alarm's channels that this node has. */
-  channelsOf(alarm: Pick<Received, 'program' | 'to'>): ChannelRecord[] {
+  channelsOf(alarm: Addressed): ChannelRecord[] {
     return this.routeOf(alarm).channels
   }
 
   /** The program's assigned channels that the device names, or else all in which it may post. An edge node may know some only by name. */
-  routeOf({ program, to }: Pick<Received, 'program' | 'to'>): {
+  routeOf({ program, to, request }: Addressed): {
     channels: ChannelRecord[]
     unreplicated: string[]
   } {
     const { directory } = this.#o
+    const requested = request && directory.channels.get(request.channel)
+    if (request) return { channels: requested ? [requested] : [], unreplicated: [] }
     const local = assignedChannels(directory, program)
     const remote = directory.settings
       .get(`program.routes.${program.id}`)
@@ -154,8 +154,8 @@ export class AlarmPoster {
     return !this.#o.isEdge && this.#o.directory.nodes.size > 1
   }
 
-  #lookUp({ alarm, queue }: Delivery, channel: string): Lookup {
-    return this.history.lookUp(alarm, channel, queue())
+  #lookUp({ alarm, queue }: Delivery, channel: ChannelRecord): Lookup {
+    return this.history.lookUp(inChannel(this.#o, alarm, channel), channel.id, queue())
   }
 
   /** The data by which other nodes recognize their copies of the alarm. */
@@ -172,18 +172,19 @@ export class AlarmPoster {
   }
 
   async #postTo(
-    { id: channel, no: channelNo, lastAt }: ChannelRecord,
+    record: ChannelRecord,
     delivery: Delivery,
     attachments: () => Promise<StoredAttachments>,
   ): Promise<'stored' | 'truncated' | 'repeat'> {
     const { alarm, onStored } = delivery
+    const { id: channel, lastAt } = record
     const { clock, sleep, drops, isEdge } = this.#o
-    for (let attempt = 0; attempt < postLimits.attempts; attempt++) {
-      let lookup = this.#lookUp(delivery, channel)
+    for (let attempt = 0; attempt < historyLimits.attempts; attempt++) {
+      let lookup = this.#lookUp(delivery, record)
       const waitMs = alarm.receivedAt + postLimits.doubtMs - clock.monotonic()
       if (lookup.isDoubtful && waitMs > 0) {
         await sleep(waitMs)
-        lookup = this.#lookUp(delivery, channel)
+        lookup = this.#lookUp(delivery, record)
       }
       const { newId, repeats, isRelayed, isOutdated, latestAt = 0 } = lookup
       const isRepeat = repeats !== null
@@ -197,19 +198,23 @@ export class AlarmPoster {
       if (isRepeat) await sleep(Math.max(0, this.#currentAt + postLimits.verifyEveryMs - clock.monotonic()))
       const { ids, notes } = isRepeat ? { ids: [], notes: [] } : await attachments()
       const id = isRepeat ? repeats.id : newId
-      const ruled = ruleFields(this.#o, alarm, channelNo, lookup)
       const send = async (files: string[], ...more: string[]) => {
         const { text, isTruncated } = messageText({
           sender: senderOf(alarm, isRelayed),
           text: alarm.text,
           notes: [...notes, ...more, ...delayNotes(alarm, clock), ...(isOutdated ? [outdatedNote] : [])],
         })
+        const occasion = {
+          id,
+          isOutdated,
+          later: delivery.queue().slice(1),
+          isPlain: text === alarm.text && files.length === 0,
+        }
         const message = {
           channel,
           id,
           text,
-          priority: alarm.priority,
-          ...ruled,
+          ...alarmFields(this.#o, inChannel(this.#o, alarm, record), record, occasion),
           ...this.#intakeData(alarm, Math.max(lastAt, latestAt)),
           ...(files.length > 0 && { files }),
         }
@@ -225,7 +230,7 @@ export class AlarmPoster {
       // A duplicate does not show that the alarm is still the device's latest one.
       if (duplicate && !isEdge) continue
       // The attachments must not hide that the device's next mail is a repeat.
-      if (!isEdge || alarm.kind !== 'attachments') this.history.advance(alarm, channel, { id, seq, ...ruled })
+      if (!isEdge || alarm.kind !== 'attachments') this.history.advance(alarm, channel, { id, seq })
       onStored(channel)
       return isTruncated ? 'truncated' : 'stored'
     }
@@ -240,30 +245,12 @@ export class AlarmPoster {
   }
 }
 
-function delayNotes({ at, receivedAt }: Received, clock: Clock): string[] {
-  const waitedMs = clock.monotonic() - receivedAt
-  if (waitedMs < postLimits.noteAfterMs) return []
-  const delay =
-    waitedMs < 120_000 ? `${Math.round(waitedMs / 1000)} s` : `${Math.round(waitedMs / 60_000)} min`
-  return [`Received ${utcTime(at)}, delayed by ${delay}.`]
-}
-
-const callerOf = ({ program, address }: Received): Caller => ({
-  sessionId: deviceSession,
-  personId: program.id,
-  name: program.name,
-  displayName: program.displayName,
-  role: program.role,
-  deviceId: null,
-  remote: address,
-})
-
 /** The program's name identifies a device only if no other device uses the program. */
 export function senderOf(
-  { program, address, device, text }: Omit<Received, 'receivedAt' | 'isRetry'>,
+  { program, address, device, text, request }: Omit<Received, 'receivedAt' | 'isRetry'>,
   isRelayed: boolean,
 ): string[] {
-  const isShared = hasSeveralAddresses(program)
+  const isShared = !request && hasSeveralAddresses(program)
   const isNamed = device === address || text.slice(0, 200).split(/[\s:]/).includes(device)
   return [...(isShared ? [address] : []), ...((isShared || isRelayed) && device && !isNamed ? [device] : [])]
 }

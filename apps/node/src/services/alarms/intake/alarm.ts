@@ -1,12 +1,19 @@
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
+import { ackRequestSchema, faultSchema, formatSchema } from '@holdfast/api/contract/operations'
 import * as z from 'zod'
 import { newId } from '../../../platform/random.ts'
+import { digestOf } from '../../../state/alarms/alarm-message.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
-import { cleanText, firstBytes, shortName } from './alarm-text.ts'
+import type { Decision } from '../rules/decide.ts'
+import type { Report } from '../rules/report.ts'
+import { shortName } from './alarm-text.ts'
+import { faultKeys } from './fault-keys.ts'
+import { type FormerName, formerKeys } from './former-keys.ts'
 
-export const protocolNames = ['syslog', 'snmp', 'smtp', 'mqtt'] as const
+/** `node`: a heartbeat or an alert. The positions are part of stored message IDs. */
+export const protocolNames = ['syslog', 'snmp', 'smtp', 'mqtt', 'webhook', 'ntfy', 'node'] as const
 export type ProtocolName = (typeof protocolNames)[number]
 
 export interface Attachment {
@@ -16,25 +23,15 @@ export interface Attachment {
   content: Uint8Array
 }
 
-/** The state that an alarm is about, where the protocol names one. */
-export interface Condition {
-  name: string
-  isCleared: boolean
-  /** The name covers several faults, which differ in their text. */
-  isGroup?: true
-}
-
-export interface Alarm {
-  text: string
-  priority: Priority
+/** A device's report, with the facts that its delivery needs. */
+export interface Alarm extends Report {
   /** What the device calls its addressees. Where its program is in a channel of such a name, the alarm goes there alone. */
   to?: readonly string[]
   /** Tells devices behind one address apart: a syslog host name, an SNMP agent address, a mail sender or an MQTT client id. */
   device?: string | undefined
-  /** One of several states of a device, such as an MQTT topic. */
-  topic?: string
-  /** Default: the topic, or else the whole device. */
-  condition?: Condition
+  /** One of several subjects of a device, such as an MQTT topic. */
+  topic?: string | undefined
+  formerName?: FormerName
   /** Not shown. Alarms that differ in it are not repeats. */
   id?: string | undefined
   /** The device's precise time of the event, which is equal in its copies for several nodes. */
@@ -59,6 +56,34 @@ export interface Enclosure {
   files: readonly Attachment[]
 }
 
+/** A report whose sender names the channel, and waits for the stored message. */
+const requestSchema = z.object({
+  /** By ID. */
+  channel: z.string(),
+  /** The message's ID, if the sender has chosen it. */
+  id: z.string().optional(),
+  /** An `id` in a body, where it may name a device rather than a message. */
+  sourceId: z.string().optional(),
+  format: formatSchema.optional(),
+  reply: z.number().optional(),
+  files: z.array(z.string()).optional(),
+})
+export type PostRequest = z.infer<typeof requestSchema>
+
+/** The result of the source's rules. */
+const termsSchema = z.object({
+  ack: ackRequestSchema.optional(),
+  /** Absent: a request without a key. */
+  alarmKey: z.string().optional(),
+  occurrence: z.string().optional(),
+  /** With `content`. */
+  fault: faultSchema,
+  isAlarmSource: z.boolean(),
+  /** Only of a device. */
+  former: z.object({ key: z.string(), alarmKey: z.string() }).optional(),
+})
+export type Terms = z.infer<typeof termsSchema>
+
 /** A record of the spool. Later releases must be able to read it. */
 export const spooledAlarmSchema = z.object({
   id: z.string().regex(/^[\w-]+$/),
@@ -75,13 +100,13 @@ export const spooledAlarmSchema = z.object({
   priority: z.enum(priorities),
   /** Equal for repeats: a hash of the device and the whole content. */
   fingerprint: z.string(),
-  /** A hash of the sender and its condition or topic. Open alarms of earlier releases have this key, so it must not change. */
+  /** The key that its all-clear has. */
   key: z.string(),
   /** A `condition` is identified by `key`, and a `fault` by `key` and its text. `attachments` follow a text that is posted already. */
   kind: z.enum(['fault', 'condition', 'all-clear', 'attachments']),
   /** Equal for alarms that differ only in numbers, as those of a flood do. */
   subject: z.string(),
-  /** Whether it continues a run of identical input: directly, or `periodic` among other input. */
+  /** `continues`: it repeats the device's previous input, and may be dropped. Only 0.4.0 wrote `periodic`. */
   run: z.enum(['begins', 'continues', 'periodic']),
   /** A hash of `Alarm.stamp`. */
   stamp: z.string().optional(),
@@ -93,6 +118,9 @@ export const spooledAlarmSchema = z.object({
   attachmentBytes: z.number().optional(),
   /** IDs of the channels that have it already. */
   storedIn: z.array(z.string()),
+  /** Absent in a record of 0.4.0. */
+  terms: termsSchema.optional(),
+  request: requestSchema.optional(),
 })
 export type SpooledAlarm = z.infer<typeof spooledAlarmSchema>
 
@@ -112,51 +140,70 @@ export const hashOf = (parts: readonly unknown[]): string =>
 /** Many MQTT clients choose a new ID for each connection. */
 const stableName = (protocol: ProtocolName, device: string) => (protocol === 'mqtt' ? '' : device)
 
-export const keyOf = ({ protocol, address }: Sender, device = '', condition = ''): string =>
-  hashOf([protocol, address, stableName(protocol, device), condition])
-
-/** An all-clear with `key` also closes the alarms whose keys extend it. */
-export const alarmKeyOf = ({ key, kind, text }: SpooledAlarm): string =>
-  kind === 'fault' ? `${key}\n${hashOf([text]).slice(0, 22)}` : key
-
-/** Names the device, which has its own order, rate limit and spool quota. */
-export const laneOf = ({ programId, address, protocol, device, kind }: SpooledAlarm): string =>
-  `${programId} ${address} ${kind === 'attachments' ? kind : `/${stableName(protocol, device)}`}`
+/** Names the device, which has its own order, rate limit and spool quota. The requests for 1 channel count as a device. */
+export const laneOf = ({
+  programId,
+  address,
+  protocol,
+  device,
+  kind,
+  request,
+}: Pick<SpooledAlarm, 'programId' | 'address' | 'protocol' | 'device' | 'kind' | 'request'>): string =>
+  `${programId} ${address} ${request?.channel ?? (kind === 'attachments' ? kind : `/${stableName(protocol, device)}`)}`
 
 /** Whether only input with the same key can report its recovery. Otherwise, any other input of the device may. */
 export const hasOwnState = ({ protocol, kind }: Pick<SpooledAlarm, 'protocol' | 'kind'>): boolean =>
   protocol === 'mqtt' || kind !== 'fault'
 
-/** Whether a recovery may have preceded it, so that it is posted even if the latest message is identical. */
-export const followsGap = ({ run }: SpooledAlarm): boolean => run !== 'continues'
+export type Context = Pick<SpooledAlarm, 'address' | 'protocol' | 'programId' | 'at' | 'request'>
 
-export function receive(
+/** @param alarm with a text that fits the spool */
+export function spooledOf(
   alarm: Alarm,
-  context: Pick<SpooledAlarm, 'address' | 'protocol' | 'programId' | 'at'>,
-  observe: (scope: string, content: string, kind: SpooledAlarm['kind']) => SpooledAlarm['run'],
-): { spooled: SpooledAlarm; enclosure: Enclosure | null } {
-  const { priority, to = [], device = '', id, files, condition, topic } = alarm
-  const text = cleanText(alarm.text)
+  decision: Decision,
+  context: Context,
+  keysSpanTopics: boolean,
+): SpooledAlarm {
+  const { text, to = [], device = '', id, files, topic, occurrence, formerName } = alarm
+  const { address, protocol, request } = context
+  const { action, key: name, ack, isAlarmSource } = decision
   const contents = files?.map(({ name, content }) => [
     name,
     createHash('sha256').update(content).digest('hex'),
   ])
-  const key = keyOf(context, device, condition?.name ?? topic)
-  const kind = condition?.isCleared ? 'all-clear' : condition && !condition.isGroup ? 'condition' : 'fault'
-  const scope = hasOwnState({ ...context, kind }) ? key : keyOf(context, device)
-  const content = hashOf([text, priority, id, contents])
-  // One character more than fits, so that the truncation is still detected.
-  const kept = firstBytes(text, limits.bodyBytes + 4)
-  const spooled: SpooledAlarm = {
+  const ownName = stableName(protocol, device)
+  const { key, alarmKey } = faultKeys({
+    ...{ name, text, topic: keysSpanTopics && name !== undefined ? undefined : topic },
+    device: request ? undefined : [...new Set([address, ownName || address])].join(' '),
+  })
+  const isEvent = name === undefined && decision.fault.ringAgainMs === undefined
+  const isClear = action === 'clear'
+  // An all-clear without a name would end every event of its device, unless a topic limits it.
+  const hasKey = isClear ? name !== undefined || topic !== undefined : !(request && isEvent)
+  const priority: Priority = isClear && isAlarmSource && !request ? 'normal' : decision.priority
+  const content = digestOf({ body: text, files: request?.files ?? contents?.flat() }, { occurrence })
+  return {
     ...context,
-    ...{ id: newId('m'), no: 0, storedIn: [], text: kept, priority, key, kind },
-    to: to.map((name) => name.slice(0, 4 * limits.nameLength)),
+    ...{ id: newId('m'), no: 0, storedIn: [], text, priority, key, run: 'begins' },
+    kind: isClear ? 'all-clear' : name === undefined ? 'fault' : 'condition',
+    to: to.map((each) => each.slice(0, 4 * limits.nameLength)),
     device: shortName(device),
-    fingerprint: hashOf([context.protocol, device, text, priority, id, contents]),
-    subject: hashOf([key, priority, kept.replaceAll(/\d+/g, '')]).slice(0, 11),
-    run: observe(scope, content, kind),
+    fingerprint: hashOf([
+      protocol,
+      device,
+      text,
+      alarm.priority,
+      id,
+      contents,
+      ...(request ? [key, action, occurrence] : []),
+    ]),
+    subject: hashOf([key, priority, text.replaceAll(/\d+/g, '')]).slice(0, 11),
     ...(alarm.stamp && { stamp: hashOf([alarm.stamp]).slice(0, 11) }),
+    terms: {
+      ...{ ack, occurrence, isAlarmSource },
+      ...(hasKey && { alarmKey: isClear ? key : alarmKey }),
+      fault: { ...decision.fault, ...(isEvent && hasKey && !isClear && { event: true }), content },
+      ...(!request && { former: formerKeys([protocol, address, ownName], text, formerName) }),
+    },
   }
-  const isEnclosed = files && (files.length > 0 || Buffer.byteLength(kept) > limits.bodyBytes / 2)
-  return { spooled, enclosure: isEnclosed ? { text, files } : null }
 }

@@ -23,20 +23,19 @@ import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
 import type { SessionUse } from '../../identity/auth/session-use.ts'
 import type { Budgets } from '../../messaging/budgets/budgets.ts'
 import type { Heartbeats } from '../heartbeats/heartbeats.ts'
+import { InputLog } from '../rules/input-log.ts'
 import { Activity } from './activity.ts'
-import { keyOf, type ProtocolName, receive } from './alarm.ts'
+import type { ProtocolName } from './alarm.ts'
 import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
-import { asksForAck } from './alarm-rule.ts'
 import { Drops } from './drops.ts'
-import { DroppedRepeats } from './history/dropped-repeats.ts'
 import { InputAlerts } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
 import { restoredInputsCheck } from './restored-inputs.ts'
-import { Runs } from './runs.ts'
 import { Dispatcher } from './spool/dispatcher.ts'
 import { Spool } from './spool/spool.ts'
 import { SpoolAnnouncer, type SpoolAnnouncerOptions } from './spool/spool-announcer.ts'
+import { Submitter } from './submit.ts'
 import { UdpDrops } from './udp-drops.ts'
 
 /** Time for storing the waiting alarms when the node stops. */
@@ -52,7 +51,7 @@ const protocols = {
 
 export interface IntakeOptions
   extends InputPortsOptions,
-    Pick<AlarmPosterOptions, 'log' | 'liveAlarms'>,
+    Pick<AlarmPosterOptions, 'log' | 'liveAlarms' | 'roster'>,
     Pick<SpoolAnnouncerOptions, 'disk' | 'unstored'> {
   standing: Pick<Standing, 'readOnly' | 'isRemoved'>
   folder: { readonly trust: Trust; readonly path: string }
@@ -80,7 +79,7 @@ interface DeviceProgram {
   token: SessionRecord | undefined
 }
 
-/** Receives alarms from devices without tokens: 1. the address identifies the program · 2. the alarm is spooled · 3. it is posted, unless it is a repeat. */
+/** Runs the device ports, whose input an address identifies, and the spool behind `submitter`. */
 export class Intake implements Part {
   readonly name = 'intake'
   readonly committed: Listeners = {
@@ -97,13 +96,13 @@ export class Intake implements Part {
   readonly ports: InputPorts
   readonly spool: Spool
   readonly activity: Activity
+  readonly inputs = new InputLog()
+  readonly submitter: Submitter
   readonly #o: IntakeOptions
   /** By program ID. */
   #programs: Map<string, DeviceProgram> | null = null
   readonly #drops: Drops
   readonly #alerts: InputAlerts
-  readonly #runs: Runs
-  readonly #poster: AlarmPoster
   readonly #dispatcher: Dispatcher
   readonly #announcer: SpoolAnnouncer
   readonly #checkRestored: (ports: Record<string, number>) => void
@@ -118,7 +117,6 @@ export class Intake implements Part {
     this.activity = new Activity(options.clock)
     const spool = new Spool(join(options.folder.path, 'spool'), options.clock)
     this.spool = spool
-    this.#runs = new Runs(options.clock, spool.journal)
     const hasProgram = (address: string) => this.#entryAt(address) !== undefined
     this.#alerts = new InputAlerts({ ...options, spool, hasProgram })
     this.#drops = new Drops(options, this.activity, this.#alerts)
@@ -143,10 +141,15 @@ export class Intake implements Part {
     })
     const shared = { sleep: (ms: number) => sleep(ms), isEdge: false, ...options, drops: this.#drops }
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
-    this.#poster = poster
     const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
-    const repeats = options.isEdge ? null : new DroppedRepeats(options)
-    this.#dispatcher = new Dispatcher({ ...shared, repeats, spool, poster, hasToken })
+    this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
+    this.submitter = new Submitter({
+      ...shared,
+      spool,
+      poster,
+      dispatcher: this.#dispatcher,
+      inputs: this.inputs,
+    })
     this.#announcer = new SpoolAnnouncer({ ...options, spool, poster, hasToken })
     this.jobs.push(this.#announcer.job)
   }
@@ -154,7 +157,6 @@ export class Intake implements Part {
   async start(): Promise<void> {
     const damaged = await this.spool.load()
     if (damaged > 0) this.#alerts.dropped(null, 'alert', 'The spool file is damaged.', damaged)
-    this.#poster.history.restore?.()
     if (this.#o.isEdge || this.#o.directory.people.size > 0) await this.ports.start()
     this.#dispatcher.start()
   }
@@ -163,8 +165,6 @@ export class Intake implements Part {
     this.ports.stop()
     await this.#dispatcher.stop(sleep(drainMs, null, { ref: false }))
     this.#drops.flush()
-    this.#runs.save()
-    this.#poster.history.save?.()
     await this.spool.journal
       .flush()
       .catch((err) => this.#o.logger.error({ err }, 'the alarm spool could not be written'))
@@ -183,7 +183,6 @@ export class Intake implements Part {
     // Syslog has no refusal, but its senders notice a closed port. An edge node may be accepted again.
     if (this.#o.standing.isRemoved() && !this.#o.isEdge) this.ports.stop()
     this.#dispatcher.confirmOverdue()
-    this.#dispatcher.repostClosedFaults()
     this.#alerts.update()
     this.#checkRestored(this.status().inputPorts)
     await this.spool.journal.flush()
@@ -210,23 +209,14 @@ export class Intake implements Part {
       if (entry === undefined) return false
       const { program, token } = entry
       if (token && this.#hasToken(entry)) this.#o.use.used(token)
-      const rule = this.#o.directory.settings.get(`alarms.rule.${program.id}`)
-      const context = { ...senderAt(address), programId: program.id, at: this.#o.clock.now() }
-      const { spooled, enclosure } = receive(alarm, context, (scope, content, kind) =>
-        this.#runs.observe(scope, content, asksForAck(rule, { kind, priority: alarm.priority })),
-      )
-      this.activity.received(spooled, program.name)
-      if (spooled.text !== '') return await this.#dispatcher.add(spooled, enclosure, alarm.awaitsConfirmation)
-      drop(address, 'empty', 'the alarm has no text')
-      return false
+      this.activity.received(senderAt(address), program.name)
+      return await this.submitter.fromDevice(alarm, program, senderAt(address))
     }
-    const endRun: ProtocolIntake['endRun'] = (address, device) =>
-      void this.#runs.observe(keyOf(senderAt(address), device), '', false)
     const snmpUserAt: ProtocolIntake['snmpUserAt'] = (address) => {
       const entry = this.#entryAt(address)
       return entry === undefined ? null : this.#o.snmpUsers.of(entry.program.id)
     }
-    return { knows: (address) => identify(address) !== undefined, take, endRun, drop, snmpUserAt }
+    return { knows: (address) => identify(address) !== undefined, take, drop, snmpUserAt }
   }
 
   async #checkUdp(): Promise<void> {

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import PostalMime, { type Email } from 'postal-mime'
+import { fieldsOfLines } from '../rules/report.ts'
 import type { Alarm, Attachment } from './alarm.ts'
 import { textOfHtml } from './mail-html.ts'
 
@@ -76,6 +77,7 @@ export async function alarmOfMail(raw: Buffer, envelopeSender: string): Promise<
       [subject.trim(), body].filter((part) => part !== '').join(': ') ||
       `Mail${device && ` from ${device}`}: ${names || '(empty)'}`,
     priority: isImportant ? 'high' : 'normal',
+    fields: { subject: subject.trim(), from: address || envelopeSender, ...fieldsOfLines(body) },
     device,
     id: envelopeSender,
     files,

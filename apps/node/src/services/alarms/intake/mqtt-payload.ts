@@ -1,13 +1,18 @@
 import { isUtf8 } from 'node:buffer'
 import { priorities } from '@holdfast/api/contract/names'
 import { redactJson } from '../../../platform/credentials/redact.ts'
-import type { Alarm, Condition } from './alarm.ts'
+import type { Alarm } from './alarm.ts'
 
 /** `TOPIC: TEXT`. The topic `pumps/3` is for the channel pumps. */
 export function alarmOfMessage(topic: string, payload: Buffer): Alarm {
   const decoded = redactJson(decodePayload(payload))
-  const { text, ...fields } = fromJson(decoded, topic) ?? { text: decoded, priority: 'normal' }
-  return { text: `${topic}: ${text.trim() || '(empty)'}`, ...fields, topic, to: topic.split('/', 1) }
+  const { text, fields, ...report } = fromJson(decoded) ?? { text: decoded, priority: 'normal' }
+  return {
+    ...report,
+    ...{ text: `${topic}: ${text.trim() || '(empty)'}`, topic, to: topic.split('/', 1) },
+    fields: { topic, ...(fields ?? { payload: decoded.trim() }) },
+    formerName: { name: report.key ?? topic, isGroup: report.key === undefined },
+  }
 }
 
 /** UTF-8, UTF-16 with a byte order mark, or Windows-1252. Binary data is shown in hexadecimal. */
@@ -32,14 +37,18 @@ function encodingOf(payload: Buffer): string {
 }
 
 /** An object's `text`, `priority`, `id`, `key` and `clear` have the names of a webhook's fields. Fields other than the first 3 follow the text. */
-function fromJson(json: string, topic: string): Pick<Alarm, 'text' | 'priority' | 'id' | 'condition'> | null {
+function fromJson(
+  json: string,
+): Pick<Alarm, 'text' | 'priority' | 'id' | 'fields' | 'key' | 'isClear'> | null {
   if (!json.trimStart().startsWith('{')) return null
   try {
     const { text, id, ...fields } = JSON.parse(json, keepDigits) as Record<string, unknown>
     const priority = priorities.find((each) => each === show(fields.priority ?? '').toLowerCase())
     const common = {
       priority: priority ?? 'normal',
-      ...(('key' in fields || 'clear' in fields) && { condition: conditionOf(fields, topic) }),
+      fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, show(value)])),
+      key: fields.key == null || fields.key === '' ? undefined : show(fields.key),
+      isClear: /^(true|yes|1)$/i.test(show(fields.clear ?? '')),
     }
     if (typeof text !== 'string' || text.trim() === '') return { text: json, ...common }
     const others = Object.entries(fields)
@@ -54,12 +63,6 @@ function fromJson(json: string, topic: string): Pick<Alarm, 'text' | 'priority' 
     return null
   }
 }
-
-const conditionOf = ({ key, clear }: Record<string, unknown>, topic: string): Condition => ({
-  name: show(key ?? topic),
-  ...(key == null && { isGroup: true }),
-  isCleared: /^(true|yes|1)$/i.test(show(clear ?? '')),
-})
 
 const show = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
 

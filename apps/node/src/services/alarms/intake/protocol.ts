@@ -9,10 +9,8 @@ import type { DropReason } from './drops.ts'
 export interface ProtocolIntake {
   /** Whether a device with this address may send. A refusal is counted and logged. */
   knows(address: string): boolean
-  /** @returns whether the alarm is on disk: in all of its channels, in an edge node's outbox, or in the spool */
+  /** @returns whether the alarm is on disk: in all of its channels, in an edge node's outbox, or in the spool; also true if a rule ignores it */
   take(alarm: Alarm, address: string): Promise<boolean>
-  /** Reports a message that is not posted. It may be a recovery, so the device's next alarm is no repeat. */
-  endRun(address: string, device: string | undefined): void
   /** Counts and logs input that is refused. `detail` is logged and must not contain a secret. */
   drop(address: string, reason: DropReason, detail: string): void
   /** The SNMPv3 user of the program with this address. */

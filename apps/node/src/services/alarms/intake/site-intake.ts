@@ -30,5 +30,5 @@ export function siteIntake(options: Omit<IntakeOptions, 'snmpUsers'>) {
   }
   const isSiteMember = (personId: string, channel: string): boolean =>
     directory.findChannel(channel)?.members.has(directory.people.get(personId)?.no ?? 0) ?? false
-  return { intake, parts: [intake, rejections], routes: { isSiteMember } }
+  return { intake, parts: [intake, rejections], routes: { isSiteMember, submitter: intake.submitter } }
 }

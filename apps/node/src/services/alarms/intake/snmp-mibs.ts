@@ -1,5 +1,8 @@
 /** Names from the standard MIBs: SNMPv2-MIB (RFC 3418), IF-MIB (RFC 2863) and UPS-MIB (RFC 1628). Vendor MIBs are not loaded. */
+
 import type { Priority } from '@holdfast/api/contract/names'
+import type { Varbind } from './snmp-pdu.ts'
+import { formatValue } from './snmp-values.ts'
 
 export type Meaning = readonly [name: string, priority: Priority]
 
@@ -81,4 +84,11 @@ export const objects: Readonly<Record<string, readonly [name: string, labels?: r
   [`${ups}.1.7.5`]: ['upsTestStartTime'],
   [`${ups}.1.7.6`]: ['upsTestElapsedTime'],
   [`${ups}.1.9.7`]: ['upsConfigLowBattTime'],
+}
+
+/** The value of ifIndex, or else the instance of another column of the interface table; empty if the trap has neither. */
+export function interfaceOf(varbinds: readonly Varbind[]): string {
+  const columns = varbinds.filter(({ oid }) => oid.startsWith(`${interfaces}.`))
+  const index = columns.find(({ oid }) => `${oid}.`.startsWith(`${interfaces}.1.`))
+  return index ? formatValue(index) : (columns[0]?.oid.split('.').at(-1) ?? '')
 }

@@ -1,10 +1,23 @@
 /** Turns a trap into an alarm: its name, then every variable in the sender's order. */
+
+import type { ReportFields } from '../rules/report.ts'
 import type { Alarm } from './alarm.ts'
-import { objects, standardOidOf, traps, upsAlarmAdded, upsAlarms } from './snmp-mibs.ts'
+import { formerNameOfTrap } from './former-keys.ts'
+import {
+  interfaceOf,
+  objects,
+  standardOidOf,
+  traps,
+  upsAlarmAdded,
+  upsAlarmRemoved,
+  upsAlarms,
+  upsOnBattery,
+} from './snmp-mibs.ts'
 import type { Notification, Varbind } from './snmp-pdu.ts'
 import { formatValue, textOf } from './snmp-values.ts'
 
-export function alarmOfTrap({ oid, agent, varbinds }: Notification): Alarm {
+export function alarmOfTrap(trap: Notification): Alarm {
+  const { oid, agent, varbinds } = trap
   const standardOid = standardOidOf(oid)
   const known = traps[standardOid]
   const [name, usual] = known ?? [`Trap ${oid}`.trim(), 'normal']
@@ -18,19 +31,38 @@ export function alarmOfTrap({ oid, agent, varbinds }: Notification): Alarm {
   return {
     text: values.length === 0 ? name : `${name}: ${values.join(', ')}`,
     priority: raised ?? usual,
+    fields: { trap: known ? name : oid, ...fieldsOf(trap) },
+    formerName: formerNameOfTrap(trap),
     ...(agent !== undefined && { device: agent }),
   }
 }
 
-/** A variable of a standard trap, by name where the MIB has one. */
-function describe(varbind: Varbind): string {
+function fieldsOf({ oid, varbinds }: Notification): ReportFields {
+  const trap = standardOidOf(oid)
+  const values = trap === upsOnBattery.trap ? [upsOnBattery.alarm] : varbinds.map(formatValue)
+  const isUpsAlarm = [upsOnBattery.trap, upsAlarmAdded, upsAlarmRemoved].includes(trap)
+  const index = interfaceOf(varbinds)
+  return {
+    // A vendor's alarm has no well-known OID, but its 2 traps carry the same variables.
+    ...(isUpsAlarm && {
+      upsAlarm: values.map((value) => upsAlarms.get(value)?.[0]).find(Boolean) ?? values.join(),
+    }),
+    ...(index !== '' && { interface: index }),
+    ...Object.fromEntries(varbinds.map(variableOf)),
+  }
+}
+
+/** A variable of a standard trap. */
+const describe = (varbind: Varbind): string =>
+  upsAlarms.get(formatValue(varbind))?.[0] ?? variableOf(varbind).join(' = ')
+
+/** By name where a standard MIB has one. */
+function variableOf(varbind: Varbind): [name: string, value: string] {
   const value = formatValue(varbind)
-  const alarm = upsAlarms.get(value)
-  if (alarm !== undefined) return alarm[0]
   const dot = varbind.oid.lastIndexOf('.')
   const [name, labels] = objects[varbind.oid.slice(0, dot)] ?? []
-  if (name === undefined) return `${varbind.oid} = ${value}`
+  if (name === undefined) return [varbind.oid, textOf(varbind) ?? value]
   const instance = varbind.oid.slice(dot)
   const label = labels?.[Number(value) - 1]
-  return `${name}${instance === '.0' ? '' : instance} = ${label === undefined ? value : `${label} (${value})`}`
+  return [name + (instance === '.0' ? '' : instance), label === undefined ? value : `${label} (${value})`]
 }

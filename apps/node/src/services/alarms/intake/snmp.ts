@@ -4,7 +4,6 @@ import { heldSharedAddress } from '../../../platform/addresses.ts'
 import { bindUdp } from './bind-udp.ts'
 import type { Protocol, ProtocolOptions } from './protocol.ts'
 import { type Element, MalformedSnmp } from './snmp-ber.ts'
-import { conditionOfTrap } from './snmp-condition.ts'
 import { openMessage } from './snmp-message.ts'
 import { isNotification, pduTags, readNotification, requestIdOf, responseTo } from './snmp-pdu.ts'
 import { alarmOfTrap } from './snmp-text.ts'
@@ -87,7 +86,7 @@ export class SnmpReceiver {
   #store(pdu: Element, address: string): Promise<boolean> {
     const trap = readNotification(pdu)
     const stamp = (trap.uptime ?? 0) >= minStampTicks ? String(trap.uptime) : undefined
-    const alarm = { ...alarmOfTrap(trap), stamp, condition: conditionOfTrap(trap) }
+    const alarm = { ...alarmOfTrap(trap), stamp }
     return this.#intake.take(
       pdu.tag === pduTags.inform ? { ...alarm, awaitsConfirmation: true } : alarm,
       address,

@@ -1,5 +1,7 @@
 /** Parses syslog messages: RFC 5424, RFC 3164 with its vendor variants, and text without a header. */
+
 import type { Priority } from '@holdfast/api/contract/names'
+import type { ReportFields } from '../rules/report.ts'
 
 export interface SyslogLine {
   /** Without timestamps and sequence numbers, so that a repeat has the same text. */
@@ -104,7 +106,14 @@ function readRfc3164(line: string): Content {
 export const preciseStampOf = (line: string): string | undefined =>
   /^(?:1 )?([\d-]{10}T[\d:]{8}\.\d{3}(?!000)\d{3})/.exec(line.replace(priorityMark, ''))?.[1]
 
-/** How loud a message is; null: it stays in the device's own log. */
+const levels = ['emergency', 'alert', 'critical', 'error', 'warning', 'notice', 'info', 'debug']
+
+export function fieldsOf({ text, severity, host }: SyslogLine): ReportFields {
+  const [, tag] = /^(?:[\w.:-]{1,255} )?([\w./-]{1,64})(?:\[\d{1,10}\])?: /.exec(text) ?? []
+  return { level: levels[severity] ?? '', ...(host && { host }), ...(tag && tag !== host && { tag }) }
+}
+
+/** Null: it is below warning. */
 export function priorityOf(severity: number): Priority | null {
   if (severity <= 2) return 'urgent'
   if (severity === 3) return 'high'

@@ -4,7 +4,7 @@ import { bindUdp } from './bind-udp.ts'
 import { hearDevices } from './device-server.ts'
 import { decodeLegacyText } from './legacy-text.ts'
 import type { Protocol, ProtocolOptions } from './protocol.ts'
-import { preciseStampOf, priorityOf, readSyslog } from './syslog-format.ts'
+import { fieldsOf, preciseStampOf, priorityOf, readSyslog } from './syslog-format.ts'
 import { type SyslogFrame, SyslogFramer } from './syslog-framer.ts'
 
 /** The longest wait of a complete, unframed message while its sender keeps sending. */
@@ -13,7 +13,7 @@ const releaseMs = 3000
 const noSeverity = 8
 const truncationMark = ' … [truncated]'
 
-type Sink = Pick<ProtocolOptions['intake'], 'take' | 'drop' | 'endRun'>
+type Sink = Pick<ProtocolOptions['intake'], 'take' | 'drop'>
 
 /** Syslog over UDP (RFC 5426), TCP (RFC 6587) and TLS (RFC 5425). */
 export const takeSyslog: Protocol = async (options) => {
@@ -44,29 +44,20 @@ export function frameReceiver(intake: Sink, address: string): (frame: SyslogFram
     const { text, severity: own, host } = readSyslog(line, lastSeverity)
     const severity = Math.min(own, highest)
     lastSeverity = severity
+    if (text === '') return intake.drop(address, 'malformed', 'the syslog message has no text')
+    if (severity === noSeverity)
+      return intake.drop(address, 'malformed', 'the syslog message has no priority')
     const priority = priorityOf(severity)
-    if (priority === null && text !== '') intake.endRun(address, host)
-    if (severity === noSeverity && text !== '')
-      intake.drop(address, 'malformed', 'the syslog message has no priority')
-    else if (priority === null)
-      intake.drop(
-        address,
-        'severity',
-        `syslog severity ${severity}; only 0 (emergency) to 4 (warning) are posted`,
-      )
-    else if (text === '') intake.drop(address, 'malformed', 'the syslog message has no text')
-    else {
-      const device = host !== undefined && { device: host }
-      void intake.take(
-        {
-          text: isTruncated ? text + truncationMark : text,
-          priority,
-          stamp: preciseStampOf(line),
-          ...device,
-        },
-        address,
-      )
-    }
+    void intake.take(
+      {
+        text: isTruncated ? text + truncationMark : text,
+        ...(priority === null ? { priority: 'normal', severity: 'low' } : { priority }),
+        fields: fieldsOf({ text, severity, ...(host !== undefined && { host }) }),
+        stamp: preciseStampOf(line),
+        ...(host !== undefined && { device: host }),
+      },
+      address,
+    )
   }
 }
 

@@ -12,7 +12,7 @@ import * as z from 'zod'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { seqOf } from '../../../../state/keys.ts'
-import { followsGap, type Received, type SpooledAlarm } from '../alarm.ts'
+import type { Received, SpooledAlarm } from '../alarm.ts'
 import type { Journal, Table } from '../spool/journal.ts'
 import { type Comparison, copyLimits, effectOfAllClear, findCopy } from './copies.ts'
 import {
@@ -20,14 +20,14 @@ import {
   type History,
   historyLimits,
   isOtherDevice,
+  isRepeatOf,
   type Lookup,
   originOf,
-  previousOf,
   type Stored,
   streamOf,
 } from './entry.ts'
 
-const select = `SELECT key, clientId AS id, at, data ->> 'alarmKey' AS alarmKey, data ->> 'occurrence' AS occurrence,
+const select = `SELECT key, clientId AS id, at, data ->> 'alarmKey' AS alarmKey,
   data ->> 'allClear' AS allClear, data ->> '$.intake.receivedAt' AS receivedAt, data ->> '$.intake.stamp' AS stamp,
   data ->> '$.intake.clearsUntil' AS clearsUntil FROM message`
 const inStream = 'sender = :sender AND clientId > :from AND clientId < :end'
@@ -43,14 +43,16 @@ const prepare = (db: Database.Database) => ({
     `${select} WHERE key IN (SELECT key FROM ${searched} WHERE substr(clientId, -22) = :fingerprint)
         AND (at >= :since OR (at >= :stampedSince AND instr(data, :stamp)))`,
   ),
-  withKey: db.prepare(`${select} WHERE key IN (SELECT key FROM ${searched}) AND instr(data, :key)`),
+  withKey: db.prepare(
+    `${select} WHERE key IN (SELECT key FROM ${searched}) AND instr(data ->> 'alarmKey', :key) = 1`,
+  ),
 })
 
 interface Options {
   db: Database.Database
   clock: Clock
   journal: Journal
-  directory: Pick<Directory, 'nodes' | 'settings'>
+  directory: Pick<Directory, 'nodes'>
 }
 
 export class AlarmHistory implements History {
@@ -79,9 +81,9 @@ export class AlarmHistory implements History {
       isClaimed: (entry) => this.#claims.rows.has(entry.id),
     }
     // A single node stores its alarms in order, and finds a copy only after an attempt with an unknown outcome.
-    const mayBeCopy = directory.nodes.size > 1 || alarm.isRetry
+    const mayBeCopy = !alarm.request && (directory.nodes.size > 1 || alarm.isRetry)
     const effect =
-      mayBeCopy && alarm.kind === 'all-clear' && directory.settings.get(`alarms.rule.${alarm.programId}`)
+      mayBeCopy && alarm.kind === 'all-clear' && alarm.terms?.alarmKey !== undefined
         ? effectOfAllClear(
             comparison,
             this.#read('withKey', { ...range, key: alarm.key }),
@@ -95,7 +97,7 @@ export class AlarmHistory implements History {
     const { protocol, device, fingerprint } = originOf(alarm)
     const isOther = isOtherDevice(alarm)
     const latest = recent.findLast((entry) => !isOther(entry))
-    const isRepeat = latest?.isRecent && latest.fingerprint === fingerprint && !followsGap(alarm)
+    const isRepeat = latest && isRepeatOf(alarm, latest, clock.now() - latest.at)
     // A fault that this node posted late follows the stored all-clear, and needs another.
     const repeated = effect === 'closes' ? undefined : (copy ?? (isRepeat ? latest : undefined))
     const previous = (recent.at(-1)?.seq ?? 0).toString(36).padStart(7, '0')
@@ -103,7 +105,6 @@ export class AlarmHistory implements History {
       newId: [streamOf(alarm, channel), previous, protocol, device, fingerprint].join('.'),
       repeats: repeated ? { id: repeated.id, seq: repeated.seq, isCopy: repeated === copy } : null,
       isRelayed: recent.some(isOther),
-      previous: previousOf(alarm, recent),
       isOutdated: effect === 'outdated',
       isDoubtful: found === 'doubtful' && !repeated,
       latestAt: recent.at(-1)?.at ?? 0,
@@ -114,7 +115,8 @@ export class AlarmHistory implements History {
     return this.#read('latest', { ...rangeOf(alarm, channel), limit: 1 })[0]?.seq ?? 0
   }
 
-  advance(_alarm: Received, _channel: string, message: Stored): void {
+  advance({ request }: Received, _channel: string, message: Stored): void {
+    if (request) return
     const claims = this.#claims
     claims.set(message.id, message.seq)
     if (claims.rows.size > historyLimits.claims) claims.set(claims.rows.keys().next().value ?? '', null)
@@ -132,12 +134,10 @@ export class AlarmHistory implements History {
 
   /** Oldest first. */
   #read(query: keyof ReturnType<typeof prepare>, parameters: object): Entry[] {
-    const now = this.#o.clock.now()
     return (this.#queries[query].all(parameters) as (Pick<Entry, 'id' | 'at'> & { key: number })[])
       .map((row) => {
         const [protocol = '', device = '', fingerprint = ''] = row.id.split('.').slice(3)
-        const isRecent = Math.abs(now - row.at) < historyLimits.repeatMs
-        return Object.assign(row, { seq: seqOf(row.key), isRecent, protocol, device, fingerprint })
+        return Object.assign(row, { seq: seqOf(row.key), protocol, device, fingerprint })
       })
       .sort((a, b) => a.seq - b.seq)
   }

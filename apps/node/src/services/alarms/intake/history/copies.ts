@@ -54,7 +54,7 @@ export function findCopy(
     return successor ? precedes(comparison, successor) : withoutSuccessor
   }
   // The other node stores no message for a repeat.
-  const repeated = identical.findLast((entry) => isRepeatOf(comparison, entry))
+  const repeated = identical.findLast((entry) => isDroppedRepeatOf(comparison, entry))
   // Claiming a later match would let a delayed all-clear close it.
   const match = matches.some((entry) => isOutdated || isCurrent(entry, true)) ? matches[0] : undefined
   const successorSeq = (repeated && successorOf(comparison, repeated))?.seq ?? Infinity
@@ -116,7 +116,7 @@ function isSimultaneous({ alarm, receivedAt }: Comparison, queued: SpooledAlarm,
   return (entry.receivedAt == null ? at - entry.at : Math.abs(at - entry.receivedAt)) <= historyLimits.skewMs
 }
 
-const isRepeatOf = ({ alarm, receivedAt }: Comparison, entry: Entry): boolean =>
+const isDroppedRepeatOf = ({ alarm, receivedAt }: Comparison, entry: Entry): boolean =>
   alarm.run === 'continues' &&
   (entry.receivedAt ?? entry.at) <= receivedAt &&
   receivedAt - (entry.receivedAt ?? entry.at) < historyLimits.repeatMs + historyLimits.skewMs

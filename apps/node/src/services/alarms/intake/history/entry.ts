@@ -1,9 +1,15 @@
 /** The stored messages of a device, as core and edge nodes compare them with a new alarm. */
-import { alarmKeyOf, hashOf, hasOwnState, protocolNames, type Received, type SpooledAlarm } from '../alarm.ts'
+import { hashOf, hasOwnState, protocolNames, type Received, type SpooledAlarm } from '../alarm.ts'
 
 export const historyLimits = {
   /** A device that repeats its latest alarm is posted again after this time. */
   repeatMs: 60_000,
+  /** An identical request is a retry for this long. */
+  retryMs: 120_000,
+  /** A channel's latest entries that are searched for the retry of a spooled request. */
+  requestScan: 2000,
+  /** IDs tried for one alarm while other nodes keep storing alarms of the same stream. */
+  attempts: 20,
   /** Messages of a stream that are read for every alarm. */
   messages: 256,
   /** Streams that an edge node remembers. */
@@ -18,9 +24,7 @@ export interface Entry {
   id: string
   seq: number
   at: number
-  isRecent: boolean
   alarmKey?: string | null | undefined
-  occurrence?: string | null | undefined
   allClear?: 1 | null
   /** These 3 are the message's `data.intake`. */
   receivedAt?: number | null
@@ -38,8 +42,6 @@ export interface Lookup {
   repeats: { id: string; seq: number; isCopy: boolean } | null
   /** Other devices send from the same address, which is therefore a relay. */
   isRelayed: boolean
-  /** The latest message about the same fault. `isUninterrupted`: no later message can have reported its recovery. */
-  previous: (Pick<Entry, 'occurrence' | 'isRecent'> & { isUninterrupted: boolean }) | undefined
   /** It is an all-clear, and an open fault may be newer. */
   isOutdated?: boolean
   /** It is either a copy or a state that has returned. The device's next alarm may tell which. */
@@ -48,7 +50,7 @@ export interface Lookup {
   latestAt?: number
 }
 
-export type Stored = Pick<Entry, 'id' | 'seq' | 'alarmKey' | 'occurrence'>
+export type Stored = Pick<Entry, 'id' | 'seq'>
 
 export interface History {
   /** @param queue the alarm's current record, and those of its device that wait behind it */
@@ -57,21 +59,17 @@ export interface History {
   appliedSeq?(alarm: SpooledAlarm & Pick<Received, 'program'>, channel: string): number
   /** Records that this node has received the alarm of a message. */
   advance(alarm: Received, channel: string, message: Stored): void
-  /** A history in memory is saved before a shutdown, and restored after the journal is loaded. */
-  save?(): void
-  restore?(): void
 }
 
-export function previousOf(alarm: Received, entries: readonly Entry[]): Lookup['previous'] {
-  const [alarmKey, isOther, { protocol }] = [alarmKeyOf(alarm), isOtherDevice(alarm), originOf(alarm)]
-  const previous = entries.findLast((entry) => entry.alarmKey === alarmKey)
-  const latest = entries.findLast((entry) =>
-    hasOwnState(alarm)
-      ? entry.alarmKey?.startsWith(alarm.key)
-      : entry.protocol === protocol && !isOther(entry),
-  )
-  return previous && { ...previous, isUninterrupted: previous === latest }
-}
+/** Whether the alarm only repeats its device's latest message, which is `ageMs` old. */
+export const isRepeatOf = (
+  alarm: Received,
+  { fingerprint }: Pick<Entry, 'fingerprint'>,
+  ageMs: number,
+): boolean =>
+  alarm.run === 'continues' &&
+  fingerprint === originOf(alarm).fingerprint &&
+  Math.abs(ageMs) < (alarm.request ? historyLimits.retryMs : historyLimits.repeatMs)
 
 /** MQTT clients share topics, so one client's message can outdate another's. A device without a name may be any of them. */
 export function isOtherDevice(alarm: Received): (entry: Pick<Entry, 'protocol' | 'device'>) => boolean {
@@ -89,8 +87,9 @@ export function mayReplace(alarm: Received): (entry: Entry) => boolean {
     !(hasOwnState(alarm) && entry.alarmKey?.startsWith(alarm.key) === false)
 }
 
-export const streamOf = ({ address }: SpooledAlarm, channel: string) =>
-  `in.${hashOf([channel, address]).slice(0, 16)}`
+/** A stream is a device's address, the `id` that a request's body names, or else 1 request with its retries. */
+export const streamOf = ({ address, request, fingerprint }: SpooledAlarm, channel: string) =>
+  `in.${hashOf(request ? [channel, '', request.sourceId ?? fingerprint] : [channel, address]).slice(0, 16)}`
 
 export const originOf = ({ protocol, device, fingerprint }: SpooledAlarm) => ({
   protocol: String(protocolNames.indexOf(protocol)),

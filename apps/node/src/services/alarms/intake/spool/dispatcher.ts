@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Standing } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { Directory, PersonRecord } from '../../../../state/directory.ts'
@@ -7,7 +8,6 @@ import type { Enclosure, SpooledAlarm } from '../alarm.ts'
 import { attachmentsLater } from '../alarm-files.ts'
 import { type AlarmPoster, type Delivery, isTemporary } from '../alarm-poster.ts'
 import type { Drops } from '../drops.ts'
-import type { DroppedRepeats } from '../history/dropped-repeats.ts'
 import { expendable, type Lane, type Spool, type Waiting } from './spool.ts'
 
 const dispatchLimits = {
@@ -24,8 +24,6 @@ const dispatchLimits = {
 
 export interface DispatcherOptions {
   spool: Spool
-  /** Null at an edge node. */
-  repeats: DroppedRepeats | null
   poster: Pick<AlarmPoster, 'appliedSeqs' | 'channelsOf' | 'isRepeat' | 'post' | 'routeOf'>
   directory: Pick<Directory, 'people'>
   standing: Pick<Standing, 'isRemoved'>
@@ -63,8 +61,16 @@ export class Dispatcher {
     for (const entry of this.#unconfirmed.keys()) this.#confirm(entry)
   }
 
-  /** @returns whether the alarm is stored, or is delayed and on disk */
-  async add(alarm: SpooledAlarm, enclosure: Enclosure | null, canRefuse = false): Promise<boolean> {
+  /**
+   * @param failure the error of an attempt that was just made, so that the next one waits
+   * @returns whether the alarm is stored, or is delayed and on disk
+   */
+  async add(
+    alarm: SpooledAlarm,
+    enclosure: Enclosure | null,
+    canRefuse = false,
+    failure?: unknown,
+  ): Promise<boolean> {
     const { spool, drops, poster } = this.#o
     // The spool belongs to the next start. The sender is told to retry.
     if (this.#state === 'stopped' && canRefuse) return false
@@ -84,16 +90,27 @@ export class Dispatcher {
       if (dropped.length === 0) break
       for (const each of dropped) this.#drop(each, 'The spool is full.')
     }
+    if (failure !== undefined) this.#hold(entry, failure)
     entry.isRetry = entry.lane.retryAt > 0
     if (entry.isRetry) this.#confirm(entry)
     this.#wake(entry.lane.source)
     return await confirmation.promise
   }
 
-  repostClosedFaults(): void {
-    const { repeats, spool } = this.#o
-    for (const alarm of repeats?.takeClosed((each) => spool.laneFor(each) !== undefined) ?? [])
-      void this.add(alarm, null)
+  /** Tries the waiting alarms of a request's lane now. @throws the reason why some still wait */
+  async flush(alarm: SpooledAlarm): Promise<void> {
+    const lane = this.#o.spool.laneFor(alarm)
+    const last = lane?.waiting.at(-1)
+    if (lane === undefined || last === undefined) return
+    const confirmation = this.#unconfirmed.get(last) ?? Promise.withResolvers<boolean>()
+    this.#unconfirmed.set(last, confirmation)
+    lane.retryAt = 0
+    this.#wake(lane.source)
+    if (this.#state === 'running') await confirmation.promise
+    if (lane.waiting.length > 0)
+      throw (
+        lane.error ?? new HoldfastError('busy', 'Earlier alarms of this sender are still waiting. Try again.')
+      )
   }
 
   confirmOverdue(): void {
@@ -142,13 +159,16 @@ export class Dispatcher {
         entry,
         skipped ?? 'The program has no assigned channel at this node, or only archived ones.',
       )
-    if (!hasToken(program.id)) return this.#hold(entry, 'The program has no valid token. Rotate its token.')
+    // A request was authenticated and counted when it arrived.
+    const isFromDevice = alarm.request === undefined
+    if (isFromDevice && !hasToken(program.id))
+      return this.#hold(entry, 'The program has no valid token. Rotate its token.')
     try {
       lane.posting = entry
-      if (this.#rateWaitMs(lane) > 0 && !poster.isRepeat(delivery)) return this.#throttle(entry)
+      if (isFromDevice && this.#rateWaitMs(lane) > 0 && !poster.isRepeat(delivery))
+        return this.#throttle(entry)
       const { hasPosted, hasDeferredFiles } = await poster.post(delivery)
-      this.#o.repeats?.handled(alarm, entry.receivedAt, poster.channelsOf(delivery.alarm))
-      if (hasPosted) this.#spend(entry)
+      if (hasPosted && isFromDevice) this.#spend(entry)
       // The sender still gets its confirmation: its retries would ring the other channels again, and block its later alarms.
       if (skipped !== null && alarm.kind !== 'attachments') this.#o.drops.add(alarm, 'not-stored', skipped)
       if (lane.round !== null) this.#skipCopies(entry)
@@ -158,9 +178,8 @@ export class Dispatcher {
       lane.retryAt = 0
       this.#finish(entry, true)
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error)
-      if (isTemporary(error)) this.#hold(entry, reason)
-      else this.#drop(entry, reason)
+      if (isTemporary(error)) this.#hold(entry, error)
+      else this.#drop(entry, messageOf(error))
     } finally {
       lane.posting = null
     }
@@ -219,9 +238,9 @@ export class Dispatcher {
     }
   }
 
-  #hold(entry: Waiting, obstacle: string): void {
-    const { lane } = entry
-    lane.obstacle = obstacle
+  #hold({ lane }: Waiting, error: unknown): void {
+    lane.error = error
+    lane.obstacle = messageOf(error)
     lane.retryAt = this.#o.clock.monotonic() + dispatchLimits.retryMs
     for (const each of lane.waiting) {
       each.isRetry = true
@@ -258,6 +277,7 @@ function unreplicatedCause(channels: readonly string[]): string | null {
   return `It was not posted in ${names.join(', ')}, which this edge node does not replicate. Point the device at a core node, or assign only replicated channels to its program.`
 }
 
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 const headOf = (lane: Lane) => lane.waiting[0] as Waiting
 const isLong = (lane: Lane) => Number(lane.waiting.length > dispatchLimits.shortLane)
 const byTurn = (a: Lane, b: Lane) => isLong(a) - isLong(b) || headOf(a).alarm.no - headOf(b).alarm.no

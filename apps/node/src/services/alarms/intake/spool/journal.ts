@@ -12,6 +12,8 @@ import { parseJson } from '../../../../platform/parse-json.ts'
 
 /** The file is rewritten when it has doubled, and has grown by at least this many characters. */
 const minGrowth = 4 * 1024 * 1024
+/** Only 0.4.0 wrote these tables. */
+const retiredTables = new Set(['timer', 'posted'])
 const lineSchema = z.array(z.tuple([z.string(), z.string(), z.unknown()]))
 
 export interface Table<T> {
@@ -62,6 +64,7 @@ export class Journal {
       const changes = lineSchema.safeParse(parseJson(line)).data
       if (changes === undefined) damaged += 1
       for (const [name, key, value] of changes ?? []) {
+        if (retiredTables.has(name)) continue
         const table = this.#tables.get(name)
         const parsed = value === null ? null : table?.schema.safeParse(value).data
         if (table === undefined || parsed === undefined) damaged += 1

@@ -1,25 +1,22 @@
 import type { Standing } from '../../../../data/standing.ts'
-import type { Clock } from '../../../../platform/clock.ts'
 import type { DiskGuard } from '../../../../platform/disk-guard.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
-import type { Directory, PersonRecord } from '../../../../state/directory.ts'
+import type { PersonRecord } from '../../../../state/directory.ts'
 import { emptyList, outageAfterMs, type UnstoredAlarms } from '../../runtime/unstored-alarms.ts'
 import type { SpooledAlarm } from '../alarm.ts'
 import { type AlarmPoster, senderOf } from '../alarm-poster.ts'
-import { asksForAck } from '../alarm-rule.ts'
 import { messageText } from '../alarm-text.ts'
+import { type FieldContext, inChannel, silencesOf, withTerms } from '../message-fields.ts'
 import type { Spool } from './spool.ts'
 import { unstoredList } from './unstored-list.ts'
 
-export interface SpoolAnnouncerOptions {
+export interface SpoolAnnouncerOptions extends FieldContext {
   spool: Pick<Spool, 'alarms'>
   poster: Pick<AlarmPoster, 'channelsOf'>
   hasToken: (programId: string) => boolean
-  directory: Pick<Directory, 'people' | 'settings'>
   standing: Pick<Standing, 'readOnly'>
   disk: Pick<DiskGuard, 'refusal'>
-  unstored: Pick<UnstoredAlarms, 'setOwn' | 'update'>
-  clock: Pick<Clock, 'monotonic'>
+  unstored: Pick<UnstoredAlarms, 'setOwn' | 'update' | 'hasRung'>
 }
 
 /** Lists the spooled alarms as unstored while this node cannot write, and until they have left the spool. */
@@ -57,19 +54,23 @@ export class SpoolAnnouncer {
   #list(alarms: readonly SpooledAlarm[]) {
     const { directory, poster, hasToken } = this.#o
     const programOf = ({ programId }: SpooledAlarm) => directory.people.get(programId) as PersonRecord
-    const mayPost = ({ programId }: SpooledAlarm) =>
-      directory.people.get(programId)?.status === 'active' && hasToken(programId)
+    const mayPost = ({ programId, request }: SpooledAlarm) =>
+      directory.people.get(programId)?.status === 'active' && (request !== undefined || hasToken(programId))
     const channels = new Map<string, ReturnType<AlarmPoster['channelsOf']>>()
     return unstoredList(alarms.filter(mayPost), {
       channelsOf: (alarm) => {
-        const key = JSON.stringify([alarm.programId, alarm.to])
-        const found = channels.get(key) ?? poster.channelsOf({ program: programOf(alarm), to: alarm.to })
+        const key = JSON.stringify([alarm.programId, alarm.to, alarm.request?.channel])
+        const found = channels.get(key) ?? poster.channelsOf({ ...alarm, program: programOf(alarm) })
         channels.set(key, found)
         return found
       },
-      isUrgent: (alarm) =>
-        alarm.priority === 'urgent' ||
-        asksForAck(directory.settings.get(`alarms.rule.${alarm.programId}`), alarm),
+      isUrgent: (alarm) => alarm.priority === 'urgent' || withTerms(directory, alarm).terms.ack !== undefined,
+      isSilenced: (alarm, id) => {
+        const channel = directory.channels.get(id)
+        return (
+          channel !== undefined && silencesOf(this.#o, inChannel(this.#o, alarm, channel), channel).length > 0
+        )
+      },
       textOf: (alarm) => {
         const sender = senderOf({ ...alarm, program: programOf(alarm) }, false)
         const notes = alarm.attachmentBytes ? ['The attachments follow when the alarm is stored.'] : []

@@ -40,6 +40,8 @@ export interface Lane {
   posting: Waiting | null
   /** The reason why its latest attempt failed or had to wait. */
   obstacle: string | null
+  /** The error of its latest failed attempt. */
+  error?: unknown
   /** Monotonic. */
   retryAt: number
   /** Once the rate limit has applied: the subjects that were posted in the current round. */

@@ -8,6 +8,7 @@ export interface UnstoredRules {
   /** None if the alarm could not be posted on a writable node either. */
   channelsOf(alarm: SpooledAlarm): readonly Pick<ChannelRecord, 'id'>[]
   isUrgent(alarm: SpooledAlarm): boolean
+  isSilenced(alarm: SpooledAlarm, channel: string): boolean
   /** The text of its message. */
   textOf(alarm: SpooledAlarm): string
 }
@@ -23,7 +24,9 @@ export function unstoredList(spooled: readonly SpooledAlarm[], rules: UnstoredRu
   for (const { alarm, rings } of ranked(spooled, rules))
     for (const { id: channel } of rules.channelsOf(alarm)) {
       if (alarm.storedIn.includes(channel)) continue
-      const listed = alarms.length < unstoredLimits.alarms && listedOf(alarm, channel, rings, rules)
+      const listed =
+        alarms.length < unstoredLimits.alarms &&
+        listedOf(alarm, channel, rings && !rules.isSilenced(alarm, channel), rules)
       const size = listed ? Buffer.byteLength(JSON.stringify(listed)) : 0
       if (listed && bytes + size <= unstoredLimits.bytes) {
         alarms.push(listed)
@@ -40,7 +43,7 @@ function ranked(spooled: readonly SpooledAlarm[], rules: UnstoredRules) {
   for (const alarm of spooled) {
     if (alarm.kind === 'attachments') continue
     if (alarm.kind === 'all-clear') clearedNo.set(alarm.key, alarm.no)
-    const key = `${alarm.programId} ${alarm.key} ${alarm.fingerprint} ${alarm.to}`
+    const key = `${alarm.programId} ${alarm.key} ${alarm.fingerprint} ${alarm.request?.channel ?? alarm.to}`
     const earlier = alarm.run === 'begins' ? undefined : occurrences.get(key)?.alarm
     occurrences.set(key, { alarm: earlier ?? alarm, lastNo: alarm.no })
   }
@@ -55,12 +58,14 @@ function ranked(spooled: readonly SpooledAlarm[], rules: UnstoredRules) {
     .sort((a, b) => Number(b.rings) - Number(a.rings) || a.turn - b.turn)
 }
 
+export const listedId = ({ id }: SpooledAlarm, channel: string): string => hashOf([id, channel]).slice(0, 22)
+
 function listedOf(alarm: SpooledAlarm, channel: string, rings: boolean, rules: UnstoredRules): ListedAlarm {
-  const { id, programId, at, run } = alarm
+  const { programId, at, run } = alarm
   // A repeat of a message that was stored shortly before the outage will not be posted.
-  const since = at - (run === 'continues' ? historyLimits.repeatMs : historyLimits.skewMs)
+  const since = at - (run === 'continues' && !alarm.request ? historyLimits.repeatMs : historyLimits.skewMs)
   return {
-    ...{ id: hashOf([id, channel]).slice(0, 22), channel, from: programId, at, rings },
+    ...{ id: listedId(alarm, channel), channel, from: programId, at, rings },
     text: rules.textOf(alarm),
     copy: { prefix: streamOf(alarm, channel), suffix: originOf(alarm).fingerprint, since },
   }

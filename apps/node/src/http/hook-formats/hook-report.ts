@@ -1,0 +1,28 @@
+/** Turns a request's message into the report that a source's rules see. */
+import type { MessagePost } from '@holdfast/api/contract/messages'
+import type { Submission } from '../../services/alarms/intake/submit.ts'
+import { fieldsOfLines } from '../../services/alarms/rules/report.ts'
+import type { Notification } from './notification.ts'
+
+/** What the request says beyond its message. `key` and `occurrence` count even without `ack`, because a rule may make it ring. */
+export interface HookFacts extends Omit<Notification, 'text' | 'format'> {
+  /** The fields that an ordinary message leaves out, as lines of text. */
+  details?: string
+}
+
+export function submissionOf(
+  { channel, text, priority = 'normal', id, format, reply, files, ack, allClear, ...post }: MessagePost,
+  { level, details, members, resolved, fields, ...facts }: HookFacts,
+): Omit<Submission, 'protocol'> {
+  return {
+    ...{ channel, id, format, reply, files, details, asksToClear: allClear },
+    report: {
+      ...{ text, priority, ack, members, resolved },
+      severity: level === 'resolved' ? undefined : level,
+      fields: { ...fields, ...fieldsOfLines(`${text}\n${details ?? ''}`), ...fields },
+      key: post.alarmKey ?? facts.key,
+      occurrence: post.occurrence ?? facts.occurrence,
+      isClear: allClear === true || level === 'resolved',
+    },
+  }
+}

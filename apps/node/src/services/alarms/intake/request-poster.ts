@@ -1,0 +1,192 @@
+/**
+ * Stores a report whose sender names the channel. A refused sender may retry at any node while the spool also holds the report,
+ * so each side looks for the other's message first.
+ */
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import type { MessagePost, MessagesApi, PostedView } from '@holdfast/api/contract/messages'
+import { prepared } from '@holdfast/db'
+import type Database from 'better-sqlite3'
+import type { ChannelRecord } from '../../../state/directory.ts'
+import { messageKey } from '../../../state/keys.ts'
+import type { QueuedAlarms } from '../runtime/queued-alarms.ts'
+import type { PostRequest, Received, SpooledAlarm } from './alarm.ts'
+import { messageText } from './alarm-text.ts'
+import { copyLimits } from './history/copies.ts'
+import { type History, historyLimits } from './history/entry.ts'
+import {
+  alarmFields,
+  callerOf,
+  changesNothing,
+  delayNotes,
+  type FieldContext,
+  inChannel,
+  outdatedNote,
+} from './message-fields.ts'
+
+/** A note may have displaced the end of a text of this many characters. */
+const longText = 8000
+
+export interface RequestPosterOptions extends FieldContext {
+  db: Database.Database
+  messages: Pick<MessagesApi, 'post'>
+  liveAlarms: {
+    readonly overlay: FieldContext['liveAlarms']['overlay'] & Pick<QueuedAlarms, 'ofRef' | 'withContent'>
+  }
+  isEdge: boolean
+}
+
+export type Requested = Received & { request: PostRequest }
+
+interface StoredSince {
+  body: string
+  alarmKey: string | null
+  allClear: 1 | null
+  /** Null: it did not wait in a spool. */
+  receivedAt: number | null
+}
+
+type Store = (id: string | undefined) => Promise<PostedView>
+
+/** Whether a node keeps the report if it cannot store it. The sender of any other message is only told to retry. */
+export const isAlarm = ({ terms, kind, priority }: SpooledAlarm): boolean =>
+  terms?.ack !== undefined || kind === 'all-clear' || priority === 'urgent'
+
+export class RequestPoster {
+  readonly #o: RequestPosterOptions
+  readonly #history: History
+
+  constructor(options: RequestPosterOptions, history: History) {
+    this.#o = options
+    this.#history = history
+  }
+
+  /** @param defaultId the message's ID if neither the sender nor the history gives one */
+  post(alarm: Requested, caller: Caller, defaultId?: string): Promise<PostedView> {
+    const store: Store = (id = defaultId) => this.#o.messages.post(this.#messageOf(alarm, id), caller)
+    return this.#postOnce(alarm, store, false)
+  }
+
+  /** This node must have applied everything that the cluster has committed. @returns false if a retry has stored it already */
+  async postSpooled(alarm: Requested, later: readonly SpooledAlarm[]): Promise<boolean> {
+    const { clock, messages } = this.#o
+    const waitedMs = clock.monotonic() - alarm.receivedAt
+    const receivedAt = Math.round(clock.now() - waitedMs)
+    const stored = this.#storedSince(alarm, receivedAt - copyLimits.orderMs)
+    const alarmKey = alarm.terms?.alarmKey
+    const isCopy = (each: StoredSince | undefined) => each !== undefined && hasText(each.body, alarm.text)
+    const about = stored.filter((each) =>
+      each.alarmKey === null ? isCopy(each) : each.alarmKey === alarmKey,
+    )
+    const direct = about.filter((each) => each.receivedAt === null)
+    // A fault that another spool has stored may since have been cleared, and this may be its return.
+    if (direct.some(isCopy) || isCopy(about.at(-1))) return false
+    const isOutdated =
+      alarm.kind === 'all-clear' &&
+      about.some((each) => !each.allClear && (each.receivedAt ?? Infinity) > receivedAt + copyLimits.orderMs)
+    const send = (request: PostRequest, id: string | undefined) => {
+      const message = {
+        ...this.#messageOf({ ...alarm, request }, id, { later, isOutdated }),
+        intake: { receivedAt },
+      }
+      return messages.post(message, callerOf(alarm))
+    }
+    const { reply, files, ...bare } = alarm.request
+    const store: Store = (id) =>
+      send(alarm.request, id).catch((error: unknown) => {
+        // Its sender can no longer correct these options, and they must not keep the alarm out.
+        if ((reply ?? files) === undefined || !(error instanceof HoldfastError) || isTransient(error.code))
+          throw error
+        return send(bare, id)
+      })
+    return !(await this.#postOnce(alarm, store, true)).duplicate
+  }
+
+  async #postOnce(alarm: Requested, store: Store, isSpooled: boolean): Promise<PostedView> {
+    const { id, sourceId } = alarm.request
+    if (id === undefined)
+      return await (sourceId === undefined && !isAlarm(alarm)
+        ? store(undefined)
+        : this.#postUnlessRetry(alarm, store, isSpooled))
+    const posted = await store(id)
+    if (!posted.duplicate || !this.#isOtherAlarm(alarm, posted)) return posted
+    return await this.#postUnlessRetry(
+      { ...alarm, request: { ...alarm.request, sourceId: id } },
+      store,
+      isSpooled,
+    )
+  }
+
+  /** A retry is identical to the latest request with its `sourceId`, or to a request that a spool has just stored. */
+  async #postUnlessRetry(received: Requested, store: Store, isSpooled: boolean): Promise<PostedView> {
+    const channel = this.#channelOf(received)
+    const lookUp = () => {
+      const run = changesNothing(this.#o, received, channel) ? 'continues' : 'begins'
+      return this.#history.lookUp({ ...received, run }, channel.id, [])
+    }
+    for (let attempt = 0; attempt < historyLimits.attempts; attempt++) {
+      const { repeats, newId } = lookUp()
+      if (repeats === null && received.request.sourceId === undefined && !isSpooled)
+        return await store(undefined)
+      // Sending a stored ID again is a read barrier: another node may have stored a newer state.
+      const posted = await store(repeats?.id ?? newId)
+      if (!posted.duplicate) this.#history.advance(received, channel.id, posted)
+      if (!posted.duplicate || this.#o.isEdge || lookUp().repeats?.id === posted.id) return posted
+    }
+    throw new HoldfastError('busy', 'Other nodes are storing posts with the same id. Try again.')
+  }
+
+  /** A sender that uses a sensor's name as `id` must not lose that sensor's next alarm. */
+  #isOtherAlarm(alarm: Requested, { id, seq }: PostedView): boolean {
+    const { db, liveAlarms } = this.#o
+    if (alarm.protocol === 'node' || (alarm.terms?.ack === undefined && alarm.kind !== 'all-clear'))
+      return false
+    const queued = seq === 0 && liveAlarms.overlay.ofRef({ from: alarm.programId, id })
+    const sql = 'SELECT body FROM message WHERE key = ? AND revision IS NULL'
+    const stored = queued
+      ? liveAlarms.overlay.withContent(queued).content
+      : (prepared(db, sql).get(messageKey(this.#channelOf(alarm).no, seq)) as { body: string } | undefined)
+    return stored !== undefined && !hasText(stored.body, alarm.text)
+  }
+
+  /** The sender's latest messages in the channel, oldest first. */
+  #storedSince(alarm: Requested, since: number): StoredSince[] {
+    const { no } = this.#channelOf(alarm)
+    const sql = `SELECT body, data ->> 'alarmKey' AS alarmKey, data ->> 'allClear' AS allClear, data ->> '$.intake.receivedAt' AS receivedAt
+      FROM (SELECT * FROM message WHERE key > ? AND key < ? ORDER BY key DESC LIMIT ${historyLimits.requestScan})
+      WHERE sender = ? AND kind = 0 AND at >= ? ORDER BY key`
+    return prepared(this.#o.db, sql).all(
+      messageKey(no, 0),
+      messageKey(no + 1, 0),
+      alarm.program.no,
+      since,
+    ) as StoredSince[]
+  }
+
+  #messageOf(
+    received: Requested,
+    id: string | undefined,
+    spooled?: { later: readonly SpooledAlarm[]; isOutdated: boolean },
+  ): MessagePost {
+    const { channel: channelId, format, reply, files } = received.request
+    const channel = this.#channelOf(received)
+    const notes = spooled
+      ? [...delayNotes(received, this.#o.clock), ...(spooled.isOutdated ? [outdatedNote] : [])]
+      : []
+    const { text } = messageText({ sender: [], text: received.text, notes })
+    const occasion = { id: id ?? '', later: [], ...spooled, isPlain: notes.length === 0 }
+    const fields = alarmFields(this.#o, inChannel(this.#o, received, channel), channel, occasion)
+    return { channel: channelId, id, text, format, reply, files, ...fields }
+  }
+
+  /** The channel's rules refuse one that does not exist. */
+  #channelOf({ request }: Requested): Pick<ChannelRecord, 'id' | 'no'> {
+    return this.#o.directory.channels.get(request.channel) ?? { id: request.channel, no: 0 }
+  }
+}
+
+/** Whether a stored message has this text, with or without a node's notes. */
+const hasText = (body: string, text: string): boolean =>
+  body === text ||
+  body.startsWith(`${text}\n[`) ||
+  (text.length > longText && body.endsWith(']') && body.startsWith(text.slice(0, longText)))

@@ -1,0 +1,169 @@
+/**
+ * The one way in for machines' alarms: 1. the source's rules decide · 2. the input is logged for staff · 3. the report is stored,
+ * or else spooled, where it rings as "not yet stored".
+ */
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
+import type { PostedView } from '@holdfast/api/contract/messages'
+import { newId } from '../../../platform/random.ts'
+import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
+import { type Decision, decide, outcomeOf, type Source, sourceOf } from '../rules/decide.ts'
+import type { InputLog } from '../rules/input-log.ts'
+import type { Report } from '../rules/report.ts'
+import { type Alarm, type Context, laneOf, type PostRequest, type Sender, spooledOf } from './alarm.ts'
+import { type AlarmPoster, isTemporary } from './alarm-poster.ts'
+import { cleanText, firstBytes, messageText, shortName } from './alarm-text.ts'
+import type { Drops } from './drops.ts'
+import { callerOf, changesNothing, type FieldContext } from './message-fields.ts'
+import { isAlarm } from './request-poster.ts'
+import type { Dispatcher } from './spool/dispatcher.ts'
+import type { Spool } from './spool/spool.ts'
+
+/** The devices whose latest input is remembered. */
+const maxDevices = 20_000
+const withoutRules: Source = { rules: [], presets: [], keysSpanTopics: true, alarmRule: null }
+
+export interface SubmitterOptions extends FieldContext {
+  poster: Pick<AlarmPoster, 'channelsOf' | 'requests'>
+  dispatcher: Pick<Dispatcher, 'add' | 'flush'>
+  spool: Pick<Spool, 'laneFor'>
+  inputs: Pick<InputLog, 'add'>
+  drops: Pick<Drops, 'add'>
+}
+
+/** A report by HTTP, or from the node itself. */
+export interface Submission extends Omit<PostRequest, 'channel'> {
+  /** By ID or name. */
+  channel: string
+  report: Report
+  /** `node`: a heartbeat or an alert, to which the source's rules do not apply. */
+  protocol: 'webhook' | 'ntfy' | 'node'
+  /** Identifies the whole request of a `sourceId`. */
+  digest?: string | undefined
+  /** The message's ID if the sender has chosen none. */
+  defaultId?: string | undefined
+  /** The fields that an ordinary message leaves out, and an alarm shows. */
+  details?: string | undefined
+  /** The request itself asks for an all-clear, whatever the source's rules. */
+  asksToClear?: boolean | undefined
+}
+
+export type Receipt = PostedView & { ignored?: true; truncated?: true }
+
+export class Submitter {
+  readonly #o: SubmitterOptions
+  /** By lane, the fingerprint of the device's latest input. */
+  readonly #latest = new Map<string, string>()
+
+  constructor(options: SubmitterOptions) {
+    this.#o = options
+  }
+
+  /** @returns whether the device may be told that its input is safe: stored, in an edge node's outbox, spooled or ignored */
+  async fromDevice(received: Alarm, program: PersonRecord, sender: Sender): Promise<boolean> {
+    const { poster, dispatcher, spool, drops, clock } = this.#o
+    const whole = cleanText(received.text)
+    // One character more than fits, so that the truncation is still detected.
+    const alarm = { ...received, text: firstBytes(whole, limits.bodyBytes + 4) }
+    const context = { ...sender, programId: program.id, at: clock.now() }
+    if (whole === '') {
+      drops.add(context, 'empty', 'the alarm has no text')
+      return false
+    }
+    const channels = poster.channelsOf({ program, to: [...(alarm.to ?? [])] })
+    const { decision, source } = this.#decide(alarm, context, channels)
+    const lane = laneOf({ ...context, device: shortName(alarm.device ?? ''), kind: 'fault' })
+    const previous = this.#latest.get(lane)
+    this.#latest.delete(lane)
+    if (decision.action === 'ignore') {
+      if (decision.rule.origin === 'default')
+        drops.add(context, 'severity', 'it is below warning, and no rule matches it')
+      return true
+    }
+    const spooled = spooledOf(alarm, decision, context, source.keysSpanTopics)
+    const [oldest = ''] = this.#latest.set(lane, spooled.fingerprint).keys()
+    if (this.#latest.size > maxDevices) this.#latest.delete(oldest)
+    // Nobody can have acknowledged a report that still waits.
+    const isRepeat =
+      previous === spooled.fingerprint &&
+      (spool.laneFor(spooled) !== undefined ||
+        channels.every((channel) => changesNothing(this.#o, spooled, channel)))
+    const { files, awaitsConfirmation } = alarm
+    const isEnclosed = files && (files.length > 0 || Buffer.byteLength(alarm.text) > limits.bodyBytes / 2)
+    const enclosure = isEnclosed ? { text: whole, files } : null
+    return await dispatcher.add(
+      { ...spooled, run: isRepeat ? 'continues' : 'begins' },
+      enclosure,
+      awaitsConfirmation,
+    )
+  }
+
+  /**
+   * @param by a program, or the caller with its token
+   * @throws HoldfastError if the report is not stored, so that the sender can try another node. After a 5xx, an alarm is in the spool.
+   */
+  async submit(submission: Submission, by: Caller | PersonRecord): Promise<Receipt> {
+    const { directory, poster, dispatcher, clock } = this.#o
+    const {
+      report,
+      protocol,
+      digest,
+      defaultId,
+      details,
+      asksToClear,
+      channel: reference,
+      ...fields
+    } = submission
+    const caller = 'personId' in by ? by : callerOf({ program: by, address: '' })
+    const program = directory.people.get(caller.personId)
+    if (program === undefined) throw new HoldfastError('session-ended', 'This program no longer exists.')
+    const channel = directory.findChannel(reference)
+    const request = { ...fields, channel: channel?.id ?? reference }
+    const context = { address: caller.remote, protocol, programId: program.id, at: clock.now(), request }
+    const whole = details ? `${report.text}\n${details}` : report.text
+    const isMember = channel?.members.has(program.no) === true
+    const { decision } = this.#decide({ ...report, text: whole }, context, isMember ? [channel] : [])
+    decision.isAlarmSource ||= asksToClear === true || protocol === 'node'
+    if (decision.action === 'ignore' && isMember)
+      return {
+        channel: channel.id,
+        seq: 0,
+        id: fields.id ?? defaultId ?? newId('m'),
+        at: context.at,
+        ignored: true,
+      }
+    const showsAll =
+      decision.action === 'ring' || (decision.action === 'post' && decision.priority === 'urgent')
+    const { text, isTruncated } = messageText({ sender: [], text: showsAll ? whole : report.text, notes: [] })
+    const spooled = spooledOf({ ...report, text, id: digest ?? fields.id }, decision, context, true)
+    const alarm = { ...spooled, request, program, receivedAt: clock.monotonic(), isRetry: false }
+    try {
+      // A report must not overtake an earlier one about the same fault.
+      if (isAlarm(alarm)) await dispatcher.flush(alarm)
+      return {
+        ...(await poster.requests.post(alarm, caller, defaultId)),
+        ...(isTruncated && { truncated: true }),
+      }
+    } catch (error) {
+      if (isAlarm(alarm) && isMember && isTemporary(error))
+        await dispatcher.add({ ...spooled, run: 'continues' }, null, true, error)
+      throw error
+    }
+  }
+
+  #decide(
+    report: Report,
+    context: Context,
+    channels: readonly ChannelRecord[],
+  ): { decision: Decision; source: Source } {
+    const { directory, inputs } = this.#o
+    const { programId, protocol, address, at } = context
+    const source = protocol === 'node' ? withoutRules : sourceOf(directory, programId)
+    const decision = decide(source, report)
+    const heads = channels.map(({ id, head }) => ({ id, head }))
+    if (protocol !== 'node')
+      inputs.add(programId, { at, protocol, address, report, outcome: outcomeOf(decision), channels: heads })
+    return { decision, source }
+  }
+}

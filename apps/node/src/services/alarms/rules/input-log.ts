@@ -1,0 +1,61 @@
+/** The latest inputs of each source at this node, from which staff write rules. They are only in memory. */
+import type { InputOutcome } from '@holdfast/api/contract/equipment'
+import { type InputProtocol, sourceRuleLimits } from '@holdfast/api/contract/source-rules'
+import { newId } from '../../../platform/random.ts'
+import { fieldLimits, type Report } from './report.ts'
+
+/** Of all sources together. The source that has been silent longest is forgotten first. */
+const maxInputs = 20_000
+
+export interface LoggedInput {
+  id: string
+  at: number
+  protocol: InputProtocol
+  address: string
+  report: Report
+  outcome: InputOutcome
+  /** The channels that it was meant for, each with its newest sequence at the receipt. */
+  channels: { id: string; head: number }[]
+}
+
+export class InputLog {
+  /** By program ID; both oldest first. */
+  readonly #sources = new Map<string, LoggedInput[]>()
+  #size = 0
+
+  add(programId: string, input: Omit<LoggedInput, 'id'>): void {
+    const inputs = this.#remove(programId).slice(1 - sourceRuleLimits.inputs)
+    inputs.push({ ...input, id: newId('i'), report: shortened(input.report) })
+    this.#sources.set(programId, inputs)
+    this.#size += inputs.length
+    while (this.#size > maxInputs) this.#remove(this.#sources.keys().next().value ?? '')
+  }
+
+  /** Oldest first. */
+  of(programId: string): readonly LoggedInput[] {
+    return this.#sources.get(programId) ?? []
+  }
+
+  #remove(programId: string): LoggedInput[] {
+    const inputs = this.#sources.get(programId) ?? []
+    this.#sources.delete(programId)
+    this.#size -= inputs.length
+    return inputs
+  }
+}
+
+/** Copies the text, because a slice would keep a whole mail in memory. */
+const cut = (text: string, length: number): string =>
+  Buffer.from(text.slice(0, length)).toString() + (text.length > length ? '…' : '')
+
+function shortened({ text, fields = {}, priority, severity, key, isClear, ack }: Report): Report {
+  const { count, nameLength, valueLength } = fieldLimits
+  const entries = Object.entries(fields).slice(0, count)
+  return {
+    ...{ priority, severity, isClear, ack, key: key && cut(key, valueLength) },
+    text: cut(text, sourceRuleLimits.inputTextLength),
+    fields: Object.fromEntries(
+      entries.map(([name, value]) => [cut(name, nameLength), cut(value, valueLength)]),
+    ),
+  }
+}

@@ -1,0 +1,34 @@
+/** The standard traps. intake/snmp-text.ts supplies the fields. */
+import type { Preset } from '@holdfast/api/contract/source-rules'
+import { having } from './condition.ts'
+
+/** IF-MIB (RFC 2863). */
+export const linkTraps: Preset = {
+  name: 'link-traps',
+  title: 'Link traps (IF-MIB)',
+  protocols: ['snmp'],
+  rules: [
+    { when: having({ trap: 'link down' }), do: 'ring', key: 'link {interface}', always: true },
+    { when: having({ trap: 'link up' }), do: 'clear', key: 'link {interface}', always: true },
+  ],
+}
+
+/** RFC 1628. A UPS resends "on battery" every minute, with new counters. */
+export const upsMib: Preset = {
+  name: 'ups-mib',
+  title: 'UPS (UPS-MIB)',
+  protocols: ['snmp'],
+  rules: [
+    { when: having({ trap: 'UPS alarm cleared' }), do: 'clear', key: 'ups {upsAlarm}', always: true },
+    {
+      when: having({ upsAlarm: 'on battery' }),
+      do: 'ring',
+      key: 'ups {upsAlarm}',
+      readings: true,
+      always: true,
+    },
+    { when: having({ trap: 'UPS alarm' }), do: 'ring', key: 'ups {upsAlarm}', always: true },
+    { when: having({ upsTestResultsSummary: 'donePass (1)' }), do: 'post', always: true },
+    { when: having({ trap: 'UPS test completed' }), do: 'ring' },
+  ],
+}

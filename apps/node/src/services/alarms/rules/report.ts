@@ -1,0 +1,38 @@
+/** A report is all that a protocol extracts from its input. The rules and everything after them see nothing else. */
+import type { AckRequest } from '@holdfast/api/contract/alarm-state'
+import type { Priority } from '@holdfast/api/contract/names'
+import type { FaultData } from '@holdfast/api/contract/operations'
+import type { Severity } from '@holdfast/api/contract/source-rules'
+
+/** Credentials are redacted. */
+export type ReportFields = Record<string, string>
+
+export interface Report extends Pick<FaultData, 'members' | 'resolved'> {
+  text: string
+  /** The priority of its message, unless a rule gives another. */
+  priority: Priority
+  /** The sender's own, where it differs from `priority`. */
+  severity?: Severity | undefined
+  fields?: ReportFields | undefined
+  /** The sender's name for the fault. */
+  key?: string | undefined
+  /** The sender's name for 1 period of the fault. */
+  occurrence?: string | undefined
+  /** The sender says explicitly, or by its format's specification, that the fault is over. */
+  isClear?: boolean | undefined
+  /** The sender asks for acknowledgement. */
+  ack?: AckRequest | undefined
+}
+
+export const fieldLimits = { count: 60, nameLength: 100, valueLength: 200 } as const
+
+/** The lines of the form `NAME: VALUE`. The first line with a name counts. */
+export function fieldsOfLines(text: string): ReportFields {
+  const fields = new Map<string, string>()
+  for (const line of text.split('\n', 1000)) {
+    const colon = line.search(/:[ \t]/)
+    const [name, value] = [line.slice(0, colon).trim(), line.slice(colon + 1).trim()]
+    if (colon > 0 && name !== '' && value !== '' && !fields.has(name)) fields.set(name, value)
+  }
+  return Object.fromEntries(fields)
+}
