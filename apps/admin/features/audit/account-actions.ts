@@ -33,11 +33,15 @@ export const accountActions: Record<string, ActionWords> = {
   },
   'token.alarm-rule-set': {
     title: t`Alarm rule set`,
-    meaning: t`The device’s alarms ask for acknowledgement.`,
+    meaning: t`The source’s input asks for acknowledgement, unless another rule matches it.`,
   },
   'token.alarm-rule-removed': {
     title: t`Alarm rule removed`,
-    meaning: t`The device’s alarms are posted as ordinary messages.`,
+    meaning: t`The source’s input is posted as ordinary messages, unless another rule matches it.`,
+  },
+  'token.rules-changed': {
+    title: t`Source rules changed`,
+    meaning: t`The details list the rules and presets that decide whether the source’s input rings.`,
   },
   'token.heartbeat-set': {
     title: t`Heartbeat set`,
@@ -205,6 +209,10 @@ export const accountActions: Record<string, ActionWords> = {
   'channel.templates-changed': {
     title: t`Alarm templates changed`,
     meaning: t`The details list the channel's alarm templates, without their text.`,
+  },
+  'channel.shelving-changed': {
+    title: t`Shelving permission changed`,
+    meaning: t`The details show whether members who are not managers may shelve a fault in the channel.`,
   },
   'channel.members-added': {
     title: t`Channel members added`,

@@ -20,11 +20,11 @@ export const dutyActions: Record<string, ActionWords> = {
   },
   'duty.released': { title: t`Duty role released`, meaning: t`Older overrides or the plan apply again.` },
   'alarm.silenced': {
-    title: t`Maintenance started`,
+    title: t`Maintenance or shelving started`,
     meaning: t`The source or alarm key in the details notifies nobody for a limited time.`,
   },
   'alarm.silence-ended': {
-    title: t`Maintenance ended`,
+    title: t`Maintenance or shelving ended`,
     meaning: t`Alarms that are still active ring again.`,
   },
   'alarm.reopened': {

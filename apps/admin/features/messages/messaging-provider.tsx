@@ -15,6 +15,7 @@ import { UploadShelf } from '../files/upload-shelf.ts'
 import { Uploads } from '../files/uploads.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
 import { AlarmStore } from './alarms/store/alarm-store.ts'
+import { listAlarms } from './alarms/store/list-alarms.ts'
 import { storeAnswers, storeOpenAlarms } from './alarms/store/stored-alarms.ts'
 import { unstoredSources } from './alarms/store/unstored-sources.ts'
 import { AlarmsContext } from './alarms/use-alarms.ts'
@@ -121,7 +122,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     const urgent = new UrgentInbox({ client, live: made, personId, storage: localStorage })
     const alarms = new AlarmStore({
       client,
-      list: (query) => api.alarms.list.query(query),
+      list: listAlarms,
       unstoredSources: unstoredSources(key, setUnthrottledTimer),
     })
     const onStorage = () => urgent.onStorageChange()

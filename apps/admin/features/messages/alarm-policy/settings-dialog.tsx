@@ -1,8 +1,9 @@
 'use client'
 import { type AlarmPolicyView, alarmPolicyLimits } from '@holdfast/api/contract/alarm-policy'
 import { plural, t } from '@lingui/core/macro'
-import { Alert, Button, Spinner } from '@patternfly/react-core'
-import { type ReactNode, useState } from 'react'
+import { Alert, Button, Checkbox, Spinner } from '@patternfly/react-core'
+import { useMutation } from '@tanstack/react-query'
+import { type ReactNode, useId, useState } from 'react'
 import { ConfirmDialog } from '../../../components/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { formatDuration, formatList } from '../../../lib/format.ts'
@@ -38,6 +39,7 @@ export function SettingsDialog(props: { channel: { id: string; title: string }; 
       {policy && <RingFirst policy={policy} open={open} />}
       {policy && <Steps policy={policy} open={open} />}
       {policy && <FollowThrough policy={policy} open={open} />}
+      {policy && <Shelving policy={policy} />}
       {policy && <Templates policy={policy} open={open} />}
     </ListDialog>
   )
@@ -83,6 +85,26 @@ function FollowThrough({ policy, open }: SectionProps) {
         variant="secondary"
         onClick={() => open((back) => <FollowThroughDialog policy={policy} onClose={back} />)}
       >{t`Edit follow-through`}</Button>
+    </section>
+  )
+}
+
+function Shelving({ policy }: Pick<SectionProps, 'policy'>) {
+  const id = useId()
+  const save = useMutation({
+    mutationFn: (allowsShelving: boolean) => savePolicy(policy, { allowsShelving }),
+  })
+  return (
+    <section className={css.section}>
+      <h2>{t`Shelving`}</h2>
+      <Checkbox
+        id={id}
+        label={t`Members may shelve`}
+        description={t`Anyone who may acknowledge can silence 1 fault for up to 12 h. Managers can always shelve.`}
+        isChecked={save.isPending ? save.variables : policy.allowsShelving}
+        onChange={(_event, isChecked) => save.isPending || save.mutate(isChecked)}
+      />
+      <FailureAlert error={save.error} />
     </section>
   )
 }

@@ -17,7 +17,9 @@ function stepInput({ afterMs, targets }: Step): EscalationStep {
 /** Fails with `conflict` if the policy has changed since it was loaded. */
 export async function savePolicy(
   { channel, version }: AlarmPolicyView,
-  change: { steps: Step[] } | Pick<AlarmPolicySet, 'templates' | 'ringFirst' | 'repeat' | 'clearWithinMs'>,
+  change:
+    | { steps: Step[] }
+    | Pick<AlarmPolicySet, 'templates' | 'ringFirst' | 'repeat' | 'clearWithinMs' | 'allowsShelving'>,
 ): Promise<void> {
   const lists = 'steps' in change ? { steps: change.steps.map(stepInput) } : change
   try {

@@ -1,12 +1,15 @@
 'use client'
+import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
 import type { ComponentProps, ReactNode } from 'react'
 import { EntryText } from '../../../lib/use-server-text.ts'
+import { ShelveButton } from '../maintenance/shelve-button.tsx'
 import { AlarmState } from './alarm-state.tsx'
 import css from './alarms.module.css'
 import { AnswerButtons } from './answer-buttons.tsx'
 import { Attachments } from './attachments.tsx'
 import { ClearButton } from './clear-button.tsx'
+import { EarlierTexts, SummaryTitle } from './earlier-texts.tsx'
 import type { Alarm } from './store/alarm.ts'
 
 /** The whole text, and its files. Each line has its own direction. */
@@ -34,21 +37,26 @@ interface AlarmCardProps extends ComponentProps<typeof AnswerButtons> {
 
 export function AlarmCard({ text, origin, children, ...props }: AlarmCardProps) {
   const { alarm } = props
+  const state = stateOfView(alarm)
+  const isListed = origin !== undefined
   const tone =
-    alarm.closed !== null
+    state === 'ended'
       ? 'closed'
-      : alarm.priority === 'urgent' && alarm.silencedUntil === undefined
+      : state === 'ringing' && alarm.priority === 'urgent' && alarm.silencedUntil === undefined
         ? 'urgent'
         : 'open'
   return (
-    <div tabIndex={-1} className={css.card} data-tone={tone} data-listed={origin !== undefined}>
+    <div tabIndex={-1} className={css.card} data-tone={tone} data-state={state} data-listed={isListed}>
       <div className={css.state}>
+        <SummaryTitle alarm={alarm} />
         {text}
+        <EarlierTexts alarm={alarm} />
         <AlarmState alarm={alarm} origin={origin} />
       </div>
       <div className={css.buttons}>
         <AnswerButtons {...props} />
         {alarm.canClear && alarm.closed !== null && <ClearButton {...props} />}
+        {(isListed || state !== 'ended') && <ShelveButton alarm={alarm} tabIndex={props.tabIndex} />}
         {children}
       </div>
     </div>

@@ -1,14 +1,16 @@
 'use client'
+import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import { plural, t } from '@lingui/core/macro'
 import type { ReactNode } from 'react'
 import { useNow } from '../../../components/use-now.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { formatDateTime, formatDuration, formatList, formatNumber, formatTime } from '../../../lib/format.ts'
+import { useSilences } from '../maintenance/use-silences.ts'
 import { dayKey } from '../timeline.ts'
 import { Tag } from '../ui/tag.tsx'
 import css from './alarms.module.css'
 import { answerLabel } from './answer-buttons.tsx'
-import { type Alarm, isRevised, isRollCall } from './store/alarm.ts'
+import { type Alarm, isOpen, isRevised, isRollCall } from './store/alarm.ts'
 
 /** The time of day, with the date unless it is today. */
 export const shortTime = (at: number): string =>
@@ -74,22 +76,34 @@ function OwnAnswer({ alarm }: { alarm: Alarm }) {
   return <span>{isRollCall(alarm) ? t`You reported that you are safe` : t`You acknowledged`}</span>
 }
 
+function SilencedTag({ channel, until }: { channel: string; until: number }) {
+  const isShelved = useSilences().some(
+    (each) => each.shelved && each.channel === channel && each.until === until,
+  )
+  const time = shortTime(until)
+  return <Tag>{isShelved ? t`Shelved until ${time}` : t`Maintenance until ${time}`}</Tag>
+}
+
 /** Only the sender and managers receive live counts, so only they see them. */
 export function AlarmState({ alarm, origin }: { alarm: Alarm; origin: ReactNode }) {
   const { closed, ack, step, grouped, takenBy, clearedAt, canManage, helpRequests = 0 } = alarm
   const { onDuty, silencedUntil, reopensAt } = alarm
   const [count, total] = [formatNumber(alarm.acknowledged), formatNumber(alarm.recipients)]
+  const state = stateOfView(alarm)
+  const hasDeadline = state === 'ringing' && silencedUntil === undefined
   const isClosedByAllClear = closed?.reason === 'all-clear'
   return (
     <div className={css.facts}>
       <strong>{headline(alarm)}</strong>
-      {closed === null && isRevised(alarm) && <b>{revisionText(alarm)}</b>}
-      {closed === null && silencedUntil === undefined && <Countdown alarm={alarm} />}
-      {closed === null && silencedUntil === undefined && onDuty && (
-        <span>{t`Rings first: ${{ names: formatList(onDuty.map(isolated)) }}`}</span>
+      {state === 'cleared' && !alarm.summary && (
+        <Tag>{t({ message: 'Cleared', context: 'alarm state' })}</Tag>
       )}
-      {closed === null && silencedUntil !== undefined && (
-        <Tag>{t`Maintenance until ${{ time: shortTime(silencedUntil) }}`}</Tag>
+      {state === 'taken' && <Tag tone="warning">{t`Still active`}</Tag>}
+      {state === 'ringing' && isRevised(alarm) && <b>{revisionText(alarm)}</b>}
+      {hasDeadline && <Countdown alarm={alarm} />}
+      {hasDeadline && onDuty && <span>{t`Rings first: ${{ names: formatList(onDuty.map(isolated)) }}`}</span>}
+      {isOpen(alarm) && silencedUntil !== undefined && (
+        <SilencedTag channel={alarm.channel} until={silencedUntil} />
       )}
       {reopensAt !== undefined && (
         <span>{t`Rings again at ${{ time: shortTime(reopensAt) }} unless cleared`}</span>

@@ -4,10 +4,11 @@ import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { changeQuery, usePageQuery } from '../../../lib/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { SidebarLink } from '../ui/sidebar-link.tsx'
+import { isOpen } from './store/alarm.ts'
 import { useAlarms } from './use-alarms.ts'
 
 export function AlarmsLink() {
-  const count = useAlarms(({ all }) => all.filter(({ closed }) => closed === null).length)
+  const count = useAlarms(({ all }) => all.filter(isOpen).length)
   return (
     <SidebarLink
       icon={<BellIcon />}

@@ -9,7 +9,7 @@ import { ReportLink } from '../alarm-report/report-link.tsx'
 import { BackButton } from '../back-button.tsx'
 import frame from '../frame/frame.module.css'
 import { Loading } from '../frame/nothing-open.tsx'
-import { SilenceList } from '../maintenance/silence-list.tsx'
+import { SilenceList, silencesTitle } from '../maintenance/silence-list.tsx'
 import { useSilences } from '../maintenance/use-silences.ts'
 import layout from '../messages.module.css'
 import { useLive } from '../use-messaging.tsx'
@@ -17,7 +17,7 @@ import { showRecipients } from './addresses.ts'
 import buttons from './alarms.module.css'
 import { ListedAlarm } from './listed-alarm.tsx'
 import css from './lists.module.css'
-import { type Alarm, contentKey, isRollCall, isWaiting, strictestFirst } from './store/alarm.ts'
+import { type Alarm, contentKey, isOpen, isRollCall, isWaiting, strictestFirst } from './store/alarm.ts'
 import { AlarmsContext, useAlarms } from './use-alarms.ts'
 import { type OnScreenListener, useOnScreen } from './use-on-screen.ts'
 import { useTakenAlarms } from './use-taken-alarms.ts'
@@ -33,18 +33,16 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
   const { all, waiting, connects } = useAlarms((state) => state)
   const isConnected = useLive(({ link }) => link.state === 'live')
   const open = useMemo(() => {
-    const sorted = strictestFirst(all.filter(({ closed }) => closed === null))
+    const sorted = strictestFirst(all.filter(isOpen))
     // A storm must not bury a roll call whose answer the user wants to change.
     const pinned = sorted.filter(
       (alarm) => alarm.needsHelp || (isRollCall(alarm) && alarm.priority === 'urgent'),
     )
     return [...new Set([...pinned.filter(isWaiting), ...pinned, ...waiting, ...sorted])]
   }, [all, waiting])
-  const uncleared = useTakenAlarms().alarms.filter(({ reopensAt }) => reopensAt !== undefined)
+  const uncleared = useTakenAlarms().alarms
   const silences = useSilences()
-  const closed = all
-    .filter((alarm) => alarm.closed !== null && !uncleared.includes(alarm))
-    .slice(0, pageAlarms)
+  const closed = all.filter((alarm) => !isOpen(alarm) && !uncleared.includes(alarm)).slice(0, pageAlarms)
   const recent = useQuery({
     queryKey: ['recent alarms', connects],
     queryFn: async () => (await store?.load({ state: 'all' }))?.alarms.length ?? 0,
@@ -78,8 +76,8 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
             <Section title={t`Taken, not cleared`} alarms={uncleared} report={report} />
           )}
           {silences.length > 0 && (
-            <section aria-label={t`Maintenance`}>
-              <h3>{t`Maintenance`}</h3>
+            <section aria-label={silencesTitle(silences)}>
+              <h3>{silencesTitle(silences)}</h3>
               <SilenceList silences={silences} showsChannel />
             </section>
           )}

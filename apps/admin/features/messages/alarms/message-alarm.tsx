@@ -8,7 +8,7 @@ import { useSpokenText } from '../writing/use-tree.ts'
 import { showRecipients } from './addresses.ts'
 import { AlarmCard, AlarmText } from './alarm-card.tsx'
 import css from './alarms.module.css'
-import { type AlarmMessage, isRevised } from './store/alarm.ts'
+import { type AlarmMessage, isOpen, isRevised } from './store/alarm.ts'
 import { AlarmsContext, useAlarms } from './use-alarms.ts'
 
 interface MessageAlarmProps {
@@ -77,7 +77,7 @@ function LiveAlarm({ entry, tabIndex }: MessageAlarmProps) {
     )
   const step = entry.data?.escalates?.step
   const isOutdated = text === null ? isRevised(alarm) : text.trim() !== alarm.text.trim()
-  const currentText = isOutdated && (alarm.text !== '' || alarm.closed === null) && (
+  const currentText = isOutdated && (alarm.text !== '' || isOpen(alarm)) && (
     <div className={css.current}>
       <small>{t`Current text of this alarm`}</small>
       <AlarmText alarm={alarm} />

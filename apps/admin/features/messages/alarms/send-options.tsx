@@ -70,16 +70,16 @@ export function SendOptions({ channel, urgency, onChange, onClear }: SendOptions
       {ack?.from === 'any' && <RingsFirst channel={channel} />}
       {isTimeCritical(urgency) && (
         <p role="status">
-          <Unreachable channel={channel} priority={priority} />
+          <Unreachable channel={channel} />
         </p>
       )}
     </div>
   )
 }
 
-function Unreachable({ channel, priority }: { channel: string; priority: Priority }) {
+function Unreachable({ channel }: { channel: string }) {
   const { data, isError } = useQuery({
-    ...trpc.alarms.unreachable.queryOptions({ channel, priority }),
+    ...trpc.alarms.unreachable.queryOptions({ channel }),
     refetchInterval: pollMs,
     gcTime: 0,
   })

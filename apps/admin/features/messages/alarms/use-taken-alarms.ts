@@ -1,8 +1,13 @@
 'use client'
+import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import { useQuery } from '@tanstack/react-query'
 import { useContext } from 'react'
 import type { Alarm } from './store/alarm.ts'
 import { AlarmsContext, useAlarms } from './use-alarms.ts'
+
+/** An event that 0.4.0 closed has no state of its own, but its channel may still require clearing. */
+const isTaken = (alarm: Alarm): boolean =>
+  stateOfView(alarm) === 'taken' || (alarm.closed !== null && alarm.canClear === true)
 
 /** The alarms that were taken and wait to be cleared. Frames keep them current. */
 export function useTakenAlarms(): { alarms: Alarm[]; isLoaded: boolean; error: unknown } {
@@ -18,6 +23,6 @@ export function useTakenAlarms(): { alarms: Alarm[]; isLoaded: boolean; error: u
     },
     gcTime: 0,
   })
-  const alarms = all.filter((alarm) => alarm.closed !== null && alarm.canClear && !earlier?.has(alarm))
+  const alarms = all.filter((alarm) => isTaken(alarm) && !earlier?.has(alarm))
   return { alarms, isLoaded: earlier !== undefined, error }
 }

@@ -10,7 +10,7 @@ import { changeQuery } from '../../../lib/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { isPaged } from '../../channels/member-pages.ts'
 import { useSession } from '../../session/use-session.ts'
-import { SilenceList, silenceTitle } from '../maintenance/silence-list.tsx'
+import { SilenceList, silencesTitle, silenceTitle } from '../maintenance/silence-list.tsx'
 import { Tag } from '../ui/tag.tsx'
 import { useMembers } from '../use-members.ts'
 import css from './channel-bar.module.css'
@@ -52,7 +52,9 @@ export function ChannelBar({ roles, silences, isOutdated }: ChannelBarProps) {
         <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           <WrenchIcon />
           <span>
-            <b data-warning>{t`Maintenance (${{ count: formatNumber(silences.length) }})`}</b>{' '}
+            <b data-warning>
+              {silencesTitle(silences)} ({formatNumber(silences.length)})
+            </b>{' '}
             <small>{formatList(silences.map(silenceTitle))}</small>
           </span>
         </button>

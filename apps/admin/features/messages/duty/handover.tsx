@@ -5,7 +5,7 @@ import { useState } from 'react'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { formatNumber } from '../../../lib/format.ts'
 import { ListedAlarm } from '../alarms/listed-alarm.tsx'
-import { type Alarm, strictestFirst } from '../alarms/store/alarm.ts'
+import { type Alarm, isOpen, strictestFirst } from '../alarms/store/alarm.ts'
 import { useAlarms } from '../alarms/use-alarms.ts'
 import { useTakenAlarms } from '../alarms/use-taken-alarms.ts'
 import { TextButton } from '../ui/text-button.tsx'
@@ -18,7 +18,7 @@ const pageAlarms = 10
 export function Handover({ roles }: { roles: DutyRoleView[] }) {
   const isServed = ({ channel, ack }: Alarm) =>
     ack.from === 'any' && roles.some((role) => servesChannel(role, channel))
-  const open = useAlarms(({ all }) => all).filter((alarm) => alarm.closed === null && isServed(alarm))
+  const open = useAlarms(({ all }) => all).filter((alarm) => isOpen(alarm) && isServed(alarm))
   const { alarms, isLoaded, error } = useTakenAlarms()
   const taken = alarms.filter(isServed)
   return (

@@ -1,5 +1,6 @@
 'use client'
 /** The controls that start maintenance, for a channel's managers. */
+import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 import { WrenchIcon } from '@patternfly/react-icons/dist/esm/icons/wrench-icon'
@@ -39,7 +40,7 @@ export function MessageMaintenanceItem({ entry: { channel, from, data } }: { ent
 
 export function AlarmMaintenanceButton({ alarm }: { alarm: Alarm }) {
   const { channel, alarmKey } = alarm
-  const isActive = (alarm.closed === null || alarm.canClear) && alarm.silencedUntil === undefined
+  const isActive = (stateOfView(alarm) !== 'ended' || alarm.canClear) && alarm.silencedUntil === undefined
   const canSilence = alarm.canManage && alarm.channelName !== null && !alarm.id.startsWith('escalation-')
   const source = useProgram(isActive && canSilence ? alarm.from : undefined)
   return (

@@ -4,12 +4,45 @@ import { plural, t } from '@lingui/core/macro'
 import { isolated } from '../alarms/alarm-state.tsx'
 import css from '../alarms/alarms.module.css'
 import { GuardedButton } from '../alarms/guarded-button.tsx'
+import { useAlarms } from '../alarms/use-alarms.ts'
 import { momentText } from '../duty/duty-text.ts'
+import { shorten } from '../urgent/shorten.ts'
 import { useOperation } from '../use-operation.ts'
 import { useSilences } from './use-silences.ts'
 
-export const silenceTitle = ({ source, alarmKey }: SilenceView): string =>
-  [source?.displayName, alarmKey].flatMap((part) => (part ? isolated(part) : [])).join(' · ')
+const previewCharacters = 80
+
+/** The key of a fault that only its text identifies is a hash. */
+const isHashed = (key: string | null): boolean => /^text:\S{16,}$/.test(key ?? '')
+
+export function silenceTitle({ source, alarmKey }: SilenceView): string {
+  const parts = isHashed(alarmKey) ? [] : (alarmKey?.split('\n') ?? [])
+  // A device's key starts with its name.
+  const fault = parts[0] === source?.name ? parts.slice(1) : parts
+  return [source?.displayName, ...fault].flatMap((part) => (part ? isolated(part) : [])).join(' · ')
+}
+
+export function silencesTitle(silences: readonly SilenceView[]): string {
+  if (silences.every(({ shelved }) => shelved)) return t`Shelved`
+  return silences.some(({ shelved }) => shelved) ? t`Maintenance and shelved faults` : t`Maintenance`
+}
+
+/** The text of the fault that a hashed key names, if this tab knows its alarm. */
+function FaultText({ silence: { channel, source, alarmKey } }: { silence: SilenceView }) {
+  const text = useAlarms(
+    ({ all }) =>
+      all.find((each) => each.channel === channel && each.from === source?.id && each.shelveKey === alarmKey)
+        ?.text,
+  )
+  return (
+    text && (
+      <>
+        {' '}
+        · <bdi>{shorten(text, previewCharacters, 1)}</bdi>
+      </>
+    )
+  )
+}
 
 export function SilenceList({ silences, showsChannel }: { silences: SilenceView[]; showsChannel?: boolean }) {
   useSilences({ isLive: true })
@@ -17,16 +50,22 @@ export function SilenceList({ silences, showsChannel }: { silences: SilenceView[
   return (
     <ul>
       {silences.map((silence, index) => {
-        const { id, channel, openAlarms } = silence
+        const { id, channel, openAlarms, shelved } = silence
+        const [name, time] = [isolated(silence.by), momentText(silence.until)]
         return (
           <li key={`${channel} ${id}`} className={css.card} data-listed data-tone="open">
             <div className={css.state}>
-              <p className={css.text}>{silenceTitle(silence)}</p>
+              <p className={css.text}>
+                {silenceTitle(silence)}
+                {isHashed(silence.alarmKey) && <FaultText silence={silence} />}
+              </p>
               <p>
                 <bdi>{silence.reason}</bdi>
               </p>
               <div className={css.facts}>
-                <span>{t`Silenced by ${{ name: isolated(silence.by) }} until ${{ time: momentText(silence.until) }}`}</span>
+                <span>
+                  {shelved ? t`Shelved by ${name} until ${time}` : t`Silenced by ${name} until ${time}`}
+                </span>
                 {showsChannel && <bdi>#{silence.channelName}</bdi>}
                 {openAlarms > 0 && (
                   <b>
@@ -43,7 +82,9 @@ export function SilenceList({ silences, showsChannel }: { silences: SilenceView[
                 <GuardedButton
                   position={index}
                   onClick={() => perform({ t: 'endSilence', channel, silence: id })}
-                >{t`End maintenance`}</GuardedButton>
+                >
+                  {shelved ? t`Unshelve` : t`End maintenance`}
+                </GuardedButton>
               )}
             </div>
           </li>

@@ -15,6 +15,7 @@ import { trpc } from '../../../lib/api.ts'
 import { formatDuration } from '../../../lib/format.ts'
 import { maintenanceHelp } from '../../../lib/help.ts'
 import { usePerform } from '../use-operation.ts'
+import { keyText, parseKeyText } from './key-text.ts'
 
 export interface MaintenanceTarget {
   channel: string
@@ -31,7 +32,9 @@ const durationsMs = [
 const schema = z
   .object({
     source: z.string(),
-    key: z.string().max(limits.alarmKeyLength),
+    key: z
+      .string()
+      .refine((text) => parseKeyText(text).length <= limits.alarmKeyLength, t`The alarm key is too long.`),
     forMs: z.number(),
     reason: lineSchema(silenceLimits.reasonLength).min(1, t`Enter a reason.`),
   })
@@ -45,10 +48,13 @@ export function StartDialog({ channel, onClose, ...given }: MaintenanceTarget & 
   const { data, error } = useQuery(trpc.channels.get.queryOptions({ id: channel }))
   const others = data?.members.filter(({ id, isProgram }) => isProgram && id !== given.source?.id) ?? []
   const sources = [{ id: '', displayName: t`Any source` }, ...(given.source ? [given.source] : []), ...others]
+  const givenKey = given.alarmKey ?? ''
   const form = useSchemaForm({
     schema,
-    values: { source: given.source?.id ?? '', key: given.alarmKey ?? '', forMs: hourMs, reason: '' },
-    send: async ({ source, key, ...terms }) => {
+    values: { source: given.source?.id ?? '', key: keyText(givenKey), forMs: hourMs, reason: '' },
+    send: async ({ source, key: text, ...terms }) => {
+      // The original key may itself contain the separator.
+      const key = text === keyText(givenKey) ? givenKey : parseKeyText(text)
       await perform({ t: 'silence', channel, ...terms, ...(source && { source }), ...(key && { key }) })
       onClose()
       return undefined
@@ -57,7 +63,7 @@ export function StartDialog({ channel, onClose, ...given }: MaintenanceTarget & 
   return (
     <FormDialog form={form} title={t`Start maintenance`} confirm={t`Start maintenance`} onClose={onClose}>
       <p>
-        {t`Matching messages in this channel are stored, but notify nobody. A fault that is still active at the end rings.`}{' '}
+        {t`Matching messages in this channel are stored, but notify nobody. At the end, faults that are still active ring, and events are listed in 1 alarm that rings once.`}{' '}
         <HelpLink section={maintenanceHelp}>{t`Help`}</HelpLink>
       </p>
       <FailureAlert error={error} />

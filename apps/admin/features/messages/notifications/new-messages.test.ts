@@ -19,11 +19,7 @@ function watching(preferences = {}) {
     return () => {}
   }
   const announced: NewMessage[] = []
-  watchNewMessages(
-    { state, onIncoming } as never,
-    (message) => announced.push(message),
-    ({ id }) => id === 'standby',
-  )
+  watchNewMessages({ state, onIncoming } as never, (message) => announced.push(message))
   const receive = (...entries: object[]) => {
     for (const entry of entries) handler({ channel: 'ops', from: 'ben', id: 'm', kind: 'text', ...entry })
   }
@@ -92,9 +88,9 @@ test('regression: a reply in a closed thread is announced although the channel i
   expect(settled()).toEqual([])
 })
 
-test('alarms on standby, silenced messages and queued duty operations are not announced', () => {
+test('alarms, silenced messages and queued duty operations are not announced', () => {
   const { receive, settled } = watching()
-  receive({ seq: 1, id: 'standby' }, { seq: 2, data: { silenced: true } })
+  receive({ seq: 1, data: { ack: { withinMs: 60_000, from: 'any' } } }, { seq: 2, data: { silenced: true } })
   receive(...['duty', 'silence', 'clearance', 'reopening'].map((kind) => ({ kind })))
   expect(settled()).toEqual([])
 })

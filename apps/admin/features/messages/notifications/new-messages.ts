@@ -1,4 +1,4 @@
-/** Decides which incoming messages are announced. Urgent ones are left to `UrgentAlert`. */
+/** Decides which incoming messages are announced. Alarms and urgent messages are left to `UrgentAlert`. */
 
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { addsMention } from '@holdfast/api/contract/mentions'
@@ -27,15 +27,8 @@ export interface MessageSource {
   onIncoming(handler: (entry: Entry | WaitingMessage) => void): () => void
 }
 
-/**
- * Announces a burst in one channel once. Returns the function that stops watching.
- * @param isOnStandby is called after `settleMs`, because an alarm's state arrives after its message
- */
-export function watchNewMessages(
-  source: MessageSource,
-  announce: (message: NewMessage) => void,
-  isOnStandby: (entry: Entry | WaitingMessage) => boolean,
-): () => void {
+/** Announces a burst in one channel once. Returns the function that stops watching. */
+export function watchNewMessages(source: MessageSource, announce: (message: NewMessage) => void): () => void {
   const due = new Map<string, { entry: Entry | WaitingMessage; message: Omit<NewMessage, 'channel'> }[]>()
   const queued = new Set<string>()
   const settle = (id: string) => {
@@ -44,11 +37,9 @@ export function watchNewMessages(
     const channel = source.state.channels.get(id)
     if (channel === undefined) return
     const preferences = preferencesOf(source.state, id)
-    const unread = burst
-      .filter(({ entry }) => !isOnStandby(entry))
-      .filter(
-        ({ entry }) => !('seq' in entry) || entry.seq > channel.read || isUnreadReply(entry, preferences),
-      )
+    const unread = burst.filter(
+      ({ entry }) => !('seq' in entry) || entry.seq > channel.read || isUnreadReply(entry, preferences),
+    )
     const chosen = unread.findLast(({ message }) => message.isMention) ?? unread.at(-1)
     if (chosen) announce({ ...chosen.message, channel })
   }
@@ -57,7 +48,8 @@ export function watchNewMessages(
     const { me, quietHours } = state
     const channel = state.channels.get(entry.channel)
     const key = `${entry.from} ${entry.id}`
-    if (queued.has(key) || 'refused' in entry || entry.priority === 'urgent' || !channel || !me) return
+    const rings = entry.priority === 'urgent' || entry.data?.ack !== undefined
+    if (queued.has(key) || 'refused' in entry || rings || !channel || !me) return
     const isMention = addsMention(entry, me)
     const level = preferencesOf(state, channel.id).notify
     const isDirect = isOneToOne(channel)

@@ -7,7 +7,6 @@ import { confirmLeave } from '../../../components/unsaved-changes.ts'
 import { useRouter } from '../../../lib/failover/use-router.ts'
 import { paths } from '../../../lib/paths.ts'
 import { markTitle } from '../../../lib/title-mark.ts'
-import { AlarmsContext } from '../alarms/use-alarms.ts'
 import { channelTitle } from '../channel-looks.tsx'
 import { unreadText } from '../live-state.ts'
 import { allUnread, flagsOf, isOneToOne } from '../preferences/preferences.ts'
@@ -23,7 +22,6 @@ export function NewsSignal() {
   const toasts = useToasts()
   const isAtMessages = usePathname().startsWith(paths.messages())
   const messaging = useContext(MessagingContext)
-  const alarms = useContext(AlarmsContext)
   const isWatched = useIsWatched()
   const unread = useLiveOr(0, allUnread)
   const mark = useUrgentCount() > 0 ? t`Urgent` : unreadText(unread)
@@ -46,15 +44,8 @@ export function NewsSignal() {
     if (document.hasFocus() && !isAtMessages && isImportant) toasts.info(title, text)
   })
   useEffect(
-    () =>
-      messaging
-        ? watchNewMessages(
-            messaging,
-            (message) => announce(message),
-            (entry) => alarms?.of(entry)?.standby === true,
-          )
-        : undefined,
-    [messaging, alarms],
+    () => (messaging ? watchNewMessages(messaging, (message) => announce(message)) : undefined),
+    [messaging],
   )
   return null
 }

@@ -100,7 +100,9 @@ export function NotificationsDialog({ onClose }: { onClose: () => void }) {
             setEdited(isChecked ? (stored ?? { from: '22:00', to: '07:00', timeZone: localZone() }) : null)
           }
         />
-        <p className={css.note}>{t`Only urgent messages notify you during these hours, every day.`}</p>
+        <p
+          className={css.note}
+        >{t`Only alarms and urgent messages notify you during these hours, every day.`}</p>
         {quietHours !== null && <Period value={quietHours} onChange={setEdited} />}
       </fieldset>
     </ActionDialog>

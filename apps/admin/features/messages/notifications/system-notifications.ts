@@ -56,7 +56,7 @@ export async function announceMessage(notification: SystemNotification): Promise
   if (shows) await showNotification(notification, chimes || !hasSound)
 }
 
-/** An urgent message has its own alarm, and ignores the sound setting. */
+/** Alarms and urgent messages have their own sound, and ignore the sound setting. */
 export async function announceUrgent(notification: SystemNotification): Promise<void> {
   if (!isOn('notifications') || (await isAnyTabFocused())) return
   if (await claim(`notification ${notification.tag}`, claimMs))

@@ -13,6 +13,7 @@ import { useRouter } from '../../../lib/failover/use-router.ts'
 import { changeQuery, usePageQuery } from '../../../lib/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useAllowed } from '../../session/use-session.ts'
+import { isOpen } from '../alarms/store/alarm.ts'
 import { useAlarms } from '../alarms/use-alarms.ts'
 import { unreadText } from '../live-state.ts'
 import { allUnread } from '../preferences/preferences.ts'
@@ -31,7 +32,7 @@ function Tabs() {
   const query = usePageQuery()
   const urgent = useUrgentCount(() => true)
   const unread = useLiveOr(0, (state) => allUnread(state))
-  const alarms = useAlarms(({ all }) => all.filter(({ closed }) => closed === null).length)
+  const alarms = useAlarms(({ all }) => all.filter(isOpen).length)
   const mentions = useMentionCount()
   const chat = paths.messages()
   const current = pathname === chat ? (query.get('panel') ?? query.get('view') ?? 'chats') : pathname

@@ -34,6 +34,10 @@ export function onSoundEnabled(listener: () => void): () => void {
   return () => output?.removeEventListener('statechange', onChange)
 }
 
+function vibrate(): void {
+  if (navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(vibrationMs)
+}
+
 let playsUntil = 0
 let chimesUntil = 0
 
@@ -42,12 +46,21 @@ let chimesUntil = 0
  * @returns false if the browser blocks sound in this tab
  */
 export async function playAlarm(key: string, silentMs: number): Promise<boolean> {
-  if (navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(vibrationMs)
+  vibrate()
   overrideSilentMode(playbackMs)
   if (!(await enableSound()) || context === null) return false
   // Alarms in quick succession would add up to a louder noise.
   if ((await claim(`alarm ${key}`, silentMs)) && context.currentTime >= playsUntil)
     playsUntil = play(context, alarm)
+  return true
+}
+
+/** `playAlarm` for an alarm below urgent. It has its own claim, so that it never suppresses the louder sound. */
+export async function playAlarmChime(key: string, silentMs: number): Promise<boolean> {
+  vibrate()
+  overrideSilentMode(playbackMs)
+  if (!(await enableSound())) return false
+  if (await claim(`alarm chime ${key}`, silentMs)) playChime()
   return true
 }
 

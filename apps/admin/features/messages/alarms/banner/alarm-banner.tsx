@@ -14,8 +14,9 @@ import { messageUrl } from '../addresses.ts'
 import { Countdown, groupedText, revisionText, shortTime } from '../alarm-state.tsx'
 import { AnswerButtons } from '../answer-buttons.tsx'
 import { Attachments } from '../attachments.tsx'
+import { EarlierTexts, SummaryTitle } from '../earlier-texts.tsx'
 import { GuardedButton } from '../guarded-button.tsx'
-import { type Alarm, contentKey, isRevised } from '../store/alarm.ts'
+import { type Alarm, contentKey, isCleared, isRevised } from '../store/alarm.ts'
 import { useAlarms } from '../use-alarms.ts'
 import type { BannerSize } from './use-banner-size.ts'
 
@@ -89,16 +90,17 @@ export function AlarmBanner({ layout, isSoundBlocked }: { layout: BannerSize; is
     >
       <BellIcon className={css.icon} />
       <div className={css.text}>
+        <SummaryTitle alarm={alarm} />
         <p className={css.body} dir="auto" data-long={alarm.text.length > shortCharacters}>
           {alarm.text ? <EntryText text={alarm.text} of={alarm} /> : t`This message is no longer available.`}
         </p>
         <Attachments alarm={alarm} />
+        <EarlierTexts alarm={alarm} />
         <p>
           <strong>{countText(count)}</strong> · <Origin alarm={alarm} />
         </p>
         <p className={css.detail}>
-          {isRevised(alarm) && <span className={css.badge}>{revisionText(alarm)}</span>}
-          <Countdown alarm={alarm} />
+          <Status alarm={alarm} />
           {alarm.grouped > 0 && <span aria-live="off"> · {groupedText(alarm.grouped)}</span>}
         </p>
         {isOffline && <p className={css.detail}>{t`Not connected. This alarm may have changed.`}</p>}
@@ -145,6 +147,18 @@ export function AlarmBanner({ layout, isSoundBlocked }: { layout: BannerSize; is
         </div>
       )}
     </div>
+  )
+}
+
+function Status({ alarm }: { alarm: Alarm }) {
+  if (alarm.summary) return t`Maintenance has ended`
+  if (isCleared(alarm))
+    return <span className={css.badge}>{t({ message: 'Cleared', context: 'alarm state' })}</span>
+  return (
+    <>
+      {isRevised(alarm) && <span className={css.badge}>{revisionText(alarm)}</span>}
+      <Countdown alarm={alarm} />
+    </>
   )
 }
 

@@ -1,12 +1,8 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { useContext, useEffect, useEffectEvent, useState } from 'react'
-import {
-  announceMessage,
-  announceUrgent,
-  closeNotifications,
-} from '../../notifications/system-notifications.ts'
-import { onSoundEnabled, playAlarm } from '../../urgent/alarm-sound.ts'
+import { announceUrgent, closeNotifications } from '../../notifications/system-notifications.ts'
+import { onSoundEnabled, playAlarm, playAlarmChime } from '../../urgent/alarm-sound.ts'
 import { useOpen } from '../../urgent/use-open.ts'
 import { useLiveOr } from '../../use-messaging.tsx'
 import { messageUrl } from '../addresses.ts'
@@ -24,6 +20,11 @@ const offlineRepeatMs = 60_000
 export const originText = ({ channelName, senderName }: Alarm): string =>
   channelName === null ? t`From ${{ name: senderName }}` : t`In ${{ name: channelName }}`
 
+function titleOf(alarm: Alarm): string {
+  if (alarm.summary) return t`Events during maintenance`
+  return isRevised(alarm) ? revisionText(alarm) : t`Acknowledgement requested`
+}
+
 /** Plays the sound and shows the desktop notification for each ring. @returns whether the browser blocks the sound */
 export function useAlarmRings(): boolean {
   const store = useContext(AlarmsContext)
@@ -33,18 +34,16 @@ export function useAlarmRings(): boolean {
   const [isBlocked, setIsBlocked] = useState(false)
   const ring = useEffectEvent((alarm: Alarm) => {
     const url = messageUrl(alarm)
-    const title = isRevised(alarm) ? revisionText(alarm) : t`Acknowledgement requested`
-    const notification = { title, text: originText(alarm), url, onOpen: () => open(url) }
-    if (alarm.priority !== 'urgent') return void announceMessage({ ...notification, tag: alarm.channel })
-    void playAlarm(tag, claimMs).then((hasPlayed) => setIsBlocked(!hasPlayed))
-    void announceUrgent({ ...notification, tag })
+    const play = alarm.priority === 'urgent' ? playAlarm : playAlarmChime
+    void play(tag, claimMs).then((hasPlayed) => setIsBlocked(!hasPlayed))
+    void announceUrgent({ title: titleOf(alarm), text: originText(alarm), url, onOpen: () => open(url), tag })
   })
   useEffect(() => store?.onRing((alarm) => ring(alarm)), [store])
   useEffect(() => (isBlocked ? onSoundEnabled(() => setIsBlocked(false)) : undefined), [isBlocked])
   useEffect(() => (hasWaiting ? () => void closeNotifications(tag) : undefined), [hasWaiting])
   useEffect(() => {
     if (!isOffline || !hasWaiting) return
-    const timer = setInterval(() => store?.repeatUrgent(), offlineRepeatMs)
+    const timer = setInterval(() => store?.repeatStrictest(), offlineRepeatMs)
     return () => clearInterval(timer)
   }, [store, isOffline, hasWaiting])
   return isBlocked

@@ -10,7 +10,7 @@ const view = (seq: number, more: Partial<AlarmView> = {}): AlarmView => ({
   ...{ channel: 'c', from: 'ana', id: `m${seq}`, seq, at: seq, channelName: 'quay', senderName: 'Ana' },
   ...{ text: 'Fire', priority: 'urgent', ack: { withinMs: 60_000, from: 'any' }, remainingMs: 60_000 },
   ...{ recipients: 2, acknowledged: 0, takenBy: null, step: 0, grouped: 0, closed: null },
-  ...{ mine: 'waiting', canManage: false },
+  ...{ mine: 'waiting', canManage: false, state: more.closed ? 'ended' : 'ringing' },
   ...more,
 })
 const closed = { reason: 'all-clear', at: 9, by: null } as const
@@ -67,7 +67,7 @@ test('waiting alarms are listed strictest first, and ring when new and at each r
   emit('alarm', { alarm: view(4, { remainingMs: 10_000, step: 1 }) })
   emit('alarm', { alarm: view(3, { priority: 'normal' }), ring: true })
   expect(waiting()).toEqual(['m4', 'm1', 'm3'])
-  expect(rings).toEqual(['m1', 'm4', 'm3'])
+  expect(rings).toEqual(['m3', 'm1', 'm4', 'm3'])
   emit('alarm', { alarm: view(4, { closed }) })
   expect(waiting()).toEqual(['m1', 'm3'])
 })
@@ -151,6 +151,38 @@ test('a revised or reopened alarm rings again', async () => {
     await vi.runAllTimersAsync()
   }
   expect(rings).toHaveLength(3)
+})
+
+test('a new reading is shown without a ring', async () => {
+  const { emit, rings, first } = tab()
+  for (const text of ['31 °C', '32 °C']) {
+    emit('alarm', { alarm: view(1, { revision: 'm1', text }) })
+    await vi.runAllTimersAsync()
+  }
+  expect([rings, first().text]).toEqual([['m1'], '32 °C'])
+})
+
+test('a cleared alarm rings until it is on standby, and can then still be acknowledged', async () => {
+  const { emit, connect, respond, requests, rings, waiting, first } = tab()
+  const cleared = view(1, {
+    state: 'cleared',
+    closed,
+    revision: 'm1',
+    ack: { withinMs: 60_000, from: 'all' },
+  })
+  connect()
+  await respond([cleared])
+  expect(requests[0]?.query).toMatchObject({ state: 'unacknowledged' })
+  expect([waiting(), rings]).toEqual([['m1'], ['m1']])
+  emit('alarm', { alarm: { ...cleared, standby: true } })
+  expect([waiting(), rings, possibleAnswers(first())]).toEqual([[], ['m1'], ['acknowledge']])
+})
+
+test('a storm of normal alarms is grouped, and does not delay an urgent one', () => {
+  const { emit, rings } = tab()
+  for (const seq of [1, 2, 3]) emit('alarm', { alarm: view(seq, { priority: 'normal' }) })
+  emit('alarm', { alarm: view(4) })
+  expect(rings).toEqual(['m1', 'm4'])
 })
 
 test('a storm rings and renders a few times, and keeps every alarm', async () => {

@@ -1,7 +1,7 @@
 /**
  * The alarms in the user's channels.
  *
- * 1. The open alarms are loaded after each connect and after joining a channel, and `alarm` frames keep them current.
+ * 1. The open (ringing or cleared) alarms are loaded after each connect and after joining a channel, and `alarm` frames keep them current.
  * 2. The alarms of other messages (closed, or joined by a grouped message) are looked up by sequence, in batches.
  * 3. A response never replaces a frame that arrived after its request.
  */
@@ -9,7 +9,15 @@ import type { Client } from '@holdfast/api/client'
 import { type AlarmFrame, type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { AlarmsApi, AlarmsQuery } from '@holdfast/api/contract/alarms'
 import { limits } from '@holdfast/api/contract/limits'
-import { type Alarm, type AlarmMessage, type Answer, contentKey, isRinging, strictestFirst } from './alarm.ts'
+import {
+  type Alarm,
+  type AlarmMessage,
+  type Answer,
+  contentKey,
+  isOpen,
+  isRinging,
+  strictestFirst,
+} from './alarm.ts'
 import { type AnswerClient, AnswerOutbox, type UnsentAnswer } from './answer-outbox.ts'
 import { Ringer } from './ringer.ts'
 import { noUnstored, type Unstored, UnstoredLists, type UnstoredSources } from './unstored-alarms.ts'
@@ -237,9 +245,9 @@ export class AlarmStore {
     }
   }
 
-  repeatUrgent(): void {
+  repeatStrictest(): void {
     const [strictest] = this.#state.waiting
-    if (strictest?.priority === 'urgent') this.#ringer.repeat(strictest)
+    if (strictest) this.#ringer.repeat(strictest)
     this.#publish()
   }
 
@@ -283,8 +291,7 @@ export class AlarmStore {
     if (!isRinging(alarm) || this.#o.client.channels.get(alarm.channel)?.archived) return
     if (known === undefined || !isRinging(known) || contentKey(known) !== contentKey(alarm)) {
       alarm.askedAt = now
-      // Below urgent, the user's notification rules apply, so the sound is left to the message or the node's ring.
-      this.#ringer.asked(alarm, ring || alarm.priority === 'urgent')
+      this.#ringer.asked(alarm)
     } else if (ring) this.#ringer.repeat(alarm, reminder)
   }
 
@@ -317,14 +324,15 @@ export class AlarmStore {
     const channels = new Set(this.#o.client.channels.keys())
     this.#loadedChannels = channels
     try {
-      let result = await this.#loadPages({ state: 'open' }, open)
-      if (result === 'truncated') result = await this.#loadPages({ state: 'open', waiting: true }, open)
+      let result = await this.#loadPages({ state: 'unacknowledged' }, open)
+      if (result === 'truncated')
+        result = await this.#loadPages({ state: 'unacknowledged', waiting: true }, open)
       // A later load may include further channels.
       if (this.#loadedChannels !== channels) return
       if (result === 'shifted') return this.#reloadAfter(retryMs)
       // These have closed meanwhile. A message on the screen looks its alarm up again.
-      for (const [key, { closed }] of this.#alarms)
-        if (closed === null && !open.has(key) && (this.#changedAt.get(key) ?? 0) <= since) this.#forget(key)
+      for (const [key, alarm] of this.#alarms)
+        if (isOpen(alarm) && !open.has(key) && (this.#changedAt.get(key) ?? 0) <= since) this.#forget(key)
       for (const [place, key] of this.#lookedUp)
         if (!this.#alarms.has(key ?? '')) this.#lookedUp.delete(place)
       this.#connects += 1
@@ -388,7 +396,7 @@ export class AlarmStore {
   #publish(): void {
     clearTimeout(this.#publishing)
     this.#publishing = undefined
-    const closed = [...this.#alarms.values()].filter((alarm) => alarm.closed !== null)
+    const closed = [...this.#alarms.values()].filter((alarm) => !isOpen(alarm))
     for (const { key } of closed.slice(0, -closedMax)) this.#forget(key)
     const all = this.#visible().sort((a, b) => b.at - a.at || b.seq - a.seq)
     this.#state = {

@@ -1,4 +1,4 @@
-import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import { type AlarmView, isUnacknowledged, stateOfView } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
 import { nodeNow } from '../../../../lib/clock.ts'
@@ -22,8 +22,13 @@ export interface Alarm extends AlarmView {
 
 export type AlarmMessage = Pick<Entry, 'channel' | 'from' | 'id'> & { seq?: number | undefined }
 
-export const isWaiting = ({ mine, closed, unsent }: Alarm): boolean =>
-  mine === 'waiting' && closed === null && unsent === null
+/** It is ringing or cleared, so it waits for an acknowledgement. */
+export const isOpen = (alarm: AlarmView): boolean => isUnacknowledged(stateOfView(alarm))
+
+export const isCleared = (alarm: AlarmView): boolean => stateOfView(alarm) === 'cleared'
+
+export const isWaiting = (alarm: Alarm): boolean =>
+  alarm.mine === 'waiting' && isOpen(alarm) && alarm.unsent === null
 
 /** An alarm on standby can be acknowledged, but has no banner, sound or notification. */
 export const isRinging = (alarm: Alarm): boolean => isWaiting(alarm) && !alarm.standby
@@ -36,8 +41,9 @@ export const isRollCall = (alarm: AlarmView): boolean => acceptsHelp(alarm) && a
 
 export const isRevised = ({ id, revision = id }: AlarmView): boolean => revision !== id
 
-/** Identifies the content that an answer covers. */
-export const contentKey = ({ key, id, revision = id, text }: Alarm): string => `${key} ${revision} ${text}`
+/** Identifies the content that an answer covers. A new reading keeps the revision, but a text that arrives late is new content. */
+export const contentKey = ({ key, revision, text }: Alarm): string =>
+  revision === undefined ? `${key} ${text}` : `${key} ${revision} ${text !== ''}`
 
 /** The answers that the user can give now, including a change of an earlier answer. */
 export function possibleAnswers(alarm: Alarm): Answer[] {
@@ -46,19 +52,23 @@ export function possibleAnswers(alarm: Alarm): Answer[] {
   const hasEnded =
     closed !== null &&
     (closed.reason !== 'acknowledged' || clearedAt !== undefined || nodeNow() - closed.at > reopenMs)
-  if (mine === null || hasEnded) return []
+  if (mine === null || hasEnded) return isWaiting(alarm) ? ['acknowledge'] : []
   if (isWaiting(alarm)) return [isRollCall(alarm) ? 'safe' : 'acknowledge', 'help']
   const needsHelp = alarm.unsent === null ? alarm.needsHelp : alarm.unsent === 'help'
   return [needsHelp ? 'safe' : 'help']
 }
 
+/** A latching alarm and a roll call keep their place after the all-clear. */
+const isOver = (alarm: Alarm): boolean => isCleared(alarm) && alarm.closed !== null
+
 const ranks: Record<Priority, number> = { urgent: 0, high: 1, normal: 2 }
 
-/** By priority, then roll calls, then by deadline. Overdue alarms go by age, because the node does not report their deadline. */
+/** Cleared alarms last; by priority, then roll calls, then by deadline. Overdue alarms go by age, because the node does not report their deadline. */
 export function strictestFirst(alarms: readonly Alarm[]): Alarm[] {
   const now = performance.now()
   return alarms.toSorted(
     (a, b) =>
+      Number(isOver(a)) - Number(isOver(b)) ||
       ranks[a.priority] - ranks[b.priority] ||
       Number(isRollCall(b)) - Number(isRollCall(a)) ||
       Math.max(a.dueAt, now) - Math.max(b.dueAt, now) ||

@@ -19,6 +19,8 @@ export class Ringer {
   /** Keys of the alarms whose ring was deferred. */
   readonly #deferred = new Set<string>()
   #gap: ReturnType<typeof setTimeout> | undefined
+  /** A gap after a lower priority does not delay an urgent alarm. */
+  #isGapUrgent = false
   #silence: ReturnType<typeof setTimeout> | undefined
 
   constructor(options: RingerOptions) {
@@ -30,14 +32,14 @@ export class Ringer {
   }
 
   /** An alarm is new, revised or reopened. */
-  asked(alarm: Alarm, rings: boolean): void {
+  asked(alarm: Alarm): void {
     this.#endSilence()
     this.isMinimized = false
-    if (!rings) return
-    if (this.#gap !== undefined) this.#deferred.add(alarm.key)
+    if (this.#gap !== undefined && (this.#isGapUrgent || alarm.priority !== 'urgent'))
+      this.#deferred.add(alarm.key)
     else {
       this.#ring(alarm)
-      if (alarm.priority === 'urgent') this.#startGap(gap.minMs)
+      this.#startGap(gap.minMs, alarm)
     }
   }
 
@@ -51,7 +53,7 @@ export class Ringer {
   silence(): void {
     this.stop()
     this.isMinimized = true
-    for (const { key, priority } of this.#o.waiting()) if (priority === 'urgent') this.#deferred.add(key)
+    for (const { key } of this.#o.waiting()) this.#deferred.add(key)
     this.#silence = setTimeout(() => {
       this.#endSilence()
       this.#ringDeferred()
@@ -70,10 +72,13 @@ export class Ringer {
     this.#silence = undefined
   }
 
-  #startGap(ms: number): void {
+  #startGap(ms: number, rung: Alarm): void {
+    clearTimeout(this.#gap)
+    this.#isGapUrgent = rung.priority === 'urgent'
     this.#gap = setTimeout(() => {
       this.#gap = undefined
-      if (this.#ringDeferred()?.priority === 'urgent') this.#startGap(Math.min(ms * 2, gap.maxMs))
+      const next = this.#ringDeferred()
+      if (next) this.#startGap(Math.min(ms * 2, gap.maxMs), next)
     }, ms)
   }
 

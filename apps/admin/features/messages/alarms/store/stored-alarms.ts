@@ -4,6 +4,7 @@ import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { readAgainMs, readRows, writeRows } from '../../offline/message-store.ts'
 import { mayStore } from '../../offline/stored-session.ts'
 import { tabAnswersKey } from '../../unsent.ts'
+import { isOpen } from './alarm.ts'
 import type { AlarmStore, AlarmsState, TabAction } from './alarm-store.ts'
 import type { UnsentAnswer } from './answer-outbox.ts'
 import type { Unstored } from './unstored-alarms.ts'
@@ -33,7 +34,7 @@ interface Parts {
 function snapshotOf({ all, waiting, unstored }: AlarmsState): Snapshot {
   const alarms: AlarmView[] = []
   let characters = 0
-  for (const alarm of new Set([...waiting, ...all.filter(({ closed }) => closed === null)])) {
+  for (const alarm of new Set([...waiting, ...all.filter(isOpen)])) {
     characters += alarm.text.length
     if (alarms.length === storedAlarmsMax || characters > storedCharactersMax) break
     alarms.push({ ...alarm, remainingMs: alarm.dueAt - performance.now() })

@@ -1,0 +1,15 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import { lazy } from 'react'
+import type { Alarm } from '../alarms/store/alarm.ts'
+import { showDialog } from '../ui/dialogs.tsx'
+
+const ShelveDialog = lazy(async () => ({ default: (await import('./shelve-dialog.tsx')).ShelveDialog }))
+
+export function ShelveButton({ alarm, tabIndex }: { alarm: Alarm; tabIndex?: number | undefined }) {
+  const { shelveKey, silencedUntil } = alarm
+  if (shelveKey === undefined || silencedUntil !== undefined) return null
+  const open = () =>
+    showDialog((close) => <ShelveDialog alarm={alarm} shelveKey={shelveKey} onClose={close} />)
+  return <button type="button" tabIndex={tabIndex} onClick={open}>{t`Shelve`}</button>
+}
