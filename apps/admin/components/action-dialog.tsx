@@ -13,7 +13,7 @@ export interface ActionDialogProps {
   confirm: string
   /** Replaces "Cancel" where the action itself cancels something. */
   dismiss?: string
-  variant?: 'small' | 'medium'
+  variant?: 'small' | 'medium' | 'large'
   isDanger?: boolean
   /** It raises an alarm, so its button is red. */
   isAlarm?: boolean

@@ -41,7 +41,8 @@ export const paths = {
   directory: () => '/directory',
   singleSignOn: () => '/single-sign-on',
   import: () => '/import',
-  equipment: () => '/equipment',
+  /** All equipment, or the page of 1 source by its ID. */
+  equipment: (source?: string) => withId('/equipment', source),
   devices: (device?: string) => withId('/devices', device),
   /** Opens the approval dialog of a pending device. */
   approveDevice: (device: string) => `${withId('/devices', device)}&approve=1`,

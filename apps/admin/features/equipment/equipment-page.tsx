@@ -8,14 +8,21 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { Link } from '../../components/link.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { paths } from '../../lib/paths.ts'
+import { useSelectedId } from '../../lib/use-selected-id.ts'
 import { inputTitles } from '../nodes/inputs/input-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { ConnectFlow } from './connect/connect-flow.tsx'
 import { ProgramList } from './program-list.tsx'
 import { RefusedSenders } from './senders/refused-senders.tsx'
+import { SourcePage } from './source/source-page.tsx'
 import { useInputs } from './use-inputs.ts'
 
 export function EquipmentPage() {
+  const [id] = useSelectedId()
+  return id === null ? <AllEquipment /> : <SourcePage key={id} id={id} />
+}
+
+function AllEquipment() {
   const may = useAllowed()
   const [isConnecting, setIsConnecting] = useState(false)
   return (

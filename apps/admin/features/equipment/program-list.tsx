@@ -9,9 +9,11 @@ import { useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import type { Column } from '../../components/data-table.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
+import { Link } from '../../components/link.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { SearchedTable } from '../../components/searched-table.tsx'
 import { api, trpc } from '../../lib/api.ts'
+import { useRouter } from '../../lib/failover/use-router.ts'
 import { formatExactDuration } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
@@ -28,6 +30,7 @@ import { purposeOf } from '../tokens/token-form.ts'
 import { hasEditableAddresses } from './addresses.ts'
 import { AddressesDialog } from './addresses-dialog.tsx'
 import { ConnectFlow } from './connect/connect-flow.tsx'
+import { isSource } from './source/source.ts'
 
 const heartbeatRefreshMs = 5000
 
@@ -35,12 +38,7 @@ const columns: Column<ProgramView>[] = [
   {
     key: 'name',
     title: t`Name`,
-    cell: ({ name, displayName }) => (
-      <>
-        {displayName}
-        {displayName !== name && <div className="hf-subtle">{name}</div>}
-      </>
-    ),
+    cell: (program) => <Name program={program} />,
     modifier: 'breakWord',
   },
   {
@@ -53,7 +51,7 @@ const columns: Column<ProgramView>[] = [
           <div className="hf-subtle">{t`Acknowledgement within ${{ deadline: formatExactDuration(program.alarmRule.ack.withinMs) }}`}</div>
         )}
         {program.can.includes('device') && !program.alarmRule && (
-          <div className="hf-subtle">{t`Messages only, no alarms`}</div>
+          <div className="hf-subtle">{t`No alarm rule`}</div>
         )}
         {program.snmpUser && (
           <div className="hf-subtle">{t`SNMPv3 user ${{ name: program.snmpUser.name }}`}</div>
@@ -104,6 +102,17 @@ const columns: Column<ProgramView>[] = [
 const lastUse = (tokens: ProgramView['tokens']): number | null =>
   Math.max(0, ...tokens.map(({ usedAt }) => usedAt ?? 0)) || null
 
+function Name({ program }: { program: ProgramView }) {
+  const { id, name, displayName } = program
+  const hasPage = useAllowed()('equipment.rules') && isSource(program)
+  return (
+    <>
+      {hasPage ? <Link href={paths.equipment(id)}>{displayName}</Link> : displayName}
+      {displayName !== name && <div className="hf-subtle">{name}</div>}
+    </>
+  )
+}
+
 function Purpose({ program: { can, pushTo, waiting } }: { program: ProgramView }) {
   if (pushTo === null) return purposeOf(can)
   return (
@@ -123,6 +132,7 @@ function End({ program: { status, tokens, isBuiltIn } }: { program: ProgramView 
 
 export function ProgramList() {
   const may = useAllowed()
+  const router = useRouter()
   const programs = useQuery({
     ...trpc.tokens.list.queryOptions(),
     refetchInterval: ({ state }) =>
@@ -139,6 +149,9 @@ export function ProgramList() {
   const [testing, setTesting] = useState<ProgramView | null>(null)
   const [addressing, setAddressing] = useState<ProgramView | null>(null)
   const actionsOf = (program: ProgramView) => [
+    ...(may('equipment.rules') && isSource(program)
+      ? [{ title: t`Inputs and rules`, onClick: () => router.push(paths.equipment(program.id)) }]
+      : []),
     ...(may('alarms.delivery') && program.can.includes('device')
       ? [{ title: t`Settings and test…`, onClick: () => setTesting(program) }]
       : []),
@@ -151,7 +164,7 @@ export function ProgramList() {
     ...(may('tokens.setPushCa') && /^https:/i.test(program.pushTo ?? '')
       ? [{ title: t`Trusted CA…`, onClick: () => setTrusting(program) }]
       : []),
-    ...(may('tokens.setAlarmRule') && program.can.includes('device')
+    ...(may('tokens.setAlarmRule') && isSource(program)
       ? [{ title: t`Alarm rule…`, onClick: () => setRuledDevice(program) }]
       : []),
     ...(may('tokens.setHeartbeat') && !program.isBuiltIn && program.can.some((each) => each !== 'read')

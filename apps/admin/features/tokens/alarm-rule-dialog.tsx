@@ -9,12 +9,12 @@ import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { type FormField, useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
-import { ruleFields, ruleOf, ruleValues } from './alarm-rule-form.ts'
+import { type AlarmPriority, ruleFields, ruleOf, ruleValues } from './alarm-rule-form.ts'
 import { refreshTokens } from './refresh.ts'
 
 const schema = ruleFields.transform((form, context) => ({ alarmRule: ruleOf(form, context) }))
 
-const recipients: { value: AckRequest['from']; label: string }[] = [
+export const recipients: { value: AckRequest['from']; label: string }[] = [
   { value: 'any', label: t`Any recipient` },
   { value: 'all', label: t`All recipients` },
 ]
@@ -23,29 +23,48 @@ const thresholds: { value: Priority; label: string }[] = [
   { value: 'high', label: t`Alarms with high or urgent priority` },
   { value: 'urgent', label: t`Only urgent alarms` },
 ]
+const alarmPriorities: { value: AlarmPriority; label: string }[] = [
+  { value: 'sender', label: t`The sender’s priority` },
+  { value: 'urgent', label: t`Urgent` },
+]
 
 interface AlarmRuleFieldsProps {
   deadline: FormField<string>
   ackFrom: FormField<AckRequest['from']>
   minPriority: FormField<Priority>
+  alarmPriority: FormField<AlarmPriority>
   hasDeadline: boolean
 }
 
-export function AlarmRuleFields({ deadline, ackFrom, minPriority, hasDeadline }: AlarmRuleFieldsProps) {
+export function AlarmRuleFields({
+  deadline,
+  ackFrom,
+  minPriority,
+  alarmPriority,
+  hasDeadline,
+}: AlarmRuleFieldsProps) {
   return (
     <>
       <TextField
         field={deadline}
         label={t`Acknowledgement deadline`}
-        help={t`For example, 10m. The device’s alarms are then urgent and repeat until they are acknowledged. Leave empty to post ordinary messages.`}
+        help={t`For example, 10m. Input that matches no other rule then rings until it is acknowledged. Leave empty to post ordinary messages.`}
       />
       {hasDeadline && <SelectField field={ackFrom} label={t`Acknowledgement from`} options={recipients} />}
       {hasDeadline && <SelectField field={minPriority} label={t`Applies to`} options={thresholds} />}
+      {hasDeadline && (
+        <SelectField
+          field={alarmPriority}
+          label={t`Priority`}
+          help={t`An alarm of any priority rings. The priority decides its order and sound.`}
+          options={alarmPriorities}
+        />
+      )}
     </>
   )
 }
 
-/** Sets or removes the rule by which a device's alarms ask for acknowledgement. */
+/** Sets or removes the rule for a source's input that no other rule matches. */
 export function AlarmRuleDialog({ program, onClose }: { program: ProgramView; onClose: () => void }) {
   const form = useSchemaForm({
     schema,
@@ -67,6 +86,7 @@ export function AlarmRuleDialog({ program, onClose }: { program: ProgramView; on
         deadline={form.field('deadline')}
         ackFrom={form.field('ackFrom')}
         minPriority={form.field('minPriority')}
+        alarmPriority={form.field('alarmPriority')}
         hasDeadline={form.watch('deadline') !== ''}
       />
     </FormDialog>

@@ -78,6 +78,7 @@ export function TokenDialog({ onClose }: { onClose: () => void }) {
           deadline={form.field('deadline')}
           ackFrom={form.field('ackFrom')}
           minPriority={form.field('minPriority')}
+          alarmPriority={form.field('alarmPriority')}
           hasDeadline={form.watch('deadline') !== ''}
         />
       )}

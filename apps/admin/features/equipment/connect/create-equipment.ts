@@ -1,8 +1,9 @@
 import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { heartbeatUrl, parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
 import type { InputKey, InputsView } from '@holdfast/api/contract/node-config'
-import { hookAddress, type ProgramView } from '@holdfast/api/contract/tokens'
+import { hookAddress, type NewToken, type ProgramView } from '@holdfast/api/contract/tokens'
 import { api } from '../../../lib/api.ts'
+import { failureOf } from '../../../lib/errors.ts'
 import { endpointOf } from '../../nodes/inputs/input-text.ts'
 import { refreshNodeConfig } from '../../nodes/settings/change-setting.ts'
 import { refreshTokens } from '../../tokens/refresh.ts'
@@ -10,9 +11,13 @@ import { splitAddresses } from '../addresses.ts'
 import { type Details, slugOf } from './details-form.ts'
 import { inputOf, isListening, type Route } from './route.ts'
 
+type ProgramInput = Parameters<typeof api.tokens.create.mutate>[0]
+
 export interface Created {
   program: ProgramView
   rings: boolean
+  /** The reason why the chosen preset was not added; null: none. */
+  presetError: unknown
   /** Of a webhook. It contains the token, which is shown only once. */
   url: string | null
   /** Of a webhook with a heartbeat. */
@@ -56,27 +61,42 @@ async function webhookTarget(site: string): Promise<{ origin: string; isSiteName
   return { origin: `https://${endpointOf(host, port)}`, isSiteName: siteName !== undefined }
 }
 
+/** @returns `hasRule` false: a core before 0.5.0 has refused a webhook's alarm rule, so its URL must ask for acknowledgement */
+async function createProgram(program: ProgramInput): Promise<NewToken & { hasRule: boolean }> {
+  const { alarmRule, ...withoutRule } = program
+  try {
+    return { ...(await api.tokens.create.mutate(program)), hasRule: alarmRule !== undefined }
+  } catch (error) {
+    if (!alarmRule || program.can?.includes('device') || failureOf(error).code !== 'conflict') throw error
+    return { ...(await api.tokens.create.mutate(withoutRule)), hasRule: false }
+  }
+}
+
 export async function createEquipment({ protocol, site }: Route, details: Details): Promise<Created> {
-  const { title, channel, withinMs } = details
+  const { title, channel, withinMs, preset } = details
   const rings = details.rings === 'yes'
   const target = protocol === 'webhook' ? await webhookTarget(site) : null
-  const { program, token } = await api.tokens.create.mutate({
+  const { program, token, hasRule } = await createProgram({
     name: slugOf(title),
     displayName: title,
     channels: [channel],
     can: ['post'],
     expectEveryMs: parseHeartbeatInterval(details.interval) ?? undefined,
-    ...(target === null && {
-      can: ['post', 'device'],
-      networks: splitAddresses(details.address),
-      ...(rings && { alarmRule: { ack: { withinMs, from: 'any' } } }),
-    }),
+    ...(rings && { alarmRule: { ack: { withinMs, from: 'any' }, keepsPriority: true } }),
+    ...(target === null && { can: ['post', 'device'], networks: splitAddresses(details.address) }),
   })
+  let presetError: unknown = null
+  // A failure must not lose the token, which is returned only once.
+  if (rings && preset !== '')
+    await api.equipment.setRules.mutate({ source: program.id, presets: [preset] }).catch((error) => {
+      presetError = error
+    })
   void refreshTokens()
-  const query = rings ? `?ack=${formatDeadline(withinMs)}` : ''
+  const query = rings && !hasRule ? `?ack=${formatDeadline(withinMs)}` : ''
   return {
     program,
     rings,
+    presetError,
     url: target && hookAddress(target.origin, channel, token) + query,
     beatUrl: target && program.heartbeat ? heartbeatUrl(target.origin, token) : null,
     isSiteName: target?.isSiteName ?? false,

@@ -29,6 +29,8 @@ const fields = z.object({
   channelName: z.string(),
   rings: z.enum(['yes', 'no']),
   withinMs: z.number(),
+  /** Empty: none. */
+  preset: z.string(),
   interval: intervalField,
   /** Empty: the suggested port. */
   port: z.string().trim(),

@@ -19,7 +19,7 @@ import { useInputs } from '../use-inputs.ts'
 import css from './connect.module.css'
 import { type Created, closedInputs, createEquipment, turnOn } from './create-equipment.ts'
 import { type Details, detailsSchema, newChannel, slugOf } from './details-form.ts'
-import { type Route, suggestedPort } from './route.ts'
+import { inputProtocols, type Route, suggestedPort } from './route.ts'
 import { Steps } from './steps.tsx'
 
 const deadlines = [1, 2, 5, 10, 30, 60].map((minutes) => ({
@@ -46,6 +46,10 @@ export function DetailsStep({ route, address, onCreated, onBack, onClose }: Deta
   const { views, isLoading, error } = useInputs(site)
   const programs = useQuery(trpc.tokens.list.queryOptions())
   const channels = useQuery(trpc.channels.listAll.queryOptions({ archived: false, limit: limits.listRows }))
+  const presets = useQuery(trpc.equipment.presets.queryOptions()).data?.presets ?? []
+  const presetOptions = presets
+    .filter(({ protocols }) => protocols.includes(inputProtocols[protocol]))
+    .map(({ name, title }) => ({ value: name, label: title }))
   const edge = useQuery(trpc.edges.list.queryOptions()).data?.find(({ name }) => name === site)
   // A scope by groups is known only to the core; the test step checks it.
   const replicated = edge?.groups === null ? edge.channels : null
@@ -72,6 +76,7 @@ export function DetailsStep({ route, address, onCreated, onBack, onClose }: Deta
       channelName: '',
       rings: 'yes',
       withinMs: 300_000,
+      preset: '',
       interval: '',
       port,
     },
@@ -145,6 +150,14 @@ export function DetailsStep({ route, address, onCreated, onBack, onClose }: Deta
         )}
       </div>
       <div className={css.columns}>
+        {form.watch('rings') === 'yes' && presetOptions.length > 0 && (
+          <SelectField
+            field={form.field('preset')}
+            label={t`Preset`}
+            help={t`Its rules recognize the faults, all-clears and repeats of this kind of equipment.`}
+            options={[{ value: '', label: t`No preset` }, ...presetOptions]}
+          />
+        )}
         <HeartbeatField field={form.field('interval')} />
         {closed.length > 0 && (
           <TextField

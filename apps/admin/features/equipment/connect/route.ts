@@ -1,7 +1,16 @@
 /** The path of an alarm from the equipment to a node: protocol, site, addresses and port. */
 import { type InputKey, type InputsView, inputKinds } from '@holdfast/api/contract/node-config'
+import type { InputProtocol } from '@holdfast/api/contract/source-rules'
 
 export type Protocol = InputKey | 'webhook'
+
+export const inputProtocols: Record<Protocol, InputProtocol> = {
+  syslogPort: 'syslog',
+  snmpPort: 'snmp',
+  smtpPort: 'smtp',
+  mqttPort: 'mqtt',
+  webhook: 'webhook',
+}
 
 export interface Route {
   protocol: Protocol

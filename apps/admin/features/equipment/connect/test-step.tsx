@@ -10,6 +10,8 @@ import { useId, useState } from 'react'
 import { Dialog, OnceDialog } from '../../../components/dialog.tsx'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { failureOf } from '../../../lib/errors.ts'
+import { useRouter } from '../../../lib/failover/use-router.ts'
 import { paths } from '../../../lib/paths.ts'
 import { HeartbeatCommand } from '../../tokens/heartbeat.tsx'
 import { refreshTokens } from '../../tokens/refresh.ts'
@@ -58,6 +60,7 @@ function statusOf(arrival: Arrival, rings: boolean, isWebhook: boolean): [title:
 /** Shows the equipment's settings, and waits until its alarm is stored in a channel. */
 export function TestStep({ route: { protocol, site }, program, created, onClose }: TestStepProps) {
   const id = useId()
+  const router = useRouter()
   const inputs = useInputs(site)
   const delivery = useQuery(
     trpc.alarms.delivery.queryOptions({ program: program.id }, { refetchInterval: refreshMs, gcTime: 0 }),
@@ -72,6 +75,7 @@ export function TestStep({ route: { protocol, site }, program, created, onClose 
   const close = () => {
     void refreshTokens()
     onClose()
+    if (created) router.push(paths.equipment(program.id))
   }
   const Frame = created?.url ? OnceDialog : Dialog
   return (
@@ -79,6 +83,16 @@ export function TestStep({ route: { protocol, site }, program, created, onClose 
       <ModalHeader title={created ? t`Connect ${name}` : t`Test ${name}`} labelId={id} />
       <ModalBody className={css.stack ?? ''}>
         {created && <Steps current={3} />}
+        {created !== null && created.presetError !== null && (
+          <Alert
+            variant="warning"
+            isInline
+            component="p"
+            title={t`The preset was not added. Add it on the next page.`}
+          >
+            {failureOf(created.presetError).text}
+          </Alert>
+        )}
         <div className={css.status} role="status">
           {isDone ? (
             <Icon size="xl" status="success">
