@@ -100,7 +100,11 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     },
   })
   const pagerFeed = new PagerFeed(shared)
-  const intake = new Intake({ ...shared, uploads: files.nodeUploads })
+  const hasAbsentMember = () =>
+    [...core.directory.nodes.keys()].some(
+      (id) => id !== folder.identity.nodeId && !cluster.attendance.isThere(id),
+    )
+  const intake = new Intake({ ...shared, uploads: files.nodeUploads, hasAbsentMember })
   const { submitter } = intake
   const web: Web = new Web(shared, { pagerFeed, submitter, listeningSockets, files, backups, edges })
   const pace = () => shared.overview.pace.latest

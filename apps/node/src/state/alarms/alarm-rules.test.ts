@@ -1,324 +1,215 @@
-import fc from 'fast-check'
-import { expect, onTestFinished, test } from 'vitest'
-import { cases } from '../../../test/effort.ts'
-import { seedOr } from '../../../test/seed.ts'
-import { QueuedAlarms } from '../../services/alarms/runtime/queued-alarms.ts'
-import { awaitsClearing } from '../../services/alarms/runtime/reopening/reopen-time.ts'
-import { idOf, TestMachine } from '../machine-fixture.ts'
-import { operationOf, operationText } from '../operations/codec.ts'
-import { helpId, reopenId, timerOf } from './alarm.ts'
-import { lifecycleLimits, stateOf } from './alarm-lifecycle.ts'
-import { AlarmRows } from './alarm-rows.ts'
-import { clearingFields } from './alarm-view.ts'
+import { expect, test } from 'vitest'
+import { anna, any, ben, facility, minute, olga, rollCall } from '../../../test/alarm-machine.ts'
+import { idOf } from '../machine-fixture.ts'
+import { faultKeyOf, timerOf } from './alarm.ts'
+import { alarmLimits, ringsOnce, stateOf } from './alarm-states.ts'
 
-// Channels 1 and 2 have all 4. Anna is the equipment, and cara the alarm program.
-const [olga, anna, ben, cara] = [1, 2, 3, 4]
-const minute = 60_000
-const any = { withinMs: minute, from: 'any' }
-const rollCall = { ...any, from: 'all', rollCall: true }
+const hour = 60 * minute
+const repeats = { fault: { ringAgainMs: hour } }
+const readings = { fault: { ringAgainMs: hour, readings: true } }
+const event = { alarmKey: undefined }
 
-function facility() {
-  const machine = new TestMachine().setUp().populate()
-  onTestFinished(() => machine[Symbol.dispose]())
-  const sql = (text) => {
-    machine.db.exec(text)
-    machine.machine.load()
-  }
-  sql(`INSERT INTO setting (key, value, updatedAt) VALUES ('alarms.sender', '"${idOf('p', cara)}"', 0);
-    UPDATE person SET kind = 'service' WHERE no IN (${anna}, ${cara})`)
-  const rows = AlarmRows.of(machine.db)
-  const overlay = () =>
-    new QueuedAlarms({
-      rows,
-      directory: machine.machine.directory,
-      conversations: { sentBefore: () => null },
-    })
-  let now = minute
-  const perform = (personNo, { channelNo = 1, writtenAt, seen, ...frame }) => {
-    const ref = { channel: idOf('c', channelNo), from: idOf('p', personNo), id: `op${++now}` }
-    const operation = {
-      ...operationOf({ ...frame, channel: ref.channel, id: ref.id }, channelNo, personNo),
-      writtenAt,
-      seen,
-    }
-    const [{ value, refused }] = machine.apply([JSON.parse(operationText(operation))], now).outcomes
-    return { ref, operation, channelNo, at: now, seq: value?.seq, code: refused?.[0] }
-  }
-  const send = (body, frame = {}, by = anna) =>
-    perform(by, { t: 'send', body, ack: any, alarmKey: 'k', ...frame })
-  const alarm = ({ channelNo, seq }) => rows.ofMessage(channelNo, seq)
+function setUp() {
+  const tools = facility()
+  const { alarm, overlay, text, perform } = tools
   return {
-    ...{ machine, rows, overlay, sql, perform, send, alarm },
-    wait: (ms) => {
-      now += ms
-    },
-    clear: (frame) => send('OK', { ack: undefined, allClear: true, ...frame }),
-    answer: (by, { channelNo, seq, ref }, frame) =>
-      perform(by, { t: 'acknowledge', channelNo, seq, shown: ref.id, ...frame }),
-    escalate: ({ ref }, more) =>
-      send('Copy', { channelNo: 2, alarmKey: undefined, escalates: { ...ref, step: 1, ...more } }, cara),
-    text: (sent) => overlay().withContent(alarm(sent)).content.body,
+    ...tools,
+    state: (sent) => stateOf(alarm(sent)),
+    texts: (sent) => [text(sent), ...overlay().earlierTextsOf(alarm(sent), text(sent))],
+    silence: (frame, by = olga) =>
+      perform(by, { t: 'silence', source: idOf('p', anna), forMs: hour, reason: 'Work', ...frame }),
   }
 }
 
-test('a joining message updates the text, only tightens the terms, and needs its own acknowledgement', () => {
-  const { send, alarm, answer, text, perform } = facility()
-  const first = send('72 C', { ack: { ...any, withinMs: 60 * minute } })
-  const second = send('118 C', { priority: 'urgent' })
-  const third = send('110 C', { ack: { ...any, withinMs: 5 * minute } })
-  expect(alarm(third)).toMatchObject({ seq: first.seq, priority: 2, ack: any, grouped: 2, timer: null })
-  expect(text(first)).toBe('110 C')
-  expect(answer(ben, second).code).toBe('conflict')
-  expect(answer(ben, first, { shown: undefined, seen: second.seq }).code).toBe('conflict')
-  perform(anna, { t: 'delete', seq: third.seq })
-  expect(text(first)).toBe('118 C')
-  answer(ben, first, { shown: undefined })
-  expect(stateOf(alarm(first))).toBe('taken')
-})
-
 test.each([
-  ['an unchanged repeat', 29, {}, {}, true],
-  ['a repeat after the timeout', 31, {}, {}, false],
-  ['a late repeat of the same occurrence', 240, { occurrence: 'a' }, { occurrence: 'a' }, true],
-  ['another occurrence', 0, { occurrence: 'a' }, { occurrence: 'b' }, false],
-  ['another text', 0, {}, { body: 'Pump 2' }, false],
-  ['a higher priority', 0, {}, { priority: 'urgent' }, false],
-])('a taken alarm and %s', (_, minutes, before, after, isSilent) => {
-  const { send, alarm, answer, wait, rows } = facility()
-  answer(ben, send('Pump 1', before))
+  ['the same report', 0, {}, {}, 'ringing'],
+  ['a repeat of a source that repeats', 59, repeats, {}, 'taken'],
+  ['a repeat after its time to ring again', 61, repeats, {}, 'ringing'],
+  ['another text of a source that repeats', 0, repeats, { body: 'Pump 2' }, 'ringing'],
+  ['a reading', 0, readings, { body: 'Pump 1: 92 C' }, 'taken'],
+  ['a reading of a higher priority', 0, readings, { body: 'Pump 1: 120 C', priority: 'urgent' }, 'ringing'],
+  ['the same occurrence a week later', 7 * 24 * 60, { occurrence: 'a' }, {}, 'taken'],
+  ['another occurrence', 0, { ...readings, occurrence: 'a' }, { occurrence: 'b' }, 'ringing'],
+])('a taken fault and %s', (_, minutes, both, second, expected) => {
+  const { send, state, answer, wait, rows, text } = setUp()
+  const first = send('Pump 1', { priority: 'high', ...both })
+  answer(ben, first)
   wait(minutes * minute)
-  const next = send('Pump 1', after)
-  expect([stateOf(alarm(next)), rows.message(1, next.seq).data.repeats]).toEqual(
-    isSilent ? ['taken', true] : ['open', undefined],
+  const next = send('Pump 1', { priority: 'high', ...both, ...second })
+  expect([state(first), state(next)]).toEqual([expected === 'taken' ? 'taken' : 'ended', expected])
+  expect(rows.message(1, next.seq).data.repeats).toBe(expected === 'taken' || undefined)
+  expect(text(next)).toBe(second.body ?? 'Pump 1')
+})
+
+test('an event is counted while it rings, and ends with its acknowledgement unless the channel requires clearing', () => {
+  const { send, alarm, state, answer, sql, perform } = setUp()
+  const [call, again] = [send('Room 12', event), send('Room 12', event)]
+  expect(alarm(again)).toMatchObject({ seq: call.seq, grouped: 1, revision: null })
+  answer(ben, call)
+  const policy = { senderId: null, steps: [], templates: [], clearing: { withinMs: hour, since: 0 } }
+  sql(
+    `INSERT INTO setting (key, value, updatedAt) VALUES ('alarms.policy.${idOf('c', 1)}', '${JSON.stringify(policy)}', 0)`,
   )
+  const second = send('Room 12', event)
+  expect([state(call), state(second)]).toEqual(['ended', 'ringing'])
+  answer(ben, second)
+  expect(state(second)).toBe('taken')
+  perform(ben, { t: 'clearAlarm', seq: second.seq })
+  expect(state(second)).toBe('ended')
 })
 
-test('a fault that returns keeps its deadline only if it was cleared recently and unacknowledged', () => {
-  const { send, alarm, answer, clear, wait } = facility()
-  const returns = (afterMs) => {
-    clear()
-    wait(afterMs)
-    return send('Pump 1')
-  }
-  const sent = [send('Pump 1'), returns(1000), returns(1000), returns(2 * minute)]
-  answer(ben, sent[3])
-  sent.push(returns(1000))
-  const alarms = sent.map(alarm)
-  expect(alarms.map(timerOf)).toEqual([0, 0, 0, 3, 4].map((n) => alarms[n].id))
-  expect(alarms.map(stateOf)).toEqual(['missed', 'missed', 'missed', 'ended', 'open'])
-})
-
-test('an all-clear covers subkeys, but neither other keys nor later reports', () => {
-  const { send, alarm, clear } = facility()
-  const sent = ['k', 'k\na', 'k2', 'k\nlater'].map((alarmKey) => send('Fault', { alarmKey }))
-  clear({ writtenAt: sent[2].at })
-  expect(sent.map((each) => stateOf(alarm(each)))).toEqual(['missed', 'missed', 'open', 'open'])
-})
-
-test('an all-clear that waited in the log leaves the reports open that its node did not know', () => {
-  const { send, alarm, clear } = facility()
-  const sent = ['k\nknown', 'k\nlater'].map((alarmKey) => send('Fault', { alarmKey }))
-  clear({ intake: { clearsUntil: sent[0].at } })
-  expect(sent.map((each) => stateOf(alarm(each)))).toEqual(['missed', 'open'])
-})
-
-test('in a storm, different faults stay separate, and the limit expires the least urgent', () => {
-  const { send, alarm, rows, sql } = facility()
-  const sent = Array.from({ length: 30 }, (_, n) =>
-    send(`Fault ${n}`, { alarmKey: undefined, priority: n === 5 ? 'normal' : 'urgent' }),
-  )
-  expect(alarm(send('Fault 3', { alarmKey: undefined })).seq).toBe(sent[3].seq)
-  expect(rows.open()).toHaveLength(30)
-  const columns = 'channelNo, senderNo, priority, at, withinMs, ackFrom, step, grouped, isMixed, reminders'
-  sql(`WITH RECURSIVE n(i) AS (SELECT 31 UNION ALL SELECT i + 1 FROM n WHERE i < ${lifecycleLimits.openAlarms})
-    INSERT INTO alarm (id, seq, ${columns}) SELECT i, 1000 + i, ${columns} FROM n, alarm WHERE seq = ${sent[0].seq}`)
-  expect([send('Ammonia'), sent[0], sent[5]].map((each) => alarm(each).closed?.reason)).toEqual([
-    undefined,
-    undefined,
-    'expired',
-  ])
-})
-
-test('an edit reopens a taken alarm, and its previous escalation cannot take it', () => {
-  const { send, alarm, answer, perform, escalate, rows } = facility()
-  const sent = send('SOUTH exit')
-  const outdated = escalate(sent)
-  answer(ben, sent)
-  perform(anna, { t: 'edit', seq: sent.seq, body: 'SOUTH exit' })
-  expect(stateOf(alarm(sent))).toBe('taken')
-  const { ref } = perform(anna, { t: 'edit', seq: sent.seq, body: 'WEST exit' })
-  expect(answer(olga, outdated).code).toBe('conflict')
-  expect(alarm(sent)).toMatchObject({ closed: null, taken: null, step: 0, timer: `${ref.from} ${ref.id}` })
-  expect(rows.acknowledgements(alarm(sent).id)).toEqual([])
-  answer(olga, escalate(sent, { revision: ref.id }))
-  expect(alarm(sent).closed).toMatchObject({ reason: 'acknowledged', by: olga })
-})
-
-test('the earliest taker is named in the alarm and its escalation', () => {
-  const { send, alarm, answer, escalate } = facility()
-  const sent = send('Pump 1')
-  const copy = escalate(sent)
-  answer(olga, copy)
-  answer(ben, sent, { writtenAt: sent.at })
-  for (const each of [sent, copy])
-    expect(alarm(each)).toMatchObject({ taken: { personNo: ben }, closed: { by: ben } })
-})
-
-test('the next shift takes an alarm that precedes its history', () => {
-  const { send, alarm, answer, machine, sql, rows } = facility()
-  const change = { id: idOf('c', 1), members: [idOf('p', ben)], groups: [], byRole: false }
-  machine.control('channel.removeMembers', change)
-  const [sent, forAll] = [send('Pump 1'), send('Order', { ack: rollCall, alarmKey: 'other' })]
-  sql(`INSERT INTO channel_member (channelId, personId, role, addedAt) VALUES ('${change.id}', '${change.members}', 'member', 0);
-    INSERT INTO reads_from VALUES ('${change.id}', '${change.members}', 100)`)
-  expect([answer(ben, sent).code, answer(ben, forAll).code]).toEqual([undefined, 'forbidden'])
-  expect(rows.recipients(alarm(sent).id)).toEqual([olga, ben])
-})
-
-test("a drill's answers do not count for the next roll call, but survive a panel's steady repeats", () => {
-  const { send, alarm, answer, wait, rows } = facility()
-  const drill = send('Evacuate', { ack: rollCall })
-  answer(ben, drill)
-  const answersAfter = (ms) => {
-    wait(ms)
-    return rows.countAcknowledged(alarm(send('Evacuate', { ack: rollCall })).id)
-  }
-  expect([40_000, 40_000, 5 * minute].map(answersAfter)).toEqual([1, 1, 0])
-})
-
-test('a request for help reopens a roll call, and outlasts an edit and an all-clear', () => {
-  const { send, alarm, answer, perform, clear, escalate } = facility()
-  const sent = send('Evacuate', { ack: rollCall })
-  for (const by of [olga, ben]) answer(by, sent, { answer: 'safe' })
-  expect(stateOf(alarm(sent))).toBe('taken')
-  answer(ben, sent, { answer: 'help' })
-  const help = helpId(alarm(sent).help[0])
-  const outdated = escalate(sent, { help })
-  const edit = perform(anna, { t: 'edit', seq: sent.seq, body: 'Evacuate west' })
-  expect(alarm(outdated).closed.reason).toBe('cancelled')
-  const call = escalate(sent, { help, revision: edit.ref.id })
+test('a cleared alarm waits for its acknowledgement, and a return keeps its deadline and its text', () => {
+  const { send, alarm, state, texts, answer, clear, wait } = setUp()
+  const first = send('CO 200 ppm')
   clear()
-  expect([alarm(sent), alarm(call)]).toMatchObject([
-    { closed: null, help: [{ personNo: ben }] },
-    { closed: null },
+  expect([state(first), alarm(first).closed.reason, ringsOnce(alarm(first))]).toEqual([
+    'cleared',
+    'all-clear',
+    true,
   ])
-  for (const by of [olga, ben]) answer(by, sent, { answer: 'safe', shown: edit.ref.id })
-  expect([alarm(sent).closed.reason, alarm(call).closed.reason]).toEqual(['acknowledged', 'all-clear'])
+  wait(5 * hour)
+  const second = send('CO 40 ppm')
+  expect([state(first), state(second), timerOf(alarm(second))]).toEqual(['ended', 'ringing', alarm(first).id])
+  answer(ben, first)
+  expect([state(second), texts(second)]).toEqual(['ringing', ['CO 40 ppm', 'CO 200 ppm']])
+  clear()
+  answer(ben, second)
+  expect([state(second), alarm(send('CO 40 ppm')).timer]).toEqual(['ended', null])
 })
 
-test("a program's all-clear leaves a roll call open for the missing people, and a person's ends it", () => {
-  const { send, alarm, answer, clear } = facility()
-  const sent = send('Evacuate', { ack: rollCall })
-  const { at } = clear()
-  answer(ben, sent, { answer: 'safe' })
-  expect(alarm(sent)).toMatchObject({ closed: null, clearedAt: at })
-  answer(olga, sent, { answer: 'safe' })
-  expect(stateOf(alarm(sent))).toBe('ended')
-  const drill = send('Drill', { ack: rollCall }, olga)
-  send('Over', { ack: undefined, allClear: true }, olga)
-  expect(alarm(drill).closed.reason).toBe('all-clear')
+test('the button of a flapping fault takes its current return, but not one after the press', () => {
+  for (const isLate of [false, true]) {
+    const { send, state, answer, clear } = setUp()
+    const first = send('Pressure surge')
+    const { at } = clear()
+    const second = send('Pressure surge')
+    answer(ben, first, isLate ? { writtenAt: at } : {})
+    expect(state(second)).toBe(isLate ? 'ringing' : 'taken')
+  }
 })
 
-test("a roll call's escalation outlasts the first answer, and taking it reports nobody as safe", () => {
-  const { send, alarm, answer, escalate, rows } = facility()
-  const sent = send('Evacuate', { ack: rollCall })
-  const copy = escalate(sent)
+test('a latching alarm stays open after its all-clear', () => {
+  const { send, alarm, state, answer, clear } = setUp()
+  const sent = send('Intruder', { fault: { latching: true } })
+  clear()
+  expect([state(sent), alarm(sent).closed, ringsOnce(alarm(sent))]).toEqual(['cleared', null, false])
   answer(ben, sent)
-  expect(alarm(copy).closed).toBeNull()
-  answer(olga, copy)
-  expect(alarm(sent)).toMatchObject({ closed: null, isEscalationTaken: true })
-  expect(rows.hasAcknowledged(alarm(sent).id, olga)).toBe(false)
+  expect(state(sent)).toBe('ended')
 })
 
-test('the list of missing people stops ringing once everyone has answered, even with a request for help', () => {
-  const { send, alarm, answer, escalate } = facility()
-  const sent = send('Evacuate', { ack: rollCall })
-  const copy = escalate(sent)
-  answer(ben, sent, { answer: 'help' })
-  expect(alarm(copy).closed).toBeNull()
-  answer(olga, sent, { answer: 'safe' })
-  expect([alarm(sent).closed, alarm(copy).closed.reason]).toEqual([null, 'acknowledged'])
+test('unacknowledged texts stay visible, a note replaces none, and any reading can be acknowledged', () => {
+  const { send, state, texts, answer, perform } = setUp()
+  const leak = send('Gas leak')
+  const note = send('Ticket 41', { ack: undefined })
+  perform(anna, { t: 'edit', seq: note.seq, body: 'Ticket 42' })
+  for (const body of ['Valve stuck', 'Gas leak', 'Valve stuck']) send(body)
+  expect(texts(leak)).toEqual(['Valve stuck', 'Gas leak'])
+  for (let n = 0; n < 30; n++) send(`Zone ${n}`)
+  expect(texts(leak)).toHaveLength(alarmLimits.earlierTexts + 2)
+  expect(texts(leak).slice(-2)).toEqual(['Gas leak', expect.stringContaining('more messages')])
+  const hot = ['91 C', '92 C'].map((body) => send(body, { ...readings, alarmKey: 'b1' }))[0]
+  expect(texts(hot)).toEqual(['92 C'])
+  expect([answer(ben, hot).code, state(hot)]).toEqual([undefined, 'taken'])
 })
 
-test('an alarm that 0.3.0 grouped shows all its faults, and follows the new rules after the update', () => {
-  const { send, alarm, answer, text, sql } = facility()
-  sql("UPDATE node SET version = '0.3.0'")
-  const [sent] = [send('Filter'), send('Ammonia', { ack: rollCall }), send('Ammonia')]
-  expect(alarm(sent)).toMatchObject({ ack: any, revision: null, digest: null, reportedAt: null })
-  sql("UPDATE node SET version = '0.4.0'")
-  expect(text(sent)).toBe('Ammonia\n\nFilter')
-  const next = send('Ammonia rising')
-  expect([answer(ben, sent).code, answer(ben, next).code]).toEqual(['conflict', undefined])
+const group = (members, resolved = []) => ({
+  fault: { ...readings.fault, members: members.map((name) => [name, 't1']), resolved },
 })
 
-test('an alarm that 0.3.0 closed has ended, also after a node of 0.4.0 has reopened it', () => {
-  const { send, alarm, answer, clear, sql, rows, machine } = facility()
-  const isUncleared = (sent) => [
-    awaitsClearing(rows, alarm(sent)),
-    clearingFields(machine.machine.directory, { alarm: alarm(sent) }, ben).canClear === true,
+test('a group rings only for a new member, and an all-clear ends only the members that it names', () => {
+  const { send, state, texts, answer, clear } = setUp()
+  const both = send('a, b', group(['a', 'b']))
+  answer(ben, both)
+  expect(state(send('b; a is resolved', group(['b'], ['a'])))).toBe('taken')
+  const added = send('b, c', group(['b', 'c']))
+  send('d of another monitor', group(['d']))
+  clear({ fault: { resolved: ['d'] } })
+  expect([state(added), texts(added)]).toEqual(['ringing', ['d of another monitor', 'b, c']])
+  clear({ fault: { resolved: ['b', 'c'] } })
+  expect(state(added)).toBe('cleared')
+})
+
+test("a source's further reports join its roll call, until it has been silent for an hour", () => {
+  const { send, alarm, texts, answer, wait, rows } = setUp()
+  const fire = send('Detector 11', { ack: rollCall, alarmKey: 'd11' })
+  answer(ben, fire, { answer: 'safe' })
+  const next = send('Detector 12', { ack: rollCall, alarmKey: 'd12' })
+  expect([alarm(next).seq, rows.countAcknowledged(alarm(fire).id)]).toEqual([fire.seq, 1])
+  expect(texts(fire)).toEqual(['Detector 12', 'Detector 11'])
+  wait(alarmLimits.rollCallPauseMs)
+  send('Detector 12', { ack: rollCall, alarmKey: 'd12' })
+  expect([rows.open().length, rows.countAcknowledged(alarm(fire).id)]).toEqual([1, 0])
+})
+
+test('a silence keeps active faults, ends tested ones, and lists its events in 1 alarm', () => {
+  const { send, alarm, state, texts, clear, silence, wait } = setUp()
+  silence()
+  const [active, tested] = [send('Seal leaks', { alarmKey: 'seal' }), send('Fire', { ack: rollCall })]
+  clear()
+  const events = [
+    send('Cover removed', event),
+    send('Detector 3', { ...event, ack: rollCall }),
+    send('Overload', { ...event, ack: undefined, priority: 'urgent' }),
   ]
-  sql("UPDATE node SET version = '0.3.0'")
-  const old = send('Pump 1')
-  answer(ben, old)
-  clear()
-  sql("UPDATE node SET version = '0.4.0'")
-  const current = send('Pump 2', { alarmKey: 'other' })
-  answer(ben, current)
-  expect([old, current].map(isUncleared)).toEqual([
-    [false, false],
-    [true, true],
+  expect([active, tested, ...events].map(state)).toEqual([
+    'ringing',
+    'ended',
+    'cleared',
+    'cleared',
+    'cleared',
   ])
-
-  // Replicas of both versions must apply this command of a leader that runs 0.4.0.
-  const id = reopenId(alarm(old))
-  const frame = { t: 'reopenAlarm', channel: old.ref.channel, id, seq: old.seq }
-  machine.apply([JSON.parse(operationText(operationOf(frame, 1, cara)))], 2 * minute)
-  expect(stateOf(alarm(old))).toBe('open')
-  answer(ben, old, { shown: id })
-  expect([alarm(old).closed.reason, ...isUncleared(old)]).toEqual(['acknowledged', false, false])
+  expect([texts(events[0]), alarm(events[0]).ack]).toEqual([['Overload', 'Detector 3', 'Cover removed'], any])
+  wait(hour)
+  expect([state(send('Overload', event)), ringsOnce(alarm(events[0]))]).toEqual(['ringing', true])
 })
 
-test("a site's queue predicts the state machine", () => {
-  const step = fc.record({
-    t: fc.constantFrom('send', 'send', 'clear', 'edit', 'answer', 'answer', 'escalate'),
-    body: fc.constantFrom('a', 'b'),
-    ack: fc.constantFrom(any, any, rollCall),
-    alarmKey: fc.constantFrom('k', 'k\n1', undefined),
-    by: fc.constantFrom(olga, ben),
-    answer: fc.constantFrom(undefined, 'safe', 'help'),
-    of: fc.nat(),
-  })
-  const site = facility()
-  const comparable = (source, id) => {
-    const { alarm, content } = source.withContent(source.get(id))
-    return {
-      ...alarm,
-      seq: 0,
-      revisionSeq: 0,
-      textSeq: 0,
-      text: content.body,
-      answers: source.countAcknowledged(id),
-    }
-  }
-  const property = fc.property(fc.array(step, { minLength: 20, maxLength: 50 }), (steps) => {
-    const [core, queue, sent] = [facility(), site.overlay(), []]
-    for (const { t, body, ack, alarmKey, by, answer, of } of steps) {
-      const pool = sent.filter(({ channelNo }) => t === 'answer' || channelNo === 1)
-      const target = pool[of % pool.length]
-      const name = target ? t : 'send'
-      const done = {
-        send: () => core.send(body, { ack, alarmKey }),
-        clear: () => core.clear({ alarmKey }),
-        edit: () => core.perform(anna, { t, queued: target.ref, body }),
-        answer: () => core.answer(by, target, { queued: target.ref, answer }),
-        escalate: () => core.escalate(target),
-      }[name]()
-      if (name === 'send' || name === 'escalate') sent.push(done)
-      queue.apply({ ...done.operation, at: done.at })
-    }
-    expect(core.machine.db.prepare('SELECT count(*) FROM alarm').pluck().get()).toBe(queue.alarms.size)
-    for (const id of queue.alarms.keys())
-      expect(comparable(queue, id)).toEqual(comparable(core.overlay(), id))
-  })
-  fc.assert(property, { seed: seedOr(7), numRuns: cases(25) })
+test('shelving covers 1 fault: its text, or the members that its group has', () => {
+  const { send, alarm, silence, rows } = setUp()
+  for (const sent of [send('Door ajar', event), send('a', group(['a']))])
+    expect(silence({ key: faultKeyOf(alarm(sent)) }, ben).code).toBeUndefined()
+  const later = [
+    send('Door ajar', event),
+    send('Door forced', event),
+    send('a', group(['a'])),
+    send('a, b', group(['a', 'b'])),
+    send('Door ajar', { ...event, ack: rollCall }),
+  ]
+  expect(later.map(({ seq }) => rows.message(1, seq).data.silenced)).toEqual([
+    true,
+    undefined,
+    true,
+    undefined,
+    undefined,
+  ])
+})
+
+test("a member may shelve for 12 hours, unless the channel forbids it, and cannot touch a manager's maintenance", () => {
+  const { silence, perform, sql } = setUp()
+  const end = ({ ref }) => perform(ben, { t: 'endSilence', silence: ref.id }).code
+  const maintenance = silence({ key: 'long', forMs: 24 * hour })
+  const refused = [{}, { key: 'k', forMs: 13 * hour }, { key: 'long' }].map(
+    (frame) => silence(frame, ben).code,
+  )
+  expect([...refused, end(maintenance)]).toEqual(Array(4).fill('forbidden'))
+  expect(end(silence({ key: 'k', forMs: 12 * hour }, ben))).toBeUndefined()
+  const policy = { senderId: null, steps: [], templates: [], forbidsShelving: true }
+  sql(
+    `INSERT INTO setting (key, value, updatedAt) VALUES ('alarms.policy.${idOf('c', 1)}', '${JSON.stringify(policy)}', 0)`,
+  )
+  expect([silence({ key: 'k' }, ben).code, silence({ key: 'k' }).code]).toEqual(['forbidden', undefined])
+})
+
+test('the alarms of 0.4.0 carry over, and those that it cleared stay ended', () => {
+  const { send, state, answer, clear, sql } = setUp()
+  sql("UPDATE node SET version = '0.4.0'")
+  const [open, taken, missed] = ['open', 'taken', 'k'].map((alarmKey) =>
+    send('Fault', { alarmKey, occurrence: 'a' }),
+  )
+  answer(ben, taken)
+  clear()
+  sql("UPDATE node SET version = '0.5.0'")
+  expect([open, taken, missed].map(state)).toEqual(['ringing', 'taken', 'ended'])
+  expect(state(send('Fault', { alarmKey: 'taken', occurrence: 'a' }))).toBe('taken')
+  for (const alarmKey of ['open', 'taken', 'k']) clear({ alarmKey })
+  expect([open, taken, missed].map(state)).toEqual(['cleared', 'ended', 'ended'])
 })

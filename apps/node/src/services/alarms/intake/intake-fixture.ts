@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagePost } from '@holdfast/api/contract/messages'
+import type { FaultData } from '@holdfast/api/contract/operations'
+import type { SourceSettings } from '@holdfast/api/contract/source-rules'
 import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import Database from 'better-sqlite3'
 import { onTestFinished } from 'vitest'
@@ -11,6 +13,7 @@ import { Alerts } from '../../../platform/alerts.ts'
 import { IndexedMap } from '../../../platform/indexed-map.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { Metrics } from '../../../platform/metrics.ts'
+import { digestOf } from '../../../state/alarms/alarm-message.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { Budgets } from '../../messaging/budgets/budgets.ts'
@@ -23,7 +26,13 @@ export const tokenLifeMs = 365 * 86_400_000
 /** One program in the given channels, and a log that stores each message id once. */
 export class TestFacility {
   readonly clock = new TestClock()
-  readonly log: (MessagePost & { key: number; at: number; aheadMs: number })[] = []
+  readonly log: (MessagePost & {
+    id: string
+    fault?: FaultData
+    key: number
+    at: number
+    aheadMs: number
+  })[] = []
   readonly channels
   readonly nodes = new Map<number, { version: string }>()
   /** Throws to refuse a message. */
@@ -34,8 +43,9 @@ export class TestFacility {
   readonly removed = new Set<number>()
   /** Until it resolves, requests to the log get no answer. */
   stall: Promise<void> | null = null
-  /** The number of joined messages of each open alarm, by key. */
-  readonly ringing = new Map<string | undefined, number>()
+  /** Someone has acknowledged the alarms of the log's first messages, up to this many. */
+  taken = 0
+  source: SourceSettings = { rules: [], presets: [], keysSpanTopics: false }
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-intake-'))
   rule: DeviceRule | null = null
   version = ''
@@ -51,6 +61,7 @@ export class TestFacility {
         name,
         kind: 'group',
         lastAt: 0,
+        head: 0,
         archivedAt: null as number | null,
         members: new Map([[1, {}]]),
       }
@@ -81,13 +92,13 @@ export class TestFacility {
     this.nodes.set(no, { version: this.version })
     const db = new Database(':memory:')
     db.exec(
-      'CREATE TABLE message (key INTEGER PRIMARY KEY, sender, clientId, at, data, UNIQUE (sender, clientId))',
+      'CREATE TABLE message (key INTEGER PRIMARY KEY, sender, clientId, at, data, body, kind, revision, UNIQUE (sender, clientId))',
     )
-    const insert = db.prepare('INSERT OR IGNORE INTO message VALUES (?, 1, ?, ?, ?)')
+    const insert = db.prepare('INSERT OR IGNORE INTO message VALUES (?, 1, ?, ?, ?, ?, 0, NULL)')
     let applied = 0
     const catchUp = () => {
-      for (const { key, id, at, text: _, ...data } of log.slice(applied)) {
-        insert.run(key, id, at, JSON.stringify(data))
+      for (const { key, id, at, text, ...data } of log.slice(applied)) {
+        insert.run(key, id, at, JSON.stringify(data), text)
         aheadMs = Math.max(aheadMs, data.aheadMs)
       }
       applied = log.length
@@ -97,16 +108,29 @@ export class TestFacility {
       await (this.stall ?? nextTurn())
       if (this.isolated.has(no)) throw new HoldfastError('no-quorum', 'There is no quorum.')
     }
-    const post = async (message: MessagePost) => {
+    const post = async ({ id = `m${log.length}`, ...fields }: MessagePost) => {
+      const message = { ...fields, id }
       await reachQuorum()
       this.check(message)
-      const earlier = log.find(({ id }) => id === message.id)
+      const earlier = log.find((each) => each.id === id)
       const channelNo = this.channels.findIndex(({ id }) => id === message.channel) + 1
       const key = earlier?.key ?? messageKey(channelNo, this.texts(message.channel).length + 1)
       if (earlier === undefined) log.push({ ...message, key, at: clock.now(), aheadMs })
       catchUp()
-      return { seq: seqOf(key), ...(earlier && { duplicate: true }) }
+      return { id, seq: seqOf(key), ...(earlier && { duplicate: true }) }
     }
+    /** The state of the latest alarm that matches, as far as this node has applied the log. */
+    const latest = (matches: (message: (typeof log)[number], digest: string) => boolean) => {
+      const digests = log.map((message) => digestOf({ body: message.text }, message))
+      const index = log.slice(0, applied).findLastIndex((message, n) => matches(message, digests[n] ?? ''))
+      if (index < 0) return undefined
+      const state = log[index]?.allClear ? 'ended' : index < this.taken ? 'taken' : 'ringing'
+      return { state, digest: digests[index], closed: state === 'ringing' ? null : {} }
+    }
+    const latestWithKey = (_: unknown, key: string) => latest(({ alarmKey }) => alarmKey === key)
+    const openWithDigest = (_: unknown, wanted: string) => latest((_, digest) => digest === wanted)
+    const unclearedWithKey = (origin: unknown, key: string) =>
+      log.flatMap(({ alarmKey }) => (alarmKey?.startsWith(key) && latestWithKey(origin, alarmKey)) || [])
     const token = { id: 't_1', personId: 'p_1', createdAt: 1, expiresAt: clock.now() + tokenLifeMs }
     const sessions = new IndexedMap<typeof token>().set(token.id, token)
     const used: string[] = []
@@ -126,20 +150,23 @@ export class TestFacility {
         log: { admit() {}, readIndex: () => reachQuorum().then(catchUp) },
       },
       config: { syslogPort: 0, snmpPort: 0, smtpPort: 0, mqttPort: 0 },
-      liveAlarms: {
-        overlay: {
-          latestWithKey: (_: unknown, key: string) =>
-            this.ringing.has(key) ? { closed: null, taken: null, grouped: this.ringing.get(key) } : undefined,
-        },
-      },
+      liveAlarms: { overlay: { latestWithKey, openWithDigest, unclearedWithKey } },
+      hasAbsentMember: () => this.isolated.size > 0,
+      roster: { silences: () => [] },
+      unstored: { hasRung: () => false },
       ...{ clock, logger, db, metrics, uploads, messages: { post } },
       budgets: new Budgets({ clock, logger, factorOf: () => 1 }),
       directory: {
         ...{ sessions, nodes: this.nodes, people: new Map([['p_1', this.program]]) },
         programs: () => [this.program],
         channelsOf: () => this.channels,
+        channels: new Map(this.channels.map((channel) => [channel.id, channel])),
+        findChannel: (name: string) => this.channels.find(({ id }) => id === name),
         settings: {
-          get: (key: string) => ({ 'alarms.rule.p_1': this.rule, 'program.routes.p_1': [] })[key] ?? null,
+          get: (key: string) =>
+            ({ 'alarms.rule.p_1': this.rule, 'alarms.source.p_1': this.source, 'program.routes.p_1': [] })[
+              key
+            ] ?? null,
         },
       },
       use: { used: ({ id }: { id: string }) => used.push(id) },

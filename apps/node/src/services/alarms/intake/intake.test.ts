@@ -38,7 +38,7 @@ test('a fault that returns just after a restart is posted, because its recovery 
     const facility = new TestFacility()
     const before = facility.start()
     await before.send('Wind above 25 knots')
-    before.intake.forProtocol('syslog').endRun(address, '')
+    await before.send('Wind is normal', { severity: 'low' })
     await before.intake.stop()
     facility.clock.advance(pauseMs)
     const after = facility.start()

@@ -35,7 +35,7 @@ import { restoredInputsCheck } from './restored-inputs.ts'
 import { Dispatcher } from './spool/dispatcher.ts'
 import { Spool } from './spool/spool.ts'
 import { SpoolAnnouncer, type SpoolAnnouncerOptions } from './spool/spool-announcer.ts'
-import { Submitter } from './submit.ts'
+import { Submitter, type SubmitterOptions } from './submit.ts'
 import { UdpDrops } from './udp-drops.ts'
 
 /** Time for storing the waiting alarms when the node stops. */
@@ -52,6 +52,7 @@ const protocols = {
 export interface IntakeOptions
   extends InputPortsOptions,
     Pick<AlarmPosterOptions, 'log' | 'liveAlarms' | 'roster'>,
+    Pick<SubmitterOptions, 'hasAbsentMember'>,
     Pick<SpoolAnnouncerOptions, 'disk' | 'unstored'> {
   standing: Pick<Standing, 'readOnly' | 'isRemoved'>
   folder: { readonly trust: Trust; readonly path: string }

@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
 import { seedOr } from '../../../../test/seed.ts'
+import { decide } from '../rules/decide.ts'
 import type { Alarm } from './alarm.ts'
 import { SnmpReceiver } from './snmp.ts'
 import { encode, encodeInteger, encodeOid, tags } from './snmp-ber.ts'
@@ -71,7 +72,7 @@ function receiving(store: () => Promise<boolean> = async () => true, known: Snmp
 async function alarmOf(datagram: Buffer): Promise<Alarm | undefined> {
   const { receive, alarms } = receiving()
   expect(await receive(datagram)).toBeNull()
-  return alarms.map(({ condition: _, ...alarm }) => alarm)[0]
+  return alarms.map(({ fields: _, formerName: __, ...alarm }) => alarm)[0]
 }
 
 test('the uptime identifies an event, except during start-up', async () => {
@@ -85,11 +86,13 @@ test('link up clears the link down of the same interface, in any SNMP version', 
   await link(3, ['1.3.6.1.2.1.2.2.1.1.7', encodeInteger(7)])
   await link(4, ['1.3.6.1.2.1.2.2.1.8.7', encodeInteger(1)])
   await receive(v1(maker, '0a000001', 3, 0))
-  expect(alarms.map(({ condition }) => condition)).toEqual([
-    { name: 'link 7', isCleared: false },
-    { name: 'link 7', isCleared: true },
-    { name: 'link ', isCleared: true, isGroup: true },
+  const source = { rules: [], presets: ['link-traps'], keysSpanTopics: false, alarmRule: null }
+  expect(alarms.map((alarm) => decide(source, alarm))).toMatchObject([
+    { action: 'ring', key: 'link 7' },
+    { action: 'clear', key: 'link 7' },
+    { action: 'clear', key: undefined },
   ])
+  expect(alarms.map(({ formerName }) => formerName.name)).toEqual(['link 7', 'link 7', 'link '])
 })
 
 test.each<[string, Buffer]>([

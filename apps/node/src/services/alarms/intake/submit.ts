@@ -11,7 +11,16 @@ import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { type Decision, decide, outcomeOf, type Source, sourceOf } from '../rules/decide.ts'
 import type { InputLog } from '../rules/input-log.ts'
 import type { Report } from '../rules/report.ts'
-import { type Alarm, type Context, laneOf, type PostRequest, type Sender, spooledOf } from './alarm.ts'
+import {
+  type Alarm,
+  type Context,
+  hasOwnState,
+  laneOf,
+  type PostRequest,
+  type Sender,
+  type SpooledAlarm,
+  spooledOf,
+} from './alarm.ts'
 import { type AlarmPoster, isTemporary } from './alarm-poster.ts'
 import { cleanText, firstBytes, messageText, shortName } from './alarm-text.ts'
 import type { Drops } from './drops.ts'
@@ -30,6 +39,8 @@ export interface SubmitterOptions extends FieldContext {
   spool: Pick<Spool, 'laneFor'>
   inputs: Pick<InputLog, 'add'>
   drops: Pick<Drops, 'add'>
+  /** Only on a cluster member. */
+  hasAbsentMember?: () => boolean
 }
 
 /** A report by HTTP, or from the node itself. */
@@ -62,7 +73,7 @@ export class Submitter {
 
   /** @returns whether the device may be told that its input is safe: stored, in an edge node's outbox, spooled or ignored */
   async fromDevice(received: Alarm, program: PersonRecord, sender: Sender): Promise<boolean> {
-    const { poster, dispatcher, spool, drops, clock } = this.#o
+    const { poster, dispatcher, drops, clock } = this.#o
     const whole = cleanText(received.text)
     // One character more than fits, so that the truncation is still detected.
     const alarm = { ...received, text: firstBytes(whole, limits.bodyBytes + 4) }
@@ -84,11 +95,7 @@ export class Submitter {
     const spooled = spooledOf(alarm, decision, context, source.keysSpanTopics)
     const [oldest = ''] = this.#latest.set(lane, spooled.fingerprint).keys()
     if (this.#latest.size > maxDevices) this.#latest.delete(oldest)
-    // Nobody can have acknowledged a report that still waits.
-    const isRepeat =
-      previous === spooled.fingerprint &&
-      (spool.laneFor(spooled) !== undefined ||
-        channels.every((channel) => changesNothing(this.#o, spooled, channel)))
+    const isRepeat = previous === spooled.fingerprint && this.#mayDrop(spooled, channels)
     const { files, awaitsConfirmation } = alarm
     const isEnclosed = files && (files.length > 0 || Buffer.byteLength(alarm.text) > limits.bodyBytes / 2)
     const enclosure = isEnclosed ? { text: whole, files } : null
@@ -150,6 +157,16 @@ export class Submitter {
         await dispatcher.add({ ...spooled, run: 'continues' }, null, true, error)
       throw error
     }
+  }
+
+  /** Whether a repeat may be left out, if a message about it is recent. */
+  #mayDrop(alarm: SpooledAlarm, channels: readonly ChannelRecord[]): boolean {
+    const { spool, hasAbsentMember } = this.#o
+    // Nobody can have acknowledged a report that still waits.
+    if (spool.laneFor(alarm) !== undefined) return true
+    // An absent member may hold an all-clear in its spool, and must find the later report.
+    if (alarm.terms?.ack && hasOwnState(alarm) && hasAbsentMember?.()) return false
+    return channels.every((channel) => changesNothing(this.#o, alarm, channel))
   }
 
   #decide(

@@ -8,10 +8,11 @@ function connection() {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate'] })
   onTestFinished(() => void vi.useRealTimers())
   const [alarms, drops]: [Alarm[], string[]] = [[], []]
+  const notices: Alarm['fields'][] = []
   const socket = new PassThrough()
   const intake = {
-    take: async (alarm: Alarm) => alarms.push(alarm) > 0,
-    endRun: () => {},
+    take: async ({ fields, ...alarm }: Alarm) =>
+      (alarm.severity === 'low' ? notices.push(fields) : alarms.push(alarm)) > 0,
     drop: (address: string, reason: string) => void drops.push(`${address} ${reason}`),
   }
   readFrames(socket, frameReceiver(intake, '10.0.1.7'))
@@ -19,7 +20,7 @@ function connection() {
     socket.emit('data', Buffer.from(text, 'latin1'))
     vi.advanceTimersByTime(pauseMs)
   }
-  return { socket, send, alarms, drops }
+  return { socket, send, alarms, notices, drops }
 }
 
 test('text is UTF-8 where it is valid, and otherwise Windows-1252', () => {
@@ -27,11 +28,12 @@ test('text is UTF-8 where it is valid, and otherwise Windows-1252', () => {
   expect(decodeLegacyText(Buffer.concat([Buffer.from('büro: '), legacy]))).toBe('büro: Kühlraum 9 °C € Café')
 })
 
-test('alarms name their device, and everything else is reported as dropped', () => {
-  const { send, alarms, drops } = connection()
-  send('<14>started\0<11>\0<11>Dec 26 10:00:00 kuehl-1 temp: 9 \xb0C\0', 0)
+test('alarms name their device, notices are marked, and an empty line is reported as dropped', () => {
+  const { send, alarms, notices, drops } = connection()
+  send('<14>Dec 26 10:00:00 nas-1 upsmon[8]: started\0<11>\0<11>Dec 26 10:00:00 kuehl-1 temp: 9 \xb0C\0', 0)
   expect(alarms).toEqual([{ text: 'kuehl-1 temp: 9 °C', priority: 'high', device: 'kuehl-1' }])
-  expect(drops).toEqual(['10.0.1.7 severity', '10.0.1.7 malformed'])
+  expect(drops).toEqual(['10.0.1.7 malformed'])
+  expect(notices).toEqual([{ level: 'info', host: 'nas-1', tag: 'upsmon' }])
 })
 
 test('only a timestamp with microseconds identifies an event', () => {

@@ -1,15 +1,15 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { cases } from '../../../test/effort.ts'
-import { seedOr } from '../../../test/seed.ts'
-import { systemActor } from '../commands.ts'
-import { idOf, TestMachine } from '../machine-fixture.ts'
-import { operationOf, operationText } from '../operations/codec.ts'
-import { audienceOf } from './alarm-access.ts'
-import { alarmMessageOf } from './alarm-message.ts'
-import { AlarmOverlay } from './alarm-overlay.ts'
-import { AlarmRows } from './alarm-rows.ts'
-import { LegacyRules, maxOpenAlarms } from './legacy-rules.ts'
+import { cases } from '../../../../test/effort.ts'
+import { seedOr } from '../../../../test/seed.ts'
+import { systemActor } from '../../commands.ts'
+import { idOf, TestMachine } from '../../machine-fixture.ts'
+import { operationOf, operationText } from '../../operations/codec.ts'
+import { audienceOf } from '../alarm-access.ts'
+import { alarmMessageOf } from '../alarm-message.ts'
+import { AlarmOverlay } from '../alarm-overlay.ts'
+import { AlarmRows } from '../alarm-rows.ts'
+import { maxOpenAlarms, Rules030 } from './rules-0.3.ts'
 
 // Channels 1 and 2 have olga (manager), anna, ben and cara.
 const [olga, anna, ben, cara] = [1, 2, 3, 4] as const
@@ -77,7 +77,7 @@ test('an overlay predicts the state machine, and closing follows the rules', () 
       using machine = facility()
       const rows = AlarmRows.of(machine.db)
       const overlay = new AlarmOverlay(stored)
-      const rules = new LegacyRules(overlay, audienceOf(machine.machine.directory))
+      const rules = new Rules030(overlay, audienceOf(machine.machine.directory))
       const sent: (ReturnType<typeof perform> & { alarm: string })[] = []
       for (const { by, of = 0, step, ...frame } of list) {
         const pool = step === undefined ? sent : sent.filter(({ operation }) => operation.channelNo === 1)

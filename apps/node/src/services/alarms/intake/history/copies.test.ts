@@ -31,8 +31,14 @@ async function stored(steps: string, { aheadMs = 0, version = '' } = {}): Promis
         nodes[no] = start(no)
         await nodes[no].intake.start()
       } else {
-        const condition = { name: 'link 3', isCleared: action === 'C' }
-        await nodes[no].send(action, { protocol: 'snmp', condition, stamp })
+        const formerName = { name: 'link 3', isGroup: false }
+        await nodes[no].send(action, {
+          protocol: 'snmp',
+          key: 'link 3',
+          isClear: action === 'C',
+          formerName,
+          stamp,
+        })
       }
   }
   for (const { catchUp, intake, drained } of Object.values(nodes)) {
@@ -47,7 +53,7 @@ test.each([
   ['a flapping fault', 'F12 C12 F21 C21', 'FCFC'],
   ['an isolation', '-2 F12 30 C12 30 F12 600 +2', 'FCF'],
   ['a lost quorum', '-12 F12 30 C12 30 F12 600 +1 +2', 'FCF'],
-  ['a repeat that the other node dropped', 'F12 -2 20 F12 10 C12 600 +2', 'FC'],
+  ['a repeat during an isolation', 'F12 -2 20 F12 10 C12 600 +2', 'FFC'],
   ['a missed all-clear', '-2 F12 30 C1 600 +2', 'FC'],
   ['a missed return', 'F12 -2 30 C12 30 F1 600 +2', 'FCF'],
   ['a repeated all-clear', 'C12 2 -2 C12 2 F12 2 C12 300 +2', 'CFC'],

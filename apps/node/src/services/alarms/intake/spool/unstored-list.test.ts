@@ -1,18 +1,21 @@
 import { expect, test } from 'vitest'
 import { peerBounds } from '../../../../peer/bounds.ts'
-import { type Alarm, receive, type SpooledAlarm } from '../alarm.ts'
+import { decide } from '../../rules/decide.ts'
+import { type Alarm, type SpooledAlarm, spooledOf } from '../alarm.ts'
 import { unstoredList } from './unstored-list.ts'
 
 const context = { address: '10.0.1.7', protocol: 'snmp', programId: 'p_1', at: 1 } as const
 
 function listOf(alarms: readonly (Partial<Alarm> & { run?: SpooledAlarm['run'] })[]) {
-  const spooled = alarms.map(({ run = 'begins', ...alarm }, n) => ({
-    ...receive({ text: '', priority: 'urgent', ...alarm }, context, () => run).spooled,
-    ...{ no: n + 1, id: `m${n}` },
-  }))
+  const source = { rules: [], presets: [], keysSpanTopics: false, alarmRule: null }
+  const spooled = alarms.map(({ run = 'begins', ...fields }, n) => {
+    const alarm = { text: '', priority: 'urgent', ...fields }
+    return { ...spooledOf(alarm, decide(source, alarm), context, false), run, no: n + 1, id: `m${n}` }
+  })
   return unstoredList(spooled, {
     channelsOf: () => [{ id: 'c' }],
     isUrgent: ({ priority }) => priority === 'urgent',
+    isSilenced: ({ text }) => text === 'Under repair',
     textOf: ({ text }) => text,
   })
 }
@@ -33,12 +36,12 @@ test('long texts are whole, and the list fits a frame of the peer link', () => {
 })
 
 test('an all-clear ends the ringing, and a fault that returns rings as a new alarm', () => {
-  const down = { text: 'Link down', condition: { name: 'link', isCleared: false } }
-  const up = { text: 'Link up', condition: { name: 'link', isCleared: true } }
+  const down = { text: 'Link down', key: 'link' }
+  const up = { text: 'Link up', key: 'link', isClear: true }
   const ringing = (...alarms: Parameters<typeof listOf>[0]) =>
     listOf(alarms).alarms.flatMap(({ id, rings }) => (rings ? id : []))
-  expect(ringing(down, up)).toEqual([])
-  expect(ringing(down, { ...down, run: 'periodic' })).toEqual(ringing(down))
+  expect(ringing(down, up, { text: 'Under repair' })).toEqual([])
+  expect(ringing(down, { ...down, run: 'continues' })).toEqual(ringing(down))
   expect(ringing(down, up, down)).toHaveLength(1)
   expect(ringing(down, up, down)).not.toEqual(ringing(down))
 })

@@ -1,0 +1,255 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { expect, test } from 'vitest'
+import { hashOf } from './alarm.ts'
+import { historyLimits } from './history/entry.ts'
+import { address, TestFacility } from './intake-fixture.ts'
+import { alarmOfMessage } from './mqtt-payload.ts'
+import { frameReceiver } from './syslog.ts'
+
+type Node = ReturnType<TestFacility['start']>
+const ack = { withinMs: 60_000, from: 'any' }
+
+function withRule() {
+  const facility = new TestFacility()
+  facility.rule = { ack, minPriority: 'normal' }
+  return { facility, keys: () => facility.log.map(({ alarmKey }) => alarmKey?.replaceAll('\n', '|')) }
+}
+
+const publish = ({ intake }: Node, payload: object, topic = 'pump') =>
+  intake.forProtocol('mqtt').take(alarmOfMessage(topic, Buffer.from(JSON.stringify(payload))), address)
+
+async function syslog({ intake, drained }: Node, ...lines: string[]) {
+  const receive = frameReceiver(intake.forProtocol('syslog'), address)
+  for (const line of lines) receive({ bytes: Buffer.from(line), isTruncated: false })
+  await drained()
+}
+const [tripped, running] = [
+  '<10>1 - panel plc - - - Pump 1 tripped',
+  '<13>1 - panel plc - - - Pump 1 running',
+]
+
+test("a key is readable, and includes the topic unless the source's keys span topics", async () => {
+  const { facility, keys } = withRule()
+  const node = facility.start()
+  await syslog(node, tripped)
+  for (const payload of [{ text: 'hot' }, { text: 'cool', clear: true }, { text: 'hot', key: 'p3' }])
+    await publish(node, payload)
+  facility.source.keysSpanTopics = true
+  await publish(node, { text: 'dry', key: 'p3' })
+  expect(keys()).toEqual([
+    `${address} panel|panel plc: Pump 1 tripped`,
+    `pump|${address}|pump: hot`,
+    `pump|${address}`,
+    `p3|pump|${address}`,
+    `p3|${address}`,
+  ])
+  expect(facility.log.map(({ fault }) => fault?.event)).toEqual([true, true, undefined, undefined, undefined])
+})
+
+test.each([
+  ['0.4.0', 2],
+  ['0.3.0', 1],
+])('beside a node of %s, a fault has the key of that release', async (version, parts) => {
+  const { facility } = withRule()
+  facility.version = version
+  const node = facility.start()
+  for (const payload of [{ text: 'hot' }, { text: 'cool', clear: true }]) await publish(node, payload)
+  const key = hashOf(['mqtt', address, '', 'pump'])
+  expect(facility.log.map(({ alarmKey }) => alarmKey?.split('\n'))).toEqual([
+    [key, expect.any(String)].slice(0, parts),
+    [key],
+  ])
+  expect(facility.log[0]).not.toHaveProperty('fault')
+})
+
+test('an alarm of 0.4.0 keeps its key until its all-clear', async () => {
+  const { facility, keys } = withRule()
+  facility.version = '0.4.0'
+  const node = facility.start()
+  await publish(node, { text: 'hot', key: 'p3' })
+  facility.nodes.set(1, { version: '0.5.0' })
+  for (const more of [{}, { clear: true }, {}]) await publish(node, { text: 'hotter', key: 'p3', ...more })
+  expect(keys()).toEqual([...Array(3).fill(hashOf(['mqtt', address, '', 'p3'])), `p3|pump|${address}`])
+})
+
+test('the spool of 0.4.0 is posted whole', async () => {
+  const { facility } = withRule()
+  const { intake, path, drained, raised } = facility.start()
+  const alarm = {
+    ...{
+      id: 'm_1',
+      no: 1,
+      at: facility.clock.now(),
+      programId: 'p_1',
+      address,
+      protocol: 'snmp',
+      device: '',
+      to: [],
+    },
+    ...{
+      text: 'link down',
+      priority: 'normal',
+      fingerprint: 'f',
+      key: 'hash',
+      kind: 'condition',
+      subject: 's',
+    },
+    ...{ run: 'periodic', storedIn: [] },
+  }
+  mkdirSync(join(path, 'spool'), { recursive: true })
+  const line = [
+    ['alarm', 'm_1', alarm],
+    ['timer', 'k', { at: 1 }],
+    ['posted', 'k', []],
+  ]
+  writeFileSync(join(path, 'spool/alarms.jsonl'), `${JSON.stringify(line)}\n`)
+  await intake.start()
+  await drained()
+  expect(facility.log).toMatchObject([{ text: 'link down', priority: 'urgent', alarmKey: 'hash', ack }])
+  expect(await raised()).toBe('')
+})
+
+test.each([false, true])('a repeat is dropped only while it would be counted (edge: %s)', async (isEdge) => {
+  const { facility } = withRule()
+  const node = facility.start({ isEdge })
+  const storedAfter = async (...lines: string[]) => {
+    for (const line of lines) await syslog(node, line)
+    return facility.log.length
+  }
+  expect(await storedAfter(tripped, tripped)).toBe(1)
+  facility.taken = 1
+  expect(await storedAfter(tripped, tripped)).toBe(2)
+  expect(await storedAfter(running, tripped)).toBe(3)
+  facility.source.rules = [{ when: {}, do: 'ring', repeats: true }]
+  facility.taken = 3
+  expect(await storedAfter(tripped)).toBe(3)
+})
+
+test('rules ring and clear below warning, and every input is logged', async () => {
+  const facility = new TestFacility()
+  const rule = (words: string, action: string) => ({
+    when: { contains: [words] },
+    do: action,
+    key: '{before}',
+  })
+  facility.source.rules = [
+    rule('on battery', 'ring'),
+    rule('on line power', 'clear'),
+    rule('tripped', 'ignore'),
+  ]
+  const node = facility.start()
+  const nut = (text: string) => `<29>Jan  2 19:10:00 nas-1 upsmon[811]: UPS rack ${text}`
+  await syslog(node, nut('on battery'), nut('on line power'), tripped, running)
+  const alarmKey = `nas-1 upsmon: ups rack\n${address} nas-1`
+  expect(facility.log).toMatchObject([
+    { alarmKey, priority: 'normal', ack: { withinMs: 300_000 } },
+    { alarmKey, allClear: true },
+  ])
+  expect(node.intake.inputs.of('p_1').map(({ outcome }) => [outcome.outcome, outcome.rule.position])).toEqual(
+    [
+      ['ring', 1],
+      ['clear', 2],
+      ['ignore', 3],
+      ['ignore', undefined],
+    ],
+  )
+})
+
+test('a late all-clear does not close a newer fault that another node has stored', async () => {
+  const { facility } = withRule()
+  const [first, second] = [facility.start({ no: 1 }), facility.start({ no: 2 })]
+  facility.isolated.add(2)
+  await publish(second, { text: 'hot', key: 'p4' })
+  for (const key of ['p3', 'p4']) await publish(second, { text: 'cool', key, clear: true })
+  await publish(first, { text: 'hot', key: 'p3' })
+  facility.isolated.clear()
+  await second.drained()
+  expect(facility.log.map(({ allClear }) => allClear)).toEqual([undefined, undefined, undefined, true])
+})
+
+const request = (node: Node, facility: TestFacility, report: object, more: object = {}) =>
+  node.intake.submitter.submit(
+    { protocol: 'webhook', channel: 'pumps', report: { priority: 'normal', ...report }, ...more },
+    facility.program,
+  )
+
+test.each([
+  ['open open', 'open'],
+  ['open+open', 'open'],
+  ['open restart open', 'open'],
+  ['open closed open open', 'open closed open'],
+  ['open restart closed open', 'open closed open'],
+  ['open wait open open', 'open open'],
+  ['open wait restart open+open open', 'open open'],
+])('the requests "%s" with 1 id in their body store "%s"', async (steps, stored) => {
+  const facility = new TestFacility()
+  let node = facility.start()
+  for (const step of steps.split(' ')) {
+    if (step === 'wait') facility.clock.advance(historyLimits.retryMs)
+    else if (step === 'restart') node = facility.start()
+    else
+      await Promise.all(
+        step.split('+').map((text) => request(node, facility, { text }, { sourceId: 'door' })),
+      )
+  }
+  expect(facility.texts().join(' ')).toBe(stored)
+})
+
+test("a message's id makes only the same alarm a duplicate", async () => {
+  const facility = new TestFacility()
+  const node = facility.start()
+  const post = (text: string, more = {}) => request(node, facility, { text, ...more }, { id: 'gas-7' })
+  for (const text of ['Battery low', 'Battery low', 'Methane', 'Methane']) await post(text, { ack })
+  await post('No alarm')
+  expect(facility.texts()).toEqual(['Battery low', 'Methane'])
+})
+
+/** `F2`: a fault to node 2, `C2` its all-clear, `U2` an urgent message and `M2` an ordinary one. `-2` isolates the node, and `+2` reconnects it. */
+test.each([
+  ['a sender that does not retry', '-2 F2 U2 M2 60 +2', 'FU'],
+  ['retries during the outage', '-2 F2 U2 F2 U2 60 +2', 'FU'],
+  ['a retry after the outage', '-2 F2 U2 60 +2 F2 U1', 'FU'],
+  ['a retry at another node', '-2 F2 F1 10 C1 60 +2', 'FC'],
+  ['2 nodes that both refuse', '-12 F1 F2 60 +1 +2', 'F'],
+  ['a fault that returns', '-2 F2 10 C2 10 F2 60 +2', 'FCF'],
+  ['a return at another node', '-12 F1 10 C1 10 F2 60 +1 +2', 'FCF'],
+  ['an all-clear before a newer fault', '-2 C2 10 F1 60 +2', 'Fc'],
+  ['an alarm after its retry', '-2 F2 60 +2 F2 C2 F2', 'FCF'],
+])('a refused alarm is stored once after %s', async (_, steps, expected) => {
+  const facility = new TestFacility()
+  const nodes = [1, 2].map((no) => facility.start({ no, sleepsTakeTime: false }))
+  const reports = {
+    F: { ack, key: 'p3' },
+    C: { isClear: true, key: 'p3' },
+    U: { priority: 'urgent' },
+    M: {},
+  }
+  for (const step of steps.split(' ')) {
+    const [action, ...targets] = step
+    if (/\d/.test(action)) facility.clock.advance(Number(step) * 1000)
+    for (const no of /\d/.test(action) ? [] : targets.map(Number)) {
+      const node = nodes[no - 1]
+      if (action === '-') facility.isolated.add(no)
+      else if (action === '+') {
+        facility.isolated.delete(no)
+        facility.clock.advance(1000)
+        await node.drained()
+      } else {
+        if (!facility.isolated.has(no)) node.catchUp()
+        const answer = request(
+          node,
+          facility,
+          { text: action, ...reports[action] },
+          { asksToClear: action === 'C' },
+        )
+        if (facility.isolated.has(no)) await expect(answer).rejects.toThrow(HoldfastError)
+        else await answer
+      }
+    }
+  }
+  expect(
+    facility.log.map(({ text, allClear }) => (text[0] === 'C' && !allClear ? 'c' : text[0])).join(''),
+  ).toBe(expected)
+})

@@ -1,0 +1,59 @@
+/** A state machine with alarm channels, for the tests of the alarm rules. */
+import { onTestFinished } from 'vitest'
+import { QueuedAlarms } from '../src/services/alarms/runtime/queued-alarms.ts'
+import { AlarmRows } from '../src/state/alarms/alarm-rows.ts'
+import { idOf, TestMachine } from '../src/state/machine-fixture.ts'
+import { operationOf, operationText } from '../src/state/operations/codec.ts'
+
+// Channels 1 and 2 have all 4. Anna is the equipment, and cara the alarm program.
+export const [olga, anna, ben, cara] = [1, 2, 3, 4]
+export const minute = 60_000
+export const any = { withinMs: minute, from: 'any' }
+export const rollCall = { ...any, from: 'all', rollCall: true }
+
+/** @param version of the core */
+export function facility(version = '0.5.0') {
+  const machine = new TestMachine().setUp().populate()
+  onTestFinished(() => machine[Symbol.dispose]())
+  const sql = (text) => {
+    machine.db.exec(text)
+    machine.machine.load()
+  }
+  sql(`INSERT INTO setting (key, value, updatedAt) VALUES ('alarms.sender', '"${idOf('p', cara)}"', 0);
+    UPDATE person SET kind = 'service' WHERE no IN (${anna}, ${cara});
+    UPDATE person SET can = 'post read' WHERE no = ${anna};
+    UPDATE node SET version = '${version}'`)
+  const rows = AlarmRows.of(machine.db)
+  const overlay = () =>
+    new QueuedAlarms({
+      rows,
+      directory: machine.machine.directory,
+      conversations: { sentBefore: () => null },
+    })
+  let now = minute
+  const perform = (personNo, { channelNo = 1, writtenAt, seen, ...frame }) => {
+    const ref = { channel: idOf('c', channelNo), from: idOf('p', personNo), id: `op${++now}` }
+    const operation = {
+      ...operationOf({ ...frame, channel: ref.channel, id: ref.id }, channelNo, personNo),
+      writtenAt,
+      seen,
+    }
+    const [{ value, refused }] = machine.apply([JSON.parse(operationText(operation))], now).outcomes
+    return { ref, operation, channelNo, at: now, seq: value?.seq, code: refused?.[0] }
+  }
+  const send = (body, frame = {}, by = anna) =>
+    perform(by, { t: 'send', body, ack: any, alarmKey: 'k', ...frame })
+  const alarm = ({ channelNo, seq }) => rows.ofMessage(channelNo, seq)
+  return {
+    ...{ machine, rows, overlay, sql, perform, send, alarm },
+    wait: (ms) => {
+      now += ms
+    },
+    clear: (frame) => send('OK', { ack: undefined, allClear: true, ...frame }),
+    answer: (by, { channelNo, seq, ref }, frame) =>
+      perform(by, { t: 'acknowledge', channelNo, seq, shown: ref.id, ...frame }),
+    escalate: ({ ref }, more) =>
+      send('Copy', { channelNo: 2, alarmKey: undefined, escalates: { ...ref, step: 1, ...more } }, cara),
+    text: (sent) => overlay().withContent(alarm(sent)).content.body,
+  }
+}
