@@ -128,7 +128,7 @@ export function coreParts(
     files,
     fileCopies,
     intake,
-    new EquipmentService(shared),
+    new EquipmentService(shared, intake.inputs),
     importsPart({ ...shared, files }),
     nodeConfig,
     devicesPart(shared),

@@ -20,6 +20,7 @@ import { siteIntake } from '../services/alarms/intake/site-intake.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
 import { AlarmReportService } from '../services/alarms/report/alarm-report.ts'
+import { EquipmentService } from '../services/alarms/rules/equipment.ts'
 import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
@@ -171,6 +172,7 @@ export async function edge(
     shared.unstored,
     pagerFeed,
     ...(alarms?.parts ?? []),
+    alarms !== null && new EquipmentService(shared, alarms.intake.inputs),
     fileListPart(core),
     site !== null && site,
     nodeConfig,

@@ -1,5 +1,5 @@
 /** The policy table's rows for alarms, duty roles and silences. Channel roles restrict them further. */
-import { allButMembers, type Rule, talkers } from './policy-rule.ts'
+import { allButMembers, type Rule, staff, talkers } from './policy-rule.ts'
 
 export const alarmAccess = {
   'alarms.list': { who: talkers, result: 'talks' },
@@ -19,10 +19,10 @@ export const alarmAccess = {
   'duty.remove': { who: talkers, result: 'runs' },
   'duty.addOverride': { who: talkers, result: 'runs' },
   'duty.removeOverride': { who: talkers, result: 'runs' },
-  'equipment.rules': { who: allButMembers, result: 'shows' },
-  'equipment.presets': { who: allButMembers, result: 'shows' },
+  'equipment.rules': { who: staff, result: 'shows' },
+  'equipment.presets': { who: staff, result: 'shows' },
   'equipment.setRules': { who: ['owner', 'security'], result: 'runs' },
-  'equipment.inputs': { who: ['owner', 'security', 'operator'], result: 'talks' },
+  'equipment.inputs': { who: staff, result: 'talks' },
   'equipment.preview': { who: ['owner', 'security'], result: 'talks' },
   'silences.list': { who: talkers, result: 'talks' },
   'frame.acknowledge': { who: talkers, result: 'talks' },

@@ -47,6 +47,9 @@ export interface Rule {
 /** Everybody but auditor and installer, who do not take part in conversations. */
 export const talkers: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk', 'member']
 
+/** The roles that administer accounts and programs, or may at least list them. */
+export const staff: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk']
+
 export const allButMembers: readonly Role[] = [
   'owner',
   'security',

@@ -7,7 +7,7 @@ import { importPolicy } from './import-policy.ts'
 import { ldapPolicy } from './ldap-policy.ts'
 import { ldapSyncPolicy } from './ldap-sync-policy.ts'
 import { oidcPolicy } from './oidc-policy.ts'
-import { allButMembers, type Input, type Role, type Rule, roles, talkers } from './policy-rule.ts'
+import { allButMembers, type Input, type Role, type Rule, roles, staff, talkers } from './policy-rule.ts'
 import { systemPolicy } from './system-policy.ts'
 import { updatePolicy } from './update-policy.ts'
 
@@ -22,8 +22,6 @@ export const roleTitles: Record<Role, string> = {
   helpdesk: 'Helpdesk',
   member: 'Member',
 }
-
-const staff: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk']
 
 export const inputOf = (value: unknown): Input =>
   typeof value === 'object' && value !== null ? (value as Input) : {}
@@ -374,6 +372,9 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'duty.list',
   'duty.calendar',
   'silences.list',
+  'equipment.rules',
+  'equipment.presets',
+  'equipment.inputs',
   'profiles.list',
   'messages.page',
   'messages.thread',
