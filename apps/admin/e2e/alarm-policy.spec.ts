@@ -27,6 +27,9 @@ test('a manager sets escalation steps and a template, and a member raises the al
   await page.getByRole('menuitem', { name: 'Alarm settings' }).click()
   await expect(page.getByRole('button', { name: 'Raise alarm', includeHidden: true })).toHaveCount(0)
 
+  await dialog.getByLabel('Members may shelve').click()
+  await expect(dialog.getByLabel('Members may shelve')).not.toBeChecked()
+
   await test.step('steps', async () => {
     await button(page, 'Add step').click()
     await button(page, 'Save').click()

@@ -94,7 +94,10 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
   const ack = { withinMs: 600_000, from: 'any' }
   const post = (text: string, fields: object) =>
     mutate(sigrid.page.context().request, node, 'messages.post', { channel: channel.id, text, ...fields })
+  await page.addInitScript(countTones)
   await openChannel(page, node, channel)
+  await page.getByRole('button', { name: 'Channel menu' }).click()
+  await page.getByRole('menuitemradio', { name: 'Mute' }).click()
   await openChannel(sigrid.page, node, channel)
   await post('Door open', { ack, priority: 'normal' })
   await post('Smoke in the store', { ack: { ...ack, withinMs: 1_000 } })
@@ -103,19 +106,28 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
   await post('Pump still failed', { ack, alarmKey: 'pump' })
   await expect(banner(page)).toContainText(/^Smoke in the store4 alarms to acknowledge/)
   await banner(page).getByRole('button', { name: 'Pump still failed' }).click()
-  await expect(banner(page)).toContainText(/^Pump still failed.*Alarm updated/)
+  await expect(banner(page)).toContainText(/^Pump still failed.*not acknowledged:Pump failed.*Alarm updated/)
   await expect(page.getByRole('alert').filter({ hasText: /urgent message/i })).toHaveCount(0)
   await expect(message(page, 'Smoke')).toContainText('Overdue')
 
   await expect(message(page, 'Pump failed')).toContainText('Current text of this alarmPump still failed')
   await message(page, 'Pump failed').getByRole('button', acknowledge).press('Enter')
   await expect(message(sigrid.page, 'Pump failed')).toContainText(/Taken by .Ingrid Holm. at/)
+  await expect(message(page, 'Pump failed')).toContainText('Still active')
   await post('Pump runs', { alarmKey: 'pump', allClear: true })
   await expect(message(page, 'Pump failed')).toContainText(/Taken by.*All-clear at/)
   await post('Tank level normal', { alarmKey: 'tank', allClear: true })
   await expect(message(page, 'Tank level high')).toContainText('All-clear at')
 
   await banner(page).getByRole('button', { name: 'View all' }).click()
+  await expect(page.getByRole('button', { name: 'Alarms 3' })).toBeVisible()
+  const cleared = page
+    .getByRole('region', { name: 'Open (3)' })
+    .getByRole('listitem')
+    .filter({ hasText: 'Tank' })
+  await expect(cleared).toContainText(/Cleared.*Not acknowledged/)
+  await expect(cleared.getByRole('timer')).toHaveCount(0)
+  await cleared.getByRole('button', acknowledge).press('Enter')
   await expect(page.getByRole('button', { name: 'Alarms 2' })).toBeVisible()
   await expect(banner(page)).toContainText('Newest: Smoke in the store')
   const closed = page.getByRole('region', { name: 'Recently closed' }).getByRole('listitem')
@@ -124,6 +136,30 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
   await page.getByRole('button', { name: 'Acknowledge all on screen (2)' }).click()
   await expect(closed).toHaveCount(4)
   await expect(banner(page)).toHaveCount(0)
+
+  await test.step('a normal alarm rings in a muted channel, and a member shelves it', async () => {
+    const { token } = await asOwner(node, (call) =>
+      call<{ token: string }>('tokens.create', {
+        ...{ name: `freezer-${channel.name}`, channels: [channel.id], can: ['post'] },
+        alarmRule: { ack, keepsPriority: true },
+      }),
+    )
+    const tones = await playedTones(page)
+    await page.request.post(`${node.url}/hooks/${channel.id}/${token}`, {
+      data: 'Freezer is warm',
+      headers: { 'content-type': 'text/plain' },
+    })
+    await expect.poll(() => playedTones(page)).toBeGreaterThan(tones)
+    await page.getByRole('region', { name: 'Open (1)' }).getByRole('button', { name: 'Shelve' }).click()
+    await page.getByRole('dialog').getByLabel('Reason').fill('Defrosting')
+    await page.getByRole('dialog').getByRole('button', { name: 'Shelve' }).click()
+    await expect(banner(page)).toHaveCount(0)
+    await expect(message(sigrid.page, 'Freezer is warm')).toContainText('Shelved until')
+    const shelved = page.getByRole('region', { name: 'Shelved' })
+    await expect(shelved).toContainText(/Freezer is warm.*Defrosting.*Shelved by .Ingrid Holm/)
+    await shelved.getByRole('button', { name: 'Unshelve' }).press('Enter')
+    await expect(banner(page)).toContainText('1 alarm to acknowledge')
+  })
 })
 
 test('a photo and a voice note are in their alarm, and a late voice note asks again', async ({

@@ -1,5 +1,8 @@
 import { asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
+import { addChannel, endAlarms } from './talk.ts'
+
+test.afterAll(({ node }) => endAlarms(node))
 
 test('an owner adds a program, which posts with its token, gets another one, and is revoked', async ({
   page,
@@ -82,6 +85,55 @@ test('an owner adds an outgoing webhook with a CA, and removes the CA', async ({
   }
 })
 
+test('an owner connects a webhook, and teaches it a rule from one of its inputs', async ({
+  page,
+  context,
+  node,
+}) => {
+  const channel = await addChannel(node, { members: [] })
+  await signIn(context, node)
+  await page.goto(`${node.url}/equipment`)
+  const dialog = page.getByRole('dialog')
+  const press = (name: string) => dialog.getByRole('button', { name, exact: true }).click()
+  await page.getByRole('button', { name: 'Connect equipment' }).click()
+  await dialog.getByRole('radio', { name: /^Webhook/ }).check()
+  await press('Continue')
+  await dialog.getByRole('textbox', { name: 'Name' }).fill('Cold store')
+  await dialog.getByLabel('Channel').selectOption(channel.name)
+  await dialog.getByLabel('Preset').selectOption('Uptime Kuma')
+  await press('Connect')
+  const url = (await dialog.getByText(/^https:\S+$/).textContent()) ?? ''
+  expect(url).not.toContain('ack=')
+  const post = (data: string) =>
+    context.request.post(url, { data, headers: { 'content-type': 'text/plain' } })
+  for (const text of ['Door is open', 'Self-test 101 passed', 'Self-test 102 passed']) await post(text)
+  await press('Done')
+
+  const inputs = page.getByRole('grid', { name: 'Recent inputs' }).getByRole('row')
+  await expect(inputs.filter({ hasText: 'Door' })).toContainText('AlarmAlarm rule')
+  await expect(page.getByRole('button', { name: 'Remove Uptime Kuma' })).toBeVisible()
+  await inputs.filter({ hasText: '102' }).getByRole('button', { name: 'Create rule' }).click()
+  await dialog.getByLabel('Fault key').fill('{test')
+  await press('Save rule')
+  await expect(dialog).toContainText('Braces must enclose the name of a field')
+  await dialog.getByRole('radio', { name: 'Ignore' }).check()
+  const preview = dialog.getByRole('region', { name: 'Effect on recent inputs' })
+  await expect(preview.getByRole('listitem')).toHaveText([/102.*Ignored/, /101.*Ignored/])
+  await expectAccessible(page)
+  await press('Save rule')
+  const rules = page.getByRole('list', { name: 'Rules' })
+  await expect(rules).toHaveText('Ignore the input if the text contains “Self-test” and “passed”.')
+  await post('Self-test 103 passed')
+  await expect(inputs.filter({ hasText: 'Self-test 103' })).toContainText('IgnoredRule 1')
+  await expectAccessible(page)
+
+  await rules.getByRole('button', { name: 'Actions' }).click()
+  await page.getByRole('menuitem', { name: 'Remove…' }).click()
+  await expect(preview).toContainText('3 outcomes change.')
+  await press('Remove')
+  await expect(page.getByText('This source has no rules of its own.')).toBeVisible()
+})
+
 test('an owner exports a channel as a table', async ({ page, context, node }) => {
   await asOwner(node, async (call) => {
     const { id } = await call<{ id: string }>('channels.create', { name: 'to-export', kind: 'group' })
@@ -127,6 +179,7 @@ test('an owner adds a device with an alarm rule, and removes the rule', async ({
   await expect(row).toContainText('Acknowledgement within 10 min')
   await row.getByRole('button').click()
   await page.getByRole('menuitem', { name: 'Alarm rule…' }).click()
+  await expect(dialog.getByLabel('Priority')).toHaveValue('sender')
   await dialog.getByLabel('Acknowledgement deadline').fill('')
   await dialog.getByRole('button', { name: 'Save' }).click()
   await expect(row).toContainText('Post as a device')

@@ -70,7 +70,7 @@ export const staffSources = [
   // Errors
   'services/alarms/pagers/pagers',
   'state/{file-rules,built-in-programs}',
-  'state/{apply/duty,duty/admit}',
+  'state/{apply/duty,apply/source-rules,duty/admit}',
   'services/alarms/duty/{duty-service,zoned-time}',
   'state/apply/{channels,members,messages,entries,files,groups,people,devices,pagers}',
   'services/files/upload/room',

@@ -44,11 +44,11 @@ export function Preview({ view, change, position }: PreviewProps) {
   const isMatch = ({ changed: { rule } }: Compared) => rule.origin === 'source' && rule.position === position
   const inputs = data?.inputs ?? []
   const [changes, matches] = [inputs.filter(isChanged), inputs.filter(isMatch)]
-  const total = formatNumber(inputs.length)
+  const [changeCount, total] = [changes.length, formatNumber(inputs.length)]
   const summary = [
     position !== undefined &&
       t`Matched by this rule: ${{ count: formatNumber(matches.length) }} of ${total}.`,
-    plural(changes.length, {
+    plural(changeCount, {
       0: 'No outcome changes.',
       one: '# outcome changes.',
       other: '# outcomes change.',
