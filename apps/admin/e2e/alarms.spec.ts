@@ -110,12 +110,14 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
   await expect(page.getByRole('alert').filter({ hasText: /urgent message/i })).toHaveCount(0)
   await expect(message(page, 'Smoke')).toContainText('Overdue')
 
-  await expect(message(page, 'Pump failed')).toContainText('Current text of this alarmPump still failed')
-  await message(page, 'Pump failed').getByRole('button', acknowledge).press('Enter')
-  await expect(message(sigrid.page, 'Pump failed')).toContainText(/Taken by .Ingrid Holm. at/)
-  await expect(message(page, 'Pump failed')).toContainText('Still active')
+  await expect(message(page, 'Pump failed').first()).toContainText(
+    'Current text of this alarmPump still failed',
+  )
+  await message(page, 'Pump failed').first().getByRole('button', acknowledge).press('Enter')
+  await expect(message(sigrid.page, 'Pump failed').first()).toContainText(/Taken by .Ingrid Holm. at/)
+  await expect(message(page, 'Pump failed').first()).toContainText('Still active')
   await post('Pump runs', { alarmKey: 'pump', allClear: true })
-  await expect(message(page, 'Pump failed')).toContainText(/Taken by.*All-clear at/)
+  await expect(message(page, 'Pump failed').first()).toContainText(/Taken by.*All-clear at/)
   await post('Tank level normal', { alarmKey: 'tank', allClear: true })
   await expect(message(page, 'Tank level high')).toContainText('All-clear at')
 

@@ -85,7 +85,9 @@ export function InputTable({ view, error, presets, onCreateRule }: InputTablePro
       isTitleHidden: true,
       modifier: 'fitContent',
       cell: (input) => (
-        <Button variant="link" isInline onClick={() => onCreateRule(input)}>{t`Create rule`}</Button>
+        <Button variant="link" isInline onClick={() => onCreateRule(input)}>
+          <span className="hf-nowrap">{t`Create rule`}</span>
+        </Button>
       ),
     })
   const isAllWithheld = view !== undefined && view.inputs.length === 0 && view.withheld > 0

@@ -146,7 +146,8 @@ export function RuleDialog({ view, target, onClose }: RuleDialogProps) {
           )}
           {current.action === 'ring' && <RingOptions field={form.field} current={current} />}
         </div>
-        <div className={`${css.stack} ${css.result}`}>
+        {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls on a narrow screen */}
+        <div className={`${css.stack} ${css.result}`} tabIndex={0}>
           {draft && <RuleSentence rule={draft.rule} />}
           <Preview
             view={view}

@@ -78,7 +78,7 @@ function FollowThrough({ policy, open }: SectionProps) {
               other: `Escalation repeats # times, ${delay} after the last step.`,
             })}{' '}
         {clearWithinMs === null
-          ? t`A taken alarm does not ring again.`
+          ? t`A taken alarm rings again only if its source reports it again.`
           : t`A taken alarm rings again unless it is cleared within ${{ duration: formatDuration(clearWithinMs) }}.`}
       </p>
       <Button

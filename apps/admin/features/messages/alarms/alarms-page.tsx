@@ -17,7 +17,16 @@ import { showRecipients } from './addresses.ts'
 import buttons from './alarms.module.css'
 import { ListedAlarm } from './listed-alarm.tsx'
 import css from './lists.module.css'
-import { type Alarm, contentKey, isOpen, isRollCall, isWaiting, strictestFirst } from './store/alarm.ts'
+import {
+  type Alarm,
+  contentKey,
+  isCleared,
+  isOpen,
+  isRinging,
+  isRollCall,
+  isWaiting,
+  strictestFirst,
+} from './store/alarm.ts'
 import { AlarmsContext, useAlarms } from './use-alarms.ts'
 import { type OnScreenListener, useOnScreen } from './use-on-screen.ts'
 import { useTakenAlarms } from './use-taken-alarms.ts'
@@ -55,7 +64,7 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
       return isOnScreen ? [...known, content] : known.filter((each) => each !== content)
     })
   }, [])
-  const batchable = waiting.filter(isBatchable)
+  const batchable = open.filter((alarm) => isBatchable(alarm) && (isRinging(alarm) || isCleared(alarm)))
   return (
     <>
       <header className={layout.top}>
