@@ -100,7 +100,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'input-unknown-sender': 'operating/equipment#dropped-input',
   'alarm-unanswered': 'using/escalation',
   'escalation-empty': 'using/escalation',
-  'alarm-flood': 'concepts/alarms#repeats-and-all-clears',
+  'alarm-flood': 'concepts/ringing#3-the-state-decides',
   'job-failing': 'operating/node-logs#background-jobs',
   line: 'reference/edge-queue#what-works-during-an-outage',
   'link-file-quota': 'operating/slow-links#limit-bandwidth',

@@ -11,7 +11,7 @@ export const alertCodes = [
     codes: ['alarm-flood'],
     cause: 'A sender has 1,000 open alarms in a channel.',
     action:
-      '[Give its messages keys](../concepts/alarms.md#repeats-and-all-clears), or raise its minimum priority.',
+      '[Give its messages keys](../concepts/ringing.md#3-the-state-decides), or raise its minimum priority.',
   },
   {
     codes: ['alarm-unanswered'],

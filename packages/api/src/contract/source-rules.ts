@@ -1,4 +1,4 @@
-/** The rules that decide what a source's input does. docs/concepts/alarms.md explains them to staff. */
+/** The rules that decide what a source's input does. docs/concepts/ringing.md explains them to staff. */
 import * as z from 'zod'
 import { limits } from './limits.ts'
 import { lineSchema, priorities, prioritySchema } from './names.ts'

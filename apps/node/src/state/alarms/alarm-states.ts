@@ -1,4 +1,4 @@
-/** The 4 states of an alarm, after ISA-18.2, and the effect of a report in each. docs/concepts/alarms.md has the same table. */
+/** The 4 states of an alarm, after ISA-18.2, and the effect of a report in each. docs/concepts/ringing.md has the same table. */
 import { type AlarmState, isUnacknowledged } from '@holdfast/api/contract/alarm-state'
 import {
   type Alarm,
