@@ -53,6 +53,7 @@ export const dutyHelp = 'using/duty'
 export const maintenanceHelp = 'using/maintenance'
 export const pagerHelp = 'using/phone'
 export const siteCertificateHelp = 'operating/site-certificate'
+export const sourceRulesHelp = 'operating/source-rules'
 export const jobTable = 'reference/jobs'
 
 /** Alerts whose remedy has a section of its own. */

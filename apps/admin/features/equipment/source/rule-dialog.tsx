@@ -232,7 +232,7 @@ function RingOptions({ field, current }: RingOptionsProps) {
       <CheckboxField
         field={field('readings')}
         label={t`Changed text is a reading`}
-        description={t`A new text of the same fault updates the alarm without ringing.`}
+        description={t`A new text of the same fault updates the alarm without ringing. This needs a key from the rule or the sender.`}
       />
       {(current.repeats || current.readings) && (
         <TextField

@@ -10,6 +10,7 @@ import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { Link } from '../../../components/link.tsx'
 import { PageHeader } from '../../../components/page-header.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { sourceRulesHelp } from '../../../lib/help.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useAllowed } from '../../session/use-session.ts'
 import { AlarmRuleDialog } from '../../tokens/alarm-rule-dialog.tsx'
@@ -56,6 +57,7 @@ export function SourcePage({ id }: { id: string }) {
       <PageHeader
         title={view?.source.displayName ?? t`Equipment`}
         description={t`The first rule that matches decides whether an input rings, clears a fault, is only posted or is ignored.`}
+        help={sourceRulesHelp}
         actions={<Link href={paths.equipment()}>{t`All equipment`}</Link>}
       />
       <PageSection hasBodyWrapper={false}>
