@@ -100,7 +100,11 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
     await expect(ben.getByRole('alert').filter({ hasText: /Pump 3|Cover/ })).toHaveCount(0)
     await status.getByRole('button', { name: /^Maintenance/ }).click()
     await status.getByRole('button', { name: 'End maintenance' }).press('Enter')
+    await expect(banner(ben)).toContainText(/^Pump 3/)
     await press(banner(ben), 'Acknowledge')
+    const summary = handover.getByRole('listitem').filter({ hasText: 'Events during maintenance' })
+    await expect(summary).toContainText('Cover is open')
+    await summary.getByRole('button', { name: 'Acknowledge' }).press('Enter')
   })
 
   await test.step('clear and release', async () => {
