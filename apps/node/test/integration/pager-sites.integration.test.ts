@@ -48,7 +48,7 @@ test('it rings, repeats, answers and catches up for an unreplicated channel, whi
 
   const long = `Ammonia leak in hall 2. ${'Keep out. '.repeat(1900)}Use gate 4.`
   await post(long, { ack, alarmKey: 'gas' })
-  const updated = await stream.until(long)
+  const updated = await stream.until(`${long}\n• Ammonia leak`)
   expect((await phone.press(first)).status).toBe(409)
   expect((await phone.press(updated)).status).toBe(200)
   await stream.until(titled('Tap to read all: Taken', 'hall 2'))
