@@ -59,14 +59,22 @@ test('only a wholly resolved group is an all-clear', async () => {
 })
 
 test.each([
-  ['grafana 7', ['alerting', 'pending', 'ok'].map((state) => ({ state, ruleName: 'Hot', ruleId: 7 }))],
-  ['uptime-kuma 7', [0, 3, 1].map((status) => ({ heartbeat: { status }, monitor: { id: 7 }, msg: 'Gate' }))],
-])('%s: a problem is an alarm, a notice is none, and a recovery clears', async (alarmKey, bodies) => {
+  ['grafana 7', ['alerting', 'ok'].map((state) => ({ state, ruleName: 'Hot', ruleId: 7 }))],
+  ['uptime-kuma 7', [0, 1].map((status) => ({ heartbeat: { status }, monitor: { id: 7 }, msg: 'Gate' }))],
+])('%s: a problem is an alarm, and a recovery clears', async (alarmKey, bodies) => {
   expect(await Promise.all(bodies.map((body) => fields(body, 'ack=10m')))).toEqual([
     alarm(alarmKey),
-    { priority: 'normal' },
     { alarmKey, allClear: true },
   ])
+})
+
+test.for([
+  { text: 'Oxygen valve shut', status: 'closed' },
+  { message: 'Fire damper 4 tripped', state: 'closed', severity: 'critical' },
+  { attachments: [{ color: '#34eb4f', text: 'Storage pool 1 has crashed' }] },
+  { attachments: [{ color: 'good', text: 'Volume 2 degraded' }] },
+])('neither a word nor a colour makes %j a recovery', async (body) => {
+  expect(await fields(body, 'ack=10m&key=p3')).toEqual(alarm('p3'))
 })
 
 test("only Holdfast's own format can weaken the URL's alarm", async () => {

@@ -29,7 +29,10 @@ export type LenientBody = Parsed & { kind: 'lenient'; text: string }
 /** `literal` is `value` for display, with the digits of its numbers as they were sent. It is absent if they cannot differ. */
 type JsonBody = { kind: 'json'; value: unknown; literal?: unknown }
 
-export type Body = { kind: 'text'; text: string } | JsonBody | LenientBody
+/** `form`: the decoded fields of a form without the field `text`. */
+type TextBody = { kind: 'text'; text: string; form?: Field[] | undefined }
+
+export type Body = TextBody | JsonBody | LenientBody
 
 /** A fraction, an exponent, a long integer or -0. */
 const inexactNumber = /\d[.e][-+\d]|\d{16}|-0\b/i
@@ -57,10 +60,11 @@ export async function decodeBody(bytes: Buffer, contentType = '', isGotify = fal
   const line = text.replace(/\r?\n$/, '')
   let parsed: Parsed | null = null
   if (/^application\/json|^text\/json$|\+json$/.test(type)) parsed = { value: lenientJson(text, literalJson) }
-  if (type === 'application/x-www-form-urlencoded') parsed = urlEncodedForm(line, charset, isGotify)
+  const isForm = type === 'application/x-www-form-urlencoded'
+  if (isForm) parsed = urlEncodedForm(line, charset, isGotify)
   if (type === 'multipart/form-data') parsed = await multipartForm(bytes, text, contentType)
   return parsed?.value === undefined
-    ? { kind: 'text', text: line }
+    ? { kind: 'text', text: line, form: isForm ? textlessForm(line) : undefined }
     : { kind: 'lenient', text: line, ...parsed }
 }
 
@@ -130,19 +134,32 @@ export function literalJson(text: string): unknown {
 
 const fieldName = String.raw`[\p{L}\d_.%+[\]-]+`
 const fieldSeparator = new RegExp(`&(?=${fieldName}=)`, 'u')
+const encodedSpace = /(?!^\+\.?\d)\+/g
 const fieldPattern = new RegExp(`^(${fieldName})=(.*)$`, 'su')
+
+/** Names and undecoded values; null if the text is not a form. */
+function pairsOf(text: string): [name: string, value: string][] | null {
+  const matches = text.split(fieldSeparator).map((pair) => fieldPattern.exec(pair))
+  if (matches.includes(null)) return null
+  return matches.map((match) => [literalValue(match?.[1] ?? ''), redactTrailingFields(match?.[2] ?? '')])
+}
+
+/** Such as PRTG's. A single `name=value` may be prose. Each value gets 1 line, so that it cannot pose as another field. */
+function textlessForm(text: string): Field[] | undefined {
+  const pairs = text.length <= limits.bodyBytes ? pairsOf(text) : null
+  if (pairs === null || pairs.length < 2) return undefined
+  const spaced = (value: string) => (/\s/.test(value) ? value : value.replace(encodedSpace, '%20'))
+  return pairs.map(([name, value]) => [name, literalValue(spaced(value)).replaceAll(/[\r\n]+/g, ' ')])
+}
 
 /** `curl -d` declares every body as a form, so only one with the field `payload` or `text`, or Gotify's `message`, counts as such. */
 function urlEncodedForm(text: string, charset: string | undefined, isGotify: boolean): Parsed | null {
   const unencoded = text.startsWith('payload=') ? jsonIn(text.slice('payload='.length)) : undefined
   if (unencoded !== undefined) return { value: unencoded, isSlack: true }
-  const matches = text.split(fieldSeparator).map((pair) => fieldPattern.exec(pair))
   const isForm =
     /^(text|payload)=/.test(text) || (isGotify && /^(title|message|priority)=/.test(text)) || !/\s/.test(text)
-  if (!isForm || matches.includes(null)) return null
-  const pairs = matches.map(
-    (match) => [literalValue(match?.[1] ?? ''), redactTrailingFields(match?.[2] ?? '')] as const,
-  )
+  const pairs = isForm ? pairsOf(text) : null
+  if (pairs === null) return null
   const fields = pairs.map(([name, value]): Field => [name, formValue(value, charset)])
   const literal = pairs.map(([name, value]): Field => [name, literalValue(value)])
   const hasText = fields.some(([name]) => name === 'text' || (isGotify && name === 'message'))
@@ -152,7 +169,7 @@ function urlEncodedForm(text: string, charset: string | undefined, isGotify: boo
 /** A value with white space was not encoded, so its `+` and `%` are literal. So is the sign of a leading number. */
 function formValue(value: string, charset: string | undefined): string {
   if (/\s/.test(value)) return value
-  const latin1 = Buffer.from(value.replace(/(?!^\+\.?\d)\+/g, ' '))
+  const latin1 = Buffer.from(value.replace(encodedSpace, ' '))
     .toString('latin1')
     .replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
   return decoded(Buffer.from(latin1, 'latin1'), charset)

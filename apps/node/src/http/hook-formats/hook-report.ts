@@ -8,18 +8,20 @@ import type { Notification } from './notification.ts'
 export interface HookFacts extends Omit<Notification, 'text' | 'format'> {
   /** The fields that an ordinary message leaves out, as lines of text. */
   details?: string
+  /** The fields of a form that an ordinary message shows unparsed, as lines of text. */
+  decoded?: string
 }
 
 export function submissionOf(
   { channel, text, priority = 'normal', id, format, reply, files, ack, allClear, ...post }: MessagePost,
-  { level, details, members, resolved, fields, ...facts }: HookFacts,
+  { level, details, decoded, members, resolved, fields, ...facts }: HookFacts,
 ): Omit<Submission, 'protocol'> {
   return {
-    ...{ channel, id, format, reply, files, details, asksToClear: allClear },
+    ...{ channel, id, format, reply, files, details, decoded, asksToClear: allClear },
     report: {
       ...{ text, priority, ack, members, resolved },
       severity: level === 'resolved' ? undefined : level,
-      fields: { ...fields, ...fieldsOfLines(`${text}\n${details ?? ''}`), ...fields },
+      fields: { ...fields, ...fieldsOfLines(decoded ?? `${text}\n${details ?? ''}`), ...fields },
       key: post.alarmKey ?? facts.key,
       occurrence: post.occurrence ?? facts.occurrence,
       isClear: allClear === true || level === 'resolved',

@@ -181,7 +181,7 @@ describe('Slack and Mattermost', () => {
     [{ color: 'danger' }, 'high'],
     [{ color: '#D63232' }, 'high'],
     [{ color: '#439FE0' }, undefined],
-    [{ color: '#2eb886', fields: [{ title: 'Severity', value: 'Disaster' }] }, undefined],
+    [{ color: '#2eb886', fields: [{ title: 'Severity', value: 'Disaster' }] }, 'urgent'],
     [{ fields: [{ title: 'Severity', value: 'Disaster' }] }, 'urgent'],
     [{ color: 'danger', title: '[FIRING:1] PumpHot (a critical)' }, 'urgent'],
     [{ color: 'danger', title: '[FIRING:1] PumpHot (info)' }, 'normal'],
@@ -345,3 +345,27 @@ test.for([
 ] as const)("Slack's markup in %j", async ([body, text]) => {
   expect(await json(body)).toEqual({ text })
 })
+
+test.for<[string, string, string, object]>([
+  [
+    'application/json',
+    '{"title":"Chiller 2 is down","text":"since 10:02","apiKey":"k"}',
+    'since 10:02',
+    { details: 'title: Chiller 2 is down\napiKey: [redacted]' },
+  ],
+  [
+    form,
+    'device=Core+switch&value=+5%25&load=5%AC&message=a%0Astatus:+Up&password=k',
+    'device=Core+switch&value=+5%25&load=5%AC&message=a%0Astatus:+Up&password=[redacted]',
+    { decoded: 'device: Core switch\nvalue: +5%\nload: 5%AC\nmessage: a status: Up\npassword: [redacted]' },
+  ],
+  [form, 'phases=L1+L2', 'phases=L1+L2', { decoded: undefined }],
+])(
+  'an alarm shows the fields that the message of %s %s does not',
+  async ([contentType, body, text, shown]) => {
+    const request = { channel: 'alarms', query: new URLSearchParams(), contentType, bytes: Buffer.from(body) }
+    const { post, facts } = await hookMessage(request)
+    expect(post.text).toBe(text)
+    expect({ details: facts.details, decoded: facts.decoded }).toEqual(shown)
+  },
+)

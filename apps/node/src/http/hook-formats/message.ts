@@ -95,7 +95,8 @@ function messageOf(
     const shown = body.text === '' ? text : redactBody(text)
     const draft = { ...options, ...alarm, channel, text: shown }
     const message = shown === text ? { post: validated(draft), isTruncated: false } : finished(draft)
-    return { ...message, facts: faultOf(alarmOptionsIn(inQuery)) }
+    const decoded = fitted(fieldsText(body.form ?? [])).text
+    return { ...message, facts: { ...faultOf(alarmOptionsIn(inQuery)), ...(decoded && { decoded }) } }
   }
   const withUrlText = (json: unknown) =>
     isFields(json) && 'text' in inQuery ? { text: inQuery.text, ...json } : json

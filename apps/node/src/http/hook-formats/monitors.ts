@@ -44,8 +44,8 @@ export function alertGroup(body: Fields): Notification | null {
     : joined([joined([heading, note]), ...alerts.map(({ text }) => text)], '\n\n')
   const text =
     fits(whole) || alerts.length === 1 ? whole : shortList(joined([heading, note]), alerts, firing.length)
-  // The labels of the most important alert. A rule's `severity` must not describe a group with a worse one.
-  const labels = hidesFiring || omitted > 0 ? {} : Object.fromEntries(publicEntries(alerts[0]?.labels ?? {}))
+  // The labels that the most important alerts share. A rule about 1 alert must not silence a group with a worse or equal one.
+  const labels = omitted > 0 ? {} : commonLabels(alerts.filter((alert) => alert.level === level))
   const fields = { ...labels, format: 'alertmanager', status: level === 'resolved' ? 'resolved' : 'firing' }
   return { text, level, key, occurrence, fields, ...membersOf(alerts, omitted > 0 ? text : undefined) }
 }
@@ -95,13 +95,16 @@ function occurrenceOf(firing: readonly Alert[]): string | undefined {
   return createHash('sha256').update(periods.sort().join()).digest('base64url')
 }
 
-/** One line per alert, with the labels that tell it apart. The summaries are left out if the firing alerts would not fit otherwise. */
-function shortList(heading: string, alerts: readonly Alert[], firing: number): string {
-  const common = Object.fromEntries(
+const commonLabels = (alerts: readonly Alert[]): Record<string, string> =>
+  Object.fromEntries(
     publicEntries(alerts[0]?.labels ?? {}).filter(([name, value]) =>
       alerts.every(({ labels }) => textIn(labels[name]) === value),
     ),
   )
+
+/** One line per alert, with the labels that tell it apart. The summaries are left out if the firing alerts would not fit otherwise. */
+function shortList(heading: string, alerts: readonly Alert[], firing: number): string {
+  const common = commonLabels(alerts)
   const own = ({ labels }: Alert) =>
     publicEntries(labels)
       .flatMap(([name, value]) => (Object.hasOwn(common, name) ? [] : `${name}=${value}`))

@@ -1,4 +1,5 @@
 /** Slack's incoming webhook format, which Mattermost shares: `text`, `attachments` and `blocks`, as plain text. */
+import { fieldsOfLines } from '../../services/alarms/rules/report.ts'
 import {
   type Fields,
   fieldsIn,
@@ -50,9 +51,10 @@ export function slackMessage(body: Fields): Notification | null {
     attachments.length > 0 && attachments.every(({ title }) => textIn(title).startsWith('[RESOLVED'))
   const level = isResolved ? 'resolved' : highest(attachments.map(levelOf))
   const { title, color } = attachments[0] ?? {}
-  return text === ''
-    ? null
-    : { text, level, fields: { format: 'slack', title: markup(title), color: textIn(color) } }
+  // A linked name becomes a key without its URL.
+  const lines = fieldsOfLines(text.replaceAll(/ \(https?:\/\/\S*\)/g, ''))
+  const own = { format: 'slack', title: markup(title), color: textIn(color) }
+  return text === '' ? null : { text, level, fields: { ...own, ...lines, ...own } }
 }
 
 function attachmentText(attachment: Fields): string {

@@ -56,6 +56,8 @@ export interface Submission extends Omit<PostRequest, 'channel'> {
   defaultId?: string | undefined
   /** The fields that an ordinary message leaves out, and an alarm shows. */
   details?: string | undefined
+  /** A readable form of the text. It replaces the text if the report rings or a rule matches it. */
+  decoded?: string | undefined
   /** The request itself asks for an all-clear, whatever the source's rules. */
   asksToClear?: boolean | undefined
 }
@@ -118,6 +120,7 @@ export class Submitter {
       digest,
       defaultId,
       details,
+      decoded,
       asksToClear,
       channel: reference,
       ...fields
@@ -128,7 +131,7 @@ export class Submitter {
     const channel = directory.findChannel(reference)
     const request = { ...fields, channel: channel?.id ?? reference }
     const context = { address: caller.remote, protocol, programId: program.id, at: clock.now(), request }
-    const whole = details ? `${report.text}\n${details}` : report.text
+    const whole = decoded ?? (details ? `${report.text}\n${details}` : report.text)
     const isMember = channel?.members.has(program.no) === true
     const { decision } = this.#decide({ ...report, text: whole }, context, isMember ? [channel] : [])
     decision.isAlarmSource ||= asksToClear === true || protocol === 'node'
@@ -141,7 +144,9 @@ export class Submitter {
         ignored: true,
       }
     const showsAll =
-      decision.action === 'ring' || (decision.action === 'post' && decision.priority === 'urgent')
+      decision.action === 'ring' ||
+      (decision.action === 'post' && decision.priority === 'urgent') ||
+      (decoded !== undefined && 'position' in decision.rule)
     const { text, isTruncated } = messageText({ sender: [], text: showsAll ? whole : report.text, notes: [] })
     const spooled = spooledOf({ ...report, text, id: digest ?? fields.id }, decision, context, true)
     const alarm = { ...spooled, request, program, receivedAt: clock.monotonic(), isRetry: false }

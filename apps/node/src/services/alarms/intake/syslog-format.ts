@@ -108,9 +108,21 @@ export const preciseStampOf = (line: string): string | undefined =>
 
 const levels = ['emergency', 'alert', 'critical', 'error', 'warning', 'notice', 'info', 'debug']
 
+const tagged = /^(?:([\w.:-]{0,254}\w) )?([\w./-]{1,64})(?:\[\d{1,10}\])?: /
+/** upsmon of Network UPS Tools names the UPS at a different position in each message. systemd gives it the tag `nut-monitor`. */
+const upsName = /\bUPS (?:\[(\S{1,255})\]|(\S{1,255}?)):? /
+const upsmonTags = ['upsmon', 'nut-monitor']
+
+/** `origin` is the word before the tag, or else the tag. Unlike `host`, it also tells apart hosts whose names are plain words. */
 export function fieldsOf({ text, severity, host }: SyslogLine): ReportFields {
-  const [, tag] = /^(?:[\w.:-]{1,255} )?([\w./-]{1,64})(?:\[\d{1,10}\])?: /.exec(text) ?? []
-  return { level: levels[severity] ?? '', ...(host && { host }), ...(tag && tag !== host && { tag }) }
+  const [, word, tag = ''] = tagged.exec(text) ?? []
+  const [, bracketed, ups = bracketed] = (upsmonTags.includes(tag) && upsName.exec(text)) || []
+  return {
+    level: levels[severity] ?? '',
+    ...(host && { host }),
+    ...(tag && tag !== host && { tag, origin: word ?? tag }),
+    ...(ups && { ups }),
+  }
 }
 
 /** Null: it is below warning. */

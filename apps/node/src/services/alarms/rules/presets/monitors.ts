@@ -8,7 +8,7 @@ export const alertmanager: Preset = {
   title: 'Alertmanager and Grafana',
   protocols: ['webhook'],
   rules: [
-    { when: having({ format: 'alertmanager', severity: ['info', 'none'] }), do: 'post' },
+    { when: having({ format: 'alertmanager', status: 'firing', severity: ['info', 'none'] }), do: 'post' },
     { when: having({ format: 'alertmanager' }), do: 'ring', readings: true, always: true },
   ],
 }

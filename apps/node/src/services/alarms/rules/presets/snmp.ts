@@ -27,8 +27,13 @@ export const upsMib: Preset = {
       readings: true,
       always: true,
     },
+    { when: having({ upsAlarm: 'test in progress' }), do: 'post' },
     { when: having({ trap: 'UPS alarm' }), do: 'ring', key: 'ups {upsAlarm}', always: true },
-    { when: having({ upsTestResultsSummary: 'donePass (1)' }), do: 'post', always: true },
+    {
+      when: having({ trap: 'UPS test completed', upsTestResultsSummary: 'donePass (1)' }),
+      do: 'post',
+      always: true,
+    },
     { when: having({ trap: 'UPS test completed' }), do: 'ring' },
   ],
 }
