@@ -59,6 +59,8 @@ const programs = [
   { program: 'swaks', package: 'swaks', runners: ['integration'] },
   { program: 'mosquitto_pub', package: 'mosquitto-clients', runners: ['integration'] },
   { program: 'rsyslogd', package: 'rsyslog', runners: ['integration', 'drill'] },
+  { program: '/lib/nut/dummy-ups', package: 'nut-server', runners: ['integration'] },
+  { program: '/lib/nut/upsmon', package: 'nut-client', runners: ['integration'] },
   // A log server with TLS.
   { program: `${libraries}/rsyslog/lmnsd_gtls.so`, package: 'rsyslog-gnutls', runners: ['integration'] },
   {

@@ -1,4 +1,4 @@
-/** Syslog and SNMP from real senders: rsyslog, Python's SysLogHandler, logger and Net-SNMP's commands. */
+/** Syslog and SNMP from real senders: rsyslog, Python's SysLogHandler, logger, Network UPS Tools and Net-SNMP's commands. */
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -11,6 +11,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
 import { freePorts } from '../free-ports.ts'
 import { eventually, ownerName, startNode, type TestNode, testPassword } from '../harness.ts'
+import { nextId } from '../raw-client.ts'
+import { startUpsTools } from '../ups-tools.ts'
 
 const run = promisify(execFile)
 const here = '127.0.0.1'
@@ -130,6 +132,61 @@ test('an overlong line is posted in part, and its connection stays open', async 
   expect(await posted(1)).toEqual([expect.stringMatching(/^high Report x{1000}/)])
   socket.write('<10>Fire in hall 2\n')
   expect(await posted(1)).toEqual(['urgent Fire in hall 2'])
+})
+
+test('Network UPS Tools reports lost communication and a whole power cut', async () => {
+  const { api } = node.owner
+  const power = await node.newChannel([])
+  const [source, address] = ['ups-tools', '127.0.0.3']
+  await addDevice(source, address, power)
+  const ack = { withinMs: 600_000, from: 'any' } as const
+  await api.tokens.setAlarmRule.mutate({ program: source, alarmRule: { ack, keepsPriority: true } })
+  await api.equipment.setRules.mutate({ source, presets: ['nut'] })
+  const alarms = async () => (await api.alarms.list.query({ channel: power, state: 'all' })).alarms
+  /** Waits until these are all alarms that are not over, as `STATE PRIORITY HOST FAULT`. */
+  const active = (...expected: string[]) =>
+    expect
+      .poll(
+        async () =>
+          (await alarms())
+            .filter(({ state }) => state === 'ringing' || state === 'taken')
+            .map(({ state, priority, text, alarmKey = '' }) => {
+              const fault = /^nut .* (\w+)\n/.exec(alarmKey)?.[1] ?? text.split(' ').at(-1)
+              return `${state} ${priority} ${text.split(' ')[0]} ${fault}`
+            })
+            .toSorted(),
+        { timeout: 60_000, interval: 100 },
+      )
+      .toEqual(expected)
+  const client = await node.connect(node.owner)
+  const acknowledgeAll = async () => {
+    for (const { seq, state } of await alarms())
+      if (state === 'ringing') client.send({ t: 'acknowledge', channel: power, id: nextId(), seq })
+  }
+
+  const ups = await startUpsTools({ address, port: syslogPort })
+  await eventually('both hosts have lost the UPS', async () => ups.logged(/ lost$/) === 2)
+  await active('ringing high desk communication', 'ringing high nas communication')
+  await acknowledgeAll()
+  await active('taken high desk communication', 'taken high nas communication')
+  const repeats = ups.logged(/is unavailable/)
+  await eventually('upsmon repeats the fault', async () => ups.logged(/is unavailable/) > repeats)
+  ups.startDriver()
+  await active()
+
+  ups.setStatus('OB')
+  await active('ringing high desk power', 'ringing high nas power')
+  await acknowledgeAll()
+  await active('taken high desk power', 'taken high nas power')
+  ups.setStatus('OB LB')
+  await active('ringing urgent desk power', 'ringing urgent nas power', 'ringing urgent nas shutdown')
+  await eventually('the shutdown command has run', async () => ups.hasShutDown())
+  await eventually('desk has seen the forced shutdown', async () => ups.logged(/forced shutdown/) > 0)
+  // Only desk is still running, and its recovery does not speak for nas.
+  ups.setStatus('OL')
+  await active('ringing urgent nas power', 'ringing urgent nas shutdown')
+  // Each host rang for the communication, the power cut and the low battery, and nas for its shutdown. No repeat rang.
+  expect(await alarms()).toHaveLength(7)
 })
 
 /** Runs a Net-SNMP command without the machine's configuration. */
