@@ -1,22 +1,25 @@
-/** Debian's Alertmanager posts to a node with its default templates, and verifies the node's certificate. */
-import { spawn } from 'node:child_process'
+/** Debian's Alertmanager posts to a node with its default templates, and verifies the node's certificate. PRTG's form follows. */
+import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { hookAddress } from '@holdfast/api/contract/tokens'
 import { expect, onTestFinished, test } from 'vitest'
 import { freePort } from '../free-ports.ts'
 import { eventually } from '../harness.ts'
 import { sharedFacility, uniqueName } from '../shared-facility.ts'
+import { caFile as caFileOf } from '../terminal.ts'
 
 const shared = sharedFacility()
 
 async function webhook(name: string) {
   const { node } = shared
   const channel = await node.newChannel([])
+  const source = uniqueName(name)
   const { token } = await node.owner.api.tokens.create.mutate({
-    name: uniqueName(name),
+    name: source,
     channels: [channel],
     can: ['post'],
   })
@@ -27,7 +30,7 @@ async function webhook(name: string) {
       const entry = entries.find(({ body }) => body.includes(text))
       return entry && { body: entry.body, priority: entry.priority }
     })
-  return { url: hookAddress(node.url, channel, token), message, channel }
+  return { url: hookAddress(node.url, channel, token), message, channel, source }
 }
 
 /** @returns the URL of its API */
@@ -143,4 +146,22 @@ test('the alarm of a group shows every firing alert, also in a large group', asy
     limit: 3,
   })
   expect(new Set(entries.map(({ data }) => data?.occurrence)).size).toBe(3)
+})
+
+test("PRTG's form is posted as it came, until its preset makes it a readable alarm of 1 sensor", async () => {
+  const { api } = shared.node.owner
+  const { url, message, channel, source } = await webhook('prtg')
+  const form = (sensor: number, status: string) => `device=Core+switch&status=${status}&sensorid=${sensor}`
+  const post = (body: string) =>
+    promisify(execFile)('curl', ['-sSf', '--cacert', caFileOf(shared.node), '-d', body, url])
+  await post(form(1, 'Down'))
+  expect((await message('Core')).body).toBe(form(1, 'Down'))
+
+  await api.equipment.setRules.mutate({ source, presets: ['prtg'] })
+  for (const body of [form(2, 'Down'), form(3, 'Warning'), form(3, 'Warning+ended+%28now%3A+Up%29')])
+    await post(body)
+  await message('status: Warning ended (now: Up)')
+  expect((await api.alarms.list.query({ channel })).alarms).toMatchObject([
+    { text: 'device: Core switch\nstatus: Down\nsensorid: 2', alarmKey: 'prtg 2', priority: 'urgent' },
+  ])
 })
