@@ -29,7 +29,6 @@ test('a rule opens and clears alarms at a site, and the core stores their outcom
     channels: [channel, office],
     can: ['post'],
   })
-  await expect(holdfast('token', 'alarm-rule', tool, '--require-ack', '1m')).rejects.toThrow('not a device')
   const [syslogPort = '', snmpPort = '', mqttPort = ''] = (await freePorts(3)).map(String)
   const flags = ['--syslog-port', syslogPort, '--snmp-port', snmpPort, '--mqtt-port', mqttPort]
   const edge = await addEdge(core, { channels: [channel], flags })

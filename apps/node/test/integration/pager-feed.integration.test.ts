@@ -149,10 +149,10 @@ test("a group's button acknowledges its unchanged alarms, and says how many", as
   expect(alarms.map(({ text }) => text)).toContain('Ammonia')
 })
 
-test('changed text replaces an alarm and outdates its button; the taker is named, and a repeat is silent', async () => {
+test('changed text replaces an alarm and outdates its button; the taker is named, and a known repeat is silent', async () => {
   const { node, person, channel, post, phone } = await setUp()
   const live = await phone.stream()
-  const keyed = { ack: slow, alarmKey: 'gate' }
+  const keyed = { ack: slow, alarmKey: 'gate', occurrence: '1' }
   const { seq } = await post('Gate 4', keyed)
   const first = await live.until('Gate 4')
   await node.sdk(node.owner).perform({ t: 'edit', channel, seq, body: 'Gate 9' })
@@ -163,13 +163,19 @@ test('changed text replaces an alarm and outdates its button; the taker is named
   live.close()
   await post('Gate 12', keyed)
   const resumed = await phone.stream(live.events.at(-1)!.id)
-  expect(await phone.press(await resumed.until('Gate 12'))).toMatchObject({ status: 200 })
+  expect(await phone.press(await resumed.until('Gate 12\n• Gate 9'))).toMatchObject({ status: 200 })
   const notice = await resumed.until(titled(new RegExp(`^Taken by ${person.name}`, 'i')))
   expect([notice.priority, notice.click]).toEqual([2, undefined])
   await post('Gate 12', keyed)
   await post('End', { priority: 'urgent' })
   await resumed.until('End')
-  expect(texts([...live.rings, ...resumed.rings])).toEqual(['Gate 4', 'Gate 9', 'Gate 9', 'Gate 12', 'End'])
+  expect(texts([...live.rings, ...resumed.rings])).toEqual([
+    'Gate 4',
+    'Gate 9',
+    'Gate 9',
+    'Gate 12\n• Gate 9',
+    'End',
+  ])
 })
 
 test('a request for help rings the sender of a roll call, and can be withdrawn and repeated', async () => {
@@ -376,17 +382,24 @@ test("a site rings during an outage, only once, and resumes with the core's olde
   expect(await atCore.press(alarm)).toMatchObject({ status: 200, duplicate: true })
 })
 
-test('an alarm that ended during an outage does not wake a pager at the site afterwards', async () => {
-  const { pager, post } = await setUp()
+test('after an outage, a pager at the site rings for a cleared alarm, but not for one that has ended', async () => {
+  const { node, channel, pager, post } = await setUp()
   const edge = await shared.edge()
   const live = await new Phone(edge.node, pager).stream()
   await post('before the outage', { priority: 'urgent' })
   await live.until('before the outage')
   await cutLink(edge)
+  const { seq } = await post('Test', { ack })
+  await node.sdk(node.owner).perform({ t: 'cancelAlarm', channel, seq })
   await post('Pump', { ack, alarmKey: 'pump' })
   await post('Pump runs', { allClear: true, alarmKey: 'pump' })
   await post('Fire', { ack })
   edge.line.repair()
-  const [ended, open] = [await live.until('Pump'), await live.until('Fire')]
-  expect([ended.priority, ended.actions, open.priority]).toEqual([2, undefined, 5])
+  const [ended, cleared, open] = [
+    await live.until('Test'),
+    await live.until('Pump'),
+    await live.until('Fire'),
+  ]
+  expect([ended.priority, ended.actions, cleared.priority, open.priority]).toEqual([2, undefined, 5, 5])
+  expect(cleared.title).toContain('Cleared alarm from')
 })
