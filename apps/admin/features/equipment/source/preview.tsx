@@ -65,9 +65,11 @@ export function Preview({ view, change, position }: PreviewProps) {
       {change === null && <p className="hf-subtle">{t`The effect appears when the rule is valid.`}</p>}
       {change !== null && data && (
         <>
-          <p role="status">
-            {inputs.length === 0 ? t`There are no inputs to compare.` : summary.filter(Boolean).join(' ')}
-          </p>
+          <div role="status">
+            {inputs.length === 0
+              ? t`There are no inputs to compare.`
+              : summary.map((line) => line && <div key={line}>{line}</div>)}
+          </div>
           <MissingInputs {...data} />
           <ul>
             {[...new Set([...changes, ...matches])].map((input) => {
