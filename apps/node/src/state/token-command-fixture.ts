@@ -10,6 +10,11 @@ const token = fc.record({
 })
 const pushCa = fc.constant({ pem: 'PEM', fingerprints: ['AB:CD'] })
 const alarmRule = fc.constant({ ack: { withinMs: 60_000, from: 'any' }, minPriority: 'high' } as const)
+const sourceRules = fc.shuffledSubarray([
+  { when: { contains: ['on battery'] }, do: 'ring', key: 'power', repeats: true },
+  { when: { fields: [{ name: 'state', values: ['ok'] }] }, do: 'clear', key: 'power' },
+  { when: {}, do: 'ignore' },
+])
 
 /** Payloads of the commands about tokens and copies; their programs, sessions and channels are those of the other commands. */
 export const tokenPayloads = {
@@ -57,6 +62,16 @@ export const tokenPayloads = {
   }),
   'token.setHeartbeat': fc.record({ program, expectEveryMs: fc.constantFrom(null, 60_000) }),
   'token.setAlarmRule': fc.record({ program, alarmRule: fc.option(alarmRule) }),
+  'source.setRules': fc.record(
+    {
+      program,
+      version: fc.nat({ max: 2 }),
+      rules: sourceRules,
+      presets: fc.subarray(['ups-mib']),
+      keysSpanTopics: fc.boolean(),
+    },
+    { requiredKeys: ['program'] },
+  ),
   'token.setNetworks': fc.record({ program, networks: fc.constant(['10.0.1.7']) }),
   'token.setPushCa': fc.record({ program, pushCa: fc.option(pushCa) }),
   'token.rotate': fc.record({ program, token, overlapMs: fc.constantFrom(0, 5, 1_000_000) }),

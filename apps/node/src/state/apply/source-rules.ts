@@ -1,7 +1,16 @@
-import type { SourceSettings } from '@holdfast/api/contract/source-rules'
+import { isDeepStrictEqual } from 'node:util'
+import type { SourceRule, SourceSettings } from '@holdfast/api/contract/source-rules'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
 import { demandSource, demandSpeaker, programOf } from './tokens.ts'
+
+/** A source's rules can take megabytes, and an audit event is kept for ever and forwarded by syslog. */
+const auditLimits = {
+  /** Of the added rules, and of the removed ones. */
+  rules: 5,
+  /** A rule with a longer JSON text is recorded without its condition. */
+  ruleLength: 400,
+} as const
 
 interface RulesPayload extends Partial<SourceSettings> {
   program: string
@@ -16,13 +25,45 @@ const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...ch
   const key = `alarms.source.${program.id}` as const
   if (version !== undefined && version !== settings.version(key))
     refuse('conflict', 'Someone else changed the rules of this source; reload them and try again.')
-  const changed = { ...settings.get(key), ...changes }
-  storeSetting(applying, key, changed)
+  const before = settings.get(key)
+  const { rules = before.rules, presets = before.presets, keysSpanTopics = before.keysSpanTopics } = changes
+  const after = { ...before, rules, presets, keysSpanTopics }
+  if (isDeepStrictEqual(before, after)) return
+  storeSetting(applying, key, after)
   applying.audit(actor, {
     action: 'token.rules-changed',
     target: program.id,
-    detail: { name: program.name, ...changed },
+    detail: {
+      name: program.name,
+      ...ruleChanges(before.rules, rules),
+      ...(!isDeepStrictEqual(before.presets, presets) && { presets, previousPresets: before.presets }),
+      ...(before.keysSpanTopics !== keysSpanTopics && { keysSpanTopics }),
+    },
   })
+}
+
+/** An edited rule appears as removed and added. */
+function ruleChanges(before: readonly SourceRule[], after: readonly SourceRule[]) {
+  const [was, is] = [compare(before, after), compare(after, before)]
+  return {
+    ...(is.own.length > 0 && { addedCount: is.own.length, added: is.own.slice(0, auditLimits.rules) }),
+    ...(was.own.length > 0 && { removedCount: was.own.length, removed: was.own.slice(0, auditLimits.rules) }),
+    ...(!isDeepStrictEqual(was.shared, is.shared) && { reordered: true }),
+  }
+}
+
+/** Splits `rules` into those that `others` also has, and its own with their positions. */
+function compare(rules: readonly SourceRule[], others: readonly SourceRule[]) {
+  const unmatched = [...others]
+  const shared: SourceRule[] = []
+  const own: object[] = []
+  for (const [index, rule] of rules.entries()) {
+    const match = unmatched.findIndex((other) => isDeepStrictEqual(other, rule))
+    const isLong = JSON.stringify(rule).length > auditLimits.ruleLength
+    if (match >= 0) shared.push(...unmatched.splice(match, 1))
+    else own.push({ position: index + 1, ...rule, ...(isLong && { when: '(too long to record)' }) })
+  }
+  return { shared, own }
 }
 
 export const sourceRuleHandlers = {
