@@ -1,10 +1,12 @@
-/** Converts alarms between the SDK's types and the contract's. */
+/** Lists and shelves alarms, and converts them between the SDK's types and the contract's. */
 import type { SendOptions as ClientSendOptions } from '../client/client-options.ts'
-import type { AlarmRecipient, AlarmView } from '../contract/alarm-state.ts'
-import { parseDeadline } from '../contract/deadline.ts'
+import { type AlarmRecipient, type AlarmView, stateOfView } from '../contract/alarm-state.ts'
+import { parseDeadline, parseDuration } from '../contract/deadline.ts'
+import { silenceLimits } from '../contract/duty-limits.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import { limits } from '../contract/limits.ts'
-import type { Alarm, Recipient, SendOptions } from './api.ts'
+import type { Alarm, AlarmsOptions, Applied, Recipient, SendOptions, ShelveOptions } from './api.ts'
+import type { NodeCalls } from './node-calls.ts'
 
 /** @throws HoldfastError `bad-request` */
 export function clientSendOptions({
@@ -28,10 +30,39 @@ export function clientSendOptions({
       }
 }
 
-export const alarmOf = (view: AlarmView): Alarm => ({
+export async function listAlarms(
+  { query, channelId }: NodeCalls,
+  { channel, all, taken, unacknowledged, ...options }: AlarmsOptions = {},
+): Promise<Alarm[]> {
+  const state = taken ? 'taken' : all ? 'all' : unacknowledged ? 'unacknowledged' : 'open'
+  const input = { channel: channel && channelId(channel), state }
+  return (await query<{ alarms: AlarmView[] }>('alarms.list', input, options)).alarms.map(alarmOf)
+}
+
+export async function shelve(
+  { query, perform, channelId }: NodeCalls,
+  reference: string,
+  seq: number,
+  { duration, reason, ...options }: ShelveOptions,
+): Promise<Applied & { id: string }> {
+  const forMs = parseDuration(String(duration), silenceLimits.shelveMs)
+  const channel = channelId(reference)
+  const [alarm] = (await query<{ alarms: AlarmView[] }>('alarms.list', { channel, seqs: [seq] }, options))
+    .alarms
+  if (alarm === undefined) throw new HoldfastError('not-found', `There is no alarm ${seq} in this channel.`)
+  if (alarm.shelveKey === undefined) throw new HoldfastError('forbidden', 'You cannot shelve this alarm.')
+  return perform({ t: 'silence', channel, source: alarm.from, key: alarm.shelveKey, forMs, reason }, options)
+}
+
+const alarmOf = (view: AlarmView): Alarm => ({
   channel: view.channel,
   seq: view.seq,
   text: view.text,
+  ...(view.earlierTexts && { earlierTexts: view.earlierTexts }),
+  state: stateOfView(view),
+  ...(view.summary && { summary: true }),
+  ...(view.clearedAt !== undefined && { clearedAt: new Date(view.clearedAt) }),
+  ...(view.shelveKey !== undefined && { canShelve: true }),
   ...(view.revision !== undefined && { revision: view.revision }),
   ...(view.helpRequests !== undefined && { helpRequests: view.helpRequests }),
   ...(view.alarmKey !== undefined && { alarmKey: view.alarmKey }),

@@ -93,7 +93,17 @@ export interface Alarm {
   seq: number
   /** The whole current text. */
   text: string
-  /** Identifies that text for `acknowledge`. */
+  /** Earlier texts that nobody has acknowledged, newest first. Show them with `text`: an acknowledgement covers them. */
+  earlierTexts?: string[]
+  /** `taken`: acknowledged, and still active. `cleared`: over, but nobody has acknowledged it. */
+  state: 'ringing' | 'taken' | 'cleared' | 'ended'
+  /** It lists the events of a maintenance silence. Its state is `cleared`. */
+  summary?: true
+  /** The time at which the source reported the all-clear. */
+  clearedAt?: Date
+  /** The user may shelve its fault. */
+  canShelve?: true
+  /** Identifies the current text for `acknowledge`. */
   revision?: string
   /** Number of recipients who need help, if any. */
   helpRequests?: number
@@ -118,7 +128,7 @@ export interface Alarm {
   takenBy: string | null
   /** Number of escalation steps that were posted. */
   step: number
-  /** Null: it is open. */
+  /** Null: it is open. An all-clear closes an alarm even if its `state` is still `cleared`. */
   closed: 'acknowledged' | 'all-clear' | 'cancelled' | 'expired' | null
 }
 
@@ -129,6 +139,14 @@ export interface AlarmsOptions extends CancelOptions {
   all?: boolean
   /** Lists only the alarms that were taken but not cleared. */
   taken?: boolean
+  /** Includes the cleared alarms that nobody has acknowledged. */
+  unacknowledged?: boolean
+}
+
+export interface ShelveOptions extends CancelOptions {
+  /** Such as `2h`, up to `12h`. */
+  duration: string
+  reason: string
 }
 
 export interface AlarmReportOptions extends CancelOptions {
@@ -356,6 +374,8 @@ export interface Holdfast {
   cancelAlarm(channel: string, seq: number, options?: CancelOptions): Promise<void>
   /** Reports the fault of a taken alarm as fixed, so that it does not ring again. */
   clearAlarm(channel: string, seq: number, options?: CancelOptions): Promise<Applied>
+  /** Keeps the fault of an alarm from ringing. Resolves with the `id` of its silence, which `silences.end` ends early. */
+  shelve(channel: string, seq: number, options: ShelveOptions): Promise<Applied & { id: string }>
   /** Reads a channel's escalation, after replacing the fields in `changes`. It needs a `user` who manages the channel. */
   escalation(channel: string, changes?: Partial<Escalation>, options?: CancelOptions): Promise<Escalation>
   /** Statistics of the alarms that the account may read. */

@@ -91,6 +91,8 @@ export interface Silence {
   source: { id: string; name: string } | null
   /** Null: all messages of `source`. */
   alarmKey: string | null
+  /** It shelves 1 fault, so anyone who may acknowledge can end it. */
+  shelved?: true
   reason: string
   /** Display name of its author. */
   by: string
@@ -113,7 +115,7 @@ export interface SilenceOptions extends CancelOptions {
 export interface Silences {
   /** The active silences, by default of all the account's channels. */
   list(options?: CancelOptions & { channel?: string }): Promise<Silence[]>
-  /** Replaces a silence with the same source and key. Like `end`, it is for the channel's managers. */
+  /** Replaces a silence with the same source and key. Like `end`, it is for the channel's managers, unless it shelves a fault. */
   add(channel: string, options: SilenceOptions): Promise<Applied & { id: string }>
   end(channel: string, id: string, options?: CancelOptions): Promise<Applied>
 }
@@ -128,4 +130,6 @@ export interface Escalation {
   repeat: { times: number; afterMs: number } | null
   /** A taken alarm rings again unless it is cleared within this time. */
   clearWithinMs: number | null
+  /** Members who are not managers may shelve a fault. Absent at a node before 0.5.0. */
+  allowsShelving?: boolean
 }

@@ -13,10 +13,22 @@ export async function escalation(
   const channel = channelId(reference)
   // Read first, because an older node would store a change without its roles and rules.
   const current = escalationOf(await query('alarmPolicy.get', { channel }, options))
-  return changes ? escalationOf(await mutate('alarmPolicy.set', { ...changes, channel }, options)) : current
+  if (!changes) return current
+  const { allowsShelving = current.allowsShelving, ...others } = changes
+  if (allowsShelving !== undefined && current.allowsShelving === undefined)
+    throw new HoldfastError('not-found', 'This node has no shelving. Update it.')
+  // A cluster with an older member refuses the field, even if its value is unchanged.
+  const shelving = allowsShelving === current.allowsShelving ? {} : { allowsShelving }
+  return escalationOf(await mutate('alarmPolicy.set', { ...others, ...shelving, channel }, options))
 }
 
-function escalationOf({ steps, ringFirst, repeat, clearWithinMs }: AlarmPolicyView): Escalation {
+function escalationOf({
+  steps,
+  ringFirst,
+  repeat,
+  clearWithinMs,
+  allowsShelving,
+}: AlarmPolicyView): Escalation {
   if (ringFirst === undefined)
     throw new HoldfastError('not-found', 'This node has no escalation rules. Update it.')
   return {
@@ -28,5 +40,6 @@ function escalationOf({ steps, ringFirst, repeat, clearWithinMs }: AlarmPolicyVi
     ringFirst: ringFirst.map(({ id }) => id),
     repeat,
     clearWithinMs,
+    ...(allowsShelving !== undefined && { allowsShelving }),
   }
 }

@@ -24,6 +24,7 @@ SMALLEST_PART_BYTES = 32 * 1024  # after a proxy has rejected larger ones
 SILENCE_SECONDS = 5  # until a node is asked whether it is there
 DEADLINE_UNITS = {"s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}  # ms
 DEADLINE_DAYS, SILENCE_DAYS, TAKE_DAYS = 7, 7, 366  # the longest deadline, maintenance silence and take of a duty role
+SHELVE_HOURS = 12
 PAUSES = [0.25, 0.5, 1, 2]  # between rounds in which no node could help; each varies by 50 %
 
 
@@ -139,6 +140,16 @@ class Client:
         """Reports the fault of a taken alarm as fixed, so that it does not ring again."""
         self._on_alarm("clearAlarm", channel, seq, timeout)
 
+    def shelve(self, channel, seq, duration, reason, timeout=None):
+        """Keeps the fault of an alarm from ringing for a duration such as "2h", up to 12 hours. Returns the ID for `end_silence`."""
+        ms = _duration_ms(duration, SHELVE_HOURS, unit="h")
+        found = self._query("alarms.list", timeout, channel=channel.lstrip("#"), seqs=[seq])["alarms"]
+        if not found:
+            raise Refused(f"There is no alarm {seq} in this channel.", "not-found")
+        if "shelveKey" not in found[0]:
+            raise Refused("You cannot shelve this alarm.", "forbidden")
+        return self._submit("silence", channel, timeout, source=found[0]["from"], key=found[0]["shelveKey"], forMs=ms, reason=reason)
+
     def _on_alarm(self, operation, channel, seq, timeout):
         self._submit(operation, channel, timeout, seq=seq)
 
@@ -167,13 +178,14 @@ class Client:
         value = {"channel": channel.lstrip("#"), "seq": seq}
         return self._insist(lambda node: self._call(node, "alarms.recipients", value, "GET"), timeout)["recipients"]
 
-    def alarms(self, channel=None, all=False, timeout=None, taken=False):
-        """Open alarms, or with `all` also closed ones, newest first: [{"channel": …, "seq": …, "acknowledged": 1, …}].
+    def alarms(self, channel=None, all=False, timeout=None, taken=False, unacknowledged=False):
+        """Open alarms, or with `all` also closed ones, newest first: [{"channel": …, "seq": …, "state": "ringing", …}].
 
-        With `taken`, only those that were taken but not cleared.
+        With `taken`, only those that were taken but not cleared. `unacknowledged` adds the cleared ones that nobody has acknowledged.
         """
-        value = {"state": "taken" if taken else "all" if all else "open"} | ({"channel": channel.lstrip("#")} if channel else {})
-        return self._insist(lambda node: self._call(node, "alarms.list", value, "GET"), timeout)["alarms"]
+        state = "taken" if taken else "all" if all else "unacknowledged" if unacknowledged else "open"
+        found = self._query("alarms.list", timeout, state=state, channel=channel.lstrip("#") if channel else None)["alarms"]
+        return [{"state": "ended" if each["closed"] else "ringing"} | each for each in found]  # a node before 0.5.0 sends no state
 
     def members(self, channel, offset=0, limit=50, timeout=None):
         """A page of a channel's members: {"rows": [{"person": …, "name": …, "delivered": …, "read": …}], "total": …}."""
@@ -260,10 +272,12 @@ class Client:
         raise Refused(f'There is no program or device called "{source}".', "not-found")
 
     def escalation(self, channel, changes=None, timeout=None):
-        """A channel's "steps", "ringFirst", "repeat" and "clearWithinMs", after replacing those in `changes`. Needs a manager's session token."""
+        """A channel's "steps", "ringFirst", "repeat", "clearWithinMs" and "allowsShelving", after replacing those in `changes`. Needs a manager's session token."""
         policy = self._query("alarmPolicy.get", timeout, channel=channel.lstrip("#"))
         if "ringFirst" not in policy:  # an older node would store a change without its roles and rules
             raise Refused("This node has no escalation rules. Update it.", "not-found")
+        if changes and "allowsShelving" in changes and "allowsShelving" not in policy:
+            raise Refused("This node has no shelving. Update it.", "not-found")
         return self._change("alarmPolicy.set", {**changes, "channel": policy["channel"]}) if changes else policy
 
     def mentions(self, limit=50, timeout=None):
@@ -541,11 +555,11 @@ def _given(**fields):
     return {key: value for key, value in fields.items() if value is not None}
 
 
-def _duration_ms(text, max_days, noun="duration"):
+def _duration_ms(text, limit, noun="duration", unit="d"):
     match = re.fullmatch(r"(\d{1,6}) ?([smhd])", str(text).strip())
     ms = int(match[1]) * DEADLINE_UNITS[match[2]] if match else 0
-    if not 0 < ms <= max_days * DEADLINE_UNITS["d"]:
-        raise Refused(f'"{text}" is not a valid {noun}. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to {max_days}d.', "bad-request")
+    if not 0 < ms <= limit * DEADLINE_UNITS[unit]:
+        raise Refused(f'"{text}" is not a valid {noun}. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to {limit}{unit}.', "bad-request")
     return ms
 
 

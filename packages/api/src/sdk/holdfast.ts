@@ -8,14 +8,14 @@ import type { Acknowledgement, OnDelayed, Submission } from '../client/outbox.ts
 import { setPreferences } from '../client/preferences.ts'
 import { wholeThread } from '../client/threads.ts'
 import type { AlarmReport } from '../contract/alarm-report-view.ts'
-import type { AlarmRecipient, AlarmView } from '../contract/alarm-state.ts'
+import type { AlarmRecipient } from '../contract/alarm-state.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
 import { mentionsUser } from '../contract/mentions.ts'
 import type { SearchHit, ThreadView } from '../contract/messages.ts'
 import { findNamed } from '../contract/name-text.ts'
 import { emojiOf } from '../contract/reactions.ts'
-import { alarmOf, clientSendOptions, recipientOf } from './alarms.ts'
+import { clientSendOptions, listAlarms, recipientOf, shelve } from './alarms.ts'
 import type {
   AcknowledgeOptions,
   Alarm,
@@ -41,6 +41,7 @@ import type {
   Recipient,
   SearchOptions,
   SendOptions,
+  ShelveOptions,
   Stored,
   UploadOptions,
 } from './api.ts'
@@ -267,12 +268,12 @@ class ProgramClient implements Holdfast {
     return (answer as { recipients: AlarmRecipient[] }).recipients.map(recipientOf)
   }
 
-  async alarms({ channel, all, taken, signal }: AlarmsOptions = {}): Promise<Alarm[]> {
-    const input = {
-      channel: channel && this.#find(channel).id,
-      state: taken ? 'taken' : all ? 'all' : 'open',
-    }
-    return ((await this.#query('alarms.list', input, signal)) as { alarms: AlarmView[] }).alarms.map(alarmOf)
+  alarms(options?: AlarmsOptions): Promise<Alarm[]> {
+    return listAlarms(this.#calls, options)
+  }
+
+  shelve(channel: string, seq: number, options: ShelveOptions): Promise<Applied & { id: string }> {
+    return shelve(this.#calls, channel, seq, options)
   }
 
   async members(channel: string, { signal, ...page }: PageOptions = {}): Promise<MemberPage> {

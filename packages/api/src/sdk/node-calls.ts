@@ -1,7 +1,7 @@
 import type { NewOperation } from '../client/outbox.ts'
 import type { Applied, CancelOptions } from './api.ts'
 
-/** The part of the connection that duty roles, silences and escalation use. */
+/** The part of the connection that alarms, duty roles, silences and escalation use. */
 export interface NodeCalls {
   query<Result>(procedure: string, input: object, options?: CancelOptions): Promise<Result>
   mutate<Result>(procedure: string, input: object, options?: CancelOptions): Promise<Result>
