@@ -96,6 +96,8 @@ export function oneOf<T extends string>(choices: readonly T[]): (text: string) =
   }
 }
 
+export const onOrOff = (text: string): boolean => oneOf(['on', 'off'])(text) === 'on'
+
 /** Text as the API's own schema wants it. */
 export function matching(schema: ZodType<string>): (text: string) => string {
   return (text) => {

@@ -108,6 +108,14 @@ export function facts(pairs: readonly (readonly [string, string | number | null]
   return pairs.map(([name, value]) => `${pad(`${name}:`, longest + 1, false)}  ${cellText(value)}`)
 }
 
+/** The start of a text, on 1 line. An ellipsis marks the omission. */
+export function excerpt(text: string, length: number): string {
+  const characters = [...text.replaceAll(/\s+/g, ' ')]
+  return characters.slice(0, length).join('') + (characters.length > length ? '…' : '')
+}
+
+export const indented = (text: string): string => text.replaceAll(/^/gm, '  ')
+
 function cellText(value: string | number | null): string {
   return value === null || value === '' ? '-' : oneLine(String(value))
 }

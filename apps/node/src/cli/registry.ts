@@ -67,8 +67,16 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/alarms.ts')).acksCommand(),
   },
   alarms: {
-    summary: 'list open alarms, or print the alarm report',
+    summary: 'list unacknowledged alarms, or print the alarm report',
     load: async () => (await import('./messages/alarms.ts')).alarmsCommand(),
+  },
+  shelve: {
+    summary: 'keep the fault of an alarm from ringing for up to 12 hours',
+    load: async () => (await import('./duty/shelve.ts')).shelveCommand(),
+  },
+  unshelve: {
+    summary: 'let a shelved fault ring again',
+    load: async () => (await import('./duty/shelve.ts')).unshelveCommand(),
   },
   duty: {
     summary: 'list, take and plan duty roles, whose holders an alarm rings first',
@@ -182,6 +190,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   webhook: {
     summary: 'manage incoming and outgoing webhooks',
     load: async () => (await import('./people/webhook.ts')).webhookCommand(),
+  },
+  equipment: {
+    summary: 'list the inputs of equipment and webhooks, and set the rules by which they ring',
+    load: async () => (await import('./equipment/equipment.ts')).equipmentCommand(),
   },
   grant: {
     summary: 'approve privileged operations for scripts',

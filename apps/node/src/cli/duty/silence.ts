@@ -25,6 +25,12 @@ const scopedCommand = (name: string, description: string): Command =>
     .option('--source <name>', 'name or id of the program or device')
     .option('--key <key>', "alarm key, as in 'holdfast alarms --json'", characters(1, limits.alarmKeyLength))
 
+export const reasonOption = [
+  '--reason <text>',
+  "reason, shown to the channel's members",
+  matching(lineSchema(silenceLimits.reasonLength).min(1, 'cannot be empty')),
+] as const
+
 export const silenceCommand = (): Command =>
   new Command('silence')
     .addCommand(
@@ -37,17 +43,13 @@ export const silenceCommand = (): Command =>
           'such as 30m or 2h, up to 7d',
           durationUpTo(silenceLimits.durationMs),
         )
-        .requiredOption(
-          '--reason <text>',
-          "reason, shown to the channel's members",
-          matching(lineSchema(silenceLimits.reasonLength).min(1, 'cannot be empty')),
-        )
+        .requiredOption(...reasonOption)
         .addHelpText('after', '\nTo extend or shorten a silence, add it again with the same source and key.')
         .action(add),
     )
     .addCommand(
       remoteCommand('list')
-        .description('List the active maintenance silences.')
+        .description('List the active maintenance silences and shelved faults.')
         .argument('[channel]', 'channel name or id; default: all your channels')
         .action(list),
     )
@@ -60,14 +62,18 @@ export const silenceCommand = (): Command =>
         .action(end),
     )
 
-const silencesIn = async (api: Api, channel: string | undefined): Promise<SilenceView[]> =>
+export const silencesIn = async (api: Api, channel: string | undefined): Promise<SilenceView[]> =>
   (await api.silences.list.query({ channel: channel?.replace(/^#/, '') }).catch(explainOlderNode)).silences
 
 const sourceId = async (api: Api, { source }: ScopeFlags): Promise<string | undefined> =>
   source === undefined ? undefined : (await findPerson(api, source, 'program or device')).id
 
+/** A device's key has its name, topic and address on separate lines. A fault without a key is named by the hash of its text. */
+const keyText = (key: string): string =>
+  /^text:[\w-]{22}$/.test(key) ? '(identified by its text)' : key.replaceAll('\n', ' / ')
+
 const scopeText = ({ source, alarmKey, channelName }: SilenceView): string =>
-  `${[alarmKey && `the key "${alarmKey}"`, source?.name].filter(Boolean).join(' of ')} in ${channelName}`
+  `${[alarmKey && `the key "${keyText(alarmKey)}"`, source?.name].filter(Boolean).join(' of ')} in ${channelName}`
 
 async function add(reference: string, flags: ScopeFlags & { for: number; reason: string }): Promise<void> {
   const { key, reason, for: forMs } = flags
@@ -91,12 +97,13 @@ async function list(reference: string | undefined, flags: RemoteFlags): Promise<
   await using remote = await openRemote(flags)
   printRows(await silencesIn(remote.api, reference), {
     json: flags.json,
-    empty: 'There are no maintenance silences.',
+    empty: 'There are no maintenance silences or shelved faults.',
     columns: [
       { title: 'channel', value: ({ channelName }) => channelName },
       { title: 'id', value: ({ id }) => id },
+      { title: 'kind', value: ({ shelved }) => (shelved ? 'shelved' : 'maintenance') },
       { title: 'source', value: ({ source }) => source?.name ?? '(any)' },
-      { title: 'key', value: ({ alarmKey }) => alarmKey ?? '(any)' },
+      { title: 'key', value: ({ alarmKey }) => (alarmKey === null ? '(any)' : keyText(alarmKey)) },
       { title: 'until', value: ({ until }) => dateTime(until) },
       { title: 'open alarms', value: ({ openAlarms }) => openAlarms, right: true },
       { title: 'by', value: ({ by }) => by },

@@ -56,7 +56,7 @@ const channelCommand = (name: string, summary: string): Command =>
 export function escalationCommand(): Command {
   const command = channelCommand(
     'escalation',
-    "Show or set a channel's escalation steps, ring-first roles and follow-through.",
+    "Show or set a channel's escalation steps, ring-first roles, follow-through and shelving.",
   )
     .option(
       '--step <[delay:]targets>',

@@ -1,4 +1,4 @@
-/** The flags of `holdfast channel escalation` for ring-first roles and follow-through. */
+/** The flags of `holdfast channel escalation` for ring-first roles, follow-through and shelving. */
 import {
   type AlarmPolicySet,
   type AlarmPolicyView,
@@ -7,8 +7,9 @@ import {
 import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Command, Option } from 'commander'
-import { integer, names } from '../arguments.ts'
+import { integer, names, onOrOff } from '../arguments.ts'
 import { durationUpTo, olderNodeError } from '../duty/common.ts'
+import { olderNodeError as withoutShelvingError } from '../equipment/source.ts'
 import { UsageError } from '../errors.ts'
 import { count, facts } from '../output.ts'
 
@@ -20,11 +21,13 @@ export interface RuleFlags {
   repeat?: number | false
   repeatAfter?: number
   clearWithin?: number | false
+  shelving?: boolean
   rules?: true
 }
 
 type RuleName = 'ringFirst' | 'repeat' | 'clearWithinMs'
-type Rules = Pick<AlarmPolicyView, RuleName>
+/** A node before 0.5.0 has no shelving. */
+type Rules = Pick<AlarmPolicyView, RuleName> & { allowsShelving?: boolean }
 
 const delay = durationUpTo(limits.ackDeadlineMs)
 
@@ -46,20 +49,26 @@ export const withRuleFlags = (command: Command): Command =>
     .option('--no-repeat', 'run the steps once')
     .option('--clear-within <duration>', 'ring again if a taken alarm is not cleared within this time', delay)
     .option('--no-clear-within', 'do not ring again for a taken alarm')
-    .option('--rules', 'print the ring-first, repeat and clear-within rules instead of the steps')
+    .option(
+      '--shelving <on|off>',
+      'allow everyone who may acknowledge to shelve a fault, or only managers; initially on',
+      onOrOff,
+    )
+    .option('--rules', 'print the ring-first, repeat, clear-within and shelving rules instead of the steps')
 
-export const changesRules = ({ ringFirst, repeat, repeatAfter, clearWithin }: RuleFlags): boolean =>
-  [ringFirst, repeat, repeatAfter, clearWithin].some((flag) => flag !== undefined)
+export const changesRules = ({ ringFirst, repeat, repeatAfter, clearWithin, shelving }: RuleFlags): boolean =>
+  [ringFirst, repeat, repeatAfter, clearWithin, shelving].some((flag) => flag !== undefined)
 
 /** @throws CommandError if the node is older: it returns no rules, and ignores rules and role targets in a change */
-export function rulesOf({ ringFirst, repeat, clearWithinMs }: AlarmPolicyView): Rules {
+export function rulesOf({ ringFirst, repeat, clearWithinMs, allowsShelving }: AlarmPolicyView): Rules {
   if (ringFirst === undefined) throw olderNodeError()
-  return { ringFirst, repeat, clearWithinMs }
+  return { ringFirst, repeat, clearWithinMs, allowsShelving }
 }
 
 /** @throws UsageError */
-export function ruleChanges(flags: RuleFlags, current: Rules): Pick<AlarmPolicySet, RuleName> {
-  const { ringFirst, repeat, repeatAfter, clearWithin } = flags
+export function ruleChanges(flags: RuleFlags, current: Rules): Pick<AlarmPolicySet, keyof Rules> {
+  const { ringFirst, repeat, repeatAfter, clearWithin, shelving } = flags
+  if (shelving !== undefined && current.allowsShelving === undefined) throw withoutShelvingError()
   const times = repeat ?? current.repeat?.times
   if (repeatAfter !== undefined && !times)
     throw new UsageError('--repeat-after needs --repeat, such as --repeat 2.')
@@ -68,13 +77,14 @@ export function ruleChanges(flags: RuleFlags, current: Rules): Pick<AlarmPolicyS
     ...(ringFirst !== undefined && { ringFirst: (ringFirst || []).map((name) => name.replace(/^%/, '')) }),
     ...((repeat ?? repeatAfter) !== undefined && { repeat: times ? { times, afterMs } : null }),
     ...(clearWithin !== undefined && { clearWithinMs: clearWithin || null }),
+    ...(shelving !== undefined && { allowsShelving: shelving }),
   }
 }
 
-export const hasRules = ({ ringFirst, repeat, clearWithinMs }: Partial<Rules>): boolean =>
-  Boolean(ringFirst?.length || repeat || clearWithinMs)
+export const hasRules = ({ ringFirst, repeat, clearWithinMs, allowsShelving }: Partial<Rules>): boolean =>
+  Boolean(ringFirst?.length || repeat || clearWithinMs || allowsShelving === false)
 
-export const ruleLines = ({ ringFirst, repeat, clearWithinMs }: Rules): string[] =>
+export const ruleLines = ({ ringFirst, repeat, clearWithinMs, allowsShelving }: Rules): string[] =>
   facts([
     ['Ring first', ringFirst.map(({ name }) => name).join(', ') || 'off'],
     [
@@ -84,4 +94,5 @@ export const ruleLines = ({ ringFirst, repeat, clearWithinMs }: Rules): string[]
         : 'off',
     ],
     ['Clear within', clearWithinMs ? formatDeadline(clearWithinMs) : 'off'],
+    ['Shelving', allowsShelving === false ? 'only managers' : allowsShelving ? 'on' : null],
   ])

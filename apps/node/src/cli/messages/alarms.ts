@@ -3,26 +3,23 @@ import type { Api } from '@holdfast/api/client/api'
 import { csvLines } from '@holdfast/api/client/csv-lines'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
-import { type MessageRef, targetFields } from '@holdfast/api/client/queued'
+import { targetFields } from '@holdfast/api/client/queued'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { UnreachableQuery } from '@holdfast/api/contract/alarms'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { clientIdSchema } from '@holdfast/api/contract/names'
 import { type Command, Option } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
 import { demandCurrentNode } from '../duty/common.ts'
 import { CommandError } from '../errors.ts'
-import { type Column, count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
+import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { ask } from '../secrets.ts'
 import { type ReportFlags, reportRequest, showReport, withReportOptions } from './alarm-report.ts'
+import { alarmColumns, hasMoreText, onDutyText, stateText, wholeText } from './alarm-table.ts'
 import { changeTimeoutMs, channelId, demandStore, queuedText } from './conversation.ts'
-import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
-import { WaitingEntries } from './waiting-entries.ts'
-
-const channelText = 'channel name or id, or @name for a direct conversation'
-/** Characters of an alarm's text in the table. The whole text of an open alarm follows below it. */
-const previewLength = 50
+import { channelText, findAlarm, locate, onAlarm, type TypedAlarm } from './find-alarm.ts'
+import type { TypedMessage } from './message-argument.ts'
 
 interface AnswerFlags extends RemoteFlags {
   answer?: 'safe' | 'help'
@@ -36,11 +33,6 @@ interface AcksFlags extends RemoteFlags {
   clear?: true
 }
 
-const onAlarm = (name: string): Command =>
-  remoteCommand(name)
-    .argument('<channel>', channelText)
-    .argument('<seq>', 'sequence number of the alarm, or ID of a queued message', messageArgument)
-
 export const ackCommand = (): Command =>
   onAlarm('ack')
     .option('--answer <answer>', 'answer to a roll call: safe or help', oneOf(['safe', 'help']))
@@ -51,7 +43,7 @@ export const ackCommand = (): Command =>
     )
     .addHelpText(
       'after',
-      '\nAt a terminal, an updated alarm is shown and needs confirmation. Scripts acknowledge the current text unless they pass --revision.',
+      '\nA cleared alarm stays listed until someone acknowledges it. At a terminal, an updated alarm is shown with its earlier texts and needs confirmation. Scripts acknowledge the current text unless they pass --revision.',
     )
     .action((reference: string, typed: TypedMessage, flags: AnswerFlags) =>
       perform('acknowledge', { reference, typed }, flags),
@@ -91,21 +83,14 @@ export const alarmsCommand = (): Command =>
 const listCommand = (): Command =>
   remoteCommand('alarms')
     .argument('[channel]', `${channelText}; default: all your channels`)
-    .option('--all', 'include closed alarms')
+    .option('--all', 'include taken and ended alarms')
     .addOption(new Option('--taken', 'list the alarms that were taken but not cleared').conflicts('all'))
-
-interface TypedAlarm {
-  reference: string
-  typed: TypedMessage
-}
-
-async function locate(remote: Awaited<ReturnType<typeof openRemote>>, { reference, typed }: TypedAlarm) {
-  const waiting = new WaitingEntries()
-  const client = await remote.connect({ follow: () => false }, (opened) => waiting.hear(opened))
-  const channel = await channelId(client, remote.api, reference)
-  const message: MessageRef = await findMessage(client, waiting, channel, typed)
-  return { client, channel, message }
-}
+    .addOption(
+      new Option(
+        '--unacknowledged',
+        'with --json, include the cleared alarms that nobody has acknowledged, as the table does',
+      ).conflicts(['all', 'taken']),
+    )
 
 const doneTexts = {
   acknowledge: 'Acknowledged.',
@@ -136,22 +121,17 @@ async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: Answ
   else print(isQueued ? `${doneText} ${queuedText}` : doneText)
 }
 
-async function findAlarm(api: Api, channel: string, message: MessageRef): Promise<AlarmView | undefined> {
-  if (typeof message === 'number')
-    return (await api.alarms.list.query({ channel, seqs: [message] })).alarms[0]
-  const { alarms } = await api.alarms.list.query({ channel })
-  return alarms.find(({ from, id }) => from === message.from && id === message.id)
-}
-
 /**
- * The sequence names the alarm, whose text may differ from that of the message, so an updated text is shown.
+ * The sequence names the alarm, whose text may differ from that of the message, so an updated or cleared alarm is shown.
  * @returns undefined: whichever revision is current
  * @throws CommandError if the user declines
  */
 async function revisionToAcknowledge(view: AlarmView, flags: AnswerFlags): Promise<string | undefined> {
-  const isUpdated = view.revision !== undefined && view.revision !== view.id
-  if (isUpdated)
-    note(`The alarm was ${view.reopened ? 'reopened' : 'updated'}. Its current text:\n${view.text}`)
+  const isUpdated = (view.revision ?? view.id) !== view.id || Boolean(view.earlierTexts?.length)
+  if (view.summary) note(`These events arrived during a silence:\n${wholeText(view)}`)
+  else if (view.state === 'cleared') note(`The source has already cleared this alarm:\n${wholeText(view)}`)
+  else if (isUpdated || view.textSeq !== undefined)
+    note(`The alarm was ${view.reopened ? 'reopened' : 'updated'}. Its current text:\n${wholeText(view)}`)
   const isInteractive = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
   // A request for help must not wait for a prompt.
   if (!isInteractive || flags.revision || flags.answer === 'help') return flags.revision
@@ -220,82 +200,37 @@ function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
 
 const emptyTexts = {
   all: 'There are no alarms.',
-  open: 'There are no open alarms.',
+  unacknowledged: 'There are no unacknowledged alarms.',
   taken: 'No taken alarm waits to be cleared.',
 } as const
 
 async function listAlarms(
   reference: string | undefined,
-  flags: RemoteFlags & { all?: true; taken?: true },
+  flags: RemoteFlags & { all?: true; taken?: true; unacknowledged?: true },
 ): Promise<void> {
   await using remote = await openRemote(flags)
   if (flags.taken) await demandCurrentNode(remote.api)
-  const state = flags.all ? 'all' : flags.taken ? 'taken' : 'open'
+  const selected = flags.all ? 'all' : flags.taken ? 'taken' : 'unacknowledged'
+  // Scripts rely on getting only open alarms.
+  const state = selected === 'unacknowledged' && flags.json && !flags.unacknowledged ? 'open' : selected
   const channel =
     reference && (await channelId(await remote.connect({ follow: () => false }), remote.api, reference))
-  const { alarms, total = 0 } = await remote.api.alarms.list.query({
-    state,
-    ...(channel && { channel }),
+  const scope = channel ? { channel } : {}
+  const { alarms, total = 0 } = await remote.api.alarms.list.query({ ...scope, state }).catch((error) => {
+    // A node before 0.5.0 rejects this state. All its unacknowledged alarms are open.
+    if (state !== 'unacknowledged' || !(error instanceof HoldfastError) || error.code !== 'bad-request')
+      throw error
+    return remote.api.alarms.list.query(scope)
   })
   printRows<AlarmView>(alarms, {
     json: flags.json,
-    empty: emptyTexts[state],
+    empty: emptyTexts[selected],
     columns: alarmColumns(alarms),
   })
   if (total > alarms.length)
-    note(
-      `holdfast: These are the newest ${alarms.length} of ${total} ${flags.taken ? 'taken' : 'open'} alarms.`,
-    )
-  for (const { channelName, channel, seq, id, text, closed } of flags.json ? [] : alarms)
-    if (closed === null && [...text].length > previewLength)
-      print(`\n${channelName ?? channel} ${seq || id}:\n${text.replaceAll(/^/gm, '  ')}`)
-}
-
-export const alarmColumns = (alarms: readonly AlarmView[]): Column<AlarmView>[] => [
-  { title: 'channel', value: (row) => row.channelName ?? row.channel },
-  { title: 'seq', value: (row) => row.seq || row.id, right: true },
-  { title: 'sent', value: (row) => dateTime(row.at) },
-  { title: 'sender', value: (row) => row.senderName },
-  { title: 'state', value: stateText },
-  { title: 'acknowledged', value: (row) => `${row.acknowledged} of ${row.recipients}`, right: true },
-  { title: 'you', value: (row) => (row.standby && row.mine === 'waiting' ? 'standby' : row.mine) },
-  ...(alarms.some(({ onDuty }) => onDuty) ? [{ title: 'on duty', value: onDutyText }] : []),
-  { title: 'text', value: preview },
-]
-
-const onDutyText = ({ onDuty }: AlarmView): string | null => onDuty?.join(', ') ?? null
-
-function preview({ text, grouped }: AlarmView): string {
-  const characters = [...text.replaceAll(/\s+/g, ' ')]
-  const shown = characters.slice(0, previewLength).join('') + (characters.length > previewLength ? '…' : '')
-  return grouped > 0 ? `${shown} (+${grouped})` : shown
-}
-
-function stateText(alarm: AlarmView): string {
-  const { closed, silencedUntil, reopened, reopensAt } = alarm
-  if (closed === null && silencedUntil) return `silenced until ${dateTime(silencedUntil)}`
-  if (closed === null && reopened) return `reopened, ${progressText(alarm)}`
-  return progressText(alarm) + (reopensAt ? `, reopens ${dateTime(reopensAt)}` : '')
-}
-
-function progressText({
-  closed,
-  remainingMs,
-  step,
-  ack,
-  takenBy,
-  clearedAt,
-  helpRequests,
-}: AlarmView): string {
-  if (closed?.reason === 'all-clear') return 'cleared'
-  if (closed?.reason === 'acknowledged' && ack.from === 'any' && takenBy)
-    return `taken by ${takenBy.displayName}${clearedAt === undefined ? '' : ', cleared'}`
-  if (closed !== null) return closed.reason
-  if (helpRequests) return `open with ${count(helpRequests, 'help request')}`
-  if (step > 0) return `escalated to step ${step}`
-  if (remainingMs === 0) return 'overdue'
-  const unitMs = remainingMs > 7_200_000 ? 3_600_000 : remainingMs > 120_000 ? 60_000 : 1000
-  return `due in ${formatDeadline(Math.round(remainingMs / unitMs) * unitMs)}`
+    note(`holdfast: These are the newest ${alarms.length} of ${total} ${state} alarms.`)
+  for (const alarm of flags.json ? [] : alarms.filter(hasMoreText))
+    print(`\n${alarm.channelName ?? alarm.channel} ${alarm.seq || alarm.id}:\n${wholeText(alarm)}`)
 }
 
 /** For an alarm that waits for everyone by default. It is already sent, so a failed query only omits the hint. */
@@ -321,8 +256,7 @@ export async function tellOfUnreachable(api: Api, query: UnreachableQuery): Prom
     ...people.map(({ displayName }) => displayName),
     ...(total > people.length ? [`${total - people.length} more`] : []),
   ]
-  const silenced = (query.priority ?? 'urgent') === 'urgent' ? '' : ', muted channel or quiet hours'
   note(
-    `holdfast: ${total} of ${count(recipients, 'recipient')} cannot be rung now (no connected pager or chat${silenced}): ${names.join(', ')}`,
+    `holdfast: ${total} of ${count(recipients, 'recipient')} cannot be rung now (no connected pager or chat): ${names.join(', ')}`,
   )
 }

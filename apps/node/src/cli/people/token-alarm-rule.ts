@@ -1,9 +1,11 @@
-/** `holdfast token alarm-rule`: makes a device's alarms ask for acknowledgement. */
+/** `holdfast token alarm-rule`: makes the input of equipment or a webhook ask for acknowledgement. */
+import type { Api } from '@holdfast/api/client/api'
 import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import type { Command } from 'commander'
 import { oneOf } from '../arguments.ts'
+import { readPresets } from '../equipment/source.ts'
 import { UsageError } from '../errors.ts'
 import { type AckFlags, ackOf, withAckFlags } from '../messages/ack-flags.ts'
 import { print, printJson } from '../output.ts'
@@ -11,30 +13,47 @@ import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../r
 
 export interface RuleFlags extends AckFlags {
   minPriority?: Priority
+  keepPriority?: true
 }
 
 export const withRuleFlags = (command: Command): Command =>
-  withAckFlags(command, 'any').option(
-    '--min-priority <priority>',
-    `lowest priority of a device's alarm that asks for acknowledgement: ${priorities.join(', ')}; default: normal`,
-    oneOf(priorities),
-  )
+  withAckFlags(command, 'any')
+    .option(
+      '--min-priority <priority>',
+      `lowest priority of input that asks for acknowledgement: ${priorities.join(', ')}; default: normal`,
+      oneOf(priorities),
+    )
+    .option(
+      '--keep-priority',
+      "with --require-ack, keep the sender's priority instead of making every alarm urgent",
+    )
 
 /** @throws UsageError */
 export function ruleOf(flags: RuleFlags): DeviceRule | null {
   const ack = ackOf(flags, 'any')
-  if (ack !== undefined) return { ack, minPriority: flags.minPriority ?? 'normal' }
-  if (flags.minPriority !== undefined)
-    throw new UsageError('--min-priority needs --require-ack, such as --require-ack 10m.')
+  const { minPriority, keepPriority } = flags
+  if (ack !== undefined)
+    return { ack, minPriority: minPriority ?? 'normal', ...(keepPriority && { keepsPriority: true }) }
+  if (minPriority ?? keepPriority)
+    throw new UsageError(
+      `${minPriority ? '--min-priority' : '--keep-priority'} needs --require-ack, such as --require-ack 10m.`,
+    )
   return null
 }
 
-export const ruleText = ({ ack, minPriority }: DeviceRule): string =>
-  `${formatDeadline(ack.withinMs)}, from ${ack.from}, priority ${minPriority}${minPriority === 'urgent' ? '' : ' or higher'}`
+/** A node before 0.5.0 would store the rule without `keepsPriority`. @throws CommandError */
+export async function demandRuleSupport(api: Api, rule: DeviceRule | null): Promise<void> {
+  if (rule?.keepsPriority) await readPresets(api)
+}
+
+export const ruleText = ({ ack, minPriority, keepsPriority }: DeviceRule): string =>
+  `${formatDeadline(ack.withinMs)}, from ${ack.from}, priority ${minPriority}${minPriority === 'urgent' ? '' : ' or higher'}${keepsPriority ? ", keeping the sender's priority" : ''}`
 
 export const alarmRuleCommand = (): Command =>
   withRuleFlags(provenCommand(remoteCommand('alarm-rule')))
-    .description("Set or remove the rule by which a device's alarms ask for acknowledgement.")
+    .description(
+      'Set or remove the rule by which equipment or a webhook asks for acknowledgement when no other rule matches.',
+    )
     .argument('<name>', 'name of the program')
     .option('--remove', 'remove the rule')
     .action(setRule)
@@ -44,6 +63,7 @@ async function setRule(name: string, flags: RemoteFlags & RuleFlags & { remove?:
   if ((alarmRule === null) !== (flags.remove === true))
     throw new UsageError('Specify either --require-ack, such as --require-ack 10m, or --remove.')
   await using remote = await openRemote(flags)
+  await demandRuleSupport(remote.api, alarmRule)
   const program = await remote.api.tokens.setAlarmRule.mutate({ program: name, alarmRule })
   if (flags.json) printJson(program)
   else if (alarmRule === null) print(`Removed the alarm rule of ${program.name}.`)

@@ -6,7 +6,14 @@ import { Command, InvalidArgumentError, Option } from 'commander'
 import { duration, matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { alarmRuleCommand, type RuleFlags, ruleOf, ruleText, withRuleFlags } from './token-alarm-rule.ts'
+import {
+  alarmRuleCommand,
+  demandRuleSupport,
+  type RuleFlags,
+  ruleOf,
+  ruleText,
+  withRuleFlags,
+} from './token-alarm-rule.ts'
 import {
   expectEveryOption,
   type HeartbeatFlags,
@@ -99,6 +106,7 @@ async function create(
 ): Promise<void> {
   const alarmRule = ruleOf(flags)
   await using remote = await openRemote(flags)
+  await demandRuleSupport(remote.api, alarmRule)
   const { can, displayName } = flags
   const channels = flags.channels.map((channel) => channel.replace(/^#/, ''))
   const made = await remote.api.tokens.create.mutate({

@@ -9,6 +9,7 @@ import { readShortBytes } from '../files.ts'
 import { print, printJson, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { madeFor, makingToken, type TokenFlags } from './token.ts'
+import { type RuleFlags, ruleOf, ruleText, withRuleFlags } from './token-alarm-rule.ts'
 import { expectEveryOption, type HeartbeatFlags, heartbeatOutput } from './token-heartbeat.ts'
 
 export function webhookCommand(): Command {
@@ -29,9 +30,11 @@ export function webhookCommand(): Command {
         .action(push),
     )
     .addCommand(
-      makingToken(
-        'create',
-        'Create an incoming webhook: a URL that posts the requests it receives to a channel.',
+      withRuleFlags(
+        makingToken(
+          'create',
+          'Create an incoming webhook: a URL that posts the requests it receives to a channel.',
+        ),
       )
         .argument('<channel>', 'channel name or id')
         .option(
@@ -58,8 +61,9 @@ export function webhookCommand(): Command {
 
 async function create(
   reference: string,
-  flags: TokenFlags & HeartbeatFlags & { name?: string; displayName?: string },
+  flags: TokenFlags & HeartbeatFlags & RuleFlags & { name?: string; displayName?: string },
 ): Promise<void> {
+  const alarmRule = ruleOf(flags)
   await using remote = await openRemote(flags)
   const channel = reference.replace(/^#/, '')
   const { name = await freeName(remote, `${channel}-webhook`), displayName } = flags
@@ -69,6 +73,7 @@ async function create(
     channels: [channel],
     can: ['post'],
     expectEveryMs: flags.expectEvery,
+    ...(alarmRule && { alarmRule }),
     ...madeFor(flags),
     ...(displayName !== undefined && { displayName }),
   })
@@ -88,6 +93,7 @@ async function create(
       isSiteName
         ? 'The sender must trust your organization’s CA.'
         : 'The CA certificate is at /ca.pem on each node.',
+      ...(alarmRule ? [`Requests ask for acknowledgement within ${ruleText(alarmRule)}.`] : []),
       ...notes,
     ],
   })

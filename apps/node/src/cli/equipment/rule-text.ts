@@ -1,0 +1,55 @@
+/** Describes rules and their outcomes. */
+
+import { formatDeadline } from '@holdfast/api/contract/deadline'
+import type { InputOutcome } from '@holdfast/api/contract/equipment'
+import type { MatchedRule, SourceRule } from '@holdfast/api/contract/source-rules'
+
+export function conditionText({
+  contains = [],
+  fields = [],
+  minSeverity = 'low',
+}: SourceRule['when']): string {
+  const parts = [
+    ...contains.map((phrase) => `contains "${phrase}"`),
+    ...fields.map(({ name, values }) =>
+      values.length === 0 ? `has the field ${name}` : `${name} = ${values.join(' | ')}`,
+    ),
+    ...(minSeverity === 'low'
+      ? []
+      : [`severity ${minSeverity}${minSeverity === 'urgent' ? '' : ' or higher'}`]),
+  ]
+  return parts.join(' and ') || 'any input'
+}
+
+export function optionsText(rule: Omit<SourceRule, 'when' | 'do'>): string {
+  const { key, priority, ack, repeats, readings, ringAgainMs, latching } = rule
+  return [
+    key && `key "${key}"`,
+    priority,
+    ack && `deadline ${formatDeadline(ack.withinMs)}`,
+    ack?.rollCall ? 'roll call' : ack?.from === 'all' && 'everyone must acknowledge',
+    readings ? 'readings' : repeats && 'repeats',
+    ringAgainMs && `rings again after ${formatDeadline(ringAgainMs)}`,
+    latching && 'latching',
+  ]
+    .filter(Boolean)
+    .join(', ')
+}
+
+export function ruleText(rule: SourceRule): string {
+  const options = optionsText(rule)
+  return `${conditionText(rule.when)} → ${rule.do}${options && ` (${options})`}`
+}
+
+export function ruleName(rule: MatchedRule): string {
+  if (rule.origin === 'source') return `rule ${rule.position}`
+  if (rule.origin === 'preset') return `preset ${rule.preset} ${rule.position}`
+  return rule.origin === 'alarm-rule' ? 'alarm rule' : rule.origin
+}
+
+/** Only an alarm or a message has a priority that matters. */
+export function outcomeText({ outcome, priority, key }: InputOutcome): string {
+  const hasPriority = (outcome === 'ring' || outcome === 'post') && priority !== 'normal'
+  const details = [hasPriority && priority, key && `key "${key}"`].filter(Boolean).join(', ')
+  return details ? `${outcome} (${details})` : outcome
+}
