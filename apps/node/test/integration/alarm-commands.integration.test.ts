@@ -34,7 +34,7 @@ test('send, ack, acks and alarms', async () => {
   )
   expect(err).toMatch(/\d of 3 recipients cannot be rung now/)
   const seq = out.trim()
-  expect(await asAnn('alarms')).toMatch(/due in \d+m +0 of 3 +waiting +Muster/)
+  expect(await asAnn('alarms')).toMatch(/ringing, due in \d+m +0 of 3 +waiting +Muster/)
   expect(await asAnn('ack', channel, seq)).toBe('Acknowledged.\n')
   expect(await asSender.json('acks', channel, seq)).toEqual(
     expect.arrayContaining([
@@ -58,6 +58,52 @@ test('send, ack, acks and alarms', async () => {
   expect(await asAnn.json('alarms', channel)).toEqual([])
   expect(await asAnn('alarms', '--all')).toContain('cleared')
   await expect(asSender('send', channel, 'x', '--require-ack', '10')).rejects.toThrow('such as 30s')
+})
+
+test('the 4 states and shelving', async () => {
+  const { node, ann, bo, channel } = await crew()
+  const { token } = await node.owner.api.tokens.create.mutate({
+    name: uniqueName('ups'),
+    channels: [channel],
+    can: ['post'],
+  })
+  const { post } = node.api(token).messages
+  const ack = { withinMs: 600_000, from: 'any' } as const
+  const report = async (alarmKey: string, text: string) =>
+    String((await post.mutate({ channel, text, ack, alarmKey })).seq)
+  const clear = (alarmKey: string) => post.mutate({ channel, text: 'Over', alarmKey, allClear: true })
+  const run = await terminal(node, ann.name)
+
+  const mains = await report('mains', 'On battery')
+  await report('mains', 'Battery low')
+  await clear('mains')
+  expect(await run('alarms', channel)).toMatch(
+    /cleared, unacknowledged .*waiting.*Battery low.*Earlier:\n {2}On battery/s,
+  )
+  expect(await run.json('alarms', channel)).toEqual([])
+  expect(await run.json('alarms', channel, '--unacknowledged')).toMatchObject([{ state: 'cleared' }])
+  expect((await run.result('ack', channel, mains)).err).toMatch(/already cleared.*Battery low.*On battery/s)
+  expect(await run('alarms', channel)).toBe('There are no unacknowledged alarms.\n')
+
+  const fan = await report('fan\n10.0.0.7', 'Fan stopped')
+  expect(await run('shelve', channel, fan, '--for=2h', '--reason=Known')).toMatch(
+    /^Shelved "Fan stopped" from/,
+  )
+  expect(await run('silence', 'list', channel)).toMatch(/shelved .* fan \/ 10.0.0.7 .* Known/)
+  expect(await run('alarms', channel)).toMatch(/silenced until .*Fan stopped/)
+  expect(await run('unshelve', channel, fan)).toMatch(/^Unshelved/)
+  await expect(run('unshelve', channel, fan)).rejects.toThrow('is not shelved')
+  await run('ack', channel, fan)
+  const asBo = await terminal(node, bo.name)
+  const all = await asBo('alarms', channel, '--all')
+  expect(all).toMatch(/ {2}taken by .*Fan stopped.*ended, taken by .*, cleared .*Battery low/s)
+  expect(all).not.toContain('waiting')
+
+  await node.owner.api.channels.setMemberRole.mutate({ id: channel, person: bo.id, role: 'manager' })
+  expect(await asBo('channel', 'escalation', channel, '--shelving', 'off')).toMatch(
+    /Shelving: +only managers/,
+  )
+  await expect(run('shelve', channel, fan, '--for=2h', '--reason=Known')).rejects.toThrow('cannot shelve')
 })
 
 test('at a terminal, ack confirms an updated text and acknowledges only that revision', async () => {
@@ -125,6 +171,14 @@ test('the TypeScript and Python SDKs', async () => {
   expect((await program.receipts(channel, seq)).rows.map((each) => each.person)).toContain(ann.id)
   await program.cancelAlarm(channel, seq)
   expect(await program.alarms({ channel, all: true })).toMatchObject([{ seq, closed: 'cancelled' }])
+  const leak = await program.send(channel, 'Leak', { ack: '2h', ackFrom: 'any', alarmKey: 'leak' })
+  const { id } = await person.shelve(channel, leak.seq, { duration: '1h', reason: 'Known' })
+  expect(await person.silences.list({ channel })).toMatchObject([{ id, shelved: true, alarmKey: 'leak' }])
+  await person.silences.end(channel, id)
+  await program.send(channel, 'Tight', { alarmKey: 'leak', allClear: true })
+  expect(await person.alarms({ channel, unacknowledged: true })).toMatchObject([
+    { state: 'cleared', closed: 'all-clear', clearedAt: expect.any(Date), canShelve: true },
+  ])
   expect((await person.addPager('Phone')).url).toContain('/pager-')
 
   const script = `
@@ -139,6 +193,10 @@ assert program.members(channel, limit=1)["total"] > len(program.receipts(channel
 acknowledged = [each["person"] for each in program.acks(channel, seq) if each["acknowledged"]]
 program.send(channel, "Dry", ack="10m", alarm_key="p5")
 program.send(channel, "Wet", alarm_key="p5", all_clear=True)
+dry = person.alarms(channel, unacknowledged=True)[0]
+assert (dry["text"], dry["state"]) == ("Dry", "cleared")
+shelved = person.shelve(channel, dry["seq"], "12h", "Known")
+assert [(each["id"], each["alarmKey"]) for each in person.silences(channel)] == [(shelved, "p5")]
 program.cancel_alarm(channel, program.send(channel, "Oops", ack="1d", ack_from="any", priority="normal")["seq"])
 alarms = [[each["priority"], each["closed"]["reason"]] for each in program.alarms(channel, all=True)[:2]]
 print(json.dumps([acknowledged, alarms, person.add_pager("Phone")["url"]]))`

@@ -36,6 +36,8 @@ export const actions: Coverage = {
     'silences.list': 'silences',
     'duty.calendar': 'dutyCalendar',
     'duty.list': 'dutyList',
+    'equipment.inputs': 'equipmentInputs',
+    'equipment.preview': 'equipmentPreview',
     'frame.auth': 'previews',
     'frame.sync': 'sync',
     'frame.history': 'history',
@@ -70,6 +72,8 @@ export const actions: Coverage = {
       tokens.rotate tokens.setPushCa tokens.setAlarmRule tokens.setHeartbeat tokens.setNetworks tokens.setSnmpUser tokens.revoke devices.challenge devices.enrol
       devices.mine devices.list devices.get devices.connections devices.setOfflineAlert devices.approve devices.revoke
       devices.update pagers.add pagers.mine pagers.test pagers.enableOfflineAlert pagers.remove`),
+    'returns the rules that staff have written for a source, and presets': words(`
+      equipment.rules equipment.setRules equipment.presets`),
     'audit events, alerts and logs have hashes and counts in place of texts, but the reason of a silence is audited':
       words(`
       audit.search audit.get audit.verify audit.verifyAgainst audit.export audit.exportEvents audit.checkpoint audit.takeCheckpoint

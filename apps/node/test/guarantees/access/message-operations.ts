@@ -194,7 +194,7 @@ export const messageOperations = {
     await stored(f, staff.owner, deviceChannel, marker)
     for (const { name } of alarmChannels(f.model, programs.device)) {
       const { seq } = await stored(f, staff.owner, name, marker)
-      addMessage(f.model, { channel: name, sender: programs.device, markers: [marker], seq })
+      addMessage(f.model, { channel: name, sender: programs.device, markers: [marker], seq, isInput: true })
     }
     return `${programs.device} sends ${marker} by syslog`
   },

@@ -48,6 +48,8 @@ export interface Message {
   /** The text names everyone, which mentions those who are members at that time. */
   mentioned?: string[]
   isDeleted?: boolean
+  /** It is a device's input, of which each of its channels has a copy. */
+  isInput?: boolean
   alarm?: 'open' | 'closed'
   /** Assigned by the product. The rules do not use these. */
   seq: number

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Phone } from '../../pager-client.ts'
 import { nextId, type RawClient } from '../../raw-client.ts'
 import { readAlarmReport } from './alarm-report-probe.ts'
+import { programs } from './facility.ts'
 import { searchWord } from './message-operations.ts'
 import {
   get,
@@ -127,6 +128,17 @@ const availableMarkers = (r: Reader, items: { channel: string; marker: string }[
   items
     .filter(({ channel }) => !r.isIsolated || channel !== r.facility.unreplicated)
     .map(({ marker }) => marker)
+
+/** The device's inputs whose every copy the reader may read. The device reports to the core, so an isolated site has none. */
+function deviceInputs(r: Reader, roles: readonly string[]): string[] {
+  if (r.isIsolated || !roles.includes(accountOf(r)?.role ?? '')) return []
+  const readable = history(r)
+  const copies = Map.groupBy(
+    r.model.messages.filter(({ isInput }) => isInput),
+    currentMarker,
+  )
+  return [...copies].flatMap(([marker, all]) => (all.every((each) => readable.includes(each)) ? marker : []))
+}
 
 export const probes = {
   page: {
@@ -290,6 +302,16 @@ export const probes = {
         await call(r, 'duty.list', {}),
       ),
     expects: (r) => availableMarkers(r, readableCalendars(r.model, r.credential.id)),
+  },
+  equipmentInputs: {
+    uses: 'token',
+    read: (r) => call(r, 'equipment.inputs', { source: programs.device }),
+    expects: (r) => deviceInputs(r, ['owner', 'security', 'operator', 'helpdesk']),
+  },
+  equipmentPreview: {
+    uses: 'token',
+    read: (r) => call(r, 'equipment.preview', { source: programs.device, rules: [] }, 'mutation'),
+    expects: (r) => deviceInputs(r, ['owner', 'security']),
   },
   pagerPoll: {
     uses: 'pager',

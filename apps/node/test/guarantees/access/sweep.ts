@@ -17,6 +17,7 @@ const plain = {
   range: 'hour',
   version: 1,
   program: programs.device,
+  source: programs.device,
   role: `duty-${deviceChannel}`,
 }
 
