@@ -10,6 +10,9 @@ import { settles } from './reader.ts'
 /** Longer than a run. */
 export const dutyLengthMs = 6 * 3_600_000
 
+/** Longer than the 12 hours for which a member may shelve a fault. */
+const maintenanceMs = 13 * 3_600_000
+
 const pickRole = (f: Facility): DutyRole => f.random.pick([...f.model.dutyRoles.values()])
 const candidates = (f: Facility, role: DutyRole) => people.filter((name) => canHold(f.model, role, name))
 const manages = (f: Facility, role: DutyRole, name: string) =>
@@ -51,6 +54,7 @@ const takeFrame = (f: Facility, { name }: DutyRole) => ({
   role: f.id(name),
   forMs: dutyLengthMs,
 })
+/** It names a key and is short, so it counts as shelving. */
 const silenceFrame = (reason: string) => ({ t: 'silence', key: nextId(), forMs: dutyLengthMs, reason })
 
 export async function createRoles(f: Facility): Promise<void> {
@@ -156,8 +160,11 @@ export const dutyOperations = {
       const isDone = await performAs(f, name, role, { ...silenceFrame(marker), id })
       if (isDone) f.model.silences.push({ id, channel, marker, at: f.model.clock++, isActive: true })
       lines.push(
-        judge(f, `${name} starts the silence ${marker} in ${channel}`, manages(f, role, name), isDone),
+        judge(f, `${name} starts the silence ${marker} in ${channel}`, canHold(f.model, role, name), isDone),
       )
+      if (manages(f, role, name)) continue
+      const maintenance = { ...silenceFrame(f.newMarker()), forMs: maintenanceMs }
+      judge(f, `${name} starts maintenance in ${channel}`, false, await performAs(f, name, role, maintenance))
     }
     return lines.join('; ')
   },
