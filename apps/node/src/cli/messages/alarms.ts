@@ -127,8 +127,11 @@ async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: Answ
  * @throws CommandError if the user declines
  */
 async function revisionToAcknowledge(view: AlarmView, flags: AnswerFlags): Promise<string | undefined> {
-  const isUpdated = (view.revision ?? view.id) !== view.id || Boolean(view.earlierTexts?.length)
-  if (view.summary) note(`These events arrived during a silence:\n${wholeText(view)}`)
+  const isUpdated =
+    view.state !== 'ended' && ((view.revision ?? view.id) !== view.id || Boolean(view.earlierTexts?.length))
+  if (view.state === 'ended')
+    note("This alarm has already ended. 'holdfast alarms' lists the unacknowledged ones.")
+  else if (view.summary) note(`These events arrived during a silence:\n${wholeText(view)}`)
   else if (view.state === 'cleared') note(`The source has already cleared this alarm:\n${wholeText(view)}`)
   else if (isUpdated || view.textSeq !== undefined)
     note(`The alarm was ${view.reopened ? 'reopened' : 'updated'}. Its current text:\n${wholeText(view)}`)

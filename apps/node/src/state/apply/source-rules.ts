@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import type { SourceRule, SourceSettings } from '@holdfast/api/contract/source-rules'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
@@ -17,6 +16,9 @@ interface RulesPayload extends Partial<SourceSettings> {
   version?: number | undefined
 }
 
+/** The API's schema gives the fields of a rule a fixed order. */
+const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+
 const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...changes }, actor) => {
   demandSpeaker(applying, actor)
   const program = programOf(applying, id)
@@ -28,7 +30,7 @@ const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...ch
   const before = settings.get(key)
   const { rules = before.rules, presets = before.presets, keysSpanTopics = before.keysSpanTopics } = changes
   const after = { ...before, rules, presets, keysSpanTopics }
-  if (isDeepStrictEqual(before, after)) return
+  if (isEqual(before, after)) return
   storeSetting(applying, key, after)
   applying.audit(actor, {
     action: 'token.rules-changed',
@@ -36,7 +38,7 @@ const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...ch
     detail: {
       name: program.name,
       ...ruleChanges(before.rules, rules),
-      ...(!isDeepStrictEqual(before.presets, presets) && { presets, previousPresets: before.presets }),
+      ...(!isEqual(before.presets, presets) && { presets, previousPresets: before.presets }),
       ...(before.keysSpanTopics !== keysSpanTopics && { keysSpanTopics }),
     },
   })
@@ -48,18 +50,19 @@ function ruleChanges(before: readonly SourceRule[], after: readonly SourceRule[]
   return {
     ...(is.own.length > 0 && { addedCount: is.own.length, added: is.own.slice(0, auditLimits.rules) }),
     ...(was.own.length > 0 && { removedCount: was.own.length, removed: was.own.slice(0, auditLimits.rules) }),
-    ...(!isDeepStrictEqual(was.shared, is.shared) && { reordered: true }),
+    ...(!isEqual(was.shared, is.shared) && { reordered: true }),
   }
 }
 
 /** Splits `rules` into those that `others` also has, and its own with their positions. */
 function compare(rules: readonly SourceRule[], others: readonly SourceRule[]) {
-  const unmatched = [...others]
-  const shared: SourceRule[] = []
+  const unmatched = others.map((rule) => JSON.stringify(rule))
+  const shared: string[] = []
   const own: object[] = []
   for (const [index, rule] of rules.entries()) {
-    const match = unmatched.findIndex((other) => isDeepStrictEqual(other, rule))
-    const isLong = JSON.stringify(rule).length > auditLimits.ruleLength
+    const json = JSON.stringify(rule)
+    const match = unmatched.indexOf(json)
+    const isLong = json.length > auditLimits.ruleLength
     if (match >= 0) shared.push(...unmatched.splice(match, 1))
     else own.push({ position: index + 1, ...rule, ...(isLong && { when: '(too long to record)' }) })
   }
