@@ -37,6 +37,10 @@ export async function ruleWarnings(
     warnings.push(
       "This rule has no --key, so it clears only a fault that the sender's own key or MQTT topic names. Otherwise, give it the same --key as the rule that rings.",
     )
+  if (rule.readings && rule.key === undefined)
+    warnings.push(
+      "This rule has no --key, so a changed text is a reading only if the sender's own key names the fault.",
+    )
   return warnings
 }
 
