@@ -105,6 +105,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   line: 'reference/edge-queue#what-works-during-an-outage',
   'link-file-quota': 'operating/slow-links#limit-bandwidth',
   'link-quota': 'operating/slow-links#limit-bandwidth',
+  'node-downtime': 'operating/monitoring#notifications',
   'node-unreachable': 'operating/cluster#check-the-status',
   'peer-key': 'operating/cluster#replace-a-node',
   'program-unassigned': 'operating/integrations#assigned-channels',

@@ -34,6 +34,7 @@ const readers: Record<string, string> = {
   'services/network/discovery/beacon-receiver.ts': 'durations',
   'services/network/discovery/mdns.ts': 'durations',
   'services/network/site-certificate/acme/retry-after.ts': 'turns an outside server’s date into a delay',
+  'services/operations/alerts/downtime.ts': 'measures downtime by the uptime',
   'services/audit/segments.ts': 'dates an alert',
   'services/operations/updates/update-run.ts': 'ages of files',
   'services/operations/backup/machine-sticks.ts': 'how long root takes',

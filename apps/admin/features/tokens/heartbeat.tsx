@@ -25,6 +25,7 @@ const states = {
   waiting: { status: 'pending', text: t`Waiting for a beat` },
   healthy: { status: 'ok', text: t`Healthy` },
   missing: { status: 'alert', text: t`Missing` },
+  failed: { status: 'alert', text: t`Failed` },
   paused: { status: 'offline', text: t`Paused` },
   unknown: { status: 'warning', text: t`Site disconnected` },
 } as const satisfies Record<HeartbeatView['state'], object>

@@ -44,6 +44,7 @@ test('only these files pass on a text from elsewhere; add the origin of a new on
     'services/cluster/processes/process-link.ts',
     'services/cluster/time/timekeeper.ts',
     'services/devices/registry/offline-alerts.ts',
+    'services/operations/alerts/notifier.ts',
     'services/operations/alerts/site-notifier.ts',
     'services/operations/backup/protection-alerts.ts',
     'services/operations/node-logs/read-log.ts',
@@ -96,6 +97,13 @@ const escalation = `escalation-${'a'.repeat(43)}`
 
 test.each([
   ['a posted alert', `alert-${'0'.repeat(32)}`, alert, germanAlert],
+  [
+    'an alert from the spool',
+    `alert-${'0'.repeat(32)}`,
+    `${alert}\n[Delayed.]`,
+    `${germanAlert}\n[Delayed.]`,
+  ],
+  ['an outage of 0.4.0', `outage-${'0'.repeat(24)}-000000001`, alert, germanAlert],
   ['the same text from a program', 'alert-7', alert, alert],
   [
     'an escalated alert',

@@ -51,6 +51,7 @@ export const staffSources = [
   'services/devices/registry/offline-alerts',
   'services/operations/alerts/{delivery,edge-report,mail/problems}',
   'services/operations/alerts/notification#paragraph',
+  'services/operations/alerts/notification#moreText',
   'services/operations/alerts/rules#text',
   'services/{operations/alerts/{tls-peers,mail/smtp},audit/forwarding/deliver,identity/ldap/connection}#noun',
   'services/operations/backup/protection-alerts',

@@ -8,6 +8,7 @@ import type { Secret } from '../config/secrets.ts'
 import type { Clock } from '../platform/clock.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { TimeSlices } from '../platform/time-slices.ts'
+import type { HeartbeatAlarms } from '../services/alarms/heartbeats/heartbeat-alarms.ts'
 import type { Submitter } from '../services/alarms/intake/submit.ts'
 import type { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import type { Files } from '../services/files/files.ts'
@@ -61,6 +62,8 @@ export interface Credentials {
   path: string
   /** The Origin header, to which a failover token is bound. */
   pageOrigin?: string | undefined
+  /** Of a request to the heartbeat URL, of which only a success is a beat. Every other request of a program is one. */
+  signal?: 'success' | 'failure' | 'progress'
 }
 
 export interface Readiness {
@@ -134,6 +137,8 @@ export interface HttpDependencies {
   pagerFeed?: PagerFeed
   /** Absent in a worker process and at a gateway, which have no spool. */
   submitter?: Pick<Submitter, 'submit'>
+  /** Absent where `submitter` is. */
+  heartbeatAlarms?: Pick<HeartbeatAlarms, 'canRing' | 'failed' | 'succeeded'>
   /** An edge node's file cache. */
   site?: SiteFiles
   /** Takes over a WebSocket of the client protocol. */

@@ -69,6 +69,7 @@ export interface WebRoutes
     | 'site'
     | 'pagerFeed'
     | 'submitter'
+    | 'heartbeatAlarms'
     | 'home'
     | 'isSiteMember'
   > {
@@ -197,7 +198,9 @@ export class Web implements Part {
         const why = closed()
         if (why !== null) throw keptOut(why)
         presence.seen(caller.personId, caller.deviceId)
-        this.#o.heartbeats.heard(caller.personId, caller.remote)
+        const { signal } = credentials
+        if (signal === undefined || signal === 'success')
+          this.#o.heartbeats.heard(caller.personId, caller.remote, { isSuccess: signal === 'success' })
         return caller
       },
       lapseOf: (caller) => sessions.judge(caller)?.error ?? null,

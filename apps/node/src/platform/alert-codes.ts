@@ -198,8 +198,9 @@ export const alertCodes = [
     action: '[Add a shift or an override](../using/duty.md).',
   },
   {
-    codes: ['duty-unreachable'],
-    cause: 'A person who is on duty now or within 1 hour has no connected pager or chat.',
+    codes: ['duty-unreachable:ROLE', 'duty-unreachable:ROLE:PERSON_ID'],
+    cause:
+      'A person who is on duty now or within 1 hour has no connected pager or chat. Each current holder has their own alert, and only that rings.',
     action: 'Call the person, or [let someone else take the role](../using/duty.md).',
   },
   {
@@ -275,9 +276,9 @@ export const alertCodes = [
     action: "Look up the [reason](../operating/equipment.md#dropped-input) in the node's log.",
   },
   {
-    codes: ['input-unknown-sender'],
+    codes: ['input-unknown-sender', 'input-unknown-sender:ADDRESS'],
     cause:
-      'In the last 24 hours, input came from an address that no program has. It names up to 20 addresses.',
+      'In the last 24 hours, input came from an address that no program has. It names up to 20 addresses. The first 5 have their own alert, and the rest share `:others`.',
     action:
       "Assign the address to the [device's program](../operating/equipment.md), which clears it, or block the sender.",
   },
@@ -304,6 +305,13 @@ export const alertCodes = [
     cause: "A scraper on the node's machine was refused at `/metrics`.",
     action:
       'Give the scraper a [metrics token](../operating/monitoring.md#metrics). Clears at the next successful scrape, or after 15 minutes without a refusal.',
+  },
+  {
+    codes: ['node-downtime:TIME'],
+    cause:
+      'The node was down for 30 s after a crash or power failure, for 2 minutes after a shutdown, or for an unknown time because its clock is wrong. Alarms that were sent to it meanwhile may be lost.',
+    action:
+      'Check the equipment for missed alarms. Clears after 24 hours, or when a later downtime replaces it.',
   },
   {
     codes: ['node-unreachable'],

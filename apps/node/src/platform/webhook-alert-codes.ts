@@ -36,8 +36,9 @@ export const webhookAlertCodes = [
       "Check the receiver and its certificate; the leader's alert names the error. Revoke the token if the webhook is obsolete.",
   },
   {
-    codes: ['webhook-unknown-token'],
-    cause: 'This node refused a post with a revoked or unknown token.',
+    codes: ['webhook-unknown-token', 'webhook-unknown-token:ADDRESS'],
+    cause:
+      'This node refused a post with a revoked or unknown token. The first 5 senders have their own alert, and the rest share `:others`.',
     action: 'Give the sender a valid token, or stop it. Clears after 24 hours.',
   },
 ] as const

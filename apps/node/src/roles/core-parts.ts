@@ -48,6 +48,7 @@ import type { edgesParts } from '../services/network/edges/edges-parts.ts'
 import { siteCertificateParts } from '../services/network/site-certificate/parts.ts'
 import { AlertsService } from '../services/operations/alerts/alerts.ts'
 import { CertificateExpiry } from '../services/operations/alerts/certificate-expiry.ts'
+import { Downtime } from '../services/operations/alerts/downtime.ts'
 import { type Backups, backupsPart } from '../services/operations/backup/backups.ts'
 import { machinePart } from '../services/operations/machine/machine-part.ts'
 import { nodeConfigPart } from '../services/operations/node-config/node-config.ts'
@@ -68,6 +69,7 @@ interface RoleParts {
   backups: Backups
   pagerFeed: PagerFeed
   intake: Intake
+  heartbeatAlarms: Part
   edges: ReturnType<typeof edgesParts>['edges']
   isReachable: (nodeId: string) => boolean
 }
@@ -76,7 +78,7 @@ interface RoleParts {
 export function coreParts(
   shared: ReturnType<typeof sharedServices>,
   options: NodeRoleOptions,
-  { lost, files, fileCopies, backups, pagerFeed, intake, edges, isReachable }: RoleParts,
+  { lost, files, fileCopies, backups, pagerFeed, intake, heartbeatAlarms, edges, isReachable }: RoleParts,
 ): (Part | false)[] {
   const { core } = shared
   const nodeConfig = nodeConfigPart(shared, intake)
@@ -108,7 +110,6 @@ export function coreParts(
     new NodeRestart(shared, options),
     nodeSecurityPart(shared, () => nodeNetwork(shared), shared.proposer),
     new SecurityService(shared),
-    new AlertsService({ ...shared, edges: edges.registry, isReachable }),
     new CertificateExpiry(shared),
     ...siteCertificateParts(shared, 'core'),
     shared.use,
@@ -128,6 +129,9 @@ export function coreParts(
     files,
     fileCopies,
     intake,
+    heartbeatAlarms,
+    new Downtime(shared),
+    new AlertsService({ ...shared, edges: edges.registry, faults: intake.faults, isReachable }),
     new EquipmentService(shared),
     importsPart({ ...shared, files }),
     nodeConfig,

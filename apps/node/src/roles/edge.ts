@@ -15,6 +15,7 @@ import { ReadyNodes } from '../http/server/ready-nodes.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
 import { DutyService } from '../services/alarms/duty/duty-service.ts'
+import { HeartbeatAlarms } from '../services/alarms/heartbeats/heartbeat-alarms.ts'
 import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
 import { siteIntake } from '../services/alarms/intake/site-intake.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
@@ -42,6 +43,7 @@ import { Announced } from '../services/network/discovery/announced.ts'
 import { EdgeTrust } from '../services/network/enrolment/edge-trust.ts'
 import { siteCertificateParts } from '../services/network/site-certificate/parts.ts'
 import { EdgeWays } from '../services/network/topology/edge-ways.ts'
+import { Downtime } from '../services/operations/alerts/downtime.ts'
 import { edgeAlertsPart } from '../services/operations/alerts/edge-alerts.ts'
 import { defineNodeFolders } from '../services/operations/backup/targets/node-folder.ts'
 import { edgeMachinePart } from '../services/operations/machine/machine-part.ts'
@@ -131,8 +133,14 @@ export async function edge(
     onSignIn: isGateway ? null : edgeSignIns(core, log, shared.nodeCalls),
   })
   const alarms = site && siteIntake({ ...shared, uploads: site.uploads })
+  const faults = alarms?.intake.faults ?? null
+  const heartbeatAlarms = faults !== null && new HeartbeatAlarms({ ...shared, faults })
   if (isGateway) warnOfInputs(config, logger, 'gateway')
-  const routes = { ...alarms?.routes, ...(site && { site, files: site }) }
+  const routes = {
+    ...alarms?.routes,
+    ...(heartbeatAlarms && { heartbeatAlarms }),
+    ...(site && { site, files: site }),
+  }
   const pagerFeed = new PagerFeed(shared, { log, quota })
   const web: Web = new Web(shared, { pagerFeed, listeningSockets, home: requests, ...routes })
   defineNodeFolders(shared)
@@ -171,6 +179,7 @@ export async function edge(
     shared.unstored,
     pagerFeed,
     ...(alarms?.parts ?? []),
+    heartbeatAlarms,
     fileListPart(core),
     site !== null && site,
     nodeConfig,
@@ -186,7 +195,8 @@ export async function edge(
     new EdgeWays({ clock, authorities, kind: 'edge', edgeId, line: log, members }),
     line,
     isGateway && coreNodes,
-    edgeAlertsPart(shared, log),
+    !isGateway && new Downtime(shared),
+    edgeAlertsPart({ ...shared, faults }, log),
     { name: 'link-quotas', jobs: [quotaAlertsJob(shared, () => [{ site: null, usage: log.usage }])] },
     updater,
     edgeCallsPart(shared, log),

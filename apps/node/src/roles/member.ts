@@ -12,6 +12,7 @@ import { makeAuthority } from '../data/authority.ts'
 import type { Membership } from '../data/membership.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { HeartbeatAlarms } from '../services/alarms/heartbeats/heartbeat-alarms.ts'
 import { Intake } from '../services/alarms/intake/intake.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { addressRepair } from '../services/cluster/bootstrap/address-repair.ts'
@@ -105,8 +106,17 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
       (id) => id !== folder.identity.nodeId && !cluster.attendance.isThere(id),
     )
   const intake = new Intake({ ...shared, uploads: files.nodeUploads, hasAbsentMember })
-  const { submitter } = intake
-  const web: Web = new Web(shared, { pagerFeed, submitter, listeningSockets, files, backups, edges })
+  const { submitter, faults } = intake
+  const heartbeatAlarms = new HeartbeatAlarms({ ...shared, faults })
+  const web: Web = new Web(shared, {
+    pagerFeed,
+    submitter,
+    heartbeatAlarms,
+    listeningSockets,
+    files,
+    backups,
+    edges,
+  })
   const pace = () => shared.overview.pace.latest
   const service = new MemberCluster({ ...shared, cluster, startedAt: clock.now(), pace, restart })
   const others = (hostHeader?: string) =>
@@ -126,6 +136,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
       backups,
       pagerFeed,
       intake,
+      heartbeatAlarms,
       edges,
       fileCopies,
       isReachable,

@@ -106,7 +106,7 @@ export function sharedServices(
     ...core,
     standing,
     closed,
-    conversations: messaging.conversations,
+    liveAlarms,
     edgeId: edgeId ?? null,
     isWorker: isWorker ?? false,
   })

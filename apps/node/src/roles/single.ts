@@ -6,6 +6,7 @@ import { holdsPart } from '../gateway/node-notices.ts'
 import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { HeartbeatAlarms } from '../services/alarms/heartbeats/heartbeat-alarms.ts'
 import { Intake } from '../services/alarms/intake/intake.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { Bootstrap } from '../services/cluster/bootstrap/bootstrap.ts'
@@ -77,10 +78,12 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
   const processes = processesPart(shared, copies)
   const pagerFeed = new PagerFeed(shared)
   const intake = new Intake({ ...shared, uploads: files.nodeUploads })
-  const { submitter } = intake
+  const { submitter, faults } = intake
+  const heartbeatAlarms = new HeartbeatAlarms({ ...shared, faults })
   const web: Web = new Web(shared, {
     pagerFeed,
     submitter,
+    heartbeatAlarms,
     listeningSockets,
     files,
     backups,
@@ -95,6 +98,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
       backups,
       pagerFeed,
       intake,
+      heartbeatAlarms,
       edges,
       fileCopies: false,
       isReachable: () => true,

@@ -8,6 +8,7 @@ import { perform } from '../../src/services/alarms/runtime/runtime-fixture.ts'
 import { cutLink, startEdge } from '../edge-harness.ts'
 import { eventually, startNode, type TestNode } from '../harness.ts'
 import { Volume } from '../volume.ts'
+import { beat, create, events } from './heartbeat-steps.ts'
 
 /** 2 ringing rules: for the channel `local`, which the site replicates, and for `central`. */
 async function startSite(options: { dataDir?: string } = {}) {
@@ -41,14 +42,21 @@ test('a full disk rings at a disconnected site and is stored once; a quota delay
   const { core, edge, client, local, central, posts } = site
   const severe = async (channel: string) =>
     (await posts(channel, 'disk')).filter((word) => word !== 'Warning')
+  const job = await create(core, 'job', [local], 600_000)
+  const pump = await create(core, 'pump', [local])
+  for (const token of [job, pump]) await expect.poll(() => beat(edge.node, token)).toBe(200)
   await cutLink(edge)
   volume.fill(0)
   await client.next('alarm', ({ alarm }) => alarm.text.startsWith('Alert: disk on pier'))
+  expect(await beat(edge.node, job, '/fail')).toBe(507)
+  for (const word of ['failed: job', 'missing: pump'])
+    await client.next('unstored', (frame) => JSON.stringify(frame).includes(word))
   edge.line.repair()
   await expect.poll(() => severe(central)).toEqual(['Alert'])
   volume.clear()
   await expect.poll(() => severe(local)).toEqual(['Alert', 'Resolved'])
   expect(await site.openAlarm(core, 'disk')).toBeUndefined()
+  expect((await events(core, core.owner, local, 2)).sort()).toEqual(['failed job', 'missing pump'])
 
   const { edges, nodeLogs } = core.owner.api
   await client.say(local, randomBytes(3000).toString('hex'))

@@ -6,9 +6,15 @@ import { eventually, type Person, type TestNode } from '../harness.ts'
 export const create = async ({ owner }: TestNode, name: string, channels: string[], expectEveryMs = 10_000) =>
   (await owner.api.tokens.create.mutate({ name, channels, can: ['post'], expectEveryMs })).token
 
-export async function beat({ url, ca }: TestNode, token: string): Promise<number> {
+export async function beat(
+  { url, ca }: TestNode,
+  token: string,
+  signal = '',
+  body?: string,
+): Promise<number> {
   using fetch = createNodeFetch({ ca })
-  return (await fetch(heartbeatUrl(url, token), { method: 'GET', headers: {} })).status
+  const request = body === undefined ? { method: 'GET' } : { method: 'POST', body }
+  return (await fetch(heartbeatUrl(url, token) + signal, { ...request, headers: {} })).status
 }
 
 export function keepBeating(node: TestNode, token: string): Disposable {

@@ -23,7 +23,7 @@ import { Phone } from '../pager-client.ts'
 import { sharedNode } from '../shared-facility.ts'
 import { repoRoot } from '../source-files.ts'
 import { caFile, terminal } from '../terminal.ts'
-import { beat, create, untilView } from './heartbeat-steps.ts'
+import { beat, create, events, untilView } from './heartbeat-steps.ts'
 
 const run = promisify(execFile)
 const syslogPort = await freePort()
@@ -123,6 +123,11 @@ test('the command sets heartbeats, and every kind of sender beats', async () => 
     await send(await create(node, name, [channel], 600_000))
     await untilView(node, owner, name, 'healthy')
   }
+  const job = await create(node, 'job', [channel], 600_000)
+  await expect.poll(() => beat(gateway, job, '/fail', 'No tape')).toBe(200)
+  await untilView(node, owner, 'job', 'failed')
+  await beat(gateway, job)
+  expect(await events(node, owner, channel, 2)).toEqual(['failed job', 'restored job'])
   expect([await beat(node, 'wrong'), await beat(node, owner.token)]).toEqual([401, 403])
   await expect(
     owner.api.tokens.create.mutate({

@@ -4,6 +4,8 @@ const unitMs = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 7 * 86_400_
 
 export const heartbeatIntervalMs = { min: 10 * unitMs.s, max: 35 * unitMs.d } as const
 export const heartbeatAlarmKey = 'holdfast-heartbeat'
+/** The key of the alarm about a failed run. */
+export const heartbeatFailureKey = 'holdfast-heartbeat-failure'
 export const heartbeatPath = '/api/v1/heartbeat'
 
 /** A request to this URL records a beat without posting. */
@@ -20,9 +22,9 @@ export interface HeartbeatView {
   expectEveryMs: number
   /**
    * `waiting`: for the first beat, or for the first one after a node's downtime. `paused`: the program is suspended or its tokens are
-   * revoked. `unknown`: its site is disconnected.
+   * revoked. `unknown`: its site is disconnected. `failed`: its latest run has reported a failure.
    */
-  state: 'waiting' | 'healthy' | 'missing' | 'paused' | 'unknown'
+  state: 'waiting' | 'healthy' | 'missing' | 'failed' | 'paused' | 'unknown'
   /** Null: none is known. A site's beats appear up to 1 minute late. */
   lastBeatAt: number | null
   /** The name of the edge node that monitors it; null: the core does. */

@@ -76,6 +76,7 @@ const titles: Record<string, string> = {
   'pager-forwarding': t`Pager forwarding`,
   'path-tests': t`Network path tests`,
   heartbeats: t`Heartbeat monitoring`,
+  uptime: t`Recording the node’s uptime`,
   'heartbeat-alarms': t`Heartbeat alarms`,
   'heartbeat-state': t`Saving heartbeats`,
   'program-alerts': t`Program and token alerts`,

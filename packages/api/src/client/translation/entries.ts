@@ -18,8 +18,11 @@ interface ResolvedOrigin extends TextOrigin {
 }
 
 const escalationId = /^escalation-[\w-]{43}$/
-const alertId = /^alert-([\da-f]{32}|m_\w+)$/
-const heartbeatId = /^holdfast-heartbeat-\d+-\d+(-clear)?$/
+/** 0.4.0 numbered the IDs of outages and heartbeats. */
+const alertId = /^(alert-([\da-f]{32}|m_\w+)|outage-[\da-f]{24}-\d+(-clear)?)$/
+const heartbeatId = /^holdfast-heartbeat-([\da-f]{32}|\d+-\d+(-clear)?)$/
+/** A remark that the node adds to a report from its spool. */
+const note = /^\[.*\]$/
 const addedId = /^added(-\d+){2,}$/
 const addedText = /^(Joined by|By) the role .* reads from here on\.$/
 const maxLines = 200
@@ -38,7 +41,7 @@ function isServerWritten(text: string, { id = '', kind, sender }: ResolvedOrigin
 function translateLines(text: string, translate: Translate): string | null {
   const lines: string[] = []
   for (const line of text.split('\n')) {
-    const translated = line && translate(line)
+    const translated = line && (translate(line) ?? (note.test(line) ? line : null))
     if (translated === null || lines.push(translated) > maxLines) return null
   }
   return lines.join('\n')
@@ -63,6 +66,8 @@ function translateEscalation(text: string, translate: Translate): string | null 
 /** Returns the text of users and equipment, and any text with an unknown sentence, unchanged. */
 export function translateEntry(text: string, origin: ResolvedOrigin, translate: Translate): string {
   if (!isServerWritten(text, origin)) return text
+  // The lines after the first are the program's own message.
+  if (heartbeatId.test(origin.id ?? '')) return text.replace(/^.+/, (line) => translate(line) ?? line)
   return (escalationId.test(origin.id ?? '') ? translateEscalation : translateLines)(text, translate) ?? text
 }
 

@@ -59,9 +59,16 @@ function* findings(
         : `Nobody is planned for the duty role "${name}" from ${start}. Add a shift or an override.`
     yield { level: 'warning', code: `duty-gap:${handle}`, message }
   }
-  const names = warnings
-    .flatMap((each) => (each.kind === 'unreachable' ? each.person.displayName : []))
-    .join(', ')
+  const unreachable = warnings.filter((each) => each.kind === 'unreachable')
+  // An acknowledged alert about one holder must not hide the next.
+  for (const { person, from } of unreachable)
+    if (from === null)
+      yield {
+        level: 'warning',
+        code: `duty-unreachable:${handle}:${person.id}`,
+        message: `${person.displayName} holds the duty role "${name}" now, and has no connected pager or chat.`,
+      }
+  const names = unreachable.map(({ person }) => person.displayName).join(', ')
   if (names !== '')
     yield {
       level: 'warning',

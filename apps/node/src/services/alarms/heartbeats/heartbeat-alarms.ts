@@ -1,175 +1,265 @@
+import type { AckRequest } from '@holdfast/api/contract/alarm-state'
+import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
-import type { OperationFrame } from '@holdfast/api/contract/operations'
-import type Database from 'better-sqlite3'
+import { heartbeatAlarmKey, heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
+import { defaultDeadlineMs } from '@holdfast/api/contract/source-rules'
+import type { Listeners } from '../../../data/changes.ts'
+import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { Log } from '../../../log/log.ts'
-import { may } from '../../../state/conversation.ts'
-import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import { Job } from '../../../platform/jobs/job.ts'
+import { senderIdOf } from '../../../state/alarms/alarm.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { isServedAt } from '../../../state/edge-scope.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
-import { assignedChannels } from '../../../state/program-channels.ts'
-import type { Conversations, OutgoingMessage } from '../../messaging/messages/conversations.ts'
-import { alarmText, restoredText, unmonitoredText } from './heartbeat-text.ts'
-import { isOverdue, noSilence, versionDigits } from './watch.ts'
-import type { WatchExchange } from './watch-exchange.ts'
-import type { Watched, WatchTable, WatchTableOptions } from './watch-table.ts'
+import type { Conversations } from '../../messaging/messages/conversations.ts'
+import {
+  type FaultState,
+  isActive,
+  messageIdOf,
+  type NodeFault,
+  type NodeFaults,
+} from '../intake/node-faults.ts'
+import { alarmText, failedText, restoredText, succeededText, unmonitoredText } from './heartbeat-text.ts'
+import { faultOf, type Heartbeats, versionOf } from './heartbeats.ts'
+import { failureText, isOverdue, noSilence } from './watch.ts'
+import type { Watched } from './watch-table.ts'
 
-/** For a program without an alarm rule. */
-const defaultDeadlineMs = 5 * 60_000
-const clearSuffix = '-clear'
+const postEveryMs = 500
 
-export interface HeartbeatAlarmsOptions extends Pick<WatchTableOptions, 'directory'> {
-  db: Database.Database
+export interface HeartbeatAlarmsOptions {
+  directory: Directory
+  clock: Pick<Clock, 'now'>
   log: Pick<Log, 'readIndex'>
-  standing: Pick<Standing, 'home'>
+  standing: Pick<Standing, 'home' | 'leads'>
   conversations: Pick<Conversations, 'perform'>
+  heartbeats: Pick<Heartbeats, 'table' | 'exchange' | 'changed' | 'isObserving' | 'isRaised'>
+  faults: NodeFaults
 }
 
-type Post = Pick<OutgoingMessage, 'id' | 'body' | 'ack' | 'occurrence' | 'allClear'>
+export interface FailedRun {
+  exitStatus: number | null
+  message: string
+}
 
-const prefixOf = (channelNo: number): string => `${heartbeatAlarmKey}-${channelNo}-`
-/** A channel's IDs sort in the order of their events. */
-const alarmIdOf = ({ no }: ChannelRecord, version: number): string =>
-  prefixOf(no) + String(version).padStart(versionDigits, '0')
+type Post = () => Promise<unknown>
 
-/** Posts the alarms and all-clears by which the channels differ from the watches. */
-export class HeartbeatAlarms {
+/** Posts the alarms and all-clears by which the channels differ from the watches, and those of a program's own reports. */
+export class HeartbeatAlarms implements Part {
+  readonly name = 'heartbeat-alarms'
+  readonly jobs = [
+    new Job({ name: 'heartbeat-alarms', everyMs: postEveryMs, alertLevel: 'alert', run: () => this.#post() }),
+  ]
+  readonly committed: Listeners = {
+    // Another node may have posted, or someone may have deleted an alarm.
+    alarm: (ids) => {
+      for (const id of ids) this.#recheck(senderIdOf({ id }))
+    },
+    // Retention removes a taken alarm without naming it.
+    expired: () => {
+      for (const id of this.#missing) this.#recheck(id)
+    },
+    branch: () => this.#recheckAll(),
+    provisionalEnded: () => this.#recheckAll(),
+  }
   readonly #o: HeartbeatAlarmsOptions
-  readonly #table: WatchTable
-  readonly #exchange: Pick<WatchExchange, 'report'>
-  readonly #greatestId: Database.Statement<[number, string, string], { id: string | null }>
-  /** A site's last client ID by program and channel number, which its replica may lack. */
-  readonly #queued = new Map<string, string>()
+  /** IDs of the overdue programs. */
+  readonly #missing = new Set<string>()
+  /** By ID, the names of the monitored programs that may post nowhere. */
+  readonly #withoutChannel = new Map<string, string>()
 
-  constructor(options: HeartbeatAlarmsOptions, table: WatchTable, exchange: Pick<WatchExchange, 'report'>) {
+  constructor(options: HeartbeatAlarmsOptions) {
     this.#o = options
-    this.#table = table
-    this.#exchange = exchange
-    this.#greatestId = options.db.prepare(
-      'SELECT max(clientId) AS id FROM message WHERE sender = ? AND clientId BETWEEN ? AND ?',
-    )
   }
 
-  async loadQueued(): Promise<void> {
-    if (this.#table.all().length === 0) return
-    const queue = (await this.#o.standing.home?.pending(Number.MAX_SAFE_INTEGER)) ?? []
-    for (const { personNo, channelNo, clientId } of queue)
-      if (clientId.startsWith(prefixOf(channelNo))) this.#queued.set(`${personNo} ${channelNo}`, clientId)
+  /** Includes the programs whose heartbeat was removed while their alarm was active. */
+  start(): void {
+    this.#recheckAll()
   }
 
-  /** Whether the current silence has an alarm. */
-  isRaised({ program, watch }: Watched): boolean {
-    return this.#channelsOf(program).some((channel) => {
-      const last = this.#lastAlarm(program, channel)
-      return last !== null && !last.isCleared && last.version >= watch.version
-    })
+  /** Whether this node has a channel in which the program's failure can ring. */
+  canRing(programId: string): boolean {
+    const program = this.#o.directory.people.get(programId)
+    return program !== undefined && this.#o.heartbeats.table.channelsOf(program).length > 0
+  }
+
+  /** Rings for a failed run. @throws HoldfastError unless it is stored; after a 5xx, it is in the spool */
+  async failed(caller: Caller, { exitStatus, message }: FailedRun): Promise<void> {
+    const { heartbeats, faults, clock } = this.#o
+    const { program, own } = this.#failuresOf(caller)
+    if (own.length === 0)
+      throw new HoldfastError('forbidden', 'This program has no channel in which it may post its failure.')
+    const text = failureText(failedText(program.displayName, exitStatus), message)
+    const watched = heartbeats.table.get(program.id)
+    const { failure: known, succeededAt = 0 } = watched?.watch ?? {}
+    const states = own.map((fault) => faults.stateOf(fault))
+    const isUnanswered = (state: FaultState | undefined) =>
+      (state?.status === 'waiting' || state?.status === 'ringing') && versionOf(state) === known?.at
+    // A retry changes nothing while nobody has acknowledged the same text.
+    const at =
+      known?.text === text && states.every(isUnanswered)
+        ? known.at
+        : Math.max(
+            Math.floor(clock.now()),
+            1 + Math.max(succeededAt, known?.at ?? 0, ...states.map(versionOf)),
+          )
+    // A failure shows that the sender is alive, but it must not clear the alarm about its silence.
+    if (watched) heartbeats.exchange.failed(watched, { at, text }, !heartbeats.isRaised(watched))
+    const ack = this.#ackOf(program)
+    const delays = await all(own.map((fault) => () => faults.raise(fault, text, ack, String(at))))
+    const delay = delays.find((each) => each !== null)
+    if (delay) throw delay
+    if (own.some((fault) => faults.stateOf(fault)?.status === 'waiting'))
+      throw new HoldfastError('busy', 'The failure is waiting in the spool. Try again, or try another node.')
+  }
+
+  /** Clears the alarms of a failed run. @throws if an all-clear is neither stored nor spooled */
+  async succeeded(caller: Caller): Promise<void> {
+    const { program, own } = this.#failuresOf(caller)
+    await all(own.map((fault) => () => this.#o.faults.clear(fault, succeededText(program.displayName))))
+  }
+
+  #failuresOf(caller: Caller): { program: PersonRecord; own: NodeFault[] } {
+    const { directory, heartbeats } = this.#o
+    const program = directory.people.get(caller.personId)
+    if (program === undefined) throw new HoldfastError('session-ended', 'This program no longer exists.')
+    const channels = heartbeats.table.channelsOf(program)
+    return {
+      program,
+      own: channels.map((each) => ({ ...faultOf(program, each, heartbeatFailureKey), caller })),
+    }
+  }
+
+  #recheck(id: string): void {
+    if (this.#o.directory.settings.has(`heartbeat.${id}`)) this.#o.heartbeats.changed.add(id)
+  }
+
+  #recheckAll(): void {
+    for (const { id } of this.#o.directory.programs()) this.#recheck(id)
   }
 
   /** @throws the first failure, after trying every program */
-  async post(): Promise<void> {
-    const { log, standing } = this.#o
-    if (this.#due().length > 0) {
+  async #post(): Promise<void> {
+    const { heartbeats, log, standing } = this.#o
+    const { changed } = heartbeats
+    if (!heartbeats.isObserving || (standing.home === null && !standing.leads())) return
+    for (const id of changed) if (this.#due(id).length === 0) changed.delete(id)
+    if (changed.size > 0) {
       // A leader that has just been isolated no longer hears the other members' beats.
       if (standing.home === null) await log.readIndex()
-      const results = await Promise.allSettled(this.#due().map((due) => this.#send(...due)))
-      for (const result of results) if (result.status === 'rejected') throw result.reason
+      const ids = [...changed]
+      changed.clear()
+      await all(
+        ids.map((id) => async () => {
+          await all(this.#due(id)).catch((error: unknown) => {
+            changed.add(id)
+            throw error
+          })
+        }),
+      )
     }
-    if (standing.home !== null) return
-    for (const { program } of this.#table.all())
-      if (!this.#table.isPaused(program) && this.#channelsOf(program).length === 0)
-        throw new Error(`The program ${program.name} has a heartbeat, but no channel in which it may post`)
+    const [name] = this.#withoutChannel.values()
+    if (name !== undefined)
+      throw new Error(`The program ${name} has a heartbeat, but no channel in which it may post`)
   }
 
-  #due(): [PersonRecord, ChannelRecord, Post][] {
-    const { directory, standing } = this.#o
-    const due: [PersonRecord, ChannelRecord, Post][] = []
-    for (const program of directory.programs()) {
-      if (program.status !== 'active' || !directory.settings.has(`heartbeat.${program.id}`)) continue
-      const watched = this.#table.isPaused(program) ? undefined : this.#table.get(program.id)
-      if (standing.home !== null && !(watched && this.#table.isMonitoredHere(watched))) continue
-      for (const channel of this.#channelsOf(program)) {
-        const post = this.#dueIn(channel, program, watched)
-        if (post !== null) due.push([program, channel, post])
-      }
-    }
-    return due
-  }
-
-  #dueIn(channel: ChannelRecord, program: PersonRecord, watched: Watched | undefined): Post | null {
-    const last = this.#lastAlarm(program, channel)
-    const ending = (fields: Pick<Post, 'body' | 'allClear'>): Post | null =>
-      last?.isCleared === false ? { id: alarmIdOf(channel, last.version) + clearSuffix, ...fields } : null
-    if (watched === undefined) return ending({ body: unmonitoredText(program.displayName) })
-    const { watch, everyMs } = watched
-    const storedVersion = last === null ? 0 : last.version + Number(last.isCleared)
-    if (storedVersion > watch.version) {
-      // The channel proves a beat that this node has missed, for example before a restore.
-      Object.assign(watch, noSilence, { version: storedVersion, beatAt: null })
-      this.#exchange.report(watch)
-    }
-    if (last?.version === watch.version) return null
-    if (!isOverdue(watch, everyMs)) return ending({ body: restoredText(program.displayName), allClear: true })
-    const { directory } = this.#o
-    const site = this.#table.siteOf(watched)
-    if (site && isServedAt(directory, site, channel)) return null
-    const withinMs = directory.settings.get(`alarms.rule.${program.id}`)?.ack.withinMs ?? defaultDeadlineMs
-    return {
-      id: alarmIdOf(channel, watch.version),
-      body: alarmText(program.displayName, everyMs, watch.beatAt),
-      ack: { withinMs, from: 'any' },
-      occurrence: String(watch.version),
-    }
-  }
-
-  #lastAlarm(program: PersonRecord, channel: ChannelRecord): { version: number; isCleared: boolean } | null {
-    const prefix = prefixOf(channel.no)
-    const stored = this.#greatestId.get(program.no, `${prefix}0`, `${prefix}9`)?.id ?? ''
-    const queued = this.#queued.get(`${program.no} ${channel.no}`) ?? ''
-    const [, id = ''] = [queued, stored].sort()
-    const version = Number.parseInt(id.slice(prefix.length, prefix.length + versionDigits), 10)
-    return Number.isNaN(version) ? null : { version, isCleared: id.endsWith(clearSuffix) }
-  }
-
-  #channelsOf(program: PersonRecord): ChannelRecord[] {
-    return assignedChannels(this.#o.directory, program).filter((channel) => may('send', channel, program))
-  }
-
-  async #send(program: PersonRecord, channel: ChannelRecord, post: Post): Promise<void> {
-    const isUnmonitored = post.ack === undefined && !post.allClear
-    if (isUnmonitored) await this.#withdraw(program, channel, post.id.slice(0, -clearSuffix.length))
-    await this.#perform(program, {
-      ...post,
-      t: 'send',
-      channel: channel.id,
-      ...(!isUnmonitored && { alarmKey: heartbeatAlarmKey }),
+  #due(id: string): Post[] {
+    const { directory, standing, heartbeats } = this.#o
+    const { table } = heartbeats
+    this.#missing.delete(id)
+    this.#withoutChannel.delete(id)
+    const program = directory.people.get(id)
+    if (program?.status !== 'active') return []
+    const watched = table.isPaused(program) ? undefined : table.get(id)
+    if (standing.home !== null && !(watched && table.isMonitoredHere(watched))) return []
+    const channels = table.channelsOf(program)
+    if (watched === undefined) return channels.flatMap((channel) => this.#withdrawal(program, channel) ?? [])
+    if (standing.home === null && channels.length === 0) this.#withoutChannel.set(id, program.name)
+    if (isOverdue(watched.watch, watched.everyMs)) this.#missing.add(id)
+    const site = table.siteOf(watched)
+    return channels.flatMap((channel) => {
+      const ringsHere = !(site && isServedAt(directory, site, channel))
+      return [this.#silence(watched, channel, ringsHere), this.#failure(watched, channel, ringsHere)].filter(
+        (post) => post !== null,
+      )
     })
-    if (this.#o.standing.home !== null) this.#queued.set(`${program.no} ${channel.no}`, post.id)
   }
 
-  /** Ends an open or taken alarm without an all-clear, which would announce that the sender is back. */
-  async #withdraw(program: PersonRecord, channel: ChannelRecord, id: string): Promise<void> {
+  /** @param ringsHere false: the sender's site raises the alarm in this channel */
+  #silence({ program, watch, everyMs }: Watched, channel: ChannelRecord, ringsHere: boolean): Post | null {
+    const { faults, heartbeats } = this.#o
+    const fault = faultOf(program, channel, heartbeatAlarmKey)
+    const state = faults.stateOf(fault)
+    const provenVersion = versionOf(state) + Number(state?.status === 'cleared')
+    if (provenVersion > watch.version) {
+      // The channel proves a beat that this node has missed, for example before a restore.
+      Object.assign(watch, noSilence, { version: provenVersion, beatAt: null })
+      heartbeats.table.touch(program.id)
+      heartbeats.exchange.report(watch)
+    }
+    if (isActive(state) && versionOf(state) === watch.version) return null
+    if (!isOverdue(watch, everyMs))
+      return isActive(state) ? () => faults.clear(fault, restoredText(program.displayName)) : null
+    const text = alarmText(program.displayName, everyMs, watch.beatAt)
+    return ringsHere ? () => faults.raise(fault, text, this.#ackOf(program), String(watch.version)) : null
+  }
+
+  /** The node that received a report has posted it in the channels that it has. This completes the others. */
+  #failure({ program, watch }: Watched, channel: ChannelRecord, ringsHere: boolean): Post | null {
+    const { faults } = this.#o
+    const { failure, succeededAt = 0 } = watch
+    if (failure === undefined && succeededAt === 0) return null
+    const fault = faultOf(program, channel, heartbeatFailureKey)
+    const state = faults.stateOf(fault)
+    if (failure && ringsHere && failure.at > versionOf(state))
+      return () => faults.raise(fault, failure.text, this.#ackOf(program), String(failure.at))
+    const isOver = isActive(state) && succeededAt > versionOf(state)
+    return isOver ? () => faults.clear(fault, succeededText(program.displayName)) : null
+  }
+
+  /** Ends the alarm of a sender that is no longer monitored. An all-clear would announce that the sender is back. */
+  #withdrawal(program: PersonRecord, channel: ChannelRecord): Post | null {
+    const { faults } = this.#o
+    const fault = faultOf(program, channel, heartbeatAlarmKey)
+    const state = faults.stateOf(fault)
+    if (!isActive(state) || state.status === 'waiting') return null
+    return async () => {
+      await this.#cancel(program, channel, state.revision.slice(program.id.length + 1))
+      const report = { text: unmonitoredText(program.displayName), priority: 'normal' } as const
+      await faults.post(fault, messageIdOf(fault, [state.revision]), report)
+    }
+  }
+
+  /** Under the rules of 0.4.0, only `clearAlarm` ends a taken alarm. */
+  async #cancel(program: PersonRecord, channel: ChannelRecord, id: string): Promise<void> {
+    const by = { personNo: program.no, personId: program.id, sessionId: deviceSession, edge: undefined }
     try {
       for (const t of ['cancelAlarm', 'clearAlarm'] as const)
-        await this.#perform(program, {
-          t,
-          channel: channel.id,
-          id: t,
-          seq: 0,
-          queued: { from: program.id, id },
-        })
+        await new Promise<void>((resolve, reject) =>
+          this.#o.conversations.perform(
+            { ...by, ownRead: new Map(), closed: false },
+            { t, channel: channel.id, id: t, seq: 0, queued: { from: program.id, id } },
+            (error) => (error === null ? resolve() : reject(error)),
+          ),
+        )
     } catch (error) {
       // Its message may have been deleted.
       if (!(error instanceof HoldfastError && ['conflict', 'not-found'].includes(error.code))) throw error
     }
   }
 
-  #perform(program: PersonRecord, frame: OperationFrame): Promise<void> {
-    const by = { personNo: program.no, personId: program.id, sessionId: deviceSession, edge: undefined }
-    return new Promise((resolve, reject) =>
-      this.#o.conversations.perform({ ...by, ownRead: new Map(), closed: false }, frame, (error) =>
-        error === null ? resolve() : reject(error),
-      ),
-    )
+  #ackOf({ id }: PersonRecord): AckRequest {
+    const rule = this.#o.directory.settings.get(`alarms.rule.${id}`)
+    return { withinMs: rule?.ack.withinMs ?? defaultDeadlineMs, from: 'any' }
   }
+}
+
+/** Runs the posts together. @throws the first failure, after all have ended */
+async function all<T>(posts: readonly (() => Promise<T>)[]): Promise<T[]> {
+  const results = await Promise.allSettled(posts.map((post) => post()))
+  return results.map((result) => {
+    if (result.status === 'rejected') throw result.reason
+    return result.value
+  })
 }

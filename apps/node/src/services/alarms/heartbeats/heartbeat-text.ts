@@ -10,3 +10,10 @@ export function alarmText(name: string, everyMs: number, beatAt: number | null):
 export const restoredText = (name: string): string => `Heartbeat restored: ${name} is sending again.`
 
 export const unmonitoredText = (name: string): string => `The heartbeat of ${name} is no longer monitored.`
+
+export const failedText = (name: string, exitStatus: number | null): string =>
+  exitStatus === null
+    ? `Heartbeat failed: ${name} has reported a failure.`
+    : `Heartbeat failed: ${name} has reported exit status ${exitStatus}.`
+
+export const succeededText = (name: string): string => `Heartbeat restored: ${name} has reported a success.`

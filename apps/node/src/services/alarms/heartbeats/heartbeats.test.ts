@@ -1,11 +1,13 @@
+import type { Caller } from '@holdfast/api/contract/calls'
 import { parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
-import Database from 'better-sqlite3'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { JobClock, startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { version } from '../../../platform/version.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
+import { testFaults } from '../intake/node-faults-fixture.ts'
+import { HeartbeatAlarms, type HeartbeatAlarmsOptions } from './heartbeat-alarms.ts'
 import { Heartbeats, type HeartbeatsOptions } from './heartbeats.ts'
-import { excuse, isOverdue, merge, noSilence, type Watch } from './watch.ts'
+import { excuse, failureText, isOverdue, merge, noSilence, type Watch } from './watch.ts'
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000]
 const newWatch = (fields: Partial<Watch> = {}): Watch => ({
@@ -15,71 +17,67 @@ const newWatch = (fields: Partial<Watch> = {}): Watch => ({
 })
 
 /** A single node with 1 program, whose interval is 10 s. */
-async function singleNode() {
+async function singleNode({ coreVersion = version } = {}) {
   const clock = new JobClock()
-  const db = new Database(':memory:').exec('CREATE TABLE message (sender, clientId UNIQUE)')
-  onTestFinished(() => void db.close())
-  const program = {
-    id: 'p',
-    no: 1,
-    name: 'pump',
-    displayName: 'Pump',
-    can: ['post'],
-    role: 'member',
-    status: 'active',
-  }
-  const channel = {
-    id: 'c',
-    no: 1,
-    kind: 'group',
-    archivedAt: null,
-    members: new Map([[1, { role: 'member' }]]),
-  }
-  const state = { readOnly: null as string | null, saved: '[]', tokens: [{}], channels: [channel] }
-  const posts: string[] = []
-  const perform: Conversations['perform'] = (_, { t, id, ack, allClear }, settled) => {
-    db.prepare('INSERT INTO message VALUES (1, ?)').run(id)
-    posts.push(allClear ? 'clear' : ack ? 'alarm' : t)
-    settled(null, { seq: posts.length }, 0)
+  const log = testFaults({ clock, coreVersion })
+  const { program, channel } = log
+  const state = { readOnly: null as string | null, tokens: [{}], channels: [channel], savedWatches: 0 }
+  const saved = new Map<string, string>()
+  const perform: Conversations['perform'] = (_, { t }, settled) => {
+    log.posts.push(t)
+    log.remove()
+    settled(null, { seq: 0 }, 0)
   }
   const options = {
-    ...{ clock, db, edgeId: null, isWorker: false, closed: () => null },
+    ...{ ...log, clock, edgeId: null, isWorker: false, closed: () => null },
     conversations: { perform },
     log: { readIndex: async () => {} },
     standing: { home: null, peers: null, leads: () => true, readOnly: () => state.readOnly },
     values: {
-      read: () => ({ value: JSON.parse(state.saved) }),
-      note: (_: string, value: unknown) => Object.assign(state, { saved: JSON.stringify(value) }),
+      read: (key: string) => ({ value: JSON.parse(saved.get(key) ?? 'null') }),
+      note: (key: string, value: unknown) => {
+        saved.set(key, JSON.stringify(value))
+        if (key === 'heartbeats') state.savedWatches += 1
+      },
     },
     directory: {
-      people: new Map([['p', program]]),
-      nodes: new Map([['n', { version }]]),
+      ...log.directory,
       edges: new Map(),
       settings: new Map([['heartbeat.p', { everyMs: 10_000, setAt: 1 }]]),
       programs: () => [program],
       channelsOf: () => state.channels,
       sessionsOf: () => state.tokens,
     },
-  } as unknown as HeartbeatsOptions
-  const boot = async () => {
-    const part = new Heartbeats(options)
-    await part.start()
-    return { part, ...startJobs(part, { clock }) }
+  } as unknown as HeartbeatsOptions & HeartbeatAlarmsOptions
+  const boot = () => {
+    const heartbeats = new Heartbeats(options)
+    const alarms = new HeartbeatAlarms({ ...options, heartbeats })
+    heartbeats.start()
+    alarms.start()
+    log.listener.changed = (id) => alarms.committed.alarm?.([id])
+    return { heartbeats, alarms, ...startJobs({ jobs: [...heartbeats.jobs, ...alarms.jobs] }, { clock }) }
   }
-  let running = await boot()
+  let running = boot()
+  const caller = { personId: 'p' } as Caller
   return {
-    ...{ clock, state, program },
-    beat: () => running.part.heard('p'),
-    view: () => running.part.view('p'),
+    ...{ clock, state, program, saved, log },
+    beat: () => running.heartbeats.heard('p'),
+    fail: (message: string) => running.alarms.failed(caller, { exitStatus: null, message }),
+    succeed: () => {
+      running.heartbeats.heard('p', '', { isSuccess: true })
+      return running.alarms.succeeded(caller)
+    },
+    commit: () => running.heartbeats.committed.person?.(['p']),
+    view: () => running.heartbeats.view('p'),
     alerts: () => running.alerts.list().map(({ code }) => code),
     postsWithin: async (ms: number) => {
       await clock.advance(ms)
-      return posts.splice(0)
+      return log.posts.splice(0)
     },
     crash: async (downMs: number) => {
       await running.stop()
       await clock.advance(downMs)
-      running = await boot()
+      running = boot()
     },
   }
 }
@@ -116,7 +114,7 @@ test('downtime, a lost quorum and clock jumps are no silence', async () => {
 test('a restore with an earlier clock neither repeats, clears nor hides an alarm', async () => {
   const node = await singleNode()
   const restore = () => {
-    node.state.saved = '[]'
+    node.saved.clear()
     node.clock.epochMs -= dayMs
     return node.crash(0)
   }
@@ -135,19 +133,84 @@ test('a restore with an earlier clock neither repeats, clears nor hides an alarm
 test('suspension and revocation pause monitoring, and a missing channel raises an alert', async () => {
   const node = await singleNode()
   node.program.status = 'suspended'
+  node.commit()
   expect(await node.postsWithin(60_000)).toEqual([])
   node.program.status = 'active'
+  node.commit()
   expect(await node.postsWithin(10_000)).toEqual([])
-  expect(await node.postsWithin(3000)).toEqual(['alarm'])
+  expect(await node.postsWithin(5000)).toEqual(['alarm'])
   node.state.tokens = []
-  expect(await node.postsWithin(60_000)).toEqual(['cancelAlarm', 'clearAlarm', 'send'])
+  node.commit()
+  expect(await node.postsWithin(60_000)).toEqual(['cancelAlarm', 'clearAlarm', 'post'])
   expect(node.view()?.state).toBe('paused')
   node.state.tokens = [{}]
+  node.commit()
   expect(await node.postsWithin(60_000)).toEqual(['alarm'])
   expect(node.alerts()).toEqual([])
   node.state.channels = []
+  node.commit()
   await node.clock.advance(120_000)
   expect(node.alerts()).toEqual(['job-failing:heartbeat-alarms'])
+})
+
+test('a deleted alarm rings again while the sender is dead', async () => {
+  const node = await singleNode()
+  expect(await node.postsWithin(60_000)).toEqual(['alarm'])
+  for (const isTaken of [false, true]) {
+    if (isTaken) node.log.acknowledge()
+    expect(await node.postsWithin(60_000)).toEqual([])
+    node.log.remove()
+    expect(await node.postsWithin(1000)).toEqual(['alarm'])
+  }
+})
+
+test('an alarm from the rules of 0.4.0 outlasts a restart, and gets its all-clear after the update', async () => {
+  const node = await singleNode({ coreVersion: '0.4.0' })
+  node.beat()
+  expect(await node.postsWithin(60_000)).toEqual(['alarm'])
+  node.log.acknowledge()
+  node.log.core.version = version
+  await node.crash(0)
+  expect(await node.postsWithin(60_000)).toEqual([])
+  node.beat()
+  expect(await node.postsWithin(1000)).toEqual(['clear'])
+})
+
+test('a failure rings until a success, again after an acknowledgement, and clears nothing', async () => {
+  const node = await singleNode()
+  for (let retry = 0; retry < 2; retry++) await node.fail('No space')
+  node.beat()
+  expect(await node.postsWithin(1000)).toEqual(['alarm'])
+  expect(node.view()?.state).toBe('failed')
+  node.log.acknowledge()
+  await node.fail('No space')
+  expect(node.log.ringing()).toEqual(['Heartbeat failed: Pump has reported a failure.\nNo space'])
+  expect(await node.postsWithin(60_000)).toEqual(['alarm', 'alarm'])
+  await node.fail('No tape')
+  expect(await node.postsWithin(60_000)).toEqual(['alarm'])
+  expect(node.log.ringing()).toHaveLength(2)
+  await node.succeed()
+  expect(await node.postsWithin(1000)).toEqual(['clear', 'clear'])
+  expect([node.log.ringing(), node.view()?.state]).toEqual([[], 'healthy'])
+})
+
+test('a long message keeps its start and its end', () => {
+  const text = failureText('Failed.', `start ${'x'.repeat(100_000)} end`)
+  expect(text).toMatch(/^Failed\.\nstart x+\n\[…\]\nx+ end$/)
+  expect(text.length).toBeLessThan(2100)
+})
+
+test('an idle node neither reads alarms nor saves watches, and a crash keeps the silence', async () => {
+  const node = await singleNode()
+  node.beat()
+  await node.clock.advance(60_000)
+  const work = () => [node.log.counts.reads, node.state.savedWatches]
+  const before = work()
+  await node.clock.advance(hourMs / 6)
+  expect(work()).toEqual(before)
+  await node.crash(0)
+  await node.clock.advance(5000)
+  expect(JSON.parse(node.saved.get('heartbeats') ?? '')[0].silentMs).toBeGreaterThan(hourMs / 6)
 })
 
 test('a daily job whose beat fell into downtime gets another day', () => {

@@ -1,10 +1,18 @@
-import type { HeartbeatView } from '@holdfast/api/contract/heartbeats'
+import { type HeartbeatView, heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
+import type { Listeners } from '../../../data/changes.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { addressesOf } from '../../../platform/networks.ts'
-import { HeartbeatAlarms, type HeartbeatAlarmsOptions } from './heartbeat-alarms.ts'
-import { excuse, isOverdue, noSilence, toleratedMs } from './watch.ts'
+import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
+import {
+  type FaultSource,
+  type FaultState,
+  isActive,
+  type NodeFault,
+  storedState,
+} from '../intake/node-faults.ts'
+import { excuse, isOverdue, toleratedMs } from './watch.ts'
 import { WatchExchange, type WatchExchangeOptions } from './watch-exchange.ts'
 import { type Watched, WatchTable, type WatchTableOptions } from './watch-table.ts'
 
@@ -15,71 +23,100 @@ const heartbeatLimits = {
   /** A longer pause of the process is downtime. */
   stallMs: 5000,
   saveEveryMs: 5000,
+  /** All watches are reviewed at most this often after changes of accounts, tokens, channels or sites. */
+  sweepAfterMs: 2000,
+  /** The same without a change, because a token's expiry moves its sender's monitoring to the core. */
+  sweepEveryMs: 60_000,
 } as const
 
 export type HeartbeatsOptions = WatchTableOptions &
   WatchExchangeOptions &
-  HeartbeatAlarmsOptions & {
-    standing: Pick<Standing, 'leads' | 'readOnly'>
+  FaultSource & {
+    standing: Pick<Standing, 'home' | 'readOnly'>
     /** The reason why clients are refused; null: they are served. */
     closed: () => string | null
   }
 
-/** Raises an alarm for a program that has sent nothing for its interval. See DESIGN.md. */
+export const faultOf = (program: PersonRecord, channel: ChannelRecord, key: string): NodeFault => ({
+  ...{ program, channel, key },
+  idPrefix: `${heartbeatAlarmKey}-`,
+})
+
+/** An alarm's occurrence is the version of the last beat, or the `at` of the failure. */
+export const versionOf = (state: FaultState | undefined): number => Number(state?.occurrence) || 0
+
+/** Measures the silence of each program that has a heartbeat. `HeartbeatAlarms` posts the results. See DESIGN.md. */
 export class Heartbeats implements Part {
   readonly name = 'heartbeats'
   readonly jobs: Job[]
   readonly exchange: WatchExchange
+  readonly table: WatchTable
+  /** IDs of the programs whose alarms may differ from their watches. `HeartbeatAlarms` removes them. */
+  readonly changed = new Set<string>()
+  readonly committed: Listeners = {
+    setting: (keys) => {
+      for (const key of keys)
+        if (key.startsWith('heartbeat.')) this.table.touch(key.slice('heartbeat.'.length))
+        else if (key.startsWith('program.')) this.#requestSweep()
+    },
+    person: () => this.#requestSweep(),
+    session: () => this.#requestSweep(),
+    channel: () => this.#requestSweep(),
+    edge: () => this.#requestSweep(),
+  }
   readonly #o: HeartbeatsOptions
-  readonly #table: WatchTable
-  readonly #alarms: HeartbeatAlarms
   /** False in a worker process and at a gateway, which only forward beats. */
   readonly #monitors: boolean
   /** Monotonic. -Infinity: there was downtime since the last tick. */
   #countedAt = -Infinity
   #loadedAt = -Infinity
+  #sweptAt = -Infinity
+  #needsSweep = false
 
   constructor(options: HeartbeatsOptions) {
     const { standing, isWorker } = options
     const { tickMs, saveEveryMs } = heartbeatLimits
     this.#o = options
     this.#monitors = !isWorker && !standing.isGateway
-    this.#table = new WatchTable(options)
-    this.exchange = new WatchExchange(options, this.#table)
-    this.#alarms = new HeartbeatAlarms(options, this.#table, this.exchange)
+    this.table = new WatchTable(options)
+    this.exchange = new WatchExchange(options, this.table)
     this.jobs = [new Job({ name: 'heartbeats', everyMs: tickMs, run: () => this.#tick() })]
     if (this.#monitors)
-      this.jobs.push(
-        new Job({ name: 'heartbeat-alarms', everyMs: tickMs, alertLevel: 'alert', run: () => this.#post() }),
-        new Job({ name: 'heartbeat-state', everyMs: saveEveryMs, run: () => this.#table.save() }),
-      )
+      this.jobs.push(new Job({ name: 'heartbeat-state', everyMs: saveEveryMs, run: () => this.table.save() }))
     if (standing.home !== null) return
     // A member that fails or returns may have missed beats.
     standing.peers?.onGone(() => this.interrupted())
     standing.peers?.onStale(() => this.interrupted())
   }
 
-  async start(): Promise<void> {
+  start(): void {
     if (!this.#monitors) return
-    this.#table.load()
+    this.table.load()
     this.exchange.start()
     this.#count()
-    await this.#alarms.loadQueued()
   }
 
   stop(): void {
-    if (this.#monitors) this.#table.save()
+    if (!this.#monitors) return
+    this.table.review()
+    this.table.save()
   }
 
-  /** Records a beat if this account has a heartbeat. @param remote the origin of an HTTP request */
-  heard(personId: string, remote = ''): void {
+  /**
+   * Records a beat if this account has a heartbeat.
+   * @param remote the origin of an HTTP request
+   * @param isSuccess the request reports a successful run
+   */
+  heard(personId: string, remote = '', { isSuccess = false } = {}): void {
     const { people, edges } = this.#o.directory
     const program = people.get(personId)
     if (!program?.can) return
     const [, , via] = addressesOf(remote)
     const edge = via === undefined ? undefined : [...edges.values()].find(({ name }) => name === via)
     // A site has already counted the request that it forwards.
-    if (edge === undefined || !this.#table.canMonitor(edge, program)) this.exchange.beat(personId)
+    if (edge !== undefined && this.table.canMonitor(edge, program)) return
+    this.exchange.beat(personId)
+    if (isSuccess) this.exchange.succeeded(personId)
   }
 
   /** Reports downtime of a process that receives beats. */
@@ -91,23 +128,37 @@ export class Heartbeats implements Part {
     const now = this.#o.clock.monotonic()
     if (this.#o.isWorker && now - this.#loadedAt > heartbeatLimits.tickMs) {
       this.#loadedAt = now
-      this.#table.load()
+      this.table.load()
     }
-    const watched = this.#table.get(programId)
+    const watched = this.table.get(programId)
     if (watched === undefined) return null
     return {
       expectEveryMs: watched.everyMs,
       state: this.#stateOf(watched),
       lastBeatAt: watched.watch.beatAt,
-      site: this.#table.siteOf(watched)?.name ?? null,
+      site: this.table.siteOf(watched)?.name ?? null,
     }
+  }
+
+  /** Whether the current silence has an active alarm. */
+  isRaised({ program, watch }: Watched): boolean {
+    return this.table.channelsOf(program).some((channel) => {
+      const state = storedState(this.#o, faultOf(program, channel, heartbeatAlarmKey))
+      return isActive(state) && versionOf(state) >= watch.version
+    })
+  }
+
+  /** False during downtime, in which a beat may be lost. */
+  get isObserving(): boolean {
+    return this.#isServing && this.#countedAt > -Infinity
   }
 
   #stateOf(watched: Watched): HeartbeatView['state'] {
     const { program, watch, everyMs } = watched
-    if (this.#table.isPaused(program)) return 'paused'
-    if (this.#table.siteOf(watched)?.node === null) return 'unknown'
-    if (isOverdue(watch, everyMs) || this.#alarms.isRaised(watched)) return 'missing'
+    if (this.table.isPaused(program)) return 'paused'
+    if (this.table.siteOf(watched)?.node === null) return 'unknown'
+    if (isOverdue(watch, everyMs) || this.isRaised(watched)) return 'missing'
+    if (watch.failure) return 'failed'
     return watch.beatAt === null || watch.silentMs > toleratedMs(everyMs) ? 'waiting' : 'healthy'
   }
 
@@ -122,25 +173,26 @@ export class Heartbeats implements Part {
 
   #count(): void {
     if (!this.#isServing) return void this.interrupted()
+    const { stallMs, maxTickMs, sweepAfterMs, sweepEveryMs } = heartbeatLimits
     const now = this.#o.clock.monotonic()
     const elapsedMs = Math.round(now - this.#countedAt)
     this.#countedAt = now
-    for (const watched of this.#table.all()) {
-      const { program, watch, everyMs } = watched
-      const wasOverdue = isOverdue(watch, everyMs)
-      if (this.#table.isPaused(program)) Object.assign(watch, noSilence)
-      else if (!this.#table.isMonitoredHere(watched)) continue
-      else if (elapsedMs > heartbeatLimits.stallMs) excuse(watch, everyMs)
-      else watch.silentMs += Math.min(elapsedMs, heartbeatLimits.maxTickMs)
-      if (wasOverdue || !isOverdue(watch, everyMs)) continue
-      this.exchange.report(watch)
-      this.jobs[1]?.wake()
+    const wasDown = elapsedMs > stallMs
+    if (!wasDown) this.table.observe(Math.min(elapsedMs, maxTickMs))
+    else
+      for (const watched of this.table.all())
+        if (this.table.isMonitoredHere(watched)) excuse(watched.watch, watched.everyMs)
+    if (wasDown || now - this.#sweptAt >= (this.#needsSweep ? sweepAfterMs : sweepEveryMs)) {
+      this.table.touchAll()
+      this.#sweptAt = now
+      this.#needsSweep = false
     }
+    const { changed, overdue } = this.table.review()
+    for (const id of changed) this.changed.add(id)
+    for (const watch of overdue) this.exchange.report(watch)
   }
 
-  async #post(): Promise<void> {
-    const { home, leads } = this.#o.standing
-    if (this.#isServing && this.#countedAt > -Infinity && (home !== null || leads()))
-      await this.#alarms.post()
+  #requestSweep(): void {
+    this.#needsSweep = true
   }
 }

@@ -1,7 +1,7 @@
 /**
- * 1. A process that cannot monitor a program (a worker, a gateway, a site without its channels) forwards its beats to the core.
+ * 1. A process that cannot monitor a program (a worker, a gateway, a site without its channels) forwards its beats and successes to the core.
  * 2. A member broadcasts each changed watch, and sends all watches to a member that has missed frames.
- * 3. A site reports a new, overdue or returned sender at once, and other beats once a minute.
+ * 3. A site reports a new, overdue, returned, failed or recovered sender at once, and other beats once a minute.
  * 4. The core sends a site the watch of a sender that has moved away, and the site's own watches when it connects.
  */
 import * as z from 'zod'
@@ -11,10 +11,12 @@ import type { Clock } from '../../../platform/clock.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
 import { merge, noSilence, toleratedMs, type Watch, watchSchema } from './watch.ts'
-import type { WatchTable, WatchTableOptions } from './watch-table.ts'
+import type { Watched, WatchTable, WatchTableOptions } from './watch-table.ts'
 
 const exchangeLimits = {
   itemsPerFrame: 200,
+  /** Of the watches that have a failure's text. */
+  failuresPerFrame: 5,
   siteReportMs: 60_000,
   /** Repairs the reports that a congested link has dropped. */
   fullReportMs: 15 * 60_000,
@@ -23,6 +25,7 @@ const exchangeLimits = {
 const frameSchema = z.object({
   /** Program IDs. */
   beats: z.array(watchSchema.shape.program).max(exchangeLimits.itemsPerFrame).default([]),
+  successes: z.array(watchSchema.shape.program).max(exchangeLimits.itemsPerFrame).default([]),
   watches: z.array(watchSchema).max(exchangeLimits.itemsPerFrame).default([]),
 })
 type Frame = z.infer<typeof frameSchema>
@@ -40,6 +43,7 @@ export class WatchExchange {
   /** The edge nodes that are linked to this node. */
   readonly #sites = new Map<string, Send>()
   readonly #beats = new Set<string>()
+  readonly #successes = new Set<string>()
   readonly #changed = new Set<Watch>()
   /** Monotonic. */
   #reportAt = 0
@@ -67,11 +71,9 @@ export class WatchExchange {
   }
 
   beat(id: string): void {
-    const { directory, clock, edgeId, isWorker, standing } = this.#o
-    const program = directory.people.get(id)
-    if (!program?.can) return
-    const lacksChannels = edgeId !== null && assignedChannels(directory, program).length === 0
-    if (isWorker || standing.isGateway || lacksChannels) return void this.#beats.add(id)
+    const { directory, clock, edgeId } = this.#o
+    if (!directory.people.get(id)?.can) return
+    if (this.#forwards(id)) return void this.#beats.add(id)
     const watched = this.#table.get(id)
     if (watched === undefined) return
     const { watch, everyMs } = watched
@@ -87,6 +89,23 @@ export class WatchExchange {
     this.#changed.add(watch)
   }
 
+  /** Records a successful run, whose request has already counted as a beat. */
+  succeeded(id: string): void {
+    if (this.#forwards(id)) return void this.#successes.add(id)
+    const watch = this.#table.get(id)?.watch
+    if (watch === undefined) return
+    if (watch.failure) this.report(watch)
+    const succeededAt = Math.max(Math.floor(this.#o.clock.now()), (watch.failure?.at ?? 0) + 1)
+    this.#merge({ ...watch, succeededAt })
+    this.#changed.add(watch)
+  }
+
+  failed({ program, watch }: Watched, failure: NonNullable<Watch['failure']>, isBeat: boolean): void {
+    if (isBeat) this.beat(program.id)
+    this.#merge({ ...watch, failure })
+    this.report(watch)
+  }
+
   /** Sends a watch with the next flush, even from a site. */
   report(watch: Watch): void {
     this.#changed.add(watch)
@@ -100,6 +119,8 @@ export class WatchExchange {
     const send: Send = (frame) => standing.peers?.send(heartbeatsKind, frame)
     for (const beats of batches([...this.#beats])) send({ beats })
     this.#beats.clear()
+    for (const successes of batches([...this.#successes])) send({ successes })
+    this.#successes.clear()
     const now = clock.monotonic()
     if (!isWorker && now >= this.#fullReportAt) {
       this.#fullReportAt = now + exchangeLimits.fullReportMs
@@ -107,7 +128,7 @@ export class WatchExchange {
     }
     if (now < this.#reportAt || this.#changed.size === 0) return
     const due = [...this.#changed].filter(({ site }) => edgeId === null || site === edgeId)
-    for (const watches of batches(due)) send({ watches })
+    for (const watches of watchBatches(due)) send({ watches })
     this.#changed.clear()
     if (edgeId !== null) this.#reportAt = now + exchangeLimits.siteReportMs
   }
@@ -115,7 +136,7 @@ export class WatchExchange {
   follow(edgeId: string, send: Send): void {
     this.#sites.set(edgeId, send)
     const own = this.#table.all().flatMap(({ watch }) => (watch.site === edgeId ? [watch] : []))
-    for (const watches of batches(own)) send({ watches })
+    for (const watches of watchBatches(own)) send({ watches })
   }
 
   unfollow(edgeId: string): void {
@@ -128,9 +149,10 @@ export class WatchExchange {
 
   /** An edge node may be compromised, so it reports only the programs that have signed in there or post in its channels. */
   fromEdge(edgeId: string, payload: unknown, hasSignedIn: (id: string) => boolean): void {
-    const { beats, watches } = frameOf(payload)
+    const { beats, successes, watches } = frameOf(payload)
     const edge = this.#o.directory.edges.get(edgeId)
     for (const id of beats.filter(hasSignedIn)) this.beat(id)
+    for (const id of successes.filter(hasSignedIn)) this.succeeded(id)
     const newer: Watch[] = []
     for (const reported of watches) {
       const own = this.#table.get(reported.program)
@@ -139,7 +161,14 @@ export class WatchExchange {
       this.report(own.watch)
       if (own.watch.version > reported.version) newer.push(own.watch)
     }
-    if (newer.length > 0) this.#sites.get(edgeId)?.({ watches: newer })
+    for (const batch of watchBatches(newer)) this.#sites.get(edgeId)?.({ watches: batch })
+  }
+
+  #forwards(id: string): boolean {
+    const { directory, edgeId, isWorker, standing } = this.#o
+    const program = directory.people.get(id)
+    const lacksChannels = edgeId !== null && !(program && assignedChannels(directory, program).length > 0)
+    return isWorker || standing.isGateway || lacksChannels
   }
 
   #merge(reported: Watch): void {
@@ -152,13 +181,21 @@ export class WatchExchange {
     if (watch === undefined) return
     const { site } = watch
     merge(watch, reported)
+    this.#table.touch(program)
     if (site !== null && site !== watch.site) this.#sites.get(site)?.({ watches: [watch] })
   }
 }
 
-const frameOf = (payload: unknown): Frame => frameSchema.safeParse(payload).data ?? { beats: [], watches: [] }
+const frameOf = (payload: unknown): Frame => frameSchema.safeParse(payload).data ?? frameSchema.parse({})
 
-function* batches<T>(items: readonly T[]): Generator<T[]> {
-  const size = exchangeLimits.itemsPerFrame
+function* watchBatches(watches: readonly Watch[]): Generator<Watch[]> {
+  yield* batches(watches.filter(({ failure }) => !failure))
+  yield* batches(
+    watches.filter(({ failure }) => failure),
+    exchangeLimits.failuresPerFrame,
+  )
+}
+
+function* batches<T>(items: readonly T[], size: number = exchangeLimits.itemsPerFrame): Generator<T[]> {
   for (let i = 0; i < items.length; i += size) yield items.slice(i, i + size)
 }

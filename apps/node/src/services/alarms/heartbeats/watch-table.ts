@@ -1,13 +1,18 @@
+import * as z from 'zod'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Clock } from '../../../platform/clock.ts'
-import type { Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
+import { may } from '../../../state/conversation.ts'
+import type { ChannelRecord, Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
 import { isServedAt } from '../../../state/edge-scope.ts'
 import { supports } from '../../../state/feature-gates.ts'
 import { newestToken } from '../../../state/newest-token.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
-import { noSilence, type Watch, watchSchema } from './watch.ts'
+import { isOverdue, noSilence, toleratedMs, type Watch, watchSchema } from './watch.ts'
 
 const storageKey = 'heartbeats'
+/** The time that was observed after the watches were saved. */
+const progressKey = 'heartbeats.observedMs'
+const savedSchema = z.array(watchSchema.extend({ isCounting: z.boolean().default(false) })).catch([])
 
 export interface WatchTableOptions {
   directory: Directory
@@ -23,43 +28,75 @@ export interface Watched {
   watch: Watch
 }
 
-/** This node's watches, by program ID. */
+/** Times are readings of the table's observed time. */
+interface Entry {
+  watch: Watch
+  isCounting: boolean
+  /** `watch.silentMs` includes the silence up to this time. */
+  countedAt: number
+  /** The watch needs no review before this time. */
+  reviewAt: number
+  /** The facts that decide its alarms, at the last review. */
+  summary: string
+  wasOverdue: boolean
+}
+
+/** This node's watches, by program ID. A silence is counted only when its watch is read, so time passes at no cost per watch. */
 export class WatchTable {
   readonly #o: WatchTableOptions
-  #watches = new Map<string, Watch>()
+  #entries = new Map<string, Entry>()
+  /** The time for which this process has observed the senders. */
+  #observedMs = 0
+  #savedAt = 0
+  #hasChanges = false
 
   constructor(options: WatchTableOptions) {
     this.#o = options
   }
 
   load(): void {
-    const saved = watchSchema.array().safeParse(this.#o.values.read(storageKey)?.value).data ?? []
-    this.#watches = new Map(saved.map((watch) => [watch.program, watch]))
+    const { values } = this.#o
+    const progressMs = z.number().catch(0).parse(values.read(progressKey)?.value)
+    this.#savedAt = this.#observedMs - progressMs
+    this.#entries = new Map(
+      savedSchema
+        .parse(values.read(storageKey)?.value)
+        .map(({ isCounting, ...watch }) => [watch.program, newEntry(watch, this.#savedAt, isCounting)]),
+    )
   }
 
   save(): void {
-    if (this.#watches.size === 0) return
-    for (const id of this.#watches.keys()) if (this.get(id) === undefined) this.#watches.delete(id)
-    this.#o.values.note(storageKey, [...this.#watches.values()])
+    const { values } = this.#o
+    if (this.#hasChanges) this.#savedAt = this.#observedMs
+    // First, so that a crash between the writes cannot lengthen a silence.
+    if (this.#entries.size > 0) values.note(progressKey, this.#observedMs - this.#savedAt)
+    if (!this.#hasChanges) return
+    const saved = [...this.#entries.values()].map((entry) => ({
+      ...this.#count(entry),
+      isCounting: entry.isCounting,
+    }))
+    values.note(storageKey, saved)
+    this.#hasChanges = false
   }
 
-  /** Undefined: the program has no heartbeat. */
+  /** Adds to the silence of every sender that this node monitors. */
+  observe(elapsedMs: number): void {
+    this.#observedMs += elapsedMs
+  }
+
+  /** Undefined: the program has no heartbeat. Call `touch` after changing the watch. */
   get(id: string): Watched | undefined {
     const { people, settings } = this.#o.directory
     const program = people.get(id)
     const setting = settings.get(`heartbeat.${id}`)
     if (program === undefined || setting === null) return undefined
     const { everyMs, setAt } = setting
-    const watch = this.#watches.get(id) ?? {
-      program: id,
-      setAt,
-      version: 0,
-      beatAt: null,
-      site: null,
-      ...noSilence,
-    }
+    const entry =
+      this.#entries.get(id) ??
+      newEntry({ program: id, setAt, version: 0, beatAt: null, site: null, ...noSilence }, this.#observedMs)
+    const watch = this.#count(entry)
     if (watch.setAt !== setAt) Object.assign(watch, noSilence, { setAt })
-    this.#watches.set(id, watch)
+    this.#entries.set(id, entry)
     return { program, everyMs, watch }
   }
 
@@ -67,9 +104,47 @@ export class WatchTable {
     return this.#o.directory.programs().flatMap(({ id }) => this.get(id) ?? [])
   }
 
+  /** Has the next review look at this program. */
+  touch(id: string): void {
+    this.get(id)
+    const entry = this.#entries.get(id)
+    if (entry !== undefined) entry.reviewAt = -Infinity
+  }
+
+  /** Has the next review look at every program. */
+  touchAll(): void {
+    for (const entry of this.#entries.values()) entry.reviewAt = -Infinity
+    for (const { id } of this.#o.directory.programs()) if (!this.#entries.has(id)) this.touch(id)
+  }
+
+  /**
+   * Looks at the watches that were touched or are due.
+   * @returns the IDs of the programs whose alarms may have to change, and the watches that have just become overdue here
+   */
+  review(): { changed: string[]; overdue: Watch[] } {
+    const changed: string[] = []
+    const overdue: Watch[] = []
+    for (const [id, entry] of this.#entries) {
+      if (entry.reviewAt > this.#observedMs) continue
+      const { summary, wasOverdue } = entry
+      const watched = this.get(id)
+      if (watched === undefined) this.#entries.delete(id)
+      else this.#review(entry, watched)
+      if (watched === undefined || entry.summary !== summary) changed.push(id)
+      if (watched && entry.isCounting && entry.wasOverdue && !wasOverdue) overdue.push(watched.watch)
+    }
+    this.#hasChanges ||= changed.length > 0
+    return { changed, overdue }
+  }
+
   /** Suspension and revocation are deliberate. An expired token is a fault, and stays listed. */
   isPaused({ id, status }: PersonRecord): boolean {
     return status !== 'active' || this.#o.directory.sessionsOf(id).length === 0
+  }
+
+  /** The channels of the program's alarms that this node has. */
+  channelsOf(program: PersonRecord): ChannelRecord[] {
+    return assignedChannels(this.#o.directory, program).filter((channel) => may('send', channel, program))
   }
 
   /** At the core: whether an edge node has the program's interval, a valid token and a channel for its alarm. */
@@ -93,4 +168,33 @@ export class WatchTable {
     const { edgeId } = this.#o
     return edgeId === null ? this.siteOf(watched) === undefined : watched.watch.site === edgeId
   }
+
+  #count(entry: Entry): Watch {
+    if (entry.isCounting) entry.watch.silentMs += this.#observedMs - entry.countedAt
+    entry.countedAt = this.#observedMs
+    return entry.watch
+  }
+
+  #review(entry: Entry, watched: Watched): void {
+    const { directory } = this.#o
+    const { program, watch, everyMs } = watched
+    const isPaused = this.isPaused(program)
+    if (isPaused) Object.assign(watch, noSilence)
+    entry.isCounting = !isPaused && this.isMonitoredHere(watched)
+    entry.wasOverdue = isOverdue(watch, everyMs)
+    const remainingMs = toleratedMs(everyMs) + watch.excusedMs - watch.silentMs
+    entry.reviewAt = entry.isCounting && !entry.wasOverdue ? this.#observedMs + remainingMs : Infinity
+    const site = this.siteOf(watched)
+    const channels = this.channelsOf(program).map(
+      (each) => `${each.no}${site && isServedAt(directory, site, each) ? 's' : ''}`,
+    )
+    const { version, setAt, excusedMs, failure, succeededAt } = watch
+    const facts = [version, setAt, excusedMs, failure?.at, succeededAt, isPaused, entry.isCounting]
+    entry.summary = [...facts, entry.wasOverdue, ...channels].join()
+  }
 }
+
+const newEntry = (watch: Watch, countedAt: number, isCounting = false): Entry => ({
+  ...{ watch, isCounting, countedAt },
+  ...{ reviewAt: -Infinity, summary: '', wasOverdue: false },
+})

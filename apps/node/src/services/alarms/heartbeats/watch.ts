@@ -7,9 +7,12 @@ const watchLimits = {
   reconnectMs: 3000,
   /** The allowance after downtime in a silence that has already outlasted the interval. */
   lateAllowanceMs: 10 * 60_000,
+  /** Characters of a failure's message. A log usually has its error at the end. */
+  messageStart: 500,
+  messageEnd: 1500,
 } as const
 
-export const versionDigits = 15
+const versionDigits = 15
 const amount = z
   .number()
   .min(0)
@@ -29,6 +32,10 @@ export const watchSchema = z.object({
   silentMs: amount,
   /** The part of the silence that downtime excuses. */
   excusedMs: amount,
+  /** The latest failed run, unless a success has followed. `at` orders it like `version`. */
+  failure: z.object({ at: amount.int(), text: z.string().max(2500) }).optional(),
+  /** Orders the latest success among the failures. */
+  succeededAt: amount.int().optional(),
 })
 export type Watch = z.infer<typeof watchSchema>
 
@@ -51,8 +58,18 @@ export function excuse(watch: Watch, everyMs: number): void {
   watch.excusedMs = Math.max(watch.excusedMs, watch.silentMs + allowanceMs - everyMs)
 }
 
-/** The later beat wins. For the same beat, the node with less downtime has observed more. */
-export function merge(own: Watch, reported: Watch): void {
+export function failureText(heading: string, message: string): string {
+  const { messageStart, messageEnd } = watchLimits
+  const isLong = message.length > messageStart + messageEnd
+  const shown = isLong ? `${message.slice(0, messageStart)}\n[…]\n${message.slice(-messageEnd)}` : message
+  return `${heading}\n${shown}`.trim().toWellFormed()
+}
+
+/** The later beat wins, and so does the later run. For the same beat, the node with less downtime has observed more. */
+export function merge(own: Watch, { failure, succeededAt = 0, ...reported }: Watch): void {
+  if (failure && failure.at > (own.failure?.at ?? 0)) own.failure = failure
+  if (succeededAt > (own.succeededAt ?? 0)) own.succeededAt = succeededAt
+  if (own.failure && own.failure.at < (own.succeededAt ?? 0)) own.failure = undefined
   const other = reported.setAt === own.setAt ? reported : { ...reported, ...noSilence, setAt: own.setAt }
   if (other.version > own.version) Object.assign(own, other)
   if (other.version !== own.version) return

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
-import type { Alerts } from '../../../platform/alerts.ts'
+import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { sentence } from '../../../platform/sentence.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -16,6 +16,8 @@ export const alertLimits = {
   keepDroppedMs: 24 * 3_600_000,
   saveEveryMs: 60_000,
   unknownSenders: 20,
+  /** Each of them can ring, and anyone on the network can cause them. */
+  sendersWithOwnAlert: 5,
 } as const
 
 /** A read-only node's error ends with advice for chat users, which is wrong in an alert that outlasts the outage. */
@@ -45,9 +47,11 @@ export class InputAlerts {
   readonly #incidents: Table<Incident>
   /** The time of the latest input, by address. */
   readonly #unknownSenders: Table<number>
+  readonly #senderAlerts: AlertSet
 
   constructor(options: InputAlertsOptions) {
     this.#o = options
+    this.#senderAlerts = new AlertSet(options.alerts)
     this.#incidents = options.spool.journal.table('alert', incidentSchema)
     this.#unknownSenders = options.spool.journal.table('unknown-sender', z.number())
   }
@@ -89,21 +93,29 @@ export class InputAlerts {
     }
   }
 
-  /** Anyone on the network can cause this, so it is 1 warning for all addresses. */
+  /** 1 warning lists all addresses. The first ones also have their own, so that an acknowledged alert does not hide the next device. */
   #reportUnknownSenders(): void {
-    const { alerts, clock, hasProgram } = this.#o
+    const { clock, hasProgram } = this.#o
     const { rows } = this.#unknownSenders
     for (const [address, at] of rows)
       if (hasProgram(address) || Math.abs(clock.now() - at) >= alertLimits.keepDroppedMs)
         this.#unknownSenders.set(address, null)
     const others = rows.size < alertLimits.unknownSenders ? '' : ' and possibly others'
-    if (rows.size === 0) alerts.clear('input-unknown-sender')
-    else
-      alerts.raise(
-        'warning',
-        'input-unknown-sender',
-        `Input from ${[...rows.keys()].join(', ')}${others} was dropped, because no program has the sender's address. If a device has a new address, assign it to its program, and check the device for missed alarms.`,
-      )
+    const addresses = [...rows.keys()]
+    const warning = (code: AlertCode, senders: string): Finding => ({
+      level: 'warning',
+      code,
+      message: `Input from ${senders} was dropped, because no program has the sender's address. If a device has a new address, assign it to its program, and check the device for missed alarms.`,
+    })
+    const all = (listed: string[]) => listed.join(', ') + others
+    const rest = addresses.slice(alertLimits.sendersWithOwnAlert)
+    this.#senderAlerts.replace([
+      ...(rows.size > 0 ? [warning('input-unknown-sender', all(addresses))] : []),
+      ...addresses
+        .slice(0, alertLimits.sendersWithOwnAlert)
+        .map((address) => warning(`input-unknown-sender:${address}`, address)),
+      ...(rest.length > 0 ? [warning('input-unknown-sender:others', all(rest))] : []),
+    ])
   }
 
   /** @returns by alert code, the messages about alarms that are still waiting */

@@ -182,11 +182,13 @@ test('input from an unassigned address is a warning until a program has it, or f
   const { intake, send, raised } = facility.start()
   for (const from of ['10.0.1.8', '10.0.1.9', '10.0.1.8']) await send('Battery empty', { from })
   expect(await raised()).toMatch(/^warning input-unknown-sender Input from 10.0.1.8, 10.0.1.9 was dropped/)
+  expect(await raised()).toContain('input-unknown-sender:10.0.1.9 Input from 10.0.1.9 was')
   facility.program.networks = ['10.0.1.8']
   intake.committed.person(['p_1'])
   expect(await raised()).toContain('Input from 10.0.1.9 was')
   for (let n = 0; n < 100; n++) await send('Scan', { from: `10.9.0.${n}` })
   expect(await raised()).toContain('10.9.0.18 and possibly others was')
+  expect((await raised()).split('\n')).toHaveLength(7)
   facility.clock.advance(24 * 3_600_000)
   expect(await raised()).toBe('')
 })

@@ -22,7 +22,6 @@ import type { Trust } from '../../../trust/files.ts'
 import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
 import type { SessionUse } from '../../identity/auth/session-use.ts'
 import type { Budgets } from '../../messaging/budgets/budgets.ts'
-import type { Heartbeats } from '../heartbeats/heartbeats.ts'
 import { InputLog } from '../rules/input-log.ts'
 import { Activity } from './activity.ts'
 import type { ProtocolName } from './alarm.ts'
@@ -30,6 +29,7 @@ import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
 import { Drops } from './drops.ts'
 import { InputAlerts } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
+import { NodeFaults } from './node-faults.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
 import { restoredInputsCheck } from './restored-inputs.ts'
 import { Dispatcher } from './spool/dispatcher.ts'
@@ -65,7 +65,7 @@ export interface IntakeOptions
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
   /** Told that a program's token is in use. */
   use: Pick<SessionUse, 'used'>
-  heartbeats: Pick<Heartbeats, 'heard'>
+  heartbeats: { heard(programId: string): void }
   snmpUsers: { of(programId: string): SnmpCredentials | null }
   clock: Pick<Clock, 'monotonic' | 'now'>
   logger: Logger
@@ -99,6 +99,7 @@ export class Intake implements Part {
   readonly activity: Activity
   readonly inputs = new InputLog()
   readonly submitter: Submitter
+  readonly faults: NodeFaults
   readonly #o: IntakeOptions
   /** By program ID. */
   #programs: Map<string, DeviceProgram> | null = null
@@ -151,6 +152,7 @@ export class Intake implements Part {
       dispatcher: this.#dispatcher,
       inputs: this.inputs,
     })
+    this.faults = new NodeFaults({ ...shared, spool, submitter: this.submitter })
     this.#announcer = new SpoolAnnouncer({ ...options, spool, poster, hasToken })
     this.jobs.push(this.#announcer.job)
   }

@@ -51,10 +51,18 @@ test('a token warns before its expiry and alerts after it, until it is rotated o
   expect(await alertsAfter(0)).toEqual([])
 })
 
-test('posts with a revoked or unknown program token are 1 warning for 24 hours', async () => {
+test('posts with a revoked or unknown program token are a warning for 24 hours, and 5 senders have their own', async () => {
   const { posts, timers, alertsAfter } = await facility()
   for (const each of ['hf_one', 'hf_two']) posts.refused(each, 'session-ended', '10.0.1.8')
-  expect(await alertsAfter(0)).toEqual(['warning webhook-unknown-token'])
+  expect(await alertsAfter(0)).toEqual([
+    'warning webhook-unknown-token',
+    'warning webhook-unknown-token:10.0.1.8',
+  ])
+  for (let n = 0; n < 30; n++) posts.refused('hf_one', 'session-ended', `10.0.2.${n}`)
+  expect((await alertsAfter(0)).slice(5)).toEqual([
+    'warning webhook-unknown-token:10.0.2.3',
+    'warning webhook-unknown-token:others',
+  ])
   await timers.advance(dayMs)
   expect(await alertsAfter(1)).toEqual([])
 })

@@ -1,4 +1,5 @@
 /** Alerts for the webhook posts of known programs that this node refuses. Most monitors do not retry a 4xx, so such a post is lost. */
+import { isIP } from 'node:net'
 import { type ErrorCode, errorStatus } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import { type Incidents, keptFor } from '../../../data/incidents.ts'
@@ -6,6 +7,7 @@ import type { NodeValues } from '../../../data/node-values.ts'
 import { utc } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
+import { addressesOf } from '../../../platform/networks.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
 import { hashToken, looksLikeProgramToken, verifierOf } from '../../../trust/tokens.ts'
@@ -15,6 +17,8 @@ export const refusedPostLimits = {
   /** An accepted post clears the alert only this long after the last refusal, so that rules have time to send it. */
   minOpenMs: 5 * 60_000,
   expiredTokens: 1000,
+  /** Senders of unknown tokens with their own alert. Each can ring, and anyone on the network can cause them. */
+  unknownSenders: 5,
 } as const
 
 export type RefusalCode = ErrorCode | 'bad-method'
@@ -59,6 +63,8 @@ export class RefusedPosts {
   readonly #o: Options
   /** Program IDs by the token's verifier. The state forgets a rotated-out token, which a sender may still use. */
   #expired: Map<string, string>
+  /** By address, the time of the latest post with an unknown token. */
+  readonly #unknownSenders = new Map<string, number>()
 
   constructor(options: Options) {
     this.#o = options
@@ -118,16 +124,27 @@ export class RefusedPosts {
     if (program !== undefined) incidents.shorten(codePrefix + program.name, refusedPostLimits.minOpenMs)
   }
 
-  /** Anyone on the network can cause this, so it is 1 warning for all senders. */
+  /** 1 warning counts all senders. The first ones also have their own, so that an acknowledged alert does not hide the next sender. */
   #reportUnknownToken(address: string): void {
     const { clock, incidents } = this.#o
-    incidents.report({
-      level: 'warning',
-      code: 'webhook-unknown-token',
-      message: (count) =>
-        `Posts with a revoked or unknown token were refused: ${count}. The latest came from ${address} at ${utc(clock.now())}. Give that sender a valid token, or stop it.`,
-      keepMs: keptFor.day,
-    })
+    const senders = this.#unknownSenders
+    // An edge node names the client whose request it forwards.
+    const [known, told = known] = addressesOf(address)
+    const origin = isIP(told) ? told : known
+    for (const [each, at] of senders) if (Math.abs(clock.now() - at) >= keptFor.day) senders.delete(each)
+    const hasOwn = senders.has(origin) || senders.size < refusedPostLimits.unknownSenders
+    if (hasOwn) senders.set(origin, clock.now())
+    for (const code of [
+      'webhook-unknown-token',
+      `webhook-unknown-token:${hasOwn ? origin : 'others'}`,
+    ] as const)
+      incidents.report({
+        level: 'warning',
+        code,
+        message: (count) =>
+          `Posts with a revoked or unknown token were refused: ${count}. The latest came from ${address} at ${utc(clock.now())}. Give that sender a valid token, or stop it.`,
+        keepMs: keptFor.day,
+      })
   }
 
   #programOf(token: string) {

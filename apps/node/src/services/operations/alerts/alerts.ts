@@ -10,6 +10,7 @@ import { within } from '../../../platform/within.ts'
 import { legacyAlertKey, storedAlertKey } from '../../../state/alert-key.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
+import { withSummary } from './alert-relations.ts'
 import { pendingApprovals } from './approvals.ts'
 import { AlertCollector, absenceCodes, type OpenAlert } from './collector.ts'
 import { Delivery, type DeliveryOptions } from './delivery.ts'
@@ -108,7 +109,8 @@ export class AlertsService implements Part {
 
   #mutedUntil(alert: OpenAlert): number | null {
     const mutes = this.#o.directory.settings.get('alerts.mutes')
-    const until = mutes[alertKey(alert)] ?? mutes[legacyAlertKey(alert)] ?? 0
+    const ends = withSummary(alert).map((each) => mutes[alertKey(each)] ?? mutes[legacyAlertKey(each)] ?? 0)
+    const until = Math.max(...ends)
     return until > this.#o.clock.now() ? until : null
   }
 
@@ -156,6 +158,7 @@ export class AlertsService implements Part {
         unrecorded: this.#unrecorded.of(id, target),
         keyOf: (alert) => storedAlertKey(directory, alert),
         isMuted: (alert) => this.#mutedUntil(alert) !== null,
+        hasAlarm: (rule, alert) => this.#delivery.hasAlarm(rule, alert),
         deliver: (rule, notification) => this.#delivery.send(rule, notification),
       })
       this.#notifiers.set(id, { target, notifier })

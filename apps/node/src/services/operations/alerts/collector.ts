@@ -40,11 +40,12 @@ export const reported = z.array(
     message: z.string().transform((text) => text.slice(0, collectorLimits.messageChars)),
     since: z.number().min(0).max(8e15),
     postedFor: z.array(z.string().max(100)).max(alertLimits.rules).exactOptional(),
+    hasEnded: z.literal(true).exactOptional(),
   }),
 )
 
 /** `postedFor`: the rules, by `ruleKey`, for which an edge node has posted the alert itself. */
-export type ReportedAlert = Alert & { postedFor?: string[] }
+export type ReportedAlert = Omit<OpenAlert, 'node'> & { postedFor?: string[] }
 
 export const disconnectedText = (site: string): string =>
   `The site ${site} is disconnected. Its messages are queued until the link is up again.`
@@ -63,7 +64,8 @@ export function limitAlerts(alerts: ReportedAlert[], max: number): ReportedAlert
   return [...sorted.slice(0, max), { level, code: overflowCode, message, since }]
 }
 
-export type OpenAlert = Alert & { node: string }
+/** `hasEnded`: an edge node reports it only because the core may have missed it. */
+export type OpenAlert = Alert & { node: string; hasEnded?: true }
 
 export interface Collected {
   ownNode: string
@@ -74,6 +76,8 @@ export interface Collected {
   absentNodes: string[]
   /** Nodes that have omitted alerts. */
   overflowingNodes?: string[]
+  /** Codes that may be raised at the end of a grace time. */
+  pendingCodes?: string[]
   /** `postedFor` of the entries of `alerts` that have it. */
   postedFor?: ReadonlyMap<OpenAlert, string[]>
 }
@@ -81,10 +85,11 @@ export interface Collected {
 /** Whether an alert that is missing from the list may still be open, because its node cannot be asked or has omitted it. */
 export const isUndecided = (
   { node, code }: OpenAlert,
-  { absentNodes, unknownNodes, overflowingNodes = [] }: Collected,
+  { absentNodes, unknownNodes, overflowingNodes = [], pendingCodes = [] }: Collected,
 ): boolean =>
   !isFacilityAlert(code) &&
-  (absentNodes.includes(node) ||
+  (pendingCodes.includes(code) ||
+    absentNodes.includes(node) ||
     (!absenceCodes.has(code) && [...unknownNodes, ...overflowingNodes].includes(node)))
 
 export interface CollectorOptions {

@@ -1,29 +1,28 @@
 import type { AlertRule } from '@holdfast/api/contract/alerts'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { MessagesApi } from '@holdfast/api/contract/messages'
-import type { Authority } from '../../../data/authority.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { may } from '../../../state/conversation.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { FactorKey } from '../../identity/factors/factor-key.ts'
+import { ChannelPosts, type ChannelPostsOptions, type Poster } from './channel-posts.ts'
+import type { OpenAlert } from './collector.ts'
 import { Mailer, type MailerOptions } from './mail/mailer.ts'
 import type { Notification } from './notification.ts'
-import { coreClientId } from './outage-posts.ts'
 
-export interface DeliveryOptions extends MailerOptions, Pick<Authority, 'db'> {
-  messages: Pick<MessagesApi, 'post'>
-}
+export type DeliveryOptions = MailerOptions & ChannelPostsOptions
 
 /** Sends a notification to a rule's target. All staff read its errors, so they never name a channel. */
 export class Delivery {
   readonly mailer: Mailer
   readonly #o: DeliveryOptions
+  readonly #posts: ChannelPosts
   /** The relay's password shares the key of one-time codes, which every core node can open. */
   readonly #key: FactorKey
 
   constructor(options: DeliveryOptions) {
     const { folder, directory, proposer } = options
     this.#o = options
+    this.#posts = new ChannelPosts(options)
     const authorities = () => keptAuthorities(folder.path)
     this.#key = new FactorKey({ directory, proposer, authorities, random: randomToken })
     this.mailer = new Mailer(options, (sealed) => this.#key.unseal(sealed, 'alerts.config'))
@@ -36,7 +35,7 @@ export class Delivery {
   send(rule: AlertRule, notification: Notification): Promise<void> {
     const { id, target } = rule
     if (target.kind === 'mail') return this.mailer.send(id, target.to, notification)
-    return this.#post(rule, target.channel, notification)
+    return this.#post(rule, notification)
   }
 
   /** As `send`, but fails unless every recipient accepts it now. */
@@ -45,21 +44,25 @@ export class Delivery {
     return this.send(rule, notification)
   }
 
-  async #post(rule: AlertRule, channelId: string, notification: Notification): Promise<void> {
-    const { db, directory, messages } = this.#o
-    const { text, isSevere, alarm } = notification
-    const sender = directory.people.get(directory.settings.get('alerts.config').senderId ?? '')
-    const channel = directory.channels.get(channelId)
-    if (sender === undefined || channel === undefined || !may('send', channel, sender))
+  hasAlarm(rule: AlertRule, alert: OpenAlert): boolean {
+    const poster = this.#posterOf(rule)
+    return poster !== undefined && this.#posts.hasAlarm(poster, alert)
+  }
+
+  #posterOf({ target }: AlertRule): Poster | undefined {
+    const { people, channels, settings } = this.#o.directory
+    const program = people.get(settings.get('alerts.config').senderId ?? '')
+    const channel = target.kind === 'channel' ? channels.get(target.channel) : undefined
+    return program && channel && may('send', channel, program) ? { program, channel } : undefined
+  }
+
+  async #post(rule: AlertRule, notification: Notification): Promise<void> {
+    const poster = this.#posterOf(rule)
+    if (poster === undefined)
       throw new HoldfastError(
         'forbidden',
         'The program "Holdfast alerts" may not post in the channel. Save the rule again, or choose another channel.',
       )
-    const { name, displayName, role } = sender
-    const id = coreClientId(db, sender.no, rule, notification)
-    await messages.post(
-      { channel: channelId, id, text, priority: isSevere ? 'high' : 'normal', ...alarm },
-      { sessionId: '', personId: sender.id, name, displayName, role, deviceId: null, remote: '' },
-    )
+    await this.#posts.post(poster, rule, notification)
   }
 }

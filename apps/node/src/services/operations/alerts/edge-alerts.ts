@@ -17,17 +17,21 @@ export const alertsChangedKind = 'alerts.changed'
 const checkMs = 1000
 const edgeIdSchema = z.string().max(40)
 
-type EdgeAlertsOptions = Pick<NodeAlertsOptions, 'nodeCalls'> & Omit<SiteNotifierOptions, 'link'>
+type EdgeAlertsOptions = Pick<NodeAlertsOptions, 'nodeCalls'> &
+  Omit<SiteNotifierOptions, 'link' | 'faults'> & {
+    /** Null at a gateway, which posts nothing. */
+    faults: SiteNotifierOptions['faults'] | null
+  }
 
 /** The edge node's end. */
 export function edgeAlertsPart(
   options: EdgeAlertsOptions,
   log: Pick<EdgeLog, 'state' | 'peers' | 'replier'>,
 ): Part {
-  const { nodeCalls, directory } = options
+  const { nodeCalls, directory, alerts, faults } = options
   const canReport = () => log.state.isLive
-  const notifier = new SiteNotifier({ ...options, link: () => log.state })
-  const report = new EdgeReport({ ...options, alerts: notifier, canReport })
+  const notifier = faults && new SiteNotifier({ ...options, faults, link: () => log.state })
+  const report = new EdgeReport({ ...options, alerts: notifier ?? alerts, canReport })
   shareAlerts({ nodeCalls, alerts: { list: () => report.fetch() } })
   let announced: string | null = null
   log.peers.onStale(() => {
@@ -45,7 +49,7 @@ export function edgeAlertsPart(
   }
   const jobs = [
     new Job({ name: 'alert-report', everyMs: checkMs, run }),
-    new Job({ name: 'alert-rules', everyMs: checkMs, run: () => notifier.step() }),
+    new Job({ name: 'alert-rules', everyMs: checkMs, run: () => notifier?.step() }),
   ]
   return { name: 'edge-alerts', jobs }
 }

@@ -38,7 +38,7 @@ interface Tracked {
 const keyOf = ({ level, code }: Alert): string => `${level} ${code}`
 /** Omits the texts, whose counters would keep the disk and a metered link busy. */
 export const fingerprintOf = (alerts: ReportedAlert[]): string =>
-  JSON.stringify(alerts.map(({ code, level, postedFor }) => [code, level, postedFor]))
+  JSON.stringify(alerts.map(({ code, level, postedFor, hasEnded }) => [code, level, postedFor, hasEnded]))
 const untracked = { isOpen: false, openMs: 0, isAtCore: false, atCoreMs: 0, isUnreported: false }
 
 /** The alerts that an edge node gives to the core: the open ones, and those that ended before the core could send them. */
@@ -64,6 +64,7 @@ export class EdgeReport {
       .filter((alert) => !openKeys.has(keyOf(alert)))
       .map((alert) => ({
         ...alert,
+        hasEnded: true as const,
         message: `This alert began at ${utc(alert.since)} and has ended; the link delayed its report: ${alert.message}`,
       }))
     const sorted = [...open, ...ended].sort((a, b) => severity(b.level) - severity(a.level))

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto'
 import { type AlertRule, alertKey } from '@holdfast/api/contract/alerts'
-import type { MessagePost } from '@holdfast/api/contract/messages'
 import type { Alert } from '@holdfast/api/contract/overview'
 import { oneLine } from '@holdfast/api/contract/printable'
 import { utc } from '../../../platform/alerts.ts'
@@ -10,6 +9,10 @@ export interface AlertEvent {
   /** `missed`: the alert ended before it could be delivered. */
   kind: 'open' | 'resolved' | 'missed'
   alert: OpenAlert
+  /** A ringing rule posts it without an alarm. */
+  isQuiet?: true
+  /** The alerts that its alarm lists. */
+  listed?: readonly OpenAlert[]
 }
 
 export interface Notification {
@@ -18,17 +21,16 @@ export interface Notification {
   subject: string
   text: string
   isSevere: boolean
-  /** Only of a rule that rings. */
-  alarm?: Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear' | 'priority'>
-  /** Only of a rule that rings: the event of `site-disconnected`, which the site also posts. */
-  outage?: AlertEvent
+  /** Only of a rule that rings, unless it is a test. */
+  event?: AlertEvent
 }
-
-export const clientIdOf = ({ id }: Notification): string => `alert-${id}`
 
 /** Identifies a rule together with its channel, because a new channel gets the open alerts again. */
 export const ruleKey = ({ id, target }: AlertRule): string =>
   target.kind === 'channel' ? `${id} ${target.channel}` : id
+
+/** With 500 characters each, they fit into one message. */
+const maxListed = 9
 
 const levelWords: Record<Alert['level'], string> = { alert: 'Alert', warning: 'Warning', info: 'Notice' }
 
@@ -45,32 +47,29 @@ function paragraph(event: AlertEvent): string {
   return `${oneLine(heading(event))}\n${oneLine(body)}`
 }
 
+/** Alerts with the same message are listed once. */
+function paragraphs(event: AlertEvent): string[] {
+  const others = new Map(event.listed?.map((alert) => [alert.message, alert]))
+  others.delete(event.alert.message)
+  const shown = [...others.values()].slice(0, maxListed).map((alert) => paragraph({ kind: 'open', alert }))
+  return [paragraph(event), ...shown, ...(others.size > maxListed ? [moreText()] : [])]
+}
+
+const moreText = (): string => 'The Alerts page lists further alerts.'
+
 /** One notification for all events, so that a burst of alerts is one mail. */
 function notificationText(events: readonly AlertEvent[]): Omit<Notification, 'id'> {
   const [first] = events
   const more = events.length > 1 ? ` and ${events.length - 1} more` : ''
   return {
     subject: first === undefined ? '' : oneLine(`${heading(first)}${more}`),
-    text: events.map(paragraph).join('\n\n'),
-    isSevere: events.some(({ kind, alert }) => kind === 'open' && alert.level === 'alert'),
+    text: events.flatMap(paragraphs).join('\n\n'),
+    isSevere: events.some(({ kind, alert }) => kind !== 'resolved' && alert.level === 'alert'),
   }
 }
 
-const digest = (value: unknown): string =>
+export const digest = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32)
-
-function alarmOf({ kind, alert }: AlertEvent, withinMs: number): NonNullable<Notification['alarm']> {
-  const alarmKey = `alert-${digest(alertKey(alert))}`
-  switch (kind) {
-    case 'open':
-      return { priority: 'urgent', ack: { withinMs, from: 'any' }, alarmKey, occurrence: String(alert.since) }
-    case 'resolved':
-      return { alarmKey, allClear: true }
-    case 'missed':
-      // The fault is over, so it rings without a deadline or escalation.
-      return { priority: 'urgent' }
-  }
-}
 
 /** @param events exactly 1 if the rule rings */
 export function notificationOf({ id, ackWithinMs }: AlertRule, events: readonly AlertEvent[]): Notification {
@@ -79,7 +78,6 @@ export function notificationOf({ id, ackWithinMs }: AlertRule, events: readonly 
   return {
     id: digest([id, facts]),
     ...notificationText(events),
-    ...(ackWithinMs && first && { alarm: alarmOf(first, ackWithinMs) }),
-    ...(ackWithinMs && first?.alert.code === 'site-disconnected' && { outage: first }),
+    ...(ackWithinMs && first && { event: first }),
   }
 }

@@ -3,11 +3,13 @@ import { type AlertRule, alertKey } from '@holdfast/api/contract/alerts'
 import { expect, test } from 'vitest'
 import { testValues } from '../../../data/node-values-fixture.ts'
 import { Alerts } from '../../../platform/alerts.ts'
+import { version } from '../../../platform/version.ts'
 import { legacyAlertKey } from '../../../state/alert-key.ts'
 import { type Notified, withChanges } from '../../../state/alert-settings.ts'
+import { testFaults } from '../../alarms/intake/node-faults-fixture.ts'
+import { ChannelPosts } from './channel-posts.ts'
 import type { Collected, OpenAlert } from './collector.ts'
 import { MailError } from './mail/problems.ts'
-import type { Notification } from './notification.ts'
 import { type Duty, RuleNotifier } from './notifier.ts'
 import { UnrecordedStore } from './unrecorded-store.ts'
 
@@ -26,10 +28,12 @@ function facility(rule = mailRule) {
   let nowMs = 0
   let recorded: Record<string, Notified> = {}
   const clock = { now: () => nowMs, monotonic: () => nowMs }
+  const log = testFaults({ clock })
+  const posts = new ChannelPosts(log)
   const world = {
+    log,
     sent: [] as string[],
     texts: [] as string[],
-    alarms: [] as Notification['alarm'][],
     keyOf: alertKey,
     attempts: 0,
     isRelayUp: true,
@@ -39,26 +43,29 @@ function facility(rule = mailRule) {
     isMuted: false,
   }
   /** A process. It shares the replicated record with the others, and `values` with those of its node. */
-  const start = (values = testValues(clock)) => {
+  const start = (values = testValues(clock), own?: Record<string, Notified>) => {
     const alerts = new Alerts(clock)
     const notifier = new RuleNotifier({
       clock,
       alerts,
-      recorded: () => recorded,
+      recorded: () => own ?? recorded,
       record: async (changes) => {
         if (!world.isWritable) throw new Error('read-only')
-        recorded = withChanges(recorded, changes)
+        if (own) own = withChanges(own, changes)
+        else recorded = withChanges(recorded, changes)
       },
       unrecorded: new UnrecordedStore(values).of(rule.id, 'target'),
       keyOf: (alert) => world.keyOf(alert),
       isMuted: () => world.isMuted,
-      deliver: async (_rule, { subject, text, alarm }) => {
+      hasAlarm: (_rule, alert) => posts.hasAlarm(log, alert),
+      deliver: async (_rule, notification) => {
+        const { subject, text } = notification
         world.attempts += 1
         if (!world.isRelayUp) throw new Error('Connection refused.')
         await world.reply()
         world.sent.push(subject)
         world.texts.push(text)
-        world.alarms.push(alarm)
+        if (rule.target.kind === 'channel') await posts.post(log, rule, notification)
       },
     })
     const run = async (
@@ -74,7 +81,9 @@ function facility(rule = mailRule) {
     }
     return { run, alerts, restart: () => start(values) }
   }
-  return { world, start }
+  /** An edge node, which has its own record. */
+  const startSite = () => start(undefined, {})
+  return { world, start, startSite }
 }
 
 test('an alert is sent once, again when it gets worse, and then its all-clear', async () => {
@@ -233,27 +242,125 @@ test('a ringing rule posts 1 alarm per alert, ignores a changed text, and clears
   await run(40, [disk, stuck, { ...stuck, node: 'b' }])
   await run(40, [disk, { ...stuck, message: '7 waiting' }])
   await run(40, [stuck])
-  const [first, second] = world.alarms.map((alarm) => alarm?.alarmKey)
-  const ack = { withinMs: 600_000, from: 'any' }
-  expect(world.alarms).toMatchObject([{ ack }, { ack }, { alarmKey: first, allClear: true }])
-  expect(second).not.toBe(first)
+  expect(world.log.posts).toEqual(['alarm', 'alarm', 'clear'])
+  expect(world.log.keys()).toEqual(['webhook-stuck\na'])
 })
 
-test('a lost quorum is posted afterwards, also by another node', async () => {
+const alertOf = (code: string, more: Partial<OpenAlert> = {}): OpenAlert => ({
+  ...{ ...disk, code, message: `About ${code}.` },
+  ...more,
+})
+
+test('an alarm under the key of 0.4.0 gets its all-clear after the update', async () => {
+  const { world, start } = facility(ringing)
+  const { run } = start()
+  world.log.core.version = '0.4.0'
+  await run(40, [disk])
+  expect(world.log.keys()).toEqual([expect.stringMatching(/^alert-[\da-f]{32}$/)])
+  world.log.core.version = version
+  await run(40, [])
+  expect([world.log.posts, world.log.keys()]).toEqual([['alarm', 'clear'], []])
+})
+
+test('each subject rings although the previous one was acknowledged, and a future holder does not ring', async () => {
+  const { world, start } = facility(ringing)
+  const { run } = start()
+  const open = [alertOf('duty-unreachable:ops'), alertOf('input-unknown-sender')]
+  for (const code of [
+    'input-unknown-sender:10.0.0.1',
+    'input-unknown-sender:10.0.0.2',
+    'duty-unreachable:ops:p_1',
+  ]) {
+    open.push(alertOf(code))
+    await run(40, open)
+    expect(world.log.ringing()).toEqual([expect.stringContaining(code)])
+    world.log.acknowledge()
+  }
+})
+
+test('an outage lists its consequences, which ring only if they outlast it', async () => {
+  const { world, start } = facility(ringing)
+  const { run } = start()
+  const outage = alertOf('node-unreachable', { level: 'alert', node: 'b' })
+  const [anna, ben] = [alertOf('duty-unreachable:ops:p_1'), alertOf('duty-unreachable:lab:p_2')]
+  await run(10, [anna])
+  await run(20, [anna, outage])
+  await run(300, [anna, outage, ben])
+  expect(world.log.ringing()).toEqual([expect.stringMatching(/node-unreachable.*ops:p_1.*lab:p_2/s)])
+  await run(40, [anna])
+  expect(world.log.ringing()).toEqual([expect.stringMatching(/^Warning: duty-unreachable:ops:p_1/)])
+  expect(world.log.posts.filter((each) => each === 'alarm')).toHaveLength(2)
+})
+
+test('the return of an unreachable member is posted without a ring, and other downtime rings once', async () => {
+  const { world, start } = facility(ringing)
+  const { run } = start()
+  await run(100, [alertOf('node-unreachable', { node: 'b' })])
+  await run(200, [alertOf('node-downtime:1', { node: 'b' })])
+  expect(world.log.posts.splice(0).sort()).toEqual(['alarm', 'clear', 'post'])
+  await run(200, [
+    alertOf('node-downtime:2', { node: 'b' }),
+    alertOf('node-downtime:2', { message: 'Down.' }),
+  ])
+  expect(world.log.ringing()).toEqual([expect.stringMatching(/downtime:2 on b.*downtime:2 on a/s)])
+})
+
+test('overdue alarms of a channel ring once together, and a later one rings again', async () => {
+  const { world, start } = facility(ringing)
+  const { run } = start()
+  const overdue = [1, 2, 3, 4, 5, 6, 7].map((n) =>
+    alertOf(`alarm-unanswered:ops:${n}`, { message: 'Overdue.' }),
+  )
+  await run(100, overdue.slice(0, 6))
+  expect(world.log.ringing()).toEqual([expect.not.stringContaining('\n\n')])
+  world.log.acknowledge()
+  await run(40, overdue)
+  expect(world.log.ringing()).toEqual([expect.stringContaining('ops:7')])
+})
+
+test('an alert that is over does not ring, and its return does', async () => {
+  const { world, start } = facility(ringing)
+  const { run } = start()
+  const delayed = alertOf('input-delayed:ups')
+  await run(40, [delayed, { ...disk, hasEnded: true }])
+  expect(world.log.posts.splice(0)).toEqual(['post', 'post'])
+  for (let outage = 0; outage < 2; outage++) {
+    await run(40, [{ ...delayed, level: 'alert' }])
+    expect(world.log.ringing()).toHaveLength(1)
+    await run(200, [delayed])
+    expect(world.log.ringing()).toEqual([])
+  }
+})
+
+test('both sides of a link post each outage once, also if only 1 side has cleared the previous one', async () => {
+  const { world, start, startSite } = facility(ringing)
+  const [core, site] = [start(), startSite()]
+  const outage = alertOf('site-disconnected', { node: 'pier' })
+  await Promise.all([core.run(40, [outage]), site.run(40, [{ ...outage, since: 7 }])])
+  await core.run(1, [])
+  await site.run(40, [])
+  await core.run(40, [outage])
+  expect(world.log.posts).toEqual(['alarm', 'clear', 'alarm'])
+})
+
+test('a lost quorum is posted afterwards without a ring, also by another node, and its consequences do not ring', async () => {
   const { world, start } = facility(ringing)
   const { run } = start()
   world.isWritable = false
-  await run(100, [{ ...disk, code: 'quorum' }], { duty: 'own' })
+  const delayed = alertOf('input-delayed:ups', { level: 'alert' })
+  await run(100, [{ ...disk, code: 'quorum' }, delayed], { duty: 'own' })
+  await run(2, [delayed], { duty: 'own' })
   expect(world.attempts).toBe(0)
   world.isWritable = true
   await run(1, [], { duty: 'none' })
   await start().run(40, [], { ownNode: 'b' })
   expect(world.texts).toEqual([expect.stringContaining('ended before it could be delivered')])
-  expect(world.alarms).toEqual([{ priority: 'urgent' }])
+  expect(world.log.posts).toEqual(['post'])
 })
 
 test.each([
-  ['channel', ringing, ['Resolved: disk on a']],
+  ['channel', { ...mailRule, target: ringing.target }, ['Resolved: disk on a']],
+  ['ringing', ringing, [opened, resolved]],
   ['mail', mailRule, [opened, resolved]],
 ])('a restart without a quorum neither loses nor repeats a %s notification', async (_kind, rule, sent) => {
   const { world, start } = facility(rule)

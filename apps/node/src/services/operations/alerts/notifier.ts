@@ -15,9 +15,11 @@ import {
   type NotifiedChanges,
   withChanges,
 } from '../../../state/alert-settings.ts'
+import { isOver, withSummary } from './alert-relations.ts'
 import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
 import { MailError, silentRelayAdvice } from './mail/problems.ts'
 import { type AlertEvent, type Notification, notificationOf, ruleKey } from './notification.ts'
+import { RingPlan } from './ring-plan.ts'
 
 export const notifierLimits = {
   /** A node raises its alerts again after a start, those of offline devices within 125 s. Until then, a missing alert gets no all-clear. */
@@ -48,7 +50,7 @@ function hasRoom(entries: Record<OpenAlert['level'], number>, { code, level }: O
   return countFrom('info') < fraction * maxNotifiedPerRule || countFrom(level) < fraction * entriesPerLevel
 }
 
-/** `all`: this node leads. `own`: it has no quorum, so no leader can speak for it, and it mails its own alerts or keeps them for a channel. */
+/** `all`: this node leads. `own`: it has no quorum, so no leader can speak for it, and it mails or spools its own alerts, or keeps them for a channel. */
 export type Duty = 'all' | 'own' | 'none'
 
 export interface NotifierOptions {
@@ -61,6 +63,8 @@ export interface NotifierOptions {
   unrecorded?: { load(): NotifiedChanges; save(changes: NotifiedChanges): void }
   keyOf: (alert: OpenAlert) => string
   isMuted: (alert: OpenAlert) => boolean
+  /** Whether a ringing rule's channel has an active alarm about the alert. */
+  hasAlarm: (rule: AlertRule, alert: OpenAlert) => boolean
   deliver: (rule: AlertRule, notification: Notification) => Promise<void>
 }
 
@@ -71,11 +75,24 @@ interface Episode {
   presentUntil: number
 }
 
+/** Only these fields are replicated. */
+const entryOf = ({ level, code, message, since, node }: OpenAlert, isSent: boolean): Notified => ({
+  ...{ level, code, message, since, node },
+  isSent,
+})
+
+/** Without a quorum, an alarm rings from the spool. Pagers and the chat announce the lost quorum itself. */
+const canSendAlone = ({ target, ackWithinMs }: AlertRule, { alert, isQuiet }: AlertEvent): boolean =>
+  target.kind === 'mail' || (Boolean(ackWithinMs) && !isQuiet && alert.code !== 'quorum')
+
 /** Decides which notifications one rule owes, sends them, and records them. */
 export class RuleNotifier {
   readonly #o: NotifierOptions
   readonly #episodes = new Map<string, Episode>()
   readonly #flaps = new Map<string, { count: number; at: number }>()
+  readonly #plan: RingPlan
+  /** Keys of the link outages that have lasted since this process posted them. */
+  readonly #postedOutages = new Set<string>()
   /** Sent or owed, but not yet in the replicated record, which is read-only without a quorum or on a full disk. */
   #unrecorded: NotifiedChanges
   #sending: Promise<void> | null = null
@@ -89,6 +106,7 @@ export class RuleNotifier {
 
   constructor(options: NotifierOptions) {
     this.#o = options
+    this.#plan = new RingPlan(options.keyOf)
     this.#unrecorded = options.unrecorded?.load() ?? {}
   }
 
@@ -103,13 +121,13 @@ export class RuleNotifier {
       const events = this.#due(rule, this.#leaveToSites(rule, collected), duty)
       this.#owe(events)
       this.#save()
-      const canSend = duty === 'all' || rule.target.kind === 'mail'
+      const sendable = events.filter((event) => duty === 'all' || canSendAlone(rule, event))
       if (events.length === 0) {
         // An undelivered alert that has ended is still owed, as an all-clear.
         const isOwing = Object.values(this.#notified()).some(({ isSent }) => !isSent)
         if (!isOwing) this.#succeeded(rule.id)
-      } else if (canSend && this.#o.clock.monotonic() >= this.#retryAt)
-        this.#sending ??= this.#send(rule, events).finally(() => {
+      } else if (sendable.length > 0 && this.#o.clock.monotonic() >= this.#retryAt)
+        this.#sending ??= this.#send(rule, sendable).finally(() => {
           this.#sending = null
         })
       this.#reportStuck(rule)
@@ -177,7 +195,7 @@ export class RuleNotifier {
     const notified = this.#notified()
     for (const { alert } of events)
       if (notified[this.#o.keyOf(alert)] === undefined)
-        this.#unrecorded[this.#o.keyOf(alert)] = { ...alert, isSent: false }
+        this.#unrecorded[this.#o.keyOf(alert)] = entryOf(alert, false)
   }
 
   #due(rule: AlertRule, collected: Collected, duty: Duty): AlertEvent[] {
@@ -190,29 +208,50 @@ export class RuleNotifier {
     const entries = { info: 0, warning: 0, alert: 0 }
     for (const { level } of Object.values(notified)) entries[level] += 1
     const omitted: OpenAlert[] = []
+    const news: OpenAlert[] = []
+    const due = new Set<OpenAlert>()
+    const summaries = new Set(
+      collected.alerts.flatMap((alert) => withSummary(alert).slice(1)).map(this.#o.keyOf),
+    )
     for (const alert of collected.alerts) {
       if (alert.code === deliveryAlertCode(rule.id)) continue
       if (duty === 'own' && alert.node !== collected.ownNode) continue
       const key = this.#o.keyOf(alert)
+      const known = notified[key]
+      // Its alarm gets the all-clear now, although the alert is still listed.
+      if (rule.ackWithinMs && isOver(alert) && known?.isSent && known.level !== 'info') continue
       open.add(key)
       const startedAt = this.#episodes.get(key)?.startedAt ?? now
       this.#episodes.set(key, { startedAt, presentUntil: now })
-      const known = notified[key]
-      const isNews = known === undefined || !known.isSent || severity(alert.level) > severity(known.level)
-      const isWanted = severity(alert.level) >= severity(rule.minLevel) && !this.#o.isMuted(alert)
-      if (!isNews || !isWanted || now - startedAt < delayMs) continue
+      // The other side of the link may have cleared the alarm of an outage that this side has still recorded.
+      const isNextOutage =
+        Boolean(rule.ackWithinMs) &&
+        alert.code === 'site-disconnected' &&
+        !this.#postedOutages.has(key) &&
+        !this.#o.hasAlarm(rule, alert)
+      const isNews = !known?.isSent || severity(alert.level) > severity(known.level) || isNextOutage
+      const isWanted =
+        severity(alert.level) >= severity(rule.minLevel) && !this.#o.isMuted(alert) && !summaries.has(key)
+      if (!isNews || !isWanted) continue
       // Every member reports a stuck webhook, which must ring only once.
       if (rule.ackWithinMs && baseCode(alert.code) === 'webhook-stuck' && alert.node !== collected.ownNode)
         continue
       if (known === undefined) {
         if (alert.code !== overflowCode(rule.id) && !hasRoom(entries, alert)) {
-          omitted.push(alert)
+          if (now - startedAt >= delayMs) omitted.push(alert)
           continue
         }
         entries[alert.level] += 1
       }
-      events.push({ kind: 'open', alert })
+      news.push(alert)
+      if (now - startedAt >= delayMs) due.add(alert)
     }
+    if (rule.ackWithinMs) events.push(...this.#plan.events(news, (alert) => due.has(alert), notified))
+    else for (const alert of due) events.push({ kind: 'open', alert })
+    // `quorum` cannot be posted while it lasts. Its consequences get the delay to end after it.
+    for (const each of events.flatMap(({ listed = [] }) => listed))
+      this.#episodes.set(this.#o.keyOf(each), { startedAt: now, presentUntil: now })
+    for (const key of this.#postedOutages) if (!open.has(key)) this.#postedOutages.delete(key)
     this.#reportOverflow(rule, omitted)
     for (const [key, { presentUntil }] of this.#episodes)
       if (!open.has(key) && notified[key] === undefined && now - presentUntil >= delayMs)
@@ -275,9 +314,14 @@ export class RuleNotifier {
     }
     if (this.#isClosed) return
     this.#succeeded(rule.id)
-    for (const { kind, alert } of events) {
+    for (const event of events) {
+      const { kind, alert, isQuiet, listed = [] } = event
       const key = this.#o.keyOf(alert)
-      this.#unrecorded[key] = kind === 'open' ? { ...alert, isSent: true } : null
+      this.#unrecorded[key] = kind === 'open' ? entryOf(alert, true) : null
+      for (const each of isQuiet ? [alert] : listed)
+        this.#unrecorded[this.#o.keyOf(each)] = entryOf({ ...each, level: 'info' }, true)
+      this.#plan.sent(event)
+      if (kind === 'open' && alert.code === 'site-disconnected') this.#postedOutages.add(key)
       if (kind === 'open') continue
       this.#episodes.delete(key)
       this.#flaps.set(key, { count: (this.#flaps.get(key)?.count ?? 0) + 1, at: clock.monotonic() })

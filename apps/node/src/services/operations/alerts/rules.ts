@@ -114,15 +114,13 @@ export class AlertRules {
     if (this.#testing.has(id)) throw new HoldfastError('busy', 'A test of this rule is still running.')
     this.#testing.add(id)
     try {
-      const { ackWithinMs: withinMs } = rule
-      const action = withinMs ? 'Acknowledge it to end the test.' : 'No action is needed.'
+      const action = rule.ackWithinMs ? 'Acknowledge it to end the test.' : 'No action is needed.'
       const text = `Test of the notification rule "${rule.name}", sent by ${caller.name}. ${action}`
       await this.#delivery.test(rule, {
         id: newId('m'),
         subject: 'Test',
         text,
         isSevere: false,
-        ...(withinMs && { alarm: { priority: 'urgent', ack: { withinMs, from: 'any' } } }),
       })
     } finally {
       this.#testing.delete(id)

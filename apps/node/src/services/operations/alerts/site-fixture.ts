@@ -43,6 +43,7 @@ export function testSite({ isRelay = false } = {}) {
     unrecorded: new UnrecordedStore(testValues(clock)).of(rule.id, 'mail'),
     keyOf: alertKey,
     isMuted: () => false,
+    hasAlarm: () => false,
     deliver: async (_rule, { text }) => void sent.push(...text.split('\n\n')),
   })
   const run = async () => {

@@ -1,37 +1,29 @@
 import { type AlertRule, alertKey, isFacilityAlert, severity } from '@holdfast/api/contract/alerts'
 import type { Alert } from '@holdfast/api/contract/overview'
-import type Database from 'better-sqlite3'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { LinkState } from '../../../edge/link/link-status.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { withChanges } from '../../../state/alert-settings.ts'
 import { may } from '../../../state/conversation.ts'
-import type { Directory } from '../../../state/directory.ts'
-import { deviceSession } from '../../../state/newest-token.ts'
 import { ringingChannel } from '../../../state/site-alert-rules.ts'
-import type { Conversations } from '../../messaging/messages/conversations.ts'
+import { withSummary } from './alert-relations.ts'
+import { ChannelPosts, type ChannelPostsOptions, type Poster } from './channel-posts.ts'
 import { collectorLimits, disconnectedText, type OpenAlert, type ReportedAlert } from './collector.ts'
-import { clientIdOf, type Notification, notificationOf, ruleKey } from './notification.ts'
+import { ruleKey } from './notification.ts'
 import { RuleNotifier } from './notifier.ts'
-import { outagePosts } from './outage-posts.ts'
 import { UnrecordedStore } from './unrecorded-store.ts'
 
-export interface SiteNotifierOptions {
-  db: Database.Database
-  directory: Directory
+export interface SiteNotifierOptions extends ChannelPostsOptions {
   alerts: Pick<Alerts, 'list' | 'raise' | 'clear'>
   clock: Pick<Clock, 'now' | 'monotonic'>
   values: Pick<NodeValues, 'read' | 'note'>
-  conversations: Pick<Conversations, 'send'>
   link: () => Pick<LinkState, 'isLive' | 'since' | 'refused'>
 }
 
 interface SiteRule {
   rule: AlertRule
   notifier: RuleNotifier
-  /** The last post about this outage, which the replica lacks while it is queued. */
-  outageId?: string | undefined
 }
 
 /** Posts an edge node's own alerts and outages for the ringing rules whose channel it replicates. See DESIGN.md. */
@@ -40,11 +32,13 @@ export class SiteNotifier {
   readonly #store: UnrecordedStore
   /** By `ruleKey`. */
   readonly #rules = new Map<string, SiteRule>()
-  /** `changedAt` is monotonic. */
-  #link: { isLive: boolean; changedAt: number } | null = null
+  readonly #posts: ChannelPosts
+  /** In monotonic and in wall-clock time; null: the link is up. */
+  #outage: { noticedAt: number; since: number } | null = null
 
   constructor(options: SiteNotifierOptions) {
     this.#o = options
+    this.#posts = new ChannelPosts(options)
     this.#store = new UnrecordedStore(options.values)
   }
 
@@ -60,25 +54,28 @@ export class SiteNotifier {
     })
   }
 
-  /** @throws if an outage cannot be posted, after trying every rule */
   async step(): Promise<void> {
-    const { alerts, clock, link } = this.#o
     this.#followRules()
-    const { isLive } = link()
-    if (this.#link?.isLive !== isLive) {
-      this.#link = { isLive, changedAt: clock.monotonic() }
-      for (const entry of this.#rules.values()) entry.outageId = undefined
-    }
-    const unchangedMs = clock.monotonic() - this.#link.changedAt
-    const open = alerts.list().map((alert) => this.#asPosted(alert))
-    const collected = { ownNode: this.#node, alerts: open, unknownNodes: [], absentNodes: [] }
-    const results = await Promise.allSettled(
-      [...this.#rules.values()].flatMap((entry) => [
-        entry.notifier.step(entry.rule, collected, 'all'),
-        this.#postOutage(entry, unchangedMs),
-      ]),
+    const open = [...this.#linkAlerts(), ...this.#o.alerts.list().map((alert) => this.#asPosted(alert))]
+    const pendingCodes = this.#outage === null ? [] : ['site-disconnected']
+    const collected = { ownNode: this.#node, alerts: open, unknownNodes: [], absentNodes: [], pendingCodes }
+    await Promise.all(
+      [...this.#rules.values()].map(({ rule, notifier }) => notifier.step(rule, collected, 'all')),
     )
-    for (const result of results) if (result.status === 'rejected') throw result.reason
+  }
+
+  /** The same alert as the core's, so that both sides post under 1 key. */
+  #linkAlerts(): OpenAlert[] {
+    const { clock, link } = this.#o
+    const { isLive, since } = link()
+    const node = this.#node
+    this.#outage = isLive
+      ? null
+      : (this.#outage ?? { noticedAt: clock.monotonic(), since: since ?? clock.now() })
+    if (this.#outage === null || clock.monotonic() - this.#outage.noticedAt < collectorLimits.graceMs)
+      return []
+    const message = `${disconnectedText(node)} Check the link, and that the core is running and has a quorum.`
+    return [{ level: 'alert', code: 'site-disconnected', message, since: this.#outage.since, node }]
   }
 
   get #config() {
@@ -90,8 +87,11 @@ export class SiteNotifier {
     return this.#config?.node ?? ''
   }
 
-  get #sender() {
-    return this.#o.directory.people.get(this.#config?.senderId ?? '')
+  #posterOf(rule: AlertRule): Poster | undefined {
+    const { directory } = this.#o
+    const program = directory.people.get(this.#config?.senderId ?? '')
+    const channel = ringingChannel(directory, rule)
+    return program && channel && may('send', channel, program) ? { program, channel } : undefined
   }
 
   /** The leader may raise the same facility-wide alert, and the site's all-clear must not close the leader's alarm. */
@@ -102,16 +102,12 @@ export class SiteNotifier {
   }
 
   #isMuted(alert: OpenAlert): boolean {
-    return (this.#config?.mutes[alertKey(alert)] ?? 0) > this.#o.clock.now()
+    return withSummary(alert).some((each) => (this.#config?.mutes[alertKey(each)] ?? 0) > this.#o.clock.now())
   }
 
   #activeRules(): AlertRule[] {
-    const sender = this.#sender
-    if (sender === undefined || this.#o.link().refused !== null) return []
-    return (this.#config?.rules ?? []).filter((rule) => {
-      const channel = ringingChannel(this.#o.directory, rule)
-      return channel !== undefined && may('send', channel, sender)
-    })
+    if (this.#o.link().refused !== null) return []
+    return (this.#config?.rules ?? []).filter((rule) => this.#posterOf(rule) !== undefined)
   }
 
   #recordOf(rule: AlertRule) {
@@ -127,7 +123,7 @@ export class SiteNotifier {
       this.#rules.delete(key)
     }
     for (const [key, rule] of rules)
-      this.#rules.set(key, { ...(this.#rules.get(key) ?? { notifier: this.#notifierOf(rule) }), rule })
+      this.#rules.set(key, { notifier: this.#rules.get(key)?.notifier ?? this.#notifierOf(rule), rule })
   }
 
   #notifierOf(rule: AlertRule): RuleNotifier {
@@ -140,42 +136,15 @@ export class SiteNotifier {
       record: async (changes) => save(withChanges(recorded(), changes)),
       keyOf: alertKey,
       isMuted: (alert) => this.#isMuted(alert),
-      deliver: (current, notification) => this.#post(current, notification, clientIdOf(notification)),
+      hasAlarm: (current, alert) => {
+        const poster = this.#posterOf(current)
+        return poster !== undefined && this.#posts.hasAlarm(poster, alert)
+      },
+      deliver: async (current, notification) => {
+        const poster = this.#posterOf(current)
+        if (poster === undefined) throw new Error('The site may no longer post in the channel.')
+        await this.#posts.post(poster, current, notification)
+      },
     })
-  }
-
-  /** Only the side whose alarm was stored posts the all-clear. The core would otherwise take a closed alarm for open, and miss the next outage. */
-  async #postOutage(entry: SiteRule, unchangedMs: number): Promise<void> {
-    const { db, clock, link } = this.#o
-    const { rule } = entry
-    const { isLive, since } = link()
-    const node = this.#node
-    if (unchangedMs < rule.delaySeconds * 1000 + (isLive ? 0 : collectorLimits.graceMs)) return
-    const message = `${disconnectedText(node)} Check the link, and that the core is running and has a quorum.`
-    const alert: OpenAlert = {
-      level: 'alert',
-      code: 'site-disconnected',
-      message,
-      since: since ?? clock.now(),
-      node,
-    }
-    const { alarmId, allClearId, isFromSite } = outagePosts(db, this.#sender?.no ?? 0, rule, node)
-    const isDue = isLive ? isFromSite : allClearId === null && !this.#isMuted(alert)
-    const id = isLive ? allClearId : alarmId
-    if (!isDue || id === null || id === entry.outageId) return
-    await this.#post(rule, notificationOf(rule, [{ kind: isLive ? 'resolved' : 'open', alert }]), id)
-    entry.outageId = id
-  }
-
-  #post(rule: AlertRule, { text, alarm }: Notification, id: string): Promise<void> {
-    const { conversations, directory } = this.#o
-    const { no: personNo = 0, id: personId = '' } = this.#sender ?? {}
-    const by = { personNo, personId, sessionId: deviceSession, edge: undefined }
-    const message = { ...alarm, channel: ringingChannel(directory, rule)?.id ?? '', id, body: text }
-    return new Promise((resolve, reject) =>
-      conversations.send({ ...by, ownRead: new Map(), closed: false }, message, (error) =>
-        error === null ? resolve() : reject(error),
-      ),
-    )
   }
 }

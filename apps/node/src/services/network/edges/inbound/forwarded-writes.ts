@@ -1,7 +1,7 @@
 import { writtenDigest } from '@holdfast/api/client/signed'
 import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
-import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
+import { heartbeatAlarmKey, heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
 import { operations } from '@holdfast/api/contract/operations'
 import { type SessionProof, unknownWriter, type Writer } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
@@ -472,7 +472,7 @@ const isHeartbeatAlarm = (
   directory: Directory,
 ): boolean =>
   name === 'send' &&
-  data?.alarmKey === heartbeatAlarmKey &&
+  (data?.alarmKey === heartbeatAlarmKey || data?.alarmKey === heartbeatFailureKey) &&
   status === 'active' &&
   directory.settings.get(`heartbeat.${id}`) !== null &&
   directory.sessionsOf(id).length > 0

@@ -1,0 +1,64 @@
+import { type AlertRule, alertKey, isFacilityAlert } from '@holdfast/api/contract/alerts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
+import { isActive, type NodeFault, type NodeFaults } from '../../alarms/intake/node-faults.ts'
+import type { OpenAlert } from './collector.ts'
+import { digest, type Notification } from './notification.ts'
+
+const idPrefix = 'alert-'
+
+export interface ChannelPostsOptions {
+  directory: Directory
+  faults: NodeFaults
+}
+
+export interface Poster {
+  program: PersonRecord
+  channel: ChannelRecord
+}
+
+/** Posts a rule's notifications in its channel, at the core or at a site. A spooled alarm or all-clear counts as delivered. */
+export class ChannelPosts {
+  readonly #o: ChannelPostsOptions
+
+  constructor(options: ChannelPostsOptions) {
+    this.#o = options
+  }
+
+  async post(poster: Poster, { ackWithinMs }: AlertRule, notification: Notification): Promise<void> {
+    const { faults } = this.#o
+    const { id, text, isSevere, event } = notification
+    const ack = ackWithinMs ? ({ withinMs: ackWithinMs, from: 'any' } as const) : undefined
+    if (ack && event === undefined)
+      return await faults.post(poster, idPrefix + id, { text, priority: 'urgent', ack })
+    if (ack && event) {
+      const { kind, alert, isQuiet } = event
+      const active = this.#active(poster, alert)
+      // The 2 sides of a failed link cannot agree on its start.
+      const isOfLink = alert.code === 'site-disconnected'
+      if (kind === 'open' && !isQuiet) {
+        const occurrence = isOfLink ? undefined : `${alert.since} ${alert.level}`
+        return void (await faults.raise(active[0] ?? this.#faultsOf(poster, alert)[0], text, ack, occurrence))
+      }
+      if (kind !== 'open') for (const fault of active) await faults.clear(fault, text)
+      if (kind !== 'open' && (active.length > 0 || (isOfLink && kind === 'resolved'))) return
+    }
+    await faults.post(poster, idPrefix + id, { text, priority: isSevere ? 'high' : 'normal' })
+  }
+
+  hasAlarm(poster: Poster, alert: OpenAlert): boolean {
+    return this.#active(poster, alert).length > 0
+  }
+
+  #active(poster: Poster, alert: OpenAlert): NodeFault[] {
+    return this.#faultsOf(poster, alert).filter((fault) => isActive(this.#o.faults.stateOf(fault)))
+  }
+
+  /** The first has the key of a new alarm. 0.4.0 uses a hash, and clears only that. */
+  #faultsOf(poster: Poster, alert: OpenAlert): [NodeFault, ...NodeFault[]] {
+    const former = { ...poster, idPrefix, key: idPrefix + digest(alertKey(alert)) }
+    if (!coreSupports(this.#o.directory, 'alarmStates')) return [former]
+    const key = isFacilityAlert(alert.code) ? alert.code : `${alert.code}\n${alert.node}`
+    return [{ ...former, key }, former]
+  }
+}
