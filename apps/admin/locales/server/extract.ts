@@ -47,6 +47,8 @@ export function alertsIn(program: NodePath): NodePath[] {
   const found: NodePath[] = []
   const visitCall = (call: NodePath) => {
     const callee = codeOf(child(call, 'callee'))
+    // It raises an alarm, and has other parameters.
+    if (/\bfaults\.raise$/.test(callee)) return
     const message = children(call, 'arguments')[
       /\braise$/.test(callee) ? 2 : /\bholds\.set$/.test(callee) ? 1 : -1
     ]
