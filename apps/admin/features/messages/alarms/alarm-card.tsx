@@ -1,30 +1,13 @@
 'use client'
 import { stateOfView } from '@holdfast/api/contract/alarm-state'
-import { t } from '@lingui/core/macro'
 import type { ComponentProps, ReactNode } from 'react'
-import { EntryText } from '../../../lib/use-server-text.ts'
 import { ShelveButton } from '../maintenance/shelve-button.tsx'
 import { AlarmState } from './alarm-state.tsx'
 import css from './alarms.module.css'
 import { AnswerButtons } from './answer-buttons.tsx'
-import { Attachments } from './attachments.tsx'
 import { ClearButton } from './clear-button.tsx'
 import { EarlierTexts, SummaryTitle } from './earlier-texts.tsx'
 import type { Alarm } from './store/alarm.ts'
-
-/** The whole text, and its files. Each line has its own direction. */
-export const AlarmText = ({ alarm }: { alarm: Alarm }) => (
-  <>
-    <p className={css.text} dir="auto">
-      {alarm.text ? (
-        <EntryText text={alarm.text} of={alarm} />
-      ) : (
-        <i>{t`This message is no longer available.`}</i>
-      )}
-    </p>
-    <Attachments alarm={alarm} />
-  </>
-)
 
 interface AlarmCardProps extends ComponentProps<typeof AnswerButtons> {
   /** The alarm's text, unless it stands directly above the card. */

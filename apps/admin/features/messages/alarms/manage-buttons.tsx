@@ -8,7 +8,7 @@ import { failureOf } from '../../../lib/errors.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { showDialog } from '../ui/dialogs.tsx'
 import { useMessaging } from '../use-messaging.tsx'
-import { AlarmText } from './alarm-card.tsx'
+import { AlarmText } from './alarm-text.tsx'
 import css from './lists.module.css'
 import type { Alarm } from './store/alarm.ts'
 
