@@ -17,6 +17,9 @@ const compatibilityPromise = {
   says: 'A program written against a release keeps working in every later release',
 }
 
+const syslogKey = '10.0.1.7 kaldvik-1\nkaldvik-1 root: On battery'
+const upsKey = 'ups on battery\n10.0.1.7'
+
 /** The webhook request of this step is no longer refused. */
 const accepted = (step: number) => ({
   [`${step}.output.0.status`]: 200,
@@ -64,7 +67,7 @@ export const corrections: Correction[] = [
 
   // Announced by 0.4.0.
   entry('Different faults of a device are separate alarms', ['0.3.0'], 'chat', {
-    'device input': { '3.output.0.data.alarmKey': '<generated with suffix>' },
+    'device input': { '3.output.0.data.alarmKey': syslogKey },
   }),
   entry('Invalid options and unused fields follow the text', ['0.2.0', '0.3.0'], 'programs', {
     'form with other fields': { '2.output.0.body': 'HIGH\nstation: 7\nlevel: +3.2' },
@@ -168,4 +171,18 @@ export const corrections: Correction[] = [
       'ZIP with macOS metadata': { '0.exit': 0, '0.output.0.state': 'planned' },
     }),
   ),
+
+  // Announced by 0.5.0.
+  corrected({ page: 'using/maintenance.md', says: 'enter a program or device, an alarm key or both' }, [
+    ...entry("A device's alarm keys are readable", ['0.4.0'], 'chat', {
+      'device input': { '3.output.0.data.alarmKey': syslogKey },
+    }),
+    ...entry("A device's alarm keys are readable", ['0.4.0'], 'alarms', {
+      equipment: {
+        '5.output.0.data.alarmKey': upsKey,
+        '5.output.1.data.alarmKey': upsKey,
+        '6.output.0.alarms.0.alarmKey': upsKey,
+      },
+    }),
+  ]),
 ].flat()

@@ -125,7 +125,12 @@ export class TestFacility {
       const index = log.slice(0, applied).findLastIndex((message, n) => matches(message, digests[n] ?? ''))
       if (index < 0) return undefined
       const state = log[index]?.allClear ? 'ended' : index < this.taken ? 'taken' : 'ringing'
-      return { state, digest: digests[index], closed: state === 'ringing' ? null : {} }
+      return {
+        id: `p_1 ${log[index]?.id}`,
+        state,
+        digest: digests[index],
+        closed: state === 'ringing' ? null : {},
+      }
     }
     const latestWithKey = (_: unknown, key: string) => latest(({ alarmKey }) => alarmKey === key)
     const openWithDigest = (_: unknown, wanted: string) => latest((_, digest) => digest === wanted)

@@ -128,10 +128,19 @@ export function alarmFields(
     )
     return isNeeded ? keyed : { priority }
   }
-  // Under the rules of 0.4.0, only another occurrence makes a device's second call ring.
-  const isCall = !hasStates && terms.former !== undefined && options.ringAgainMs === undefined
-  const occurrence = isCall ? hashOf([occasion.id]).slice(0, 16) : terms.occurrence
-  return { ...keyed, ack, ...(occurrence && { occurrence }) }
+  if (terms.former === undefined)
+    return { ...keyed, ack, ...(terms.occurrence && { occurrence: terms.occurrence }) }
+  // The node's own occurrence proves nothing about the fault, so the states must not read it.
+  const unnamed = hasStates && { fault: { ...fault, content, members: [] } }
+  return { ...keyed, ...unnamed, ack, occurrence: occurrenceOf(context, alarm, channel, occasion.id) }
+}
+
+/** A device names no occurrence, but programs and the rules of 0.4.0 expect one. It stands for the message that opened the alarm. */
+function occurrenceOf(context: FieldContext, alarm: Ruled, channel: Channel, messageId: string): string {
+  const { alarmKey = '', fault } = alarm.terms
+  const latest = context.liveAlarms.overlay.latestWithKey(originOf(context, alarm, channel), alarmKey)
+  const continues = latest && (latest.closed === null || (stateOf(latest) === 'taken' && fault.ringAgainMs))
+  return hashOf([continues ? latest.id.slice(latest.id.indexOf(' ') + 1) : messageId]).slice(0, 16)
 }
 
 /** Whether the same report again would change nothing that people see or hear, so that it need not be stored. */
