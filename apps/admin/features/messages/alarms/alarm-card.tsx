@@ -7,7 +7,6 @@ import css from './alarms.module.css'
 import { AnswerButtons } from './answer-buttons.tsx'
 import { ClearButton } from './clear-button.tsx'
 import { EarlierTexts, SummaryTitle } from './earlier-texts.tsx'
-import type { Alarm } from './store/alarm.ts'
 
 interface AlarmCardProps extends ComponentProps<typeof AnswerButtons> {
   /** The alarm's text, unless it stands directly above the card. */
