@@ -36,13 +36,17 @@ export function unstoredList(spooled: readonly SpooledAlarm[], rules: UnstoredRu
   return { alarms, omitted: [...omitted].slice(0, unstoredLimits.channels) }
 }
 
+/** A request's key names no device, so other senders and channels may have the same one. */
+const faultOf = ({ programId, request, key }: SpooledAlarm): string =>
+  `${programId} ${request?.channel} ${key}`
+
 /** The latest occurrence of each text, the most important first. */
 function ranked(spooled: readonly SpooledAlarm[], rules: UnstoredRules) {
   const occurrences = new Map<string, { alarm: SpooledAlarm; lastNo: number }>()
   const clearedNo = new Map<string, number>()
   for (const alarm of spooled) {
     if (alarm.kind === 'attachments') continue
-    if (alarm.kind === 'all-clear') clearedNo.set(alarm.key, alarm.no)
+    if (alarm.kind === 'all-clear') clearedNo.set(faultOf(alarm), alarm.no)
     const key = `${alarm.programId} ${alarm.key} ${alarm.fingerprint} ${alarm.request?.channel ?? alarm.to}`
     const earlier = alarm.run === 'begins' ? undefined : occurrences.get(key)?.alarm
     occurrences.set(key, { alarm: earlier ?? alarm, lastNo: alarm.no })
@@ -53,7 +57,7 @@ function ranked(spooled: readonly SpooledAlarm[], rules: UnstoredRules) {
     .map(({ alarm, lastNo }) => {
       const turn = turns.get(alarm.subject) ?? 0
       turns.set(alarm.subject, turn + 1)
-      return { alarm, turn, rings: lastNo > (clearedNo.get(alarm.key) ?? 0) && rules.isUrgent(alarm) }
+      return { alarm, turn, rings: lastNo > (clearedNo.get(faultOf(alarm)) ?? 0) && rules.isUrgent(alarm) }
     })
     .sort((a, b) => Number(b.rings) - Number(a.rings) || a.turn - b.turn)
 }
