@@ -108,8 +108,10 @@ export class RequestPoster {
       return await (sourceId === undefined && !isAlarm(alarm)
         ? store(undefined)
         : this.#postUnlessRetry(alarm, store, isSpooled))
+    // An edge node does not report the duplicate of a message that is still queued.
+    const isQueued = this.#o.liveAlarms.overlay.ofRef({ from: alarm.programId, id })?.seq === 0
     const posted = await store(id)
-    if (!posted.duplicate || !this.#isOtherAlarm(alarm, posted)) return posted
+    if (!(posted.duplicate || isQueued) || !this.#isOtherAlarm(alarm, posted)) return posted
     return await this.#postUnlessRetry(
       { ...alarm, request: { ...alarm.request, sourceId: id } },
       store,
