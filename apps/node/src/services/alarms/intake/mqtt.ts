@@ -119,8 +119,11 @@ class Session {
     else if (packet.cmd === 'disconnect') {
       if (packet.reasonCode !== withWill) this.#will = null
       this.#socket.end()
-    } else if (answer !== null) this.#send(answer)
-    else this.#refuse(reasons.protocolError, `unexpected ${packet.cmd} packet`)
+    } else if (answer !== null) {
+      // A client that has nothing to publish only pings. That counts as its heartbeat.
+      if (packet.cmd === 'pingreq') this.#intake.knows(this.#address)
+      this.#send(answer)
+    } else this.#refuse(reasons.protocolError, `unexpected ${packet.cmd} packet`)
   }
 
   #connect({ clientId, protocolVersion = 4, keepalive = 0, will }: IConnectPacket): void {
