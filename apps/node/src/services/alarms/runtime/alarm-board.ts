@@ -254,7 +254,10 @@ export class AlarmBoard {
     const previous = this.#overlay
     this.#overlay = new QueuedAlarms({ ...this.#o, rows: this.#rows })
     this.#o.roster.resetQueue()
-    for (const entry of this.#queue.values()) if (!this.#o.roster.enqueue(entry)) this.#overlay.apply(entry)
+    // In 1 snapshot: a commit in between would leave a fault queued, and skip its all-clear as stored.
+    this.#o.db.transaction(() => {
+      for (const entry of this.#queue.values()) if (!this.#o.roster.enqueue(entry)) this.#overlay.apply(entry)
+    })()
     for (const { alarms, added } of [previous, this.#overlay])
       this.#refreshAll([...alarms.keys(), ...added.keys()])
   }
