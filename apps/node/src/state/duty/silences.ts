@@ -66,7 +66,7 @@ export interface SilenceContext {
 }
 
 /** The silence of a group's key covers the members that are active now, so that it does not hide the next host's fault. */
-function scopeOf(
+export function scopeOf(
   { directory, alarms }: SilenceContext,
   { channelNo, personNo, data }: Operation,
 ): Partial<Silence> {
@@ -86,12 +86,17 @@ function scopeOf(
   }
 }
 
-/** Applies `silence` or `endSilence`. @returns the same list if nothing changes */
+/**
+ * Applies `silence` or `endSilence`.
+ * @param scope the result of `scopeOf` at the operation's place in a site's queue
+ * @returns the same list if nothing changes
+ */
 export function afterSilenceOperation(
   context: SilenceContext,
   silences: Silence[],
   operation: Operation,
   at: number,
+  scope?: Partial<Silence>,
 ): Silence[] {
   const { name, clientId, personNo, data } = operation
   if (name === 'endSilence') {
@@ -116,7 +121,7 @@ export function afterSilenceOperation(
       by,
       at: replaced?.at ?? at,
       until: at + forMs,
-      ...scopeOf(context, operation),
+      ...(scope ?? scopeOf(context, operation)),
     },
   ]
 }

@@ -6,7 +6,14 @@ import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { canHold, isDutyOperation, isSilenceOperation, storedRoles } from '../../../state/duty/admit.ts'
 import { afterRelease, afterTake, type DutyRole } from '../../../state/duty/roles.ts'
-import { afterSilenceOperation, maySilence, type Silence, withSilence } from '../../../state/duty/silences.ts'
+import {
+  afterSilenceOperation,
+  maySilence,
+  type Silence,
+  type SilenceContext,
+  scopeOf,
+  withSilence,
+} from '../../../state/duty/silences.ts'
 import type { PendingEffect } from '../../../state/effects.ts'
 import type { Operation } from '../../../state/operations/codec.ts'
 import type { DutyContext, RoleMention } from '../../messaging/messages/message-data.ts'
@@ -33,6 +40,7 @@ interface Schedule {
 export class Roster implements DutyContext {
   readonly #o: RosterOptions
   #queue: PendingEffect[] = []
+  readonly #scopes = new WeakMap<PendingEffect, Partial<Silence>>()
   /** By the stored value, which is replaced at each change. */
   #roles = new WeakMap<DutyRole, DutyRole>()
   readonly #schedules = new WeakMap<DutyRole, Schedule>()
@@ -51,9 +59,14 @@ export class Roster implements DutyContext {
     this.#roles = new WeakMap()
   }
 
-  /** @returns whether the operation concerns a role or a silence */
-  enqueue(entry: PendingEffect): boolean {
+  /**
+   * @param alarms with the earlier queued operations applied
+   * @returns whether the operation concerns a role or a silence
+   */
+  enqueue(entry: PendingEffect, alarms: SilenceContext['alarms']): boolean {
     if (!isDutyOperation(entry.name) && !isSilenceOperation(entry.name)) return false
+    if (entry.name === 'silence')
+      this.#scopes.set(entry, scopeOf({ directory: this.#o.directory, alarms }, entry))
     this.#queue.push(entry)
     this.#roles = new WeakMap()
     return true
@@ -80,7 +93,13 @@ export class Roster implements DutyContext {
     let silences = settings.get(`alarms.silences.${channelId}`)
     for (const entry of this.#queue)
       if (isSilenceOperation(entry.name) && channelsByNo.get(entry.channelNo)?.id === channelId)
-        silences = afterSilenceOperation({ directory, alarms: AlarmRows.of(db) }, silences, entry, entry.at)
+        silences = afterSilenceOperation(
+          { directory, alarms: AlarmRows.of(db) },
+          silences,
+          entry,
+          entry.at,
+          this.#scopes.get(entry),
+        )
     return silences
   }
 

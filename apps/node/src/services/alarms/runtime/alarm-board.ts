@@ -256,7 +256,8 @@ export class AlarmBoard {
     this.#o.roster.resetQueue()
     // In 1 snapshot: a commit in between would leave a fault queued, and skip its all-clear as stored.
     this.#o.db.transaction(() => {
-      for (const entry of this.#queue.values()) if (!this.#o.roster.enqueue(entry)) this.#overlay.apply(entry)
+      for (const entry of this.#queue.values())
+        if (!this.#o.roster.enqueue(entry, this.#overlay)) this.#overlay.apply(entry)
     })()
     for (const { alarms, added } of [previous, this.#overlay])
       this.#refreshAll([...alarms.keys(), ...added.keys()])
@@ -276,7 +277,7 @@ export class AlarmBoard {
     for (const entry of entries) {
       if (this.#listener === null || this.#queue.has(keyOf(entry))) continue
       this.#queue.set(keyOf(entry), entry)
-      if (!this.#o.roster.enqueue(entry)) changed.push(...this.#overlay.apply(entry))
+      if (!this.#o.roster.enqueue(entry, this.#overlay)) changed.push(...this.#overlay.apply(entry))
     }
     this.#refreshAll(changed)
   }
