@@ -4,7 +4,7 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import type { Clock } from '../../../platform/clock.ts'
 import { type AlarmSource, faultKeyOf, type Origin } from '../../../state/alarms/alarm.ts'
-import { stateOf } from '../../../state/alarms/alarm-states.ts'
+import { reportAction, stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import { matches } from '../../../state/duty/silences.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
@@ -152,6 +152,29 @@ export function changesNothing(context: FieldContext, received: SpooledAlarm, ch
   return (
     latest.closed === null || (stateOf(latest) === 'taken' && (fault.ringAgainMs ?? occurrence) !== undefined)
   )
+}
+
+/** Whether the state table would only count the report, because its fault is taken and it is known to be the same. */
+export function repeatsTakenFault(context: FieldContext, received: SpooledAlarm, channel: Channel): boolean {
+  const alarm = inChannel(context, received, channel)
+  const { ack, alarmKey, occurrence, fault } = alarm.terms
+  if (ack === undefined || alarmKey === undefined) return false
+  const origin = originOf(context, alarm, channel)
+  const latest = context.liveAlarms.overlay.latestWithKey(origin, alarmKey)
+  if (latest === undefined || stateOf(latest) !== 'taken') return false
+  const message = {
+    ...{
+      ...origin,
+      id: alarm.id,
+      clientId: alarm.id,
+      seq: 0,
+      position: 0,
+      at: alarm.at,
+      isFromPerson: false,
+    },
+    ...{ priority: priorities.indexOf(alarm.priority), digest: fault.content ?? '', ack, occurrence, fault },
+  }
+  return reportAction(latest, message) === 'count'
 }
 
 /** The active silences that cover the alarm. */

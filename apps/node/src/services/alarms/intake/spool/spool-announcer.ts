@@ -6,7 +6,7 @@ import { emptyList, outageAfterMs, type UnstoredAlarms } from '../../runtime/uns
 import type { SpooledAlarm } from '../alarm.ts'
 import { type AlarmPoster, senderOf } from '../alarm-poster.ts'
 import { messageText } from '../alarm-text.ts'
-import { type FieldContext, inChannel, silencesOf, withTerms } from '../message-fields.ts'
+import { type FieldContext, inChannel, repeatsTakenFault, silencesOf, withTerms } from '../message-fields.ts'
 import type { Spool } from './spool.ts'
 import { unstoredList } from './unstored-list.ts'
 
@@ -70,6 +70,10 @@ export class SpoolAnnouncer {
         return (
           channel !== undefined && silencesOf(this.#o, inChannel(this.#o, alarm, channel), channel).length > 0
         )
+      },
+      isTaken: (alarm, id) => {
+        const channel = directory.channels.get(id)
+        return channel !== undefined && repeatsTakenFault(this.#o, alarm, channel)
       },
       textOf: (alarm) => {
         const sender = senderOf({ ...alarm, program: programOf(alarm) }, false)

@@ -16,6 +16,7 @@ function listOf(alarms: readonly (Partial<Alarm> & { run?: SpooledAlarm['run'] }
     channelsOf: () => [{ id: 'c' }],
     isUrgent: ({ priority }) => priority === 'urgent',
     isSilenced: ({ text }) => text === 'Under repair',
+    isTaken: () => false,
     textOf: ({ text }) => text,
   })
 }

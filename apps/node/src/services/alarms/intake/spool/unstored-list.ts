@@ -9,6 +9,8 @@ export interface UnstoredRules {
   channelsOf(alarm: SpooledAlarm): readonly Pick<ChannelRecord, 'id'>[]
   isUrgent(alarm: SpooledAlarm): boolean
   isSilenced(alarm: SpooledAlarm, channel: string): boolean
+  /** It only repeats a fault that someone has taken. */
+  isTaken(alarm: SpooledAlarm, channel: string): boolean
   /** The text of its message. */
   textOf(alarm: SpooledAlarm): string
 }
@@ -21,12 +23,12 @@ export function unstoredList(spooled: readonly SpooledAlarm[], rules: UnstoredRu
   const alarms: ListedAlarm[] = []
   const omitted = new Map<string, number>()
   let bytes = 0
-  for (const { alarm, rings } of ranked(spooled, rules))
+  for (const { alarm, rings, wasCleared } of ranked(spooled, rules))
     for (const { id: channel } of rules.channelsOf(alarm)) {
       if (alarm.storedIn.includes(channel)) continue
+      const isQuiet = () => rules.isSilenced(alarm, channel) || (!wasCleared && rules.isTaken(alarm, channel))
       const listed =
-        alarms.length < unstoredLimits.alarms &&
-        listedOf(alarm, channel, rings && !rules.isSilenced(alarm, channel), rules)
+        alarms.length < unstoredLimits.alarms && listedOf(alarm, channel, rings && !isQuiet(), rules)
       const size = listed ? Buffer.byteLength(JSON.stringify(listed)) : 0
       if (listed && bytes + size <= unstoredLimits.bytes) {
         alarms.push(listed)
@@ -57,7 +59,13 @@ function ranked(spooled: readonly SpooledAlarm[], rules: UnstoredRules) {
     .map(({ alarm, lastNo }) => {
       const turn = turns.get(alarm.subject) ?? 0
       turns.set(alarm.subject, turn + 1)
-      return { alarm, turn, rings: lastNo > (clearedNo.get(faultOf(alarm)) ?? 0) && rules.isUrgent(alarm) }
+      const clearNo = clearedNo.get(faultOf(alarm))
+      return {
+        alarm,
+        turn,
+        wasCleared: clearNo !== undefined,
+        rings: lastNo > (clearNo ?? 0) && rules.isUrgent(alarm),
+      }
     })
     .sort((a, b) => Number(b.rings) - Number(a.rings) || a.turn - b.turn)
 }
