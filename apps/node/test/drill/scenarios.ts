@@ -67,16 +67,14 @@ const scenarios: Record<string, Scenario> = {
       await send.syslog(key, 0, random.pick([text, ignored])())
     },
   },
-  'fault that returns': {
+  'second call': {
     alarms: 2,
     weight: 2,
     async play({ run, send, key, text }) {
       const fault = text()
-      const recover = await send.syslog(key, 2, fault)
+      await send.syslog(key, 2, fault)
       await untilPressed(run, fault)
       await run.sleep(5000)
-      await recover()
-      await run.sleep(1000)
       await send.syslog(key, 2, fault)
     },
   },

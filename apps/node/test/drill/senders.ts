@@ -101,14 +101,10 @@ async function startSendersAt(run: RunContext, { endpoints, channels }: Setup, e
       }
     },
 
-    /** @returns a function that reports the return to normal */
-    async syslog(host: string, severity: number, fault: Text) {
+    /** Without a rule, each text is an event of its own. */
+    async syslog(host: string, severity: number, fault: Text): Promise<void> {
       await rsyslog.log(host, severity, fault.text)
       record('syslog', { ...fault, channel: 'plant', key: fault.marker }, 'nothing')
-      return async () => {
-        await rsyslog.log(host, 5, 'Running')
-        recordClear('syslog', 'plant', fault.marker)
-      }
     },
 
     /** @returns a function that resolves the alert */

@@ -8,22 +8,21 @@ import { nights } from './duty/plans.ts'
 import type { Ledger } from './ledger.ts'
 import { playDutyNight } from './model/duty-night.ts'
 import { playNightShift } from './model/night-shift.ts'
-import { formatTally, type Tally } from './tally.ts'
+import { formatTally } from './tally.ts'
 
 const seeds = seedRange(cases(5))
 /** A hang guard. */
 const timeout = 600_000
 const results = join(import.meta.dirname, '../../../../test-results')
 
-function expectGuarantees(name: string, ledger: Ledger, errors: string[] = []): Tally {
+function expectGuarantees(name: string, ledger: Ledger, errors: string[] = []): void {
   const { tally, breaches } = check(ledger)
   const file = join(results, `alarm-ledger-${name}.jsonl`)
   mkdirSync(results, { recursive: true })
   writeFileSync(file, ledger.entries.map((each) => JSON.stringify(each)).join('\n'))
   expect([...breaches, ...errors], `${formatTally(tally)}; ledger: ${file}`).toEqual([])
   expect(tally.rung).toBeGreaterThan(0)
-  expect(tally.refused).toBe(0)
-  return tally
+  expect(tally).toMatchObject({ missed: 0, needless: 0, refused: 0 })
 }
 
 test.each(seeds)('the alarm guarantees hold in random history %i', { timeout }, async (seed) => {
@@ -39,8 +38,7 @@ const dutyRuns = [
 for (const [index, [night, holdersAt, sourceAt]] of dutyRuns.entries())
   test(`alarms ring exactly the people on duty across ${night}`, { timeout }, async () => {
     const variant = { holdersAt, sourceAt, hasAllScenarios: index < cases(dutyRuns.length) }
-    const { missed } = await playDutyNight(nights[night], variant, (ledger, errors) =>
+    await playDutyNight(nights[night], variant, (ledger, errors) =>
       expectGuarantees(`duty-${index + 1}`, ledger, errors),
     )
-    expect(missed).toBe(0)
   })

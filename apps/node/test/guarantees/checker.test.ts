@@ -5,6 +5,7 @@ import { type Audience, type FinalState, Ledger, type Sent, type Shown } from '.
 
 const leak = 'F1 Ammonia leak, go to assembly point 12'
 const fire = { id: 'm2', marker: 'F2', text: 'F2 Fire' }
+const repeating = { ringAgainMs: 300_000 }
 
 /** 10 minutes in a channel whose member Ada has a connected pager. The leak is sent at 1 s. Times are in seconds. */
 class Shift {
@@ -93,7 +94,7 @@ class Shift {
 const rung = (first?: Partial<Sent>) => new Shift(first).show(2)
 const both = (first?: Partial<Sent>) => rung(first).join(0, 'bo').show(2, { person: 'bo' })
 const onDuty = () => rung().pager('ada').pager('bo').audience(1, ['ada'])
-const counted = () => new Shift().show(2, { text: '5 new alarms' })
+const counted = (first?: Partial<Sent>) => new Shift(first).show(2, { text: '5 new alarms' })
 
 const breaching: Record<Rule, Shift[]> = {
   'text-altered': [rung().show(9, { text: leak.slice(0, -1) }), rung().show(9, { text: 'F1 Ammonia…' })],
@@ -102,12 +103,21 @@ const breaching: Record<Rule, Shift[]> = {
     counted().show(3, { rings: false }),
     counted().clear(50),
     counted().clear(50).send(55, { id: 'm2' }).show(56),
+    new Shift().clear(3),
+    new Shift().send(2, fire).show(3, { text: fire.text }),
+    counted({ told: 'refused' }).show(3, { rings: false }),
+    rung().press(5).send(100, { id: 'm2' }).show(101, { text: '1 new alarm' }).show(102, { rings: false }),
+    rung(repeating)
+      .press(5)
+      .send(400, { id: 'm2', ...repeating })
+      .show(401, { text: '1 new alarm' })
+      .show(402, { rings: false }),
   ],
   'text-hidden': [rung().end('open', { text: 'Filter change due' })],
   'closed-without-cause': [rung().end('cleared')],
   'acknowledged-unseen': [
     rung().send(5, fire).show(6, { text: fire.text }).press(7).end('acknowledged', { message: 'm2' }),
-    rung().clear(3).send(5, { id: 'm2' }).show(6).press(7).end('acknowledged', { message: 'm2' }),
+    rung().press(3).send(15, { id: 'm2' }).show(16).press(17).end('acknowledged', { message: 'm2' }),
     both({ from: 'all' }).press(5).end('acknowledged'),
   ],
   'wrong-taker': [both().press(5).press(25, 'd2').end('acknowledged', { takenBy: 'bo' })],
@@ -123,6 +133,16 @@ const breaching: Record<Rule, Shift[]> = {
     onDuty().audience(100, ['bo']).show(101, { person: 'bo' }).show(130),
     rung().audience(1, [], { isSilence: true }),
   ],
+  'needless-ring': [
+    rung().press(5).show(60, { kind: 'reminder' }),
+    rung().send(10, { id: 'm2' }).show(11),
+    rung(repeating)
+      .press(5)
+      .send(100, { id: 'm2', ...repeating })
+      .show(101),
+    rung({ occurrence: '1' }).press(5).send(100, { id: 'm2', occurrence: '1' }).show(101),
+    rung().clear(3).show(62, { kind: 'reminder' }),
+  ],
   'button-refused': [rung().press(5, 'd1', 'refused')],
   'not-escalated': [
     rung().escalate(200),
@@ -130,6 +150,7 @@ const breaching: Record<Rule, Shift[]> = {
     rung().escalate(200).alert(61, 'alarm-unanswered:ops'),
     rung().escalate(61, 'F1 Ammonia leak'),
     rung().clear(50).send(55, { id: 'm2' }).show(56).escalate(115),
+    rung({ isLatching: true }).clear(3).escalate(200),
     both({ from: 'all' }).press(5).escalate(500),
   ],
   'help-ignored': [rung({ from: 'all' }).askForHelp(5).escalate(61)],
@@ -151,7 +172,7 @@ test.each([
   [
     'a taken alarm',
     rung().press(5).end('acknowledged', { takenBy: 'ada', text: leak }),
-    { rung: 1, doubled: 0 },
+    { rung: 1, needless: 0 },
   ],
   [
     'a marked cut with the rest 1 tap away',
@@ -159,13 +180,36 @@ test.each([
     { rung: 1 },
   ],
   ['an escalation', rung().escalate(61), { escalated: 1 }],
-  ['a silent repeat', rung().press(5).send(100, { id: 'm2' }), { sent: 1, repeats: 1 }],
-  ['a refusal', new Shift({ told: 'refused' }), { sent: 0, refused: 1 }],
-  ['an immediate all-clear', new Shift().clear(3), { rung: 0, withdrawn: 1 }],
+  ['a repeat of a ringing alarm', rung().send(20, { id: 'm2' }), { sent: 1, repeats: 1 }],
+  ['a second call', rung().press(5).send(100, { id: 'm2' }).show(101), { sent: 2, rung: 2 }],
+  [
+    'a repeat that crosses the answer',
+    rung().press(5).send(6, { id: 'm2' }).show(7).show(67),
+    { sent: 1, repeats: 1 },
+  ],
+  [
+    'a repeat of a source that repeats',
+    rung(repeating)
+      .press(5)
+      .send(100, { id: 'm2', ...repeating }),
+    { sent: 1, repeats: 1 },
+  ],
+  [
+    'a reading',
+    rung(repeating)
+      .press(5)
+      .send(100, { ...fire, ...repeating, isReading: true }),
+    { sent: 1, repeats: 1 },
+  ],
+  ['a refused alarm that rings', rung({ told: 'refused' }), { rung: 1, refused: 1 }],
+  ['a ring after the all-clear', new Shift().clear(3).show(4), { rung: 1 }],
+  [
+    'an immediate edit',
+    new Shift().send(2, { ...fire, edits: 'm1' }).show(3, { text: fire.text }),
+    { rung: 1, withdrawn: 1 },
+  ],
   ['an answer from the list', counted().show(5, { rings: false }).press(6, 'd2'), { rung: 0, read: 1 }],
   ['an alert instead of a ring', new Shift().disconnect().alert(70, 'alarm-unanswered:ops'), { missed: 1 }],
-  ['a second first ring', rung().show(3), { doubled: 1 }],
-  ['a reminder after the answer', rung().press(5).show(60, { kind: 'reminder' }), { doubled: 1 }],
   ['a ring at the end of a stated pause', new Shift().pause(90).show(115), { rung: 1 }],
   ['a handover', onDuty().audience(100, ['bo']).show(101, { person: 'bo' }), { rung: 1 }],
   ['a ring in place of a disconnected holder', onDuty().disconnect().show(31, { person: 'bo' }), { rung: 1 }],
@@ -191,7 +235,7 @@ test('a device that must fail over is excused for its pause, not until it reconn
 })
 
 test('the checker imports nothing from the product', () => {
-  const files = ['audiences', 'checker', 'history', 'ledger', 'periods', 'tally'].map(
+  const files = ['audiences', 'checker', 'history', 'ledger', 'needless', 'periods', 'states', 'tally'].map(
     (name) => `./${name}.ts`,
   )
   for (const file of files)

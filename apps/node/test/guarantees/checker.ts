@@ -1,14 +1,14 @@
 /** Checks a ledger against guarantees 1 to 6. It imports nothing from the product, so it cannot share a mistake with the rules. */
 import { checkAudiences } from './audiences.ts'
-import { contains, type Fault, History, rank, showsWhole } from './history.ts'
+import { contains, type Fault, History, showsWhole } from './history.ts'
 import type { Entry, Ledger } from './ledger.ts'
+import { needlessRings } from './needless.ts'
 import { lastedAt, overlaps, type Period, subtract } from './periods.ts'
-import { isEscalated, outcomeOf, type Tally, tallyOf } from './tally.ts'
+import { rank } from './states.ts'
+import { couldRing, isEscalated, outcomeOf, type Tally, tallyOf } from './tally.ts'
 
 /** Guarantee 5 states this limit. */
 const alertWithinMs = 120_000
-/** A cleared fault keeps its deadline if it returns within the deadline's length, but within these limits. */
-const flapMs = { min: 60_000, max: 600_000 }
 
 export interface CheckOptions {
   /** The allowed delay of a ring or an escalation, once nothing prevents it. */
@@ -29,6 +29,7 @@ const guarantees = {
   'recipient-not-rung': 4,
   'audience-not-rung': 4,
   'rung-on-standby': 4,
+  'needless-ring': 4,
   'button-refused': 4,
   'not-escalated': 4,
   'help-ignored': 4,
@@ -51,12 +52,12 @@ export interface Breach {
 
 type Findings = Generator<[Rule, detail: string]>
 
-/** Reports each rule at most once per fault. The history ends at the ledger's current time. */
+/** Reports each needless ring, and each other rule at most once per fault. The history ends at the ledger's current time. */
 export function check(
   ledger: Ledger,
   { graceMs = 30_000, skewMs = 2000 }: Partial<CheckOptions> = {},
 ): { tally: Tally; breaches: Breach[] } {
-  const history = new History(ledger)
+  const history = new History(ledger, skewMs)
   const breaches: Breach[] = []
   const report = (rule: Rule, subject: string, detail: string) =>
     breaches.push({ guarantee: guarantees[rule], rule, subject, detail })
@@ -69,6 +70,12 @@ export function check(
   }
   for (const { rule, marker, detail } of checkAudiences(history, { graceMs, skewMs }))
     report(rule, marker, detail)
+  for (const { ring, fault, cause } of needlessRings(history, graceMs))
+    report(
+      'needless-ring',
+      fault.sent.id,
+      `${fault.sent.marker}: ${ring.device} rang at ${ring.at}, although ${cause}`,
+    )
   for (const { name, alert, periods } of history.outages) {
     if (alert === undefined) continue
     const raised = history.alerts.filter(({ code }) => code.startsWith(alert)).flatMap((each) => each.periods)
@@ -134,8 +141,8 @@ function* content(fault: Fault, history: History): Findings {
 function* delivery(fault: Fault, history: History, { graceMs }: CheckOptions): Findings {
   const { sent, presses } = fault
   const opportunities = history.opportunities(fault, endOf(fault, history))
-  const couldRing = opportunities.some(({ periods }) => lastedAt(periods, graceMs) < Infinity)
-  if (couldRing && outcomeOf(fault, history, graceMs) === 'missed')
+  const owedUntil = fault.isRetracted ? endOf(fault, history) : history.end
+  if (couldRing(fault, history, owedUntil, graceMs) && outcomeOf(fault, history, graceMs) === 'missed')
     yield ['missed', 'its whole text rang nobody']
   for (const { device, person, periods } of opportunities) {
     const due = lastedAt(periods, graceMs)
@@ -167,15 +174,10 @@ function* delivery(fault: Fault, history: History, { graceMs }: CheckOptions): F
   }
 }
 
-/** An update or a quick return of an unanswered fault cannot postpone its deadline. */
+/** An update or a return of an unanswered fault cannot postpone its deadline. */
 function dueAt({ sent, previous }: Fault, history: History): number {
   const own = sent.at + sent.withinMs
   if (!previous?.withdrawn || previous.withdrawn.by === 'cancelled' || previous.presses.length > 0) return own
-  const returnsWithinMs = Math.min(
-    Math.max(Math.min(previous.sent.withinMs, sent.withinMs), flapMs.min),
-    flapMs.max,
-  )
-  if (sent.at - previous.withdrawn.at >= returnsWithinMs) return own
   if (overlaps(history.separated(sent.place, previous.sent.place), previous.sent.at, own)) return own
   return Math.max(sent.at, Math.min(own, dueAt(previous, history)))
 }
@@ -258,7 +260,7 @@ function* finalState(fault: Fault, history: History, { skewMs }: CheckOptions): 
   if (withdrawn) return
   for (const { state, text, priority, takenBy, at, place = 'the core' } of history.finals.get(sent.id) ??
     []) {
-    if (text !== undefined && !contains(text, sent.text))
+    if (text !== undefined && ![sent, ...repeats].some((each) => contains(text, each.text)))
       yield ['text-hidden', `its alarm at ${place} reads "${text}"`]
     if (priority !== undefined && rank[priority] < rank[sent.priority])
       yield ['priority-lowered', `its alarm at ${place} is ${priority}`]

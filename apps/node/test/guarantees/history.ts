@@ -1,20 +1,24 @@
 /** Indexes a ledger by fault, person and time. */
-import type { Entry, Ledger, Priority } from './ledger.ts'
-import { intersect, type Period, periodsOf, subtract } from './periods.ts'
-
-/** After an acknowledgement, an unchanged repeat needs no new one for this long. */
-const takenForMs = { plain: 30 * 60_000, withOccurrence: 24 * 3_600_000 }
-export const rank: Record<Priority, number> = { normal: 0, high: 1, urgent: 2 }
+import type { Entry, Ledger } from './ledger.ts'
+import { intersect, overlaps, type Period, periodsOf, subtract } from './periods.ts'
+import { ringsAgain } from './states.ts'
 
 export type Press = Entry<'pressed'> & { display: Entry<'shown'> }
 
-/** A text that needs its own acknowledgement, with its unchanged repeats. */
+/** A text that needs its own acknowledgement, with the reports that are only counted. */
 export interface Fault {
   sent: Entry<'sent'>
   repeats: Entry<'sent'>[]
   /** The preceding fault with the same key, or the text before the edit. */
   previous: Fault | undefined
+  /** The end of its ringing and escalation. Unless it is retracted, its text must still ring once. */
   withdrawn: { at: number; by: 'superseded' | 'cleared' | 'cancelled' } | undefined
+  /** The time of its all-clear; Infinity: it had none. */
+  clearedAt: number
+  /** A person has edited or cancelled the text, or it came and went during maintenance. */
+  isRetracted: boolean
+  /** A repeat crossed an acknowledgement, so it may or may not ring. */
+  isInDoubt: boolean
   /** Displays of the whole text since it was sent. */
   displays: Entry<'shown'>[]
   /** Presses on those displays that were not refused. */
@@ -48,9 +52,12 @@ export class History {
   /** By channel; absent for a channel without escalation. */
   readonly targets: Map<string, readonly string[]>
   readonly #byMarker = new Map<string, Entry<'shown'>[]>()
+  readonly #skewMs: number
 
-  constructor(ledger: Ledger) {
+  /** @param skewMs closer events may be stored in either order */
+  constructor(ledger: Ledger, skewMs: number) {
     this.ledger = ledger
+    this.#skewMs = skewMs
     this.end = ledger.now()
     this.shown = ledger.all('shown')
     const displays = new Map(this.shown.map((each) => [each.id, each]))
@@ -91,7 +98,7 @@ export class History {
 
   /** Access that ends while an answer is queued at a site ends for that answer too, so the alarm may ring again. */
   #hasLostAccess({ at, display }: Press): boolean {
-    const place = this.devices.find(({ device }) => device === display.device)?.place
+    const place = this.placeOf(display)
     const outage =
       place && this.separated(undefined, place).find(({ start, end }) => start <= at && at <= end)
     if (!outage) return false
@@ -99,6 +106,10 @@ export class History {
       ({ person, periods }) =>
         person === display.person && periods.some(({ end }) => outage.start <= end && end < outage.end),
     )
+  }
+
+  placeOf(display: Entry<'shown'>): string | undefined {
+    return this.devices.find(({ device }) => device === display.device)?.place
   }
 
   /** Displays with the message's marker, whole or not. */
@@ -163,27 +174,78 @@ export class History {
     for (const event of events.sort((a, b) => a.at - b.at)) {
       if (!('text' in event)) {
         const fault = current.get('message' in event ? conditions.get(event.message) : keyOf(event))
-        if (fault) fault.withdrawn ??= { at: event.at, by: 'message' in event ? 'cancelled' : 'cleared' }
+        if (fault && 'message' in event) withdraw(fault, event.at, 'cancelled')
+        else if (fault) this.#clear(fault, event.at)
         continue
       }
-      const displays = this.mentioning(event).filter((each) => each.at >= event.at && showsWhole(each, event))
-      if (event.told === 'refused') continue
       const condition =
         conditions.get(event.edits ?? '') ?? (event.key === undefined ? event.id : keyOf(event))
       conditions.set(event.id, condition)
       const previous = current.get(condition)
-      if (previous && isRepeat(event, previous)) {
+      if (previous && event.edits === undefined && this.#isCounted(event, previous)) {
         previous.repeats.push(event)
         continue
       }
-      if (previous) previous.withdrawn ??= { at: event.at, by: 'superseded' }
-      const own = new Set(displays)
-      const presses = this.presses.filter(({ display, told }) => told !== 'refused' && own.has(display))
-      const fault = { sent: event, repeats: [], previous, withdrawn: undefined, displays, presses }
+      if (previous) withdraw(previous, event.at, 'superseded')
+      if (previous && event.edits !== undefined) previous.isRetracted = true
+      const fault = this.#newFault(event, previous)
       current.set(condition, fault)
       this.faults.push(fault)
     }
   }
+
+  #newFault(sent: Entry<'sent'>, previous: Fault | undefined): Fault {
+    const displays = this.mentioning(sent).filter((each) => each.at >= sent.at && showsWhole(each, sent))
+    const own = new Set(displays)
+    // A fault that returns before anybody has acknowledged it is the same alarm, so its earlier buttons may still count.
+    const isReturn = previous?.withdrawn?.by === 'cleared' && previous.sent.text === sent.text
+    const late =
+      isReturn && previous.presses.every(({ at }) => at >= sent.at - this.#skewMs) ? previous.presses : []
+    const presses = this.presses.flatMap((press): Press[] => {
+      if (press.told === 'refused') return []
+      if (own.has(press.display)) return [press]
+      return late.some(({ shown }) => shown === press.shown) ? [{ ...press, told: 'unknown' }] : []
+    })
+    const state = { withdrawn: undefined, clearedAt: Infinity, isRetracted: false, isInDoubt: false }
+    return { sent, repeats: [], previous, displays, presses, ...state }
+  }
+
+  #clear(fault: Fault, at: number): void {
+    const audience = this.audiences
+      .get(fault.sent.marker)
+      ?.findLast((each) => each.at + (each.afterMs ?? 0) <= at)
+    fault.clearedAt = Math.min(fault.clearedAt, at)
+    fault.isRetracted ||= audience?.isSilence === true
+    if (!fault.sent.isLatching || fault.isRetracted) withdraw(fault, at, 'cleared')
+  }
+
+  /** Applies the table twice: with the earliest acknowledgement that the report's node may know, and with the one that it must know. */
+  #isCounted(next: Entry<'sent'>, fault: Fault): boolean {
+    const { sent, withdrawn, clearedAt, presses, repeats, isInDoubt } = fault
+    const isKnown = ({ at, told, display }: Press) =>
+      told === 'accepted' &&
+      at + this.#skewMs <= next.at &&
+      // An older button may belong to the alarm that a repeat has replaced.
+      (!isInDoubt || display.at > (repeats.at(-1)?.at ?? 0)) &&
+      !overlaps(this.separated(this.placeOf(display), next.place), at - this.#skewMs, next.at)
+    // An outage delays the report, or the acknowledgement that is pressed after it.
+    const outages = this.outages.flatMap(({ periods }) => periods)
+    const storedAt =
+      outages.find(({ start, end }) => start <= next.at + this.#skewMs && next.at <= end)?.end ?? next.at
+    const mayPrecede = presses.some(({ at }) => at <= storedAt + this.#skewMs)
+    const cancelledAt = withdrawn?.by === 'cancelled' ? withdrawn.at : Infinity
+    const rings = (takenAt = Infinity) => ringsAgain(next, sent, { takenAt, clearedAt, cancelledAt })
+    if (rings(presses.find(isKnown)?.at)) return false
+    fault.isInDoubt ||= mayPrecede && rings(Math.min(presses[0]?.at ?? Infinity, next.at))
+    return true
+  }
+}
+
+/** A cancellation also retracts the earlier texts that the alarm shows. */
+function withdraw(fault: Fault, at: number, by: NonNullable<Fault['withdrawn']>['by']): void {
+  fault.withdrawn ??= { at, by }
+  if (by !== 'cancelled') return
+  for (let each: Fault | undefined = fault; each; each = each.previous) each.isRetracted = true
 }
 
 /** The periods in which a device has to ring: while it is connected, or always but in its pauses if it must fail over. */
@@ -196,19 +258,6 @@ function expectedPeriods(
   return subtract(
     periods.slice(0, 1).map(({ start }) => ({ start, end: Infinity })),
     own.map(({ at, lengthMs }) => ({ start: at, end: at + lengthMs })),
-  )
-}
-
-function isRepeat(next: Entry<'sent'>, { sent, withdrawn, presses }: Fault): boolean {
-  const quietMs = next.occurrence === undefined ? takenForMs.plain : takenForMs.withOccurrence
-  return (
-    withdrawn === undefined &&
-    next.text === sent.text &&
-    next.occurrence === sent.occurrence &&
-    next.from === 'any' &&
-    rank[next.priority] <= rank[sent.priority] &&
-    next.withinMs >= sent.withinMs &&
-    next.at <= (presses[0]?.at ?? Infinity) + quietMs
   )
 }
 

@@ -18,9 +18,15 @@ export interface Sent {
   from: 'any' | 'all'
   key?: string | undefined
   occurrence?: string | undefined
+  /** The source's rule says that it repeats while the fault is active. A repeat rings this long after the acknowledgement. */
+  ringAgainMs?: number | undefined
+  /** The source's rule says that a changed text is a reading. */
+  isReading?: boolean | undefined
+  /** The source's rule says that the alarm rings and escalates after its all-clear. */
+  isLatching?: boolean | undefined
   /** The `id` of the message that this edit replaces. */
   edits?: string | undefined
-  /** `nothing`: the protocol has no reply (syslog), so the sender relies on delivery. A timeout counts as `refused`. */
+  /** `nothing`: the protocol has no reply (syslog), so the sender relies on delivery. A refused alarm must ring too. */
   told: 'accepted' | 'nothing' | 'refused'
   place?: string | undefined
 }

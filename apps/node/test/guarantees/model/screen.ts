@@ -1,5 +1,5 @@
 /** A chat client that shows `alarm` frames and the alarm list. The browser UI itself is the subject of the drill. */
-import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import { type AlarmView, isUnacknowledged } from '@holdfast/api/contract/alarm-state'
 import { nextId } from '../../raw-client.ts'
 import type { Ledger } from '../ledger.ts'
 import { ChatClient } from './chat-client.ts'
@@ -38,23 +38,23 @@ export class Screen implements Device {
   }
 
   async look(): Promise<Buttons[]> {
-    const { alarms } = await this.account.api.alarms.list.query()
+    const { alarms } = await this.account.api.alarms.list.query({ state: 'unacknowledged' })
     return alarms.flatMap((alarm) => this.#show(alarm) ?? [])
   }
 
   #show({ channel, from, id, seq, revision, ...alarm }: AlarmView, isReminder = false): Buttons | null {
-    if (alarm.closed !== null || (alarm.mine !== 'waiting' && !alarm.needsHelp)) return null
-    if (alarm.standby) {
+    if (!isUnacknowledged(alarm.state) || (alarm.mine !== 'waiting' && !alarm.needsHelp)) return null
+    if (alarm.standby && alarm.state !== 'cleared') {
       this.#revisions.delete(revision ?? id)
       return null
     }
-    const isNew = !this.#revisions.has(revision ?? id)
-    this.#revisions.add(revision ?? id)
+    const isNew = !alarm.standby && !this.#revisions.has(revision ?? id)
+    if (isNew) this.#revisions.add(revision ?? id)
     const { id: shown } = this.#ledger.record('shown', {
       id: nextId(),
       person: this.account.name,
       device: this.#name,
-      text: alarm.text,
+      text: [alarm.text, ...(alarm.earlierTexts ?? [])].join('\n'),
       kind:
         alarm.senderName === 'Holdfast alarms'
           ? 'escalation'
