@@ -28,11 +28,14 @@ export function httpsCaller(options: {
   port: () => number
   ca: () => string
   localAddress: string
+  /** Repeats a request whose idle connection the node closed at the same moment, which a test clock makes likely. */
+  retriesIdleClose?: boolean
 }): HttpsCaller {
   const { localAddress } = options
   const agent = new Agent({ keepAlive: true })
-  const call = (path: string, { method = 'GET', headers = {}, body, trustNobody }: CallOptions = {}) =>
+  const call: HttpsCaller['call'] = (path, callOptions = {}) =>
     new Promise<Answer>((resolve, reject) => {
+      const { method = 'GET', headers = {}, body, trustNobody } = callOptions
       const request = httpsRequest(
         {
           host: '127.0.0.1',
@@ -60,7 +63,11 @@ export function httpsCaller(options: {
           )
         },
       )
-      request.on('error', reject)
+      request.on('error', (error: NodeJS.ErrnoException) => {
+        if (options.retriesIdleClose && request.reusedSocket && error.code === 'ECONNRESET')
+          resolve(call(path, callOptions))
+        else reject(error)
+      })
       request.end(body)
     })
   const fetch: Fetch = async (url, init) => {

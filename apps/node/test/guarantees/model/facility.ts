@@ -7,7 +7,7 @@ import { decodeEdgeCode, encodeEdgeCode } from '../../../src/cluster/join/join-c
 import { configSchema } from '../../../src/config/config.ts'
 import { openDataFolder } from '../../../src/data/data-folder.ts'
 import { homePlace } from '../../../src/data/home-place.ts'
-import { makeHost } from '../../../src/data/host.ts'
+import { type Host, makeHost } from '../../../src/data/host.ts'
 import { writersInThisThread } from '../../../src/log/writer-fixture.ts'
 import { systemClock } from '../../../src/platform/clock.ts'
 import { createLogger } from '../../../src/platform/logger.ts'
@@ -16,6 +16,7 @@ import { initNode } from '../../../src/roles/init-node.ts'
 import { single } from '../../../src/roles/single.ts'
 import { joinEdge } from '../../../src/services/network/enrolment/join-edge.ts'
 import { CutLine } from '../../cut-line.ts'
+import { freePorts } from '../../free-ports.ts'
 import { type HttpsCaller, httpsCaller } from '../../https-caller.ts'
 import { keepQuiet } from '../../node-process.ts'
 import type { SimulatedTime } from './simulated-time.ts'
@@ -32,6 +33,9 @@ export interface ModelNode {
   ca: string
   http: HttpsCaller
   api(token?: string): Api
+  host: Host
+  /** 0: the port is closed. */
+  inputPorts: Record<'syslogPort' | 'snmpPort' | 'smtpPort' | 'mqttPort', number>
 }
 
 export async function signIn(node: ModelNode, name: string) {
@@ -45,7 +49,11 @@ async function initCore(dataDir: string): Promise<void> {
   await initNode({ dataDir, facility, nodeName: 'node1', admin: ownerName, adminPassword: password })
 }
 
-export async function startFacility(time: SimulatedTime, cleanup: AsyncDisposableStack) {
+export async function startFacility(
+  time: SimulatedTime,
+  cleanup: AsyncDisposableStack,
+  { hasInputs = false } = {},
+) {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-model-'))
   cleanup.defer(() => rmSync(root, { recursive: true, force: true }))
 
@@ -59,14 +67,21 @@ export async function startFacility(time: SimulatedTime, cleanup: AsyncDisposabl
       clock: systemClock,
     })
     const host = makeHost(folder, createLogger({ level: 'error' }))
-    const config = configSchema.parse({ dataDir, host: address, port: 0 })
+    const [syslogPort = 0, snmpPort = 0, smtpPort = 0, mqttPort = 0] = hasInputs ? await freePorts(4) : []
+    const inputPorts = { syslogPort, snmpPort, smtpPort, mqttPort }
+    const config = configSchema.parse({ dataDir, host: address, port: 0, ...inputPorts })
     const options = { host, config, listeningSockets: [], restart: () => {} }
     const home = homePlace(host.values)
     const node = home === null ? single(options) : await edge(options, home)
     cleanup.defer(() => time.run(node.role.stop()))
     await (home === null ? node.role.start() : time.run(node.role.start()))
     const port = node.port()
-    const http: HttpsCaller = httpsCaller({ port: () => port, ca: () => ca, localAddress: address })
+    const http: HttpsCaller = httpsCaller({
+      port: () => port,
+      ca: () => ca,
+      localAddress: address,
+      retriesIdleClose: true,
+    })
     cleanup.defer(() => http.close())
     const { body: ca } = await time.run(http.call('/ca.pem', { trustNobody: true }))
     const api = (token?: string) =>
@@ -76,7 +91,7 @@ export async function startFacility(time: SimulatedTime, cleanup: AsyncDisposabl
         prove: async () => ({ kind: 'password', password }),
         ...(token !== undefined && { token }),
       })
-    return { place, port, ca, http, api }
+    return { place, port, ca, http, api, host, inputPorts }
   }
 
   const [coreDir, siteDir] = [join(root, 'core'), join(root, 'site')]

@@ -2,8 +2,10 @@
  * A test clock for whole nodes in this process. Timers and clocks are simulated, while sockets, threads and files are real. Time
  * advances only while those are idle, so a slow machine does not look like a late alarm.
  */
+import files from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
 import { Socket } from 'node:net'
-import { setImmediate } from 'node:timers/promises'
+import timers, { setImmediate } from 'node:timers/promises'
 import { TLSSocket } from 'node:tls'
 import { DeflateRaw, InflateRaw } from 'node:zlib'
 import { vi } from 'vitest'
@@ -32,6 +34,7 @@ export class SimulatedTime implements Disposable {
       now: startAt ?? Date.now(),
       toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date', 'performance'],
     })
+    this.#restore.defer(syncBuiltinESMExports)
     this.#restore.defer(() => void vi.useRealTimers())
     this.#wrap(systemClock, 'uptime', () => performance.now())
     for (const name of ['push', 'write', 'destroy'])
@@ -70,6 +73,26 @@ export class SimulatedTime implements Disposable {
   /** Sets the calendar time of all nodes. Timers and monotonic time are unaffected. */
   setClock(at: number): void {
     vi.setSystemTime(at)
+  }
+
+  /** Puts the sleeps of `node:timers/promises`, such as a spool's pause between attempts, on the test clock too. */
+  simulateSleeps(): void {
+    this.#wrap(timers, 'setTimeout', (call, args) => {
+      const [ms = 0, value, options] = args as Parameters<typeof timers.setTimeout>
+      if (options?.signal) return call(args)
+      if (ms <= 1) return setImmediate(value).finally(this.#begin({}))
+      return new Promise((resolve) => setTimeout(resolve, ms, value))
+    })
+    syncBuiltinESMExports()
+  }
+
+  /** The file system of the folder reports no free space whenever `isFull` says so. */
+  simulateDisk(folder: string, isFull: () => boolean): void {
+    this.#wrap(files, 'statfs', async (call, args) => {
+      const space = (await call(args)) as object
+      return isFull() && String(args[0]).startsWith(folder) ? { ...space, bavail: 0 } : space
+    })
+    syncBuiltinESMExports()
   }
 
   [Symbol.dispose](): void {
