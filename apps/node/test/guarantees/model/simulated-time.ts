@@ -36,6 +36,7 @@ export class SimulatedTime implements Disposable {
     })
     this.#restore.defer(syncBuiltinESMExports)
     this.#restore.defer(() => void vi.useRealTimers())
+    this.#repairRefresh()
     this.#wrap(systemClock, 'uptime', () => performance.now())
     for (const name of ['push', 'write', 'destroy'])
       this.#wrap(Socket.prototype, name, (call, args) => {
@@ -97,6 +98,20 @@ export class SimulatedTime implements Disposable {
 
   [Symbol.dispose](): void {
     this.#restore.dispose()
+  }
+
+  /** The fake `refresh` changes a timer's time before it removes the timer from its heap, which can delay other timers. */
+  #repairRefresh(): void {
+    for (const name of ['setTimeout', 'setInterval'])
+      this.#wrap(globalThis, name, (call, args) => {
+        const timer = call(args) as NodeJS.Timeout
+        const { refresh } = timer
+        timer.refresh = () => {
+          clearTimeout(timer)
+          return refresh.call(timer)
+        }
+        return timer
+      })
   }
 
   /** The nodes date their certificates by the test clock, but OpenSSL reads the machine's. */
