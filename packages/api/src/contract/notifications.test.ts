@@ -19,6 +19,8 @@ test.each([
   expect(notifies(message, { ...anna, ...recipient, quietHours: night }, midnight)).toBe(false)
   const urgent = { ...message, priority: 'urgent' } as const
   expect(notifies(urgent, { ...anna, ...recipient, quietHours: night }, midnight)).toBe(true)
+  const alarm = { ...message, data: { ack: { withinMs: 60_000, from: 'any' } } } as const
+  expect(notifies(alarm, { ...anna, ...recipient, quietHours: night }, midnight)).toBe(true)
 })
 
 test('an imported message never notifies, even in a direct conversation', () => {

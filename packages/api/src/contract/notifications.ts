@@ -22,7 +22,7 @@ export function notifies(
     from: string
     priority?: Priority | undefined
     deleted?: true
-    data?: Pick<MessageData, 'imported' | 'repeats' | 'silenced' | 'thread'> | undefined
+    data?: Pick<MessageData, 'ack' | 'imported' | 'repeats' | 'silenced' | 'thread'> | undefined
   },
   { personId, level = 'all', isDirect, isMentioned, quietHours }: Recipient,
   now: number,
@@ -32,7 +32,7 @@ export function notifies(
   )
     return false
   if (entry.deleted || entry.data?.imported || entry.from === personId) return false
-  if (entry.priority === 'urgent') return true
+  if (entry.priority === 'urgent' || entry.data?.ack !== undefined) return true
   const thread = entry.data?.thread
   const isAddressed = isDirect || isMentioned || thread?.participants.includes(personId) === true
   if (level === 'none' || (!isAddressed && (level === 'mentions' || thread !== undefined))) return false

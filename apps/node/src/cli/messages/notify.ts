@@ -9,7 +9,9 @@ import { WaitingEntries } from './waiting-entries.ts'
 
 export function notifyCommand(): Command {
   return remoteCommand('notify')
-    .description('Show or set your notification level for a channel. Urgent messages notify at every level.')
+    .description(
+      'Show or set your notification level for a channel. Urgent messages and alarms notify at every level.',
+    )
     .argument('<channel>', 'channel name or id, or @name for a direct conversation')
     .argument('[level]', notifyLevels.join(', '), oneOf(notifyLevels))
     .action(notify)

@@ -10,6 +10,7 @@ import { firstEscalated } from '../../../state/alarm-policy.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { alarmLimits } from '../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../state/directory.ts'
+import type { Presence } from '../../devices/presence/presence.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import type { AlarmBoard, BoardAlarm } from './alarm-board.ts'
 import { type Chain, helpTimer } from './alarm-deadlines.ts'
@@ -31,8 +32,7 @@ export interface AlarmAlertsOptions {
   directory: Directory
   alerts: Pick<Alerts, 'raise' | 'clear'>
   standing: Pick<Standing, 'home' | 'leads'>
-  /** Whether a device of this recipient would ring for the alarm now. */
-  canRing(current: BoardAlarm, personNo: number): boolean
+  presence: Pick<Presence, 'reachOf'>
 }
 
 type Finding = Pick<Alert, 'level' | 'message'> & { code: AlertCode }
@@ -140,7 +140,7 @@ export class AlarmAlerts {
 
   /** Null: a recipient or an escalation step may still answer in time. */
   #problemOf(current: BoardAlarm, { timer, hasStarted, help }: Chain, plan: EscalationPlan): string | null {
-    const { ages, canRing } = this.#o
+    const { ages, directory, presence } = this.#o
     const { alarm, ref } = current
     const { patienceMs } = alertLimits
     const lastStep =
@@ -158,7 +158,9 @@ export class AlarmAlerts {
       return 'reached nobody: it has no recipients and nobody to escalate to'
     if (hasStarted) return 'is overdue, and has nobody to escalate to'
     if (ages.ageMs(timer) < patienceMs) return null
-    for (const personNo of plan.missing(current)) if (canRing(current, personNo)) return null
+    const channel = directory.channels.get(ref.channel)
+    for (const personNo of plan.missing(current))
+      if (presence.reachOf(directory.peopleByNo.get(personNo)?.id ?? '', channel) !== null) return null
     return 'rings nobody: no recipient is reachable, and it has nobody to escalate to'
   }
 }

@@ -19,8 +19,6 @@ export interface AlarmFeed {
   /** IDs of the open alarms that a user has not answered. */
   waitingIds(personNo: number): string[]
   isWaiting(id: string, personNo: number): boolean
-  /** Whether the user's notification rules let the alarm ring now. */
-  notifies(id: string, personNo: number): boolean
   /** @returns a function that ends the subscription */
   listen(listener: AlarmListener): () => void
 }

@@ -1,4 +1,3 @@
-import type { Priority } from '@holdfast/api/contract/names'
 import { expect, test } from 'vitest'
 import { addEdge, cutLink } from '../../../../test/edge-harness.ts'
 import { eventually, type Person, type TestNode } from '../../../../test/harness.ts'
@@ -124,19 +123,20 @@ test('the frame of a reminder differs from that of a repeat', async () => {
   expect(await atAnna.next('alarm', ({ reminder }) => reminder === true)).toMatchObject({ ring: true })
 })
 
-test('a member who has muted the channel is unreachable for an alarm below urgent', async () => {
+test('a member who has muted the channel is reachable for an alarm of any priority', async () => {
   const { node } = shared
   const [anna, ben] = [await node.newPerson(), await node.newPerson()]
   const channel = await node.newChannel([anna, ben])
-  const [atAnna] = [await node.connect(anna), await node.connect(ben)]
-  const unreachable = async (priority?: Priority) =>
-    (await node.owner.api.alarms.unreachable.query({ channel, priority })).people.map(({ id }) => id)
-  await expect.poll(() => unreachable('high')).toEqual([])
+  const atAnna = await node.connect(anna)
   atAnna.send({ t: 'prefer', channel, id: 'mute', notify: 'none' })
-  await expect.poll(() => unreachable('high')).toEqual([anna.id])
-  expect(await unreachable('normal')).toEqual([anna.id])
-  expect(await unreachable('urgent')).toEqual([])
-  expect(await unreachable()).toEqual([])
+  await atAnna.next('ack', ({ id }) => id === 'mute')
+  const { api } = node.owner
+  expect((await api.alarms.unreachable.query({ channel, priority: 'normal' })).people).toMatchObject([
+    { id: ben.id },
+  ])
+  const { seq } = await api.messages.post.mutate({ channel, text: 'Pump', ack: all })
+  const { recipients } = await api.alarms.recipients.query({ channel, seq })
+  expect(recipients.find(({ personId }) => personId === anna.id)?.reachable).toBe('chat')
 })
 
 test('a site has the alarms of its channels, and queues acknowledgements during an outage', async () => {

@@ -4,6 +4,7 @@ import type { AlarmsApi, AlarmsQuery, AlarmTarget, UnreachableQuery } from '@hol
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { type Alarm, isCurrentCopy } from '../../../state/alarms/alarm.ts'
@@ -25,13 +26,13 @@ import type { Presence } from '../../devices/presence/presence.ts'
 import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../../messaging/channels/channel-views.ts'
 import type { AlarmBoard } from './alarm-board.ts'
-import { AlarmReach, type AlarmReachOptions } from './alarm-reach.ts'
 import { AlarmHealth } from './health/alarm-health.ts'
 import { awaitsClearing, type ReopenOptions, reopenTime } from './reopening/reopen-time.ts'
 import { everyone, type Routing, rings, routingFields } from './routing/alarm-router.ts'
 import type { UnstoredAlarms } from './unstored-alarms.ts'
 
-interface AlarmQueriesOptions extends AlarmReachOptions, ReopenOptions {
+interface AlarmQueriesOptions extends ReopenOptions {
+  db: Database.Database
   clock: Pick<Clock, 'now' | 'monotonic'>
   unstored: Pick<UnstoredAlarms, 'readableBy'>
   views: Pick<ChannelViews, 'mark'>
@@ -46,13 +47,11 @@ export class AlarmQueries implements Part, AlarmsApi {
   readonly api = { alarms: this }
   readonly #o: AlarmQueriesOptions
   readonly #rows: AlarmRows
-  readonly #reach: AlarmReach
   readonly #health: AlarmHealth
 
   constructor(options: AlarmQueriesOptions) {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
-    this.#reach = new AlarmReach(options)
     this.#health = new AlarmHealth(options)
   }
 
@@ -102,7 +101,7 @@ export class AlarmQueries implements Part, AlarmsApi {
   }
 
   async recipients(target: AlarmTarget, caller: Caller) {
-    const { directory } = this.#o
+    const { directory, presence } = this.#o
     const personNo = this.#personNo(caller)
     const channel = this.#joined(target.channel, personNo)
     this.#o.liveAlarms.update()
@@ -118,11 +117,6 @@ export class AlarmQueries implements Part, AlarmsApi {
     const answers = new Map(this.#source.acknowledgements(alarm.id).map((each) => [each.personNo, each]))
     const asked = this.#recipientsOf(alarm)
     const members = new Set(audienceOf(directory).members(channel.no))
-    const ringing = {
-      alarm,
-      routing: this.#routingOf(alarm),
-      data: this.#source.withContent(alarm).content?.data,
-    }
     const takers = [
       alarm,
       ...this.#source.escalationsOf(alarm.id).filter((each) => isCurrentCopy(this.#source, each, alarm)),
@@ -134,7 +128,8 @@ export class AlarmQueries implements Part, AlarmsApi {
       .flatMap((no): AlarmRecipient[] => {
         const recipient = this.#recipient(alarm, no, answers.get(no))
         if (recipient === undefined) return []
-        const row = { ...recipient, ...this.#reach.of(ringing, no), ...helpFields(directory, alarm, no) }
+        const reachable = presence.reachOf(recipient.personId, channel)
+        const row = { ...recipient, reachable, ...helpFields(directory, alarm, no) }
         if (!asked.has(no)) return [{ ...row, viaEscalation: true }]
         if (members.has(no)) return [rings(this.#routingOf(alarm), no) ? row : { ...row, standby: true }]
         return [{ ...row, reachable: null, ...(!isAwaited(alarm, members, no) && { hasLeft: true }) }]
@@ -143,17 +138,14 @@ export class AlarmQueries implements Part, AlarmsApi {
     return { alarm: this.#view(alarm, personNo), recipients }
   }
 
-  async unreachable({ channel, priority = 'urgent' }: UnreachableQuery, caller: Caller) {
+  async unreachable({ channel }: UnreachableQuery, caller: Caller) {
     const { directory, presence } = this.#o
     const personNo = this.#personNo(caller)
     const joined = this.#joined(channel, personNo)
     const members = audienceOf(directory)
       .members(joined.no)
       .flatMap((no) => (no === personNo ? [] : (directory.peopleByNo.get(no) ?? [])))
-    const draft = { channelNo: joined.no, from: caller.personId, priority }
-    const unreachable = members.filter(
-      ({ id, no }) => presence.reachOf(id, joined) === null || !this.#reach.wouldNotify(draft, no),
-    )
+    const unreachable = members.filter(({ id }) => presence.reachOf(id, joined) === null)
     const people = unreachable.slice(0, limits.listRows).map(({ id, displayName }) => ({ id, displayName }))
     return { recipients: members.length, total: unreachable.length, people }
   }

@@ -2,14 +2,12 @@ import { priorities } from '@holdfast/api/contract/names'
 import { isReopened } from '../../../state/alarms/alarm.ts'
 import { isWaiting, ringsOnce } from '../../../state/alarms/alarm-states.ts'
 import type { AlarmBoard, BoardAlarm, BoardListener } from './alarm-board.ts'
-import type { AlarmReach } from './alarm-reach.ts'
 import { type AlarmRinger, repeatIntervalMs } from './alarm-ringer.ts'
 import { rings } from './routing/alarm-router.ts'
 
 export interface AlarmRepeatsOptions {
   board: Pick<AlarmBoard, 'viewFor'>
   ringer: AlarmRinger
-  reach: Pick<AlarmReach, 'notifies'>
 }
 
 /** Tells the ringer whom each alarm waits for. */
@@ -21,7 +19,7 @@ export class AlarmRepeats implements BoardListener {
   }
 
   changed(current: BoardAlarm, previous: BoardAlarm | undefined): void {
-    const { board, ringer, reach } = this.#o
+    const { board, ringer } = this.#o
     const { alarm, ref, recipients, acknowledged, routing } = current
     const priority = priorities[alarm.priority] ?? 'normal'
     ringer.set(
@@ -30,18 +28,11 @@ export class AlarmRepeats implements BoardListener {
         intervalMs: ringsOnce(alarm) ? Infinity : repeatIntervalMs(priority, alarm.ack.withinMs),
         hasReadings: alarm.fault?.readings === true,
         viewFor: (personNo) => board.viewFor(current, personNo),
-        notifies: (personNo) => reach.notifies(current, personNo),
       },
       isWaiting(alarm)
         ? [...recipients].filter((personNo) => !acknowledged.has(personNo) && rings(routing, personNo))
         : [],
     )
-    // A browser does not sound the message itself for a holder who has muted the channel.
-    if (routing.holders && previous?.alarm.revision !== alarm.revision)
-      ringer.remind(
-        alarm.id,
-        routing.holders.filter((personNo) => !reach.notifies({ alarm, data: current.data }, personNo)),
-      )
     // A client does not sound a message that is already over.
     if (previous === undefined && ringsOnce(alarm)) ringer.remind(alarm.id)
     // An edit, a reopening or a message without `ack`, does not ring by itself.

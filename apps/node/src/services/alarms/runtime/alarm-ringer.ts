@@ -26,8 +26,6 @@ export interface RingingAlarm {
   hasReadings?: boolean
   /** Null: the user is no longer a member of the channel. */
   viewFor(personNo: number): AlarmView | null
-  /** Whether the user's notification rules allow a repeat now. */
-  notifies(personNo: number): boolean
 }
 
 interface Known {
@@ -77,10 +75,6 @@ export class AlarmRinger implements AlarmFeed {
 
   isWaiting(id: string, personNo: number): boolean {
     return this.#alarms.get(id)?.waiting.has(personNo) ?? false
-  }
-
-  notifies(id: string, personNo: number): boolean {
-    return this.#alarms.get(id)?.alarm.notifies(personNo) ?? false
   }
 
   /** Replaces an alarm and the users for whom it waits. */
@@ -155,12 +149,12 @@ export class AlarmRinger implements AlarmFeed {
     if (views.length > 0) for (const listener of this.#listeners) listener.ring(personNo, views, cause)
   }
 
-  /** The first alarms of a queue that may ring. It rotates the queue past the first of them. */
+  /** The first alarms of a queue that the user may read. It rotates the queue past the first of them. */
   #next(queue: Set<string>, personNo: number): AlarmView[] {
     const views: AlarmView[] = []
     for (const id of firstOf(queue, ringLimits.examined)) {
       if (views.length === 0 && queue.delete(id)) queue.add(id)
-      const view = this.notifies(id, personNo) && this.#alarms.get(id)?.alarm.viewFor(personNo)
+      const view = this.#alarms.get(id)?.alarm.viewFor(personNo)
       if (view && views.push(view) === ringLimits.views) break
     }
     return views

@@ -6,7 +6,6 @@ import type { AlarmAges } from './alarm-ages.ts'
 import { AlarmAlerts, type AlarmAlertsOptions } from './alarm-alerts.ts'
 import type { AlarmBoard, BoardListener } from './alarm-board.ts'
 import type { AlarmListener } from './alarm-feed.ts'
-import { AlarmReach, type AlarmReachOptions } from './alarm-reach.ts'
 import { AlarmRepeats } from './alarm-repeats.ts'
 import type { AlarmRinger } from './alarm-ringer.ts'
 import { Escalator, type EscalatorOptions } from './escalator.ts'
@@ -28,8 +27,7 @@ interface AlarmOutput extends BoardListener, Pick<AlarmListener, 'ring'> {
 interface AlarmRuntimeOptions
   extends Omit<EscalatorOptions, 'board' | 'ages' | 'clock' | 'standing' | 'conversations'>,
     Pick<ReopenerOptions, 'roster'>,
-    Pick<AlarmReachOptions, 'db' | 'presence'>,
-    Pick<AlarmAlertsOptions, 'alerts'> {
+    Pick<AlarmAlertsOptions, 'alerts' | 'db' | 'presence'> {
   conversations: EscalatorOptions['conversations'] & ReopenerOptions['conversations']
   liveAlarms: AlarmBoard
   alarmAges: AlarmAges
@@ -45,14 +43,8 @@ interface AlarmRuntimeOptions
  */
 export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = false } = {}): Part {
   const { liveAlarms: board, alarmAges: ages, alarmFeed: ringer, alarmFrames: frames, standing } = options
-  const reach = new AlarmReach(options)
-  const listeners = [frames, new AlarmRepeats({ board, ringer, reach })]
-  const alerts = new AlarmAlerts({
-    ...options,
-    board,
-    ages,
-    canRing: (current, personNo) => reach.of(current, personNo).reachable !== null,
-  })
+  const listeners = [frames, new AlarmRepeats({ board, ringer })]
+  const alerts = new AlarmAlerts({ ...options, board, ages })
   const escalator = isWorker || standing.isGateway ? null : new Escalator({ ...options, board, ages })
   const reopener = new Reopener({ ...options, board })
   const repeat = () => {

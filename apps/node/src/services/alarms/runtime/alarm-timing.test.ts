@@ -103,9 +103,9 @@ function ringing() {
     ring: (personNo, alarms) => events.push(`ring ${personNo}: ${alarms.map(({ id }) => id)}`),
     ended: ({ id }, personNos) => events.push(`ended ${id}: ${personNos}`),
   })
-  const set = (id: string, people: number[], notifies = true, intervalMs = minute) => {
+  const set = (id: string, people: number[], intervalMs = minute) => {
     const ref = { channel: 'c', from: 'p', id }
-    ringer.set({ ref, intervalMs, viewFor: () => ref as AlarmView, notifies: () => notifies }, people)
+    ringer.set({ ref, intervalMs, viewFor: () => ref as AlarmView }, people)
   }
   const eventsAfter = (ms: number) => {
     clock.advance(ms)
@@ -121,13 +121,12 @@ test('a user is rung once per interval for all alarms, until each is answered or
   clock.set(year)
   expect(eventsAfter(minute - 1)).toEqual([])
   set('b', [1])
-  set('muted', [1, 3], false)
   clock.set(-year)
   expect(eventsAfter(1)).toEqual(['ring 1: a,b', 'ring 2: a'])
   ringer.end('p a', [2])
   set('b', [])
   expect(eventsAfter(minute)).toEqual(['ended a: 2', 'ended b: 1', 'ring 1: a'])
-  expect(ringer.waitingIds(1).sort()).toEqual(['p a', 'p muted'])
+  expect(ringer.waitingIds(1).sort()).toEqual(['p a'])
 })
 
 test('a reminder rings at once, and further ones at most every 5 s', () => {
@@ -155,6 +154,6 @@ test('repeats rotate over 5,000 alarms, 10 at a time, and a reminder rings its o
 test('a shorter interval applies at once', () => {
   const { set, eventsAfter } = ringing()
   set('a', [1])
-  set('a', [1], true, 5000)
+  set('a', [1], 5000)
   expect([5000, 5000].flatMap(eventsAfter)).toEqual(['ring 1: a', 'ring 1: a'])
 })

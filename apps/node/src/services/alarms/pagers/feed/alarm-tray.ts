@@ -35,7 +35,7 @@ const lane = () => ({ due: new Map() as Queue, budget: new RingBudget(alarmTrayL
 
 export class AlarmTray {
   readonly #writer: EventWriter
-  readonly #alarms: Pick<PagerAlarms, 'item' | 'notifies'>
+  readonly #alarms: Pick<PagerAlarms, 'item'>
   readonly #personNo: number
   /** Each has its own budget, so that a storm delays neither a correction nor a higher priority. */
   readonly #lanes = { replacement: lane(), urgent: lane(), other: lane() }
@@ -52,7 +52,7 @@ export class AlarmTray {
   /** The queues have changed since the overflow notification was built. */
   #isOverflowStale = false
 
-  constructor(writer: EventWriter, alarms: Pick<PagerAlarms, 'item' | 'notifies'>, personNo: number) {
+  constructor(writer: EventWriter, alarms: Pick<PagerAlarms, 'item'>, personNo: number) {
     this.#writer = writer
     this.#alarms = alarms
     this.#personNo = personNo
@@ -109,8 +109,7 @@ export class AlarmTray {
 
   /** @returns whether the alarm was on the phone, or on its way there */
   end(id: string): boolean {
-    const deferred = this.#backlog.urgent.byId.get(id) ?? this.#backlog.other.byId.get(id)
-    const wasQueued = this.isDue(id) || (deferred !== undefined && !deferred.isSilenced)
+    const wasQueued = this.isDue(id) || levels.some((level) => this.#backlog[level].byId.has(id))
     this.#dequeue(id)
     const card = this.#cardOf(id)
     if (card === undefined) return wasQueued
@@ -128,7 +127,7 @@ export class AlarmTray {
       const asks = [...due.values()]
       due.clear()
       if (granted < asks.length) this.#showStorm(asks, due)
-      else for (const listed of this.#audible(asks)) this.#show([listed])
+      else for (const listed of this.#withItems(asks)) this.#show([listed])
       // A correction may have dissolved the group of the strictest alarm.
       const strictest = this.#strictest()
       if (strictest && !this.isVisible(strictest.id)) this.#showGroups([strictest], 1)
@@ -173,24 +172,20 @@ export class AlarmTray {
     else this.#writer.show(overflowSlot, next)
   }
 
-  /** The current texts of the alarms that should ring, but have no notification. */
+  /** The current texts of the alarms that have no notification. */
   #waiting(): Item[] {
     const items: Item[] = []
     for (const level of levels)
-      for (const { id, isSilenced } of this.#backlog[level].byId.values()) {
-        const item = isSilenced ? null : this.#alarms.item(id, this.#personNo)
+      for (const id of this.#backlog[level].byId.keys()) {
+        const item = this.#alarms.item(id, this.#personNo)
         if (item) items.push(item)
       }
     for (const { due } of this.#allLanes)
       for (const id of due.keys()) {
         const item = this.#alarms.item(id, this.#personNo)
-        if (item && !this.isVisible(id) && this.#rings(id, item)) items.push(item)
+        if (item && !this.isVisible(id)) items.push(item)
       }
     return items
-  }
-
-  #rings(id: string, { priority }: Item): boolean {
-    return priority === 5 || this.#alarms.notifies(id, this.#personNo)
   }
 
   #ringAgain({ alarms }: Card): boolean {
@@ -218,14 +213,13 @@ export class AlarmTray {
     for (const alarm of deferred.toReversed()) storm.add(alarm)
     const count = groupsPerRing * alarmsPerGroup
     const next = storm.next(count + carriedOver, strictestOf(deferred))
-    for (const group of groupAlarms(this.#audible(next.slice(0, count)), groupsPerRing))
+    for (const group of groupAlarms(this.#withItems(next.slice(0, count)), groupsPerRing))
       this.#show(group.reverse())
     const subjects = new Set(this.#visible().map(subjectOf))
     for (const alarm of next) {
       const isUnseen =
         alarm.cause !== 'reminder' && this.#backlog[levelOf(alarm.item)].byId.get(alarm.id) === alarm
-      if (!isUnseen || alarm.isSilenced || subjects.has(subjectOf(alarm)) || due.size === carriedOver)
-        continue
+      if (!isUnseen || subjects.has(subjectOf(alarm)) || due.size === carriedOver) continue
       subjects.add(subjectOf(alarm))
       this.#dequeue(alarm.id)
       due.set(alarm.id, alarm)
@@ -239,18 +233,18 @@ export class AlarmTray {
   }
 
   #showGroups(asks: readonly Ask[], limit: number): boolean {
-    const groups = groupAlarms(this.#audible(asks), limit)
+    const groups = groupAlarms(this.#withItems(asks), limit)
     for (const group of groups) this.#show(group)
     return groups.length > 0
   }
 
-  /** Adds the current texts. A silenced alarm moves to the end of the backlog. */
-  #audible(asks: readonly Ask[]): Listed[] {
+  /** Adds the current texts, and drops the alarms that no longer wait for the user. */
+  #withItems(asks: readonly Ask[]): Listed[] {
     const listed: Listed[] = []
     for (const { id, cause, head } of asks) {
       const item = this.#alarms.item(id, this.#personNo)
-      if (item && this.#rings(id, item)) listed.push({ id, cause, head, item })
-      else this.#defer({ id, cause: 'reminder' })
+      if (item) listed.push({ id, cause, head, item })
+      else this.#dequeue(id)
     }
     return listed
   }
@@ -260,7 +254,7 @@ export class AlarmTray {
     this.#mayHaveQueued = true
     const item = this.#alarms.item(id, this.#personNo)
     if (item === null) return null
-    const alarm: Listed = { id, cause, item, ...(!this.#rings(id, item) && { isSilenced: true }) }
+    const alarm: Listed = { id, cause, item }
     this.#backlog[levelOf(item)].add(alarm)
     return alarm
   }

@@ -13,8 +13,6 @@ export interface Ask {
 
 export interface Listed extends Ask {
   item: Item
-  /** The user's notification rules kept it off the phone when it joined the backlog. */
-  isSilenced?: true
 }
 
 const subjects = new WeakMap<Item, string>()
@@ -39,8 +37,7 @@ export function strictestOf(...lists: Iterable<Listed>[]): Listed | undefined {
   let strictest: Listed | undefined
   for (const list of lists)
     for (const each of list)
-      if (!each.isSilenced && (strictest === undefined || isStricter(each.item, strictest.item)))
-        strictest = each
+      if (strictest === undefined || isStricter(each.item, strictest.item)) strictest = each
   return strictest
 }
 

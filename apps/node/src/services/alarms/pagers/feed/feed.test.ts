@@ -54,7 +54,7 @@ function phone(item: (id: string) => Item = alarm) {
   const events: NtfyEvent[] = []
   const send = (event: string) => events.push(JSON.parse(event))
   const writer = new EventWriter({ pager, origin: 'https://node', send }, new TestClock(), eventId(0, ''))
-  const alarms = new AlarmTray(writer, { item, notifies: () => true }, 1)
+  const alarms = new AlarmTray(writer, { item }, 1)
   const rings = () => events.filter(({ priority = 0 }) => priority > 2).map(({ message }) => message)
   return { events, writer, alarms, rings }
 }
@@ -183,21 +183,13 @@ test.each([
   expect([visibleAfter(events), alarms.isPending]).toEqual([[], false])
 })
 
-test.each([true, false])(
-  'a waiting alarm of high priority is listed and gets a notice only if it notifies: %s',
-  (notifies) => {
-    const { events, writer } = phone()
-    const tray = new AlarmTray(
-      writer,
-      { item: (id) => ({ ...alarm(id), priority: 4 }), notifies: () => notifies },
-      1,
-    )
-    for (const id of modules(200)) tray.ask({ id, cause: 'new' })
-    tray.flush(0)
-    expect(events.some(({ sequence_id }) => sequence_id === 'overflow')).toBe(notifies)
-    expect(new Set(modules(200).map((id) => tray.end(id)))).toEqual(new Set([notifies]))
-  },
-)
+test('a waiting alarm of high priority is listed and gets a notice', () => {
+  const { events, alarms } = phone((id) => ({ ...alarm(id), priority: 4 }))
+  for (const id of modules(200)) alarms.ask({ id, cause: 'new' })
+  alarms.flush(0)
+  expect(events.some(({ sequence_id }) => sequence_id === 'overflow')).toBe(true)
+  expect(modules(200).every((id) => alarms.end(id))).toBe(true)
+})
 
 test.each(['urgent', 'normal'] as const)('each of 900 all-clears is listed or counted: %s', (priority) => {
   using machine = new TestMachine().setUp()

@@ -27,7 +27,7 @@ export interface PagerAlarmsOptions {
   alarmFeed: AlarmFeed
   liveAlarms: Pick<AlarmBoard, 'hasAcknowledged' | 'overlay' | 'open' | 'remainingMs'>
   /** At an edge node: a user's open alarms in channels that it does not replicate. */
-  forwardedTo?: (personNo: number) => ReadonlyMap<string, { item: Item; notifies: boolean }> | undefined
+  forwardedTo?: (personNo: number) => ReadonlyMap<string, { item: Item }> | undefined
 }
 
 export class PagerAlarms {
@@ -71,10 +71,6 @@ export class PagerAlarms {
     if (!isHelp) return alarmFeed.isWaiting(id, personNo) ? this.#items.of(current, say) : null
     const isOfOthers = current.alarm.help.some((each) => each.personNo !== personNo)
     return isOfOthers && mayManage(directory, current.alarm, personNo) ? this.#items.help(current, say) : null
-  }
-
-  notifies(id: string, personNo: number): boolean {
-    return this.#o.forwardedTo?.(personNo)?.get(id)?.notifies ?? this.#o.alarmFeed.notifies(id, personNo)
   }
 
   /** Records an alarm's requests for help. @returns whether they have changed */

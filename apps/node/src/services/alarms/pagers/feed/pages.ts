@@ -150,12 +150,12 @@ export class PageRules {
     if (entry.kind === 'text' && (entry.data?.repeats || (entry.data?.silenced && !isAlarm))) return false
     if (entry.kind === 'edit' && entry.target && entry.target < firstReadable(channel, personNo)) return false
     // `notifies` says the same, but an alarm to thousands should not read their preferences.
-    if (entry.priority === 'urgent' || isScanLimit) return true
-    // It is silent, and an urgent alarm rings in a muted channel too.
+    if (entry.priority === 'urgent' || isAlarm || isScanLimit) return true
+    // It is silent, and its alarm rings in a muted channel too.
     if (isAllClear) return true
     const groups = entry.data?.mentions?.groups && this.#directory.groupIdsOf(personId)
-    const isMentioned = (isAlarm && entry.kind === 'edit') || addsMention(entry, { id: personId, groups })
-    if (!isMentioned && !isAlarm && !entry.data?.allClear && channel.kind !== 'direct') return false
+    const isMentioned = addsMention(entry, { id: personId, groups })
+    if (!isMentioned && !entry.data?.allClear && channel.kind !== 'direct') return false
     const recipient = {
       personId,
       isMentioned,

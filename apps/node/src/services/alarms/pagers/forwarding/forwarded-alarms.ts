@@ -6,7 +6,7 @@ const maxNotices = 10
 
 /** At an edge node: 1 user's alarms in unreplicated channels, in memory only. The core's limit on open alarms applies. */
 export class ForwardedAlarms {
-  readonly open = new Map<string, { item: Item; notifies: boolean }>()
+  readonly open = new Map<string, { item: Item }>()
   #ended: { id: string; notice: Item | null; at: number }[] = []
 
   /** @returns the change to each of the user's streams */

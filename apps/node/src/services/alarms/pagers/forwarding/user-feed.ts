@@ -41,8 +41,6 @@ export class UserFeed {
   readonly #personNo: number
   /** The alarms that the edge node has as open. */
   readonly #open = new Set<string>()
-  /** Those that it must not ring, because of the notification rules. */
-  readonly #silenced = new Set<string>()
   /** The newest ended alarms, whose notices may still be corrected. */
   #ended: string[] = []
   readonly #changed = new Map<string, Ask | null>()
@@ -72,8 +70,8 @@ export class UserFeed {
       if (cause !== 'repeat') this.#change(id, { id, cause: 'reminder' })
       else {
         this.#isRepeatDue = true
-        // Its channel may have left the scope, or the user's quiet hours may have ended.
-        if (!this.#open.has(id) || this.#silenced.has(id)) this.#change(id, null)
+        // Its channel may have left the scope.
+        if (!this.#open.has(id)) this.#change(id, null)
       }
     }
     if (this.#isRepeatDue) this.#o.wake('urgent')
@@ -140,16 +138,13 @@ export class UserFeed {
     const { alarms } = this.#o.context
     const item = alarms.item(id, this.#personNo)
     this.#changed.delete(id)
-    this.#silenced.delete(id)
     if (item === null) {
       if (this.#open.delete(id)) this.#ended = [...this.#ended, id].slice(-limits.notices)
       const notice = alarms.notices(id)(this.#personNo)
       return { id, item, notice: notice && forwardedItem(notice) }
     }
-    const notifies = alarms.notifies(id, this.#personNo)
     this.#open.add(id)
-    if (!notifies) this.#silenced.add(id)
-    return { id, item: forwardedItem(item), notifies, ask }
+    return { id, item: forwardedItem(item), notifies: true, ask }
   }
 
   #resumeFrom(): number {

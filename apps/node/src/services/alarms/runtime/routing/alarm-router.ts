@@ -1,13 +1,15 @@
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Home } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
+import type { Alarm } from '../../../../state/alarms/alarm.ts'
 import { isWaiting, ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
 import { matches, subjectOf } from '../../../../state/duty/silences.ts'
+import type { Presence } from '../../../devices/presence/presence.ts'
 import type { Roster } from '../../duty/roster.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
-import type { AlarmReachOptions, Ringing } from '../alarm-reach.ts'
 import { hasBeenHeard } from './hearing.ts'
 
 /** A holder whose Wi-Fi drops for a moment must not wake the whole channel. */
@@ -17,7 +19,6 @@ const reconnectMs = 30_000
 export interface Routing {
   /** The holders, and the people whom the alarm mentions; null: all recipients. */
   readonly onDuty: readonly number[] | null
-  readonly holders?: readonly number[]
   /** Until then, none. */
   readonly silencedUntil: number | null
   /** Monotonic time since which nobody on duty can be rung. */
@@ -46,14 +47,20 @@ export function routingFields(
   }
 }
 
-export interface AlarmRouterOptions extends Pick<AlarmReachOptions, 'directory' | 'presence'> {
+export interface AlarmRouterOptions {
+  directory: Directory
+  presence: Pick<Presence, 'reachOf'>
   clock: Clock
   roster: Roster
   ages: AlarmAges
   home: Pick<Home, 'state'> | null
 }
 
-type Routed = Ringing & { recipients: ReadonlySet<number> }
+interface Routed {
+  alarm: Alarm
+  data: MessageData | undefined
+  recipients: ReadonlySet<number>
+}
 
 interface Circumstances {
   /** The routing so far, within the same deadline. */
@@ -96,7 +103,7 @@ export class AlarmRouter {
     return mayBeCleared && hasBeenHeard(this.#o, alarm, isAudible) && ringsOnce(alarm) ? heard : routing
   }
 
-  #reaches(people: Iterable<number>, { channelNo }: Ringing['alarm']): boolean {
+  #reaches(people: Iterable<number>, { channelNo }: Alarm): boolean {
     const { directory, presence } = this.#o
     const channel = directory.channelsByNo.get(channelNo)
     const isReachable = (no: number) =>
@@ -125,11 +132,8 @@ export class AlarmRouter {
       .flatMap((id) => directory.people.get(id)?.no ?? [])
       .filter((no) => recipients.has(no))
     const onDuty = [...new Set([...holders, ...mentioned])]
-    const same =
-      previous?.onDuty?.join() === onDuty.join() && previous.holders?.length === holders.length
-        ? previous
-        : undefined
-    const routing = { onDuty, holders, silencedUntil }
+    const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
+    const routing = { onDuty, silencedUntil }
     const served = directory.channels.get(channelId)
     if (holders.some((no) => presence.reachOf(directory.peopleByNo.get(no)?.id ?? '', served) !== null))
       return same !== undefined && same.unreachableSince === undefined ? same : routing
@@ -139,7 +143,7 @@ export class AlarmRouter {
     return clock.monotonic() - same.unreachableSince < reconnectMs ? same : everyone
   }
 
-  #silencedUntil({ alarm }: Ringing, channelId: string): number | null {
+  #silencedUntil({ alarm }: Routed, channelId: string): number | null {
     const { roster, clock } = this.#o
     const ends = roster
       .silences(channelId)
@@ -147,7 +151,7 @@ export class AlarmRouter {
     return ends.length > 0 && Math.max(...ends) > clock.now() ? Math.max(...ends) : null
   }
 
-  #rolesOf({ alarm, data }: Ringing, channelId: string): DutyRole[] {
+  #rolesOf({ alarm, data }: Routed, channelId: string): DutyRole[] {
     const { roster } = this.#o
     // The holder has already missed the copy that a repeat replaces.
     if (data?.escalates?.replaces) return []

@@ -71,18 +71,6 @@ test('an alarm follows the holder, rings everyone at its deadline, and escalates
   await nextAlarm(atAnna, ({ takenBy }) => takenBy?.person === chiefs.anna.id)
 })
 
-test('a holder who has muted the channel is rung', async () => {
-  const core = shared.node
-  const { anna, channel, role, send } = await team(core)
-  const atAnna = await core.connect(anna)
-  await send(atAnna, { t: 'takeDuty', role })
-  await send(atAnna, { t: 'prefer', notify: 'none' })
-  const { seq } = await core.owner.api.messages.post.mutate({ channel, text: 'Pump', ack, priority: 'high' })
-  expect(await nextRing(atAnna)).toMatchObject({ seq })
-  const { recipients } = await core.owner.api.alarms.recipients.query({ channel, seq })
-  expect(recipients.find(({ personId }) => personId === anna.id).reachable).toBe('chat')
-})
-
 test('a silence ends with a ring for the faults that are still active', async () => {
   const core = shared.node
   const { anna, channel, send } = await team(core)
