@@ -3,6 +3,9 @@ import type { NodeValues } from '../../../data/node-values.ts'
 import type { Clock } from '../../../platform/clock.ts'
 
 const storageKey = 'alarmAges'
+const uptimeKey = 'alarmUptimeMs'
+/** A saved timer whose age is the uptime at which the ages were saved. No alarm has this name. */
+const uptimeTimer = 'uptime'
 /** A node that follows the rules of 0.4.0 resumes the timer of a closed alarm within this time. */
 const keepUnusedMs = 10 * 60_000
 const savedSchema = z.record(z.string(), z.array(z.tuple([z.number(), z.number()])))
@@ -11,7 +14,7 @@ export type AgeStore = Pick<NodeValues, 'read' | 'note'>
 
 /**
  * How long this node has known each open alarm (step 0) and each of its escalation steps. Only the monotonic clock is used, and
- * downtime does not count.
+ * downtime does not count. The ages are saved only after a timer has begun or ended; otherwise, the node saves only its total uptime.
  */
 export class AlarmAges {
   readonly #clock: Pick<Clock, 'monotonic'>
@@ -19,25 +22,37 @@ export class AlarmAges {
   /** Monotonic start times by timer and step. A negative step is the length of a deadline. */
   readonly #starts = new Map<string, Map<number, number>>()
   readonly #unusedSince = new Map<string, number>()
-  #isStoreEmpty = true
+  /** The monotonic time at which the total uptime was 0. */
+  #uptimeStart: number
+  #hasChanged = false
 
   constructor(clock: Pick<Clock, 'monotonic'>, store: AgeStore) {
     this.#clock = clock
     this.#store = store
+    this.#uptimeStart = clock.monotonic()
   }
 
   load(): void {
     const now = this.#clock.monotonic()
-    const saved = savedSchema.safeParse(this.#store.read(storageKey)?.value).data ?? {}
+    const { [uptimeTimer]: marker, ...saved } =
+      savedSchema.safeParse(this.#store.read(storageKey)?.value).data ?? {}
+    const uptimeMs = z.number().safeParse(this.#store.read(uptimeKey)?.value).data ?? 0
+    const savedAtMs = marker?.[0]?.[1] ?? uptimeMs
+    const laterMs = Math.max(0, uptimeMs - savedAtMs)
     for (const [id, ages] of Object.entries(saved))
-      this.#starts.set(id, new Map(ages.map(([step, ageMs]) => [step, now - ageMs])))
-    this.#isStoreEmpty = this.#starts.size === 0
+      this.#starts.set(id, new Map(ages.map(([step, ageMs]) => [step, now - ageMs - laterMs])))
+    this.#uptimeStart = now - savedAtMs - laterMs
+    // The ages of 0.4.0 lack the uptime.
+    this.#hasChanged = marker === undefined && this.#starts.size > 0
   }
 
   /** Starts counting, unless it already does. */
   begin(id: string, step: number): void {
     const starts = this.#starts.get(id) ?? new Map<number, number>()
-    if (!starts.has(step)) starts.set(step, this.#clock.monotonic())
+    if (!starts.has(step)) {
+      starts.set(step, this.#clock.monotonic())
+      this.#hasChanged = true
+    }
     this.#starts.set(id, starts)
     this.#unusedSince.delete(id)
   }
@@ -46,8 +61,9 @@ export class AlarmAges {
   beginDeadline(id: string, withinMs: number): void {
     this.begin(id, 0)
     const starts = this.#starts.get(id)
-    if ([...(starts?.keys() ?? [])].some((step) => step < 0)) this.begin(id, -withinMs)
-    else starts?.set(-withinMs, starts.get(0) ?? 0)
+    const isFirst = ![...(starts?.keys() ?? [])].some((step) => step < 0)
+    this.begin(id, -withinMs)
+    if (isFirst) starts?.set(-withinMs, starts.get(0) ?? 0)
   }
 
   has(id: string): boolean {
@@ -56,7 +72,7 @@ export class AlarmAges {
 
   /** The next `begin` counts from 0. */
   reset(id: string): void {
-    this.#starts.delete(id)
+    if (this.#starts.delete(id)) this.#hasChanged = true
   }
 
   /** Time until the earliest of a timer's deadlines, at most `withinMs`. */
@@ -79,19 +95,23 @@ export class AlarmAges {
       const since = this.#unusedSince.get(id) ?? now
       this.#unusedSince.delete(id)
       if (used.has(id)) continue
-      if (now - since > keepUnusedMs) this.#starts.delete(id)
+      if (now - since > keepUnusedMs) this.reset(id)
       else this.#unusedSince.set(id, since)
     }
   }
 
-  save(): void {
+  /** @param isWhole writes the ages even if no timer has changed, for a previous release that cannot add the uptime */
+  save({ isWhole = false } = {}): void {
     const now = this.#clock.monotonic()
-    if (this.#isStoreEmpty && this.#starts.size === 0) return
-    const saved = [...this.#starts].map(([id, starts]) => [
-      id,
-      [...starts].map(([step, start]) => [step, Math.floor(now - start)]),
-    ])
-    this.#store.note(storageKey, Object.fromEntries(saved))
-    this.#isStoreEmpty = this.#starts.size === 0
+    const uptimeMs = Math.floor(now - this.#uptimeStart)
+    if (!this.#hasChanged && this.#starts.size === 0) return
+    if (this.#hasChanged || isWhole) {
+      const saved = [...this.#starts].map(([id, starts]) => [
+        id,
+        [...starts].map(([step, start]) => [step, Math.floor(now - start)]),
+      ])
+      this.#store.note(storageKey, { ...Object.fromEntries(saved), [uptimeTimer]: [[0, uptimeMs]] })
+      this.#hasChanged = false
+    } else this.#store.note(uptimeKey, uptimeMs)
   }
 }

@@ -1,16 +1,16 @@
 /** Alerts about alarms that reach nobody. Staff outside the channel read them, so they never contain an alarm's text. */
 import { hash } from 'node:crypto'
 import { priorities } from '@holdfast/api/contract/names'
-import type { Alert } from '@holdfast/api/contract/overview'
 import type Database from 'better-sqlite3'
 import type { Standing } from '../../../data/standing.ts'
-import type { AlertCode } from '../../../platform/alert-codes.ts'
-import type { Alerts } from '../../../platform/alerts.ts'
+import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
+import type { Clock } from '../../../platform/clock.ts'
 import { firstEscalated } from '../../../state/alarm-policy.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { alarmLimits } from '../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
+import { Agenda, nextOf } from './agenda.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import type { AlarmBoard, BoardAlarm } from './alarm-board.ts'
 import { type Chain, helpTimer } from './alarm-deadlines.ts'
@@ -26,38 +26,80 @@ const alertLimits = {
 } as const
 
 export interface AlarmAlertsOptions {
-  board: Pick<AlarmBoard, 'open'>
+  board: Pick<AlarmBoard, 'open' | 'version' | 'watch'>
+  clock: Pick<Clock, 'monotonic'>
   db: Database.Database
   ages: AlarmAges
   directory: Directory
   alerts: Pick<Alerts, 'raise' | 'clear'>
   standing: Pick<Standing, 'home' | 'leads'>
-  presence: Pick<Presence, 'reachOf'>
+  presence: Pick<Presence, 'reachOf' | 'version'>
 }
 
-type Finding = Pick<Alert, 'level' | 'message'> & { code: AlertCode }
+interface Problem {
+  current: BoardAlarm
+  chain: Chain
+  problem: string
+}
 
 export class AlarmAlerts {
   readonly #o: AlarmAlertsOptions
   readonly #rows: AlarmRows
-  #raised = new Set<AlertCode>()
+  readonly #raised: AlertSet
+  readonly #agenda: Agenda<string>
+  /** By the ID of an unanswered alarm. */
+  readonly #problems = new Map<string, Problem[]>()
 
   constructor(options: AlarmAlertsOptions) {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
+    this.#raised = new AlertSet(options.alerts)
+    this.#agenda = new Agenda(options.clock, () => options.board.open.keys())
+    options.board.watch(({ id }) => this.#agenda.wake(id))
   }
 
   /** The leader reports for the facility, and an edge node during an outage for the part that is queued at its site. */
   check(): void {
-    const { alerts, standing } = this.#o
+    const { board, presence, standing } = this.#o
     const plan = new EscalationPlan(this.#o)
     const leads = standing.home === null && standing.leads()
-    const found = leads ? [...this.#emptySteps(plan), ...this.#floods()] : []
-    if (leads || standing.home?.state.isLive === false) found.push(...this.#unanswered(plan))
-    const codes = new Set(found.map(({ code }) => code))
-    for (const code of this.#raised) if (!codes.has(code)) alerts.clear(code)
-    for (const { level, code, message } of found) alerts.raise(level, code, message)
-    this.#raised = codes
+    const reports = leads || standing.home?.state.isLive === false
+    const hasExamined = this.#agenda.run([board.version, presence.version, reports], (id) => {
+      const current = board.open.get(id)
+      this.#problems.delete(id)
+      return reports && current !== undefined ? this.#examine(current, plan) : Infinity
+    })
+    if (hasExamined)
+      this.#raised.replace([
+        ...(leads ? [...this.#emptySteps(plan), ...this.#floods()] : []),
+        ...this.#unanswered(),
+      ])
+  }
+
+  /** Records an alarm's problems. @returns the time in ms until it may have another */
+  #examine(current: BoardAlarm, plan: EscalationPlan): number {
+    const { ages, directory, standing } = this.#o
+    const { alarm, ref } = current
+    const { patienceMs } = alertLimits
+    // An alert about a ringing alert would sustain itself.
+    if (ref.from === directory.settings.get('alerts.config').senderId) return Infinity
+    const lastStep =
+      plan.stepsOf(ref.channel, alarm).findLastIndex(({ isEmpty, round }) => !isEmpty && round === 0) + 1
+    const problems: Problem[] = []
+    let waitMs = Infinity
+    for (const chain of plan.chainsOf(current)) {
+      if (standing.home !== null && !this.#isQueued(current, chain)) continue
+      const { timer } = chain
+      // A step that is not due yet has the age 0, so its wait is never too long.
+      const answerMs =
+        lastStep > 0 ? Math.min(alarm.ack.withinMs, patienceMs) - ages.ageMs(timer, lastStep) : 0
+      const deadlineMs = chain.hasStarted ? 0 : Math.max(1, ages.remainingMs(timer, alarm.ack.withinMs))
+      waitMs = nextOf(waitMs, answerMs, deadlineMs, chain.hasStarted ? 0 : patienceMs - ages.ageMs(timer))
+      const problem = answerMs > 0 ? null : this.#problemOf(current, chain, plan, lastStep > 0)
+      if (problem !== null) problems.push({ current, chain, problem })
+    }
+    if (problems.length > 0) this.#problems.set(alarm.id, problems)
+    return waitMs
   }
 
   *#emptySteps(plan: EscalationPlan): Generator<Finding> {
@@ -95,19 +137,9 @@ export class AlarmAlerts {
   }
 
   /** Each has its own alert, so that an acknowledged alert cannot hide the next alarm. */
-  *#unanswered(plan: EscalationPlan): Generator<Finding> {
-    const { board, directory, standing } = this.#o
-    // An alert about a ringing alert would sustain itself.
-    const alertSender = directory.settings.get('alerts.config').senderId
-    const found = [...board.open.values()]
-      .filter(({ ref }) => ref.from !== alertSender)
-      .flatMap((current) =>
-        plan
-          .chainsOf(current)
-          .filter((chain) => standing.home === null || this.#isQueued(current, chain))
-          .map((chain) => ({ current, chain, problem: this.#problemOf(current, chain, plan) })),
-      )
-      .filter(({ problem }) => problem !== null)
+  *#unanswered(): Generator<Finding> {
+    const { board, directory } = this.#o
+    const found = [...board.open.keys()].flatMap((id) => this.#problems.get(id) ?? [])
     for (const [channelId, all] of Map.groupBy(found, ({ current }) => current.ref.channel)) {
       const channel = directory.channels.get(channelId)
       const name = channel?.kind === 'direct' ? null : channel?.name
@@ -138,14 +170,15 @@ export class AlarmAlerts {
       : !stored.help.some((request) => helpTimer(stored, request) === timer)
   }
 
-  /** Null: a recipient or an escalation step may still answer in time. */
-  #problemOf(current: BoardAlarm, { timer, hasStarted, help }: Chain, plan: EscalationPlan): string | null {
+  /** Null: a recipient may still answer in time. @param hasSteps the time for an answer to the last one is over */
+  #problemOf(
+    current: BoardAlarm,
+    { timer, hasStarted, help }: Chain,
+    plan: EscalationPlan,
+    hasSteps: boolean,
+  ): string | null {
     const { ages, directory, presence } = this.#o
     const { alarm, ref } = current
-    const { patienceMs } = alertLimits
-    const lastStep =
-      plan.stepsOf(ref.channel, alarm).findLastIndex(({ isEmpty, round }) => !isEmpty && round === 0) + 1
-    if (lastStep > 0 && ages.ageMs(timer, lastStep) < Math.min(alarm.ack.withinMs, patienceMs)) return null
     if (help !== null) return 'has a request for help that nobody has taken'
     if (alarm.taken !== null) {
       if (!hasStarted || alarm.ack.from === 'any') return null
@@ -153,11 +186,11 @@ export class AlarmAlerts {
         ? 'is an overdue roll call with missing people'
         : 'is overdue, and not everyone has acknowledged it'
     }
-    if (lastStep > 0) return 'is unacknowledged after its last escalation step'
+    if (hasSteps) return 'is unacknowledged after its last escalation step'
     if (plan.missing(current).next().done)
       return 'reached nobody: it has no recipients and nobody to escalate to'
     if (hasStarted) return 'is overdue, and has nobody to escalate to'
-    if (ages.ageMs(timer) < patienceMs) return null
+    if (ages.ageMs(timer) < alertLimits.patienceMs) return null
     const channel = directory.channels.get(ref.channel)
     for (const personNo of plan.missing(current))
       if (presence.reachOf(directory.peopleByNo.get(personNo)?.id ?? '', channel) !== null) return null

@@ -22,6 +22,7 @@ import {
 } from '../../../state/alarms/alarm-view.ts'
 import type { EntriesEffect, PendingEffect } from '../../../state/effects.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
+import { Agenda } from './agenda.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import { timersOf } from './alarm-deadlines.ts'
 import { concernsAlarms, QueuedAlarms, type QueuedAlarmsOptions } from './queued-alarms.ts'
@@ -36,7 +37,10 @@ const boardLimits = {
   closedAlarms: 100,
   /** After replaying the queue, wait this multiple of its duration, so that draining a large outbox cannot occupy the main thread. */
   replayPauseFactor: 10,
+  /** All alarms are examined this often, in case a change has not been announced. */
   sweepEveryMs: 60_000,
+  /** A larger change of the facility's time against the monotonic clock moves the handovers and the ends of silences. */
+  clockStepMs: 250,
 } as const
 
 export interface BoardAlarm {
@@ -81,6 +85,11 @@ export class AlarmBoard {
   readonly #incomplete = new Set<string>()
   /** The recipients of the alarms that follow their channel's members, shared by channel and sender. */
   #audiences = new Map<string, ReadonlySet<number>>()
+  readonly #agenda: Agenda<string>
+  readonly #watchers: ((alarm: Alarm) => void)[] = []
+  #version = 0
+  /** The facility's time minus the monotonic time, when the version last rose because of it. */
+  #clockOffsetMs = 0
   #hasNewMembers = false
   #hasLifecycle = false
   #sweepAt = Number.NEGATIVE_INFINITY
@@ -95,18 +104,28 @@ export class AlarmBoard {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
     this.#router = new AlarmRouter(options)
+    this.#agenda = new Agenda(options.clock, () => this.#open.keys())
+    this.watch(({ id }) => this.#agenda.wake(id))
     this.#readSnapshot = options.db.transaction(this.#read.bind(this))
     this.#overlay = new QueuedAlarms({ ...options, rows: this.#rows })
     const dequeue = (all: readonly { entry: PendingEffect }[]) => {
       for (const { entry } of all) if (this.#queue.delete(keyOf(entry))) this.#needsReplay = true
       this.replayIfDue()
     }
+    const changed = () => {
+      this.#version += 1
+    }
     const membersChanged = () => {
+      changed()
       this.#hasNewMembers = true
     }
     this.committed = {
       channel: membersChanged,
       person: membersChanged,
+      group: changed,
+      setting: changed,
+      node: changed,
+      edge: changed,
       branch: () => void this.#reload(),
       provisionalEnded: () => void this.#reload(),
       alarm: (ids) => this.#stored(ids),
@@ -126,6 +145,16 @@ export class AlarmBoard {
   /** The alarms that are ringing or cleared. */
   get open(): ReadonlyMap<string, BoardAlarm> {
     return this.#open
+  }
+
+  /** Rises with each change that may concern any alarm: of people, channels, settings, the roster or the clock. */
+  get version(): number {
+    return this.#version
+  }
+
+  /** The watcher is called for each change of a single alarm, in any state. */
+  watch(watcher: (alarm: Alarm) => void): void {
+    this.#watchers.push(watcher)
   }
 
   /** Includes queued acknowledgements, but only of the alarms in memory. */
@@ -178,29 +207,43 @@ export class AlarmBoard {
 
   /** Catches up with the queue, the channels' members, handovers, silences and the core's version. */
   update(): void {
-    const { ages, clock, directory } = this.#o
+    const { clock, directory, presence, roster } = this.#o
     this.replayIfDue()
     this.#followMembers()
-    this.#reroute()
+    const clockOffsetMs = clock.now() - clock.monotonic()
+    if (Math.abs(clockOffsetMs - this.#clockOffsetMs) > boardLimits.clockStepMs) {
+      this.#clockOffsetMs = clockOffsetMs
+      this.#version += 1
+    }
+    if (clock.monotonic() >= this.#sweepAt) this.#sweep()
+    this.#router.reset()
+    this.#agenda.run([this.#version, presence.version, roster.doubtsClock], (id) => this.#reroute(id))
     if (this.#hasLifecycle !== coreSupports(directory, 'alarmLifecycle')) {
       this.#hasLifecycle = !this.#hasLifecycle
       this.#refreshAll([...this.#open.keys()])
     }
-    if (clock.monotonic() < this.#sweepAt) return
+  }
+
+  #sweep(): void {
+    const { ages, clock } = this.#o
     this.#sweepAt = clock.monotonic() + boardLimits.sweepEveryMs
+    this.#version += 1
     ages.sweep(
       new Set([...this.#open.values()].flatMap(({ alarm }) => [...timersOf(alarm), hearingTimer(alarm)])),
     )
   }
 
-  #reroute(): void {
-    this.#router.reset()
-    for (const previous of this.#open.values()) {
-      const routing = this.#route(previous, previous)
-      const current = routing === previous.routing ? previous : { ...previous, routing }
-      if (current !== previous || routing.silencedUntil !== null) this.#remember(current)
-      if (current !== previous) this.#listener?.changed(current, previous)
+  /** @returns the time in ms until the routing may change by itself */
+  #reroute(id: string): number {
+    const previous = this.#open.get(id)
+    if (previous === undefined) return Infinity
+    const routing = this.#route(previous, previous)
+    const current = routing === previous.routing ? previous : { ...previous, routing }
+    if (current !== previous) {
+      this.#remember(current)
+      this.#listener?.changed(current, previous)
     }
+    return this.#router.validForMs(current, this.remainingMs(current.alarm))
   }
 
   #route(current: Omit<BoardAlarm, 'routing'>, previous: BoardAlarm | undefined): Routing {
@@ -253,6 +296,7 @@ export class AlarmBoard {
     this.#needsReplay = false
     const previous = this.#overlay
     this.#overlay = new QueuedAlarms({ ...this.#o, rows: this.#rows })
+    this.#version += 1
     this.#o.roster.resetQueue()
     for (const entry of this.#queue.values()) if (!this.#o.roster.enqueue(entry)) this.#overlay.apply(entry)
     for (const { alarms, added } of [previous, this.#overlay])
@@ -273,7 +317,8 @@ export class AlarmBoard {
     for (const entry of entries) {
       if (this.#listener === null || this.#queue.has(keyOf(entry))) continue
       this.#queue.set(keyOf(entry), entry)
-      if (!this.#o.roster.enqueue(entry)) changed.push(...this.#overlay.apply(entry))
+      if (this.#o.roster.enqueue(entry)) this.#version += 1
+      else changed.push(...this.#overlay.apply(entry))
     }
     this.#refreshAll(changed)
   }
@@ -294,6 +339,7 @@ export class AlarmBoard {
       const current = (isAcknowledged && known) || this.#refresh(alarmId)
       if (current === undefined || !isAcknowledged) continue
       current.acknowledged.add(personNo)
+      for (const watcher of this.#watchers) watcher(current.alarm)
       this.#listener?.acknowledged(current, personNo)
     }
   }
@@ -372,15 +418,22 @@ export class AlarmBoard {
   }
 
   #remember(current: BoardAlarm): void {
-    const { id } = current.alarm
-    if (isWaiting(current.alarm)) {
+    const { ages } = this.#o
+    const { alarm, routing } = current
+    const { id } = alarm
+    for (const watcher of this.#watchers) watcher(alarm)
+    // Escalations share the silence of their original.
+    if (routing.silencedUntil !== (this.#open.get(id)?.routing.silencedUntil ?? null))
+      for (const copy of this.#overlay.escalationsOf(id)) this.#agenda.wake(copy.id)
+    if (isWaiting(alarm)) {
       this.#closed.delete(id)
       this.#open.set(id, current)
       // The deadline and the expiry count from the end of a silence.
-      if (current.routing.silencedUntil !== null)
-        for (const timer of timersOf(current.alarm)) this.#o.ages.reset(timer)
-      this.#o.ages.begin(revisionId(current.alarm), 0)
-      this.#o.ages.beginDeadline(timerOf(current.alarm), current.alarm.ack.withinMs)
+      if (routing.silencedUntil !== null) for (const timer of timersOf(alarm)) ages.reset(timer)
+      else {
+        ages.begin(revisionId(alarm), 0)
+        ages.beginDeadline(timerOf(alarm), alarm.ack.withinMs)
+      }
       return
     }
     this.#open.delete(id)

@@ -51,9 +51,9 @@ export function advanceSteps(
   return due
 }
 
-/** Counts from the current revision, so that new content never expires before it has rung. */
-export function hasExpired(alarm: Alarm, steps: Steps, ages: AlarmAges): boolean {
-  if (ringsOnce(alarm)) return ages.ageMs(revisionId(alarm)) >= clearedExpiryMs
+/** The time until an alarm expires. It counts from the current revision, so that new content never expires before it has rung. */
+export function expiresInMs(alarm: Alarm, steps: Steps, ages: AlarmAges): number {
+  if (ringsOnce(alarm)) return clearedExpiryMs - ages.ageMs(revisionId(alarm))
   const laterMs = alarm.escalates === null ? steps.slice(1).reduce((sum, { afterMs }) => sum + afterMs, 0) : 0
-  return ages.ageMs(revisionId(alarm)) >= alarm.ack.withinMs + laterMs + expiryMs
+  return alarm.ack.withinMs + laterMs + expiryMs - ages.ageMs(revisionId(alarm))
 }

@@ -44,25 +44,26 @@ interface AlarmRuntimeOptions
 export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = false } = {}): Part {
   const { liveAlarms: board, alarmAges: ages, alarmFeed: ringer, alarmFrames: frames, standing } = options
   const listeners = [frames, new AlarmRepeats({ board, ringer })]
-  const alerts = new AlarmAlerts({ ...options, board, ages })
-  const escalator = isWorker || standing.isGateway ? null : new Escalator({ ...options, board, ages })
-  const reopener = new Reopener({ ...options, board })
   const repeat = () => {
     board.update()
     ringer.ringDue()
     frames.sendCountsIfDue()
   }
-  const escalate = () => {
-    board.update()
-    escalator?.check()
-  }
   const jobs = [new Job({ name: 'alarm-repeats', ...critical, run: repeat })]
-  if (escalator !== null)
+  if (!isWorker && !standing.isGateway) {
+    const escalator = new Escalator({ ...options, board, ages })
+    const reopener = new Reopener({ ...options, board })
+    const alerts = new AlarmAlerts({ ...options, board, ages })
+    const escalate = () => {
+      board.update()
+      escalator.check()
+    }
     jobs.push(
       new Job({ name: 'alarm-escalation', ...critical, run: escalate }),
       new Job({ name: 'alarm-reopening', ...critical, everyMs: reopenEveryMs, run: () => reopener.run() }),
       new Job({ name: 'alarm-alerts', everyMs: alertsEveryMs, run: () => alerts.check() }),
     )
+  }
   if (!isWorker) jobs.push(new Job({ name: 'alarm-ages', everyMs: saveAgesEveryMs, run: () => ages.save() }))
   return {
     name: 'alarm-runtime',
@@ -85,7 +86,7 @@ export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = fals
     },
     stop() {
       board.stop()
-      if (!isWorker) ages.save()
+      if (!isWorker) ages.save({ isWhole: true })
     },
   }
 }

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { NodeValues } from '../../../data/node-values.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { AlarmAges } from './alarm-ages.ts'
-import { advanceSteps, expiryMs, hasExpired } from './alarm-deadlines.ts'
+import { advanceSteps, expiresInMs, expiryMs } from './alarm-deadlines.ts'
 import { AlarmRinger, repeatIntervalMs } from './alarm-ringer.ts'
 
 const minute = 60_000
@@ -35,7 +35,7 @@ function node() {
     ages.beginDeadline(alarm.id, alarm.ack.withinMs)
     return { clock, ages }
   }
-  return { start, ...start() }
+  return { start, saved: () => new NodeValues(db, new TestClock()).read('alarmAges'), ...start() }
 }
 
 test.each([0, year, -year])('steps and expiry ignore a wall clock that is off by %i ms', (offsetMs) => {
@@ -47,9 +47,9 @@ test.each([0, year, -year])('steps and expiry ignore a wall clock that is off by
   clock.set(offsetMs)
   expect([10 * minute - 1, 1, 5 * minute - 1, 1, minute].map(dueAfter)).toEqual([0, 1, 1, 2, 3])
   clock.advance(expiryMs - 1)
-  expect(hasExpired(alarm, steps, ages)).toBe(false)
+  expect(expiresInMs(alarm, steps, ages)).toBe(1)
   clock.advance(1)
-  expect(hasExpired(alarm, steps, ages)).toBe(true)
+  expect(expiresInMs(alarm, steps, ages)).toBe(0)
 })
 
 test.each([year, -year])('ages survive a crash, after which the clocks differ by %i ms', (offsetMs) => {
@@ -65,6 +65,23 @@ test.each([year, -year])('ages survive a crash, after which the clocks differ by
   restarted.ages.sweep(new Set())
   restarted.ages.save()
   expect(start().ages.ageMs('p a')).toBe(0)
+})
+
+test('unchanged ages are not written again, yet they continue after repeated crashes', () => {
+  const { clock, ages, start, saved } = node()
+  ages.save()
+  const first = saved()
+  clock.advance(minute)
+  ages.save()
+  const second = start(new TestClock(year))
+  second.clock.advance(minute)
+  second.ages.save()
+  expect(saved()).toEqual(first)
+  second.ages.begin('p b', 0)
+  second.clock.advance(minute)
+  second.ages.save()
+  const third = start()
+  expect([third.ages.ageMs('p a'), third.ages.ageMs('p b')]).toEqual([3 * minute, minute])
 })
 
 test('a step that another node posted starts the delay of the next, unless it is empty', () => {

@@ -12,9 +12,10 @@ import type { Directory } from '../../../state/directory.ts'
 import { storedRoles } from '../../../state/duty/admit.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
+import { Agenda } from './agenda.ts'
 import type { AlarmAges } from './alarm-ages.ts'
-import type { AlarmBoard } from './alarm-board.ts'
-import { advanceSteps, hasExpired } from './alarm-deadlines.ts'
+import type { AlarmBoard, BoardAlarm } from './alarm-board.ts'
+import { advanceSteps, expiresInMs } from './alarm-deadlines.ts'
 import { EscalationPlan } from './escalation-plan.ts'
 import { escalationText } from './escalation-text.ts'
 
@@ -28,7 +29,7 @@ const escalationLimits = {
 } as const
 
 export interface EscalatorOptions {
-  board: Pick<AlarmBoard, 'open' | 'overlay'>
+  board: Pick<AlarmBoard, 'open' | 'overlay' | 'version' | 'watch'>
   ages: AlarmAges
   directory: Directory
   conversations: Pick<Conversations, 'send'>
@@ -49,10 +50,20 @@ interface Escalation {
 }
 
 interface Attempt {
-  /** Monotonic. Infinity: in flight or posted. */
+  /** Monotonic. Infinity: in flight. */
   retryAt: number
+  isPosted: boolean
   /** The last failure, until the step is posted. */
   error: HoldfastError | null
+}
+
+/** The state of 1 check. */
+interface Pass {
+  plan: EscalationPlan
+  /** The reason why this node cannot write. */
+  outage: string | null
+  expired: string[]
+  error?: HoldfastError
 }
 
 /** Equal on every node, so that the unique index on sender and client ID stores each step once per target. */
@@ -66,77 +77,91 @@ const subjectOf = (alarm: Alarm, help: HelpRequest | null): string =>
 /** Posts the escalation steps that are due, and expires alarms. */
 export class Escalator {
   readonly #o: EscalatorOptions
-  /** By subject, then by step and target. */
+  readonly #agenda: Agenda<string>
+  /** By alarm ID, then by subject, step and target. */
   readonly #attempts = new Map<string, Map<string, Attempt>>()
   #expireAt = Number.NEGATIVE_INFINITY
 
   constructor(options: EscalatorOptions) {
+    const { board, clock } = options
     this.#o = options
+    this.#agenda = new Agenda(clock, () => board.open.keys())
+    board.watch(({ id }) => this.#agenda.wake(id))
   }
 
-  /** @throws HoldfastError after checking every alarm, while a step cannot be posted */
+  /** @throws HoldfastError after checking every due alarm, while a step cannot be posted */
   check(): void {
-    const { board, ages, standing } = this.#o
-    const plan = new EscalationPlan(this.#o)
-    const subjects = new Set<string>()
+    const { board, standing } = this.#o
     const outage = standing.readOnly() ?? standing.unfit()
-    const expired: string[] = []
-    const errors: HoldfastError[] = []
-    for (const current of board.open.values()) {
-      const { alarm, ref } = current
-      const steps = plan.stepsOf(ref.channel, alarm)
-      for (const chain of steps.length === 0 ? [] : plan.chainsOf(current)) {
-        const { help, timer, postedStep } = chain
-        const due = advanceSteps(chain, steps, ages)
-        if (due > 0) subjects.add(subjectOf(alarm, help))
-        if (outage !== null && due > postedStep)
-          errors[0] ??= new HoldfastError('read-only', `An escalation is waiting. ${outage}`)
-        for (let step = 1; step <= due && outage === null; step++)
-          if (!standing.home?.state.isLive || ages.ageMs(timer, step) >= escalationLimits.siteGraceMs)
-            errors.push(...this.#postMissing({ alarm, help, step }, steps[step - 1]?.targets ?? []))
-      }
-      if (outage === null && hasExpired(alarm, steps, ages)) expired.push(alarm.id)
-    }
-    for (const subject of this.#attempts.keys()) if (!subjects.has(subject)) this.#attempts.delete(subject)
-    if (expired.length > 0 && standing.leads()) this.#expire(expired)
-    if (errors.length > 0) throw errors[0]
+    const pass: Pass = { plan: new EscalationPlan(this.#o), outage, expired: [] }
+    this.#agenda.run([board.version, outage === null, standing.leads()], (id) => {
+      const current = board.open.get(id)
+      if (current !== undefined) return this.#examine(current, pass)
+      this.#attempts.delete(id)
+      return Infinity
+    })
+    if (pass.expired.length > 0) this.#expire(pass.expired)
+    if (pass.error) throw pass.error
   }
 
-  /** Checks every target of a step, because the node that began it may have failed, or be a site that lacks some channels. */
-  #postMissing(
-    { alarm, help, step }: Omit<Escalation, 'target'>,
-    targets: readonly string[],
-  ): HoldfastError[] {
-    const { directory, clock } = this.#o
-    const errors: HoldfastError[] = []
-    const subject = subjectOf(alarm, help)
-    const attempts = this.#attempts.get(subject) ?? new Map<string, Attempt>()
-    this.#attempts.set(subject, attempts)
-    for (const target of targets) {
-      const key = `${step} ${target}`
-      const channel = directory.channels.get(target)
-      const attempt = attempts.get(key) ?? { retryAt: -Infinity, error: null }
-      if (channel === undefined) continue
-      if (attempt.error !== null) errors.push(attempt.error)
-      if (attempt.retryAt > clock.monotonic()) continue
-      attempts.set(key, attempt)
-      attempt.retryAt = Infinity
-      this.#post({ alarm, help, step, target }).then(
-        (isPosted) => {
-          if (!isPosted) attempt.retryAt = -Infinity
-          attempt.error = null
-        },
-        (cause: Error) => {
-          const code = cause instanceof HoldfastError ? cause.code : 'busy'
-          const { retryMs, rejectedRetryMs } = escalationLimits
-          const source = directory.channelsByNo.get(alarm.channelNo)?.name
-          const message = `Escalation step ${step} of #${source} cannot be posted to #${channel.name}. ${cause.message}`
-          attempt.retryAt = clock.monotonic() + (isTransient(code) ? retryMs : rejectedRetryMs)
-          attempt.error = new HoldfastError(code, message, { cause })
-        },
-      )
+  /** @returns the time in ms until the alarm's next step or its expiry; 0 while a due step is not posted */
+  #examine(current: BoardAlarm, pass: Pass): number {
+    const { ages, directory, standing } = this.#o
+    const { plan, outage } = pass
+    const { alarm, ref } = current
+    const steps = plan.stepsOf(ref.channel, alarm)
+    const attempts = new Map<string, Attempt>()
+    let waitMs = Infinity
+    for (const chain of steps.length === 0 ? [] : plan.chainsOf(current)) {
+      const { help, timer, postedStep } = chain
+      const due = advanceSteps(chain, steps, ages)
+      const nextMs = (steps[due]?.afterMs ?? Infinity) - ages.ageMs(timer, due)
+      waitMs = Math.min(waitMs, due === 0 ? ages.remainingMs(timer, alarm.ack.withinMs) : nextMs)
+      if (outage !== null && due > postedStep) {
+        pass.error ??= new HoldfastError('read-only', `An escalation is waiting. ${outage}`)
+        waitMs = 0
+      }
+      // Every target of every due step is checked, because the node that began it may have failed, or be a site that lacks some channels.
+      for (let step = 1; step <= due; step++)
+        for (const target of steps[step - 1]?.targets.filter((id) => directory.channels.has(id)) ?? []) {
+          const key = `${subjectOf(alarm, help)} ${step} ${target}`
+          const attempt = this.#attempts.get(alarm.id)?.get(key) ?? {
+            retryAt: -Infinity,
+            isPosted: false,
+            error: null,
+          }
+          attempts.set(key, attempt)
+          if (attempt.isPosted || outage !== null) continue
+          waitMs = 0
+          if (attempt.error !== null) pass.error ??= attempt.error
+          if (!standing.home?.state.isLive || ages.ageMs(timer, step) >= escalationLimits.siteGraceMs)
+            this.#try({ alarm, help, step, target }, attempt)
+        }
     }
-    return errors
+    if (attempts.size > 0) this.#attempts.set(alarm.id, attempts)
+    else this.#attempts.delete(alarm.id)
+    if (outage !== null || !standing.leads()) return waitMs
+    const expiryMs = expiresInMs(alarm, steps, ages)
+    if (expiryMs <= 0) pass.expired.push(alarm.id)
+    return Math.min(waitMs, expiryMs)
+  }
+
+  #try(escalation: Escalation, attempt: Attempt): void {
+    const { directory, clock } = this.#o
+    if (attempt.retryAt > clock.monotonic()) return
+    attempt.retryAt = Infinity
+    this.#post(escalation).then(
+      (isPosted) => Object.assign(attempt, { isPosted, retryAt: -Infinity, error: null }),
+      (cause: Error) => {
+        const { alarm, step, target } = escalation
+        const code = cause instanceof HoldfastError ? cause.code : 'busy'
+        const { retryMs, rejectedRetryMs } = escalationLimits
+        const source = directory.channelsByNo.get(alarm.channelNo)?.name
+        const message = `Escalation step ${step} of #${source} cannot be posted to #${directory.channels.get(target)?.name}. ${cause.message}`
+        attempt.retryAt = clock.monotonic() + (isTransient(code) ? retryMs : rejectedRetryMs)
+        attempt.error = new HoldfastError(code, message, { cause })
+      },
+    )
   }
 
   /** @returns false if the alarm has changed meanwhile, or its text has not arrived */

@@ -76,6 +76,7 @@ export class Presence {
    */
   private readonly edges = new Map<string, ((payload: PresenceMessage) => void) | null>()
   private isIsolated = false
+  private changes = 0
   private teller: NodeJS.Timeout | null = null
   readonly jobs = [new Job({ name: 'last-seen', everyMs: storeMs, run: () => this.store() })]
 
@@ -96,6 +97,11 @@ export class Presence {
       },
       onEnded: (personId, device, at) => this.ended(personId, this.observed(device), at),
     })
+  }
+
+  /** Rises at once with each change of anybody's connections. */
+  get version(): number {
+    return this.changes
   }
 
   observe(observer: ConnectionObserver): void {
@@ -294,6 +300,7 @@ export class Presence {
   }
 
   private due(personId: string): void {
+    this.changes += 1
     this.changedPeople.add(personId)
     this.observer?.changed(personId)
     this.teller ??= setTimeout(() => this.tell(), tellMs)

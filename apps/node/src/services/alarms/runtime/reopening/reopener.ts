@@ -4,23 +4,26 @@ import type { Clock } from '../../../../platform/clock.ts'
 import { type Alarm, reopenId } from '../../../../state/alarms/alarm.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { alarmRefOf } from '../../../../state/alarms/alarm-view.ts'
-import type { PersonRecord } from '../../../../state/directory.ts'
+import type { ChannelRecord, PersonRecord } from '../../../../state/directory.ts'
 import { endedSilenceMs } from '../../../../state/duty/silences.ts'
 import { deviceSession } from '../../../../state/newest-token.ts'
 import type { Conversations } from '../../../messaging/messages/conversations.ts'
+import { Agenda } from '../agenda.ts'
 import type { AlarmBoard } from '../alarm-board.ts'
 import { type ReopenOptions, reopenTime } from './reopen-time.ts'
 
 const reopenLimits = {
   perRun: 100,
+  /** A search of a channel finds the alarms that become due within this time. */
+  lookaheadMs: 60_000,
   /** An alarm that a silence or a downtime has delayed for longer is not found any more. */
   overdueMs: 14 * 86_400_000,
 } as const
 
 export interface ReopenerOptions extends ReopenOptions {
-  board: Pick<AlarmBoard, 'overlay'>
+  board: Pick<AlarmBoard, 'overlay' | 'version' | 'watch'>
   db: Database.Database
-  clock: Pick<Clock, 'now'>
+  clock: Clock
   conversations: Pick<Conversations, 'perform'>
   standing: Pick<Standing, 'home' | 'leads' | 'readOnly'>
 }
@@ -29,10 +32,14 @@ export interface ReopenerOptions extends ReopenOptions {
 export class Reopener {
   readonly #o: ReopenerOptions
   readonly #rows: AlarmRows
+  /** By channel number. */
+  readonly #agenda: Agenda<number>
 
   constructor(options: ReopenerOptions) {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
+    this.#agenda = new Agenda(options.clock, () => options.directory.channelsByNo.keys())
+    options.board.watch(({ channelNo }) => this.#agenda.wake(channelNo))
   }
 
   async run(): Promise<void> {
@@ -41,25 +48,35 @@ export class Reopener {
     const isResponsible = standing.home === null ? standing.leads() : !standing.home.state.isLive
     if (sender === undefined || !isResponsible || standing.readOnly() !== null) return
     const now = clock.now()
-    const all = [...this.#candidates(now), ...board.overlay.alarms.values()]
-    const due = [...new Map(all.map((alarm) => [alarm.id, alarm])).values()].filter(
-      (alarm) => (reopenTime(this.#o, board.overlay, alarm) ?? Infinity) <= now,
-    )
+    const queued = Map.groupBy(board.overlay.alarms.values(), ({ channelNo }) => channelNo)
+    const due: Alarm[] = []
+    this.#agenda.run([board.version], (channelNo) => {
+      const channel = directory.channelsByNo.get(channelNo)
+      if (channel === undefined || channel.kind === 'direct') return Infinity
+      const all = [...this.#candidates(channel, now), ...(queued.get(channelNo) ?? [])]
+      let waitMs: number = reopenLimits.lookaheadMs
+      for (const alarm of new Map(all.map((each) => [each.id, each])).values()) {
+        const dueInMs = (reopenTime(this.#o, board.overlay, alarm) ?? Infinity) - now
+        if (dueInMs <= 0) due.push(alarm)
+        waitMs = Math.min(waitMs, dueInMs)
+      }
+      return waitMs
+    })
     await Promise.all(due.slice(0, reopenLimits.perRun).map((alarm) => this.#reopen(alarm, sender)))
   }
 
-  *#candidates(now: number): Generator<Alarm> {
+  *#candidates({ id, no }: ChannelRecord, now: number): Generator<Alarm> {
     const { directory, roster } = this.#o
-    for (const { id, no, kind } of directory.channels.values()) {
-      if (kind === 'direct') continue
-      const { clearing } = directory.settings.get(`alarms.policy.${id}`)
-      if (clearing) {
-        const latest = now - clearing.withinMs
-        yield* this.#rows.takenBetween(no, Math.max(clearing.since, latest - reopenLimits.overdueMs), latest)
-      }
-      const ended = roster.silences(id).filter(({ until }) => until <= now && until > now - endedSilenceMs)
-      if (ended.length > 0) yield* this.#rows.takenSince(no, Math.min(...ended.map(({ at }) => at)))
+    const { overdueMs, lookaheadMs } = reopenLimits
+    const { clearing } = directory.settings.get(`alarms.policy.${id}`)
+    if (clearing) {
+      const latest = now - clearing.withinMs
+      yield* this.#rows.takenBetween(no, Math.max(clearing.since, latest - overdueMs), latest + lookaheadMs)
     }
+    const ending = roster
+      .silences(id)
+      .filter(({ until }) => until <= now + lookaheadMs && until > now - endedSilenceMs)
+    if (ending.length > 0) yield* this.#rows.takenSince(no, Math.min(...ending.map(({ at }) => at)))
   }
 
   #reopen(alarm: Alarm, sender: PersonRecord): Promise<void> {

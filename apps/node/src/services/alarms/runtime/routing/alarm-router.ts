@@ -10,7 +10,7 @@ import { matches, subjectOf } from '../../../../state/duty/silences.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import type { Roster } from '../../duty/roster.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
-import { hasBeenHeard } from './hearing.ts'
+import { hasBeenHeard, remainingRingMs } from './hearing.ts'
 
 /** A holder whose Wi-Fi drops for a moment must not wake the whole channel. */
 const reconnectMs = 30_000
@@ -49,7 +49,7 @@ export function routingFields(
 
 export interface AlarmRouterOptions {
   directory: Directory
-  presence: Pick<Presence, 'reachOf'>
+  presence: Pick<Presence, 'reachOf' | 'version'>
   clock: Clock
   roster: Roster
   ages: AlarmAges
@@ -60,6 +60,12 @@ interface Routed {
   alarm: Alarm
   data: MessageData | undefined
   recipients: ReadonlySet<number>
+}
+
+interface Duty {
+  holders: number[]
+  /** The end of the current period. */
+  until: number
 }
 
 interface Circumstances {
@@ -73,7 +79,7 @@ interface Circumstances {
 /** Applies silences and duty roles. In every doubt, an alarm rings everyone. It caches holders, so call `reset` before each pass. */
 export class AlarmRouter {
   readonly #o: AlarmRouterOptions
-  readonly #holders = new Map<DutyRole, number[]>()
+  readonly #duties = new Map<DutyRole, Duty>()
   /** Whether any of these people is reachable. */
   readonly #audible = new Map<Iterable<number>, boolean>()
 
@@ -82,7 +88,7 @@ export class AlarmRouter {
   }
 
   reset(): void {
-    if (this.#holders.size > 0) this.#holders.clear()
+    if (this.#duties.size > 0) this.#duties.clear()
     if (this.#audible.size > 0) this.#audible.clear()
   }
 
@@ -101,6 +107,24 @@ export class AlarmRouter {
       data !== undefined &&
       this.#reaches(routing.onDuty ?? recipients, alarm)
     return mayBeCleared && hasBeenHeard(this.#o, alarm, isAudible) && ringsOnce(alarm) ? heard : routing
+  }
+
+  /**
+   * The time until a routing may change although no record, connection or clock does.
+   * @param remainingMs until the alarm's deadline
+   */
+  validForMs(current: Routed & { routing: Routing }, remainingMs: number): number {
+    const { ages, clock, directory } = this.#o
+    const { alarm, routing } = current
+    const { onDuty, silencedUntil, unreachableSince = Infinity, isHeard } = routing
+    const ends = [ringsOnce(alarm) && !isHeard ? remainingRingMs(ages, alarm) : Infinity]
+    if (silencedUntil !== null) ends.push(silencedUntil - clock.now())
+    if (onDuty !== null) {
+      ends.push(ringsOnce(alarm) ? Infinity : remainingMs, unreachableSince + reconnectMs - clock.monotonic())
+      for (const role of this.#rolesOf(current, directory.channelsByNo.get(alarm.channelNo)?.id ?? ''))
+        ends.push(this.#dutyOf(role).until - clock.now())
+    }
+    return Math.min(...ends)
   }
 
   #reaches(people: Iterable<number>, { channelNo }: Alarm): boolean {
@@ -124,7 +148,7 @@ export class AlarmRouter {
     // An alarm never leaves people whom it has rung because nobody on duty answered.
     if (previous === everyone || isOverdue || alarm.ack.from === 'all') return everyone
     const holders = [
-      ...new Set(this.#rolesOf(current, channelId).flatMap((role) => this.#holdersOf(role))),
+      ...new Set(this.#rolesOf(current, channelId).flatMap((role) => this.#dutyOf(role).holders)),
     ].filter((no) => recipients.has(no))
     const { people = [], groups, channel } = current.data?.mentions ?? {}
     if (holders.length === 0 || groups || channel) return everyone
@@ -145,9 +169,8 @@ export class AlarmRouter {
 
   #silencedUntil({ alarm }: Routed, channelId: string): number | null {
     const { roster, clock } = this.#o
-    const ends = roster
-      .silences(channelId)
-      .flatMap((each) => (matches(each, subjectOf(alarm)) ? each.until : []))
+    const subject = subjectOf(alarm)
+    const ends = roster.silences(channelId).flatMap((each) => (matches(each, subject) ? each.until : []))
     return ends.length > 0 && Math.max(...ends) > clock.now() ? Math.max(...ends) : null
   }
 
@@ -163,9 +186,14 @@ export class AlarmRouter {
     return first
   }
 
-  #holdersOf(role: DutyRole): number[] {
-    const holders = this.#holders.get(role) ?? this.#o.roster.holders([role])
-    this.#holders.set(role, holders)
-    return holders
+  #dutyOf(role: DutyRole): Duty {
+    const { roster } = this.#o
+    // The end is read first, so that the holders are never older than it.
+    const duty = this.#duties.get(role) ?? {
+      until: roster.upcoming(role)[0].until,
+      holders: roster.holders([role]),
+    }
+    this.#duties.set(role, duty)
+    return duty
   }
 }

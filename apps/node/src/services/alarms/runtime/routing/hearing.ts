@@ -13,6 +13,12 @@ const lateAfterMs = 2000
 
 export const hearingTimer = (alarm: Alarm): string => `${revisionId(alarm)} heard`
 
+/** Infinity: nobody could hear it yet. */
+export function remainingRingMs(ages: AlarmAges, alarm: Alarm): number {
+  const timer = hearingTimer(alarm)
+  return ages.has(timer) ? ages.remainingMs(timer, ringMs.late) : Infinity
+}
+
 /** @param isAudible whether a person whom the alarm rings now is reachable */
 export function hasBeenHeard(
   { ages, clock }: { ages: AlarmAges; clock: Pick<Clock, 'now'> },
@@ -20,9 +26,9 @@ export function hasBeenHeard(
   isAudible: () => boolean,
 ): boolean {
   if (alarm.fault?.isOver) return true
-  const timer = hearingTimer(alarm)
-  if (ages.has(timer)) return ages.remainingMs(timer, ringMs.late) === 0
+  const remainingMs = remainingRingMs(ages, alarm)
+  if (remainingMs < Infinity) return remainingMs === 0
   const isLate = clock.now() - (alarm.reportedAt ?? alarm.at) > lateAfterMs
-  if (isAudible()) ages.beginDeadline(timer, isLate ? ringMs.late : ringMs.atOnce)
+  if (isAudible()) ages.beginDeadline(hearingTimer(alarm), isLate ? ringMs.late : ringMs.atOnce)
   return false
 }

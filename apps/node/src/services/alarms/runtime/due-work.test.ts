@@ -1,0 +1,252 @@
+/** The runtime examines an alarm only when it is due, so each test stops just before a limit and again at it, between 2 sweeps. */
+import Database from 'better-sqlite3'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { changesOf } from '../../../data/changes.ts'
+import { Alerts } from '../../../platform/alerts.ts'
+import { commandTypes } from '../../../state/commands.ts'
+import { idOf, owner, TestMachine } from '../../../state/machine-fixture.ts'
+import { operationOf, operationText } from '../../../state/operations/codec.ts'
+import { TestClock } from '../../../trust/clock-fixture.ts'
+import { Presence } from '../../devices/presence/presence.ts'
+import { Roster } from '../duty/roster.ts'
+import { AlarmAges } from './alarm-ages.ts'
+import { AlarmAlerts } from './alarm-alerts.ts'
+import { AlarmBoard } from './alarm-board.ts'
+import { Escalator } from './escalator.ts'
+import { Reopener } from './reopening/reopener.ts'
+import { AlarmRouter } from './routing/alarm-router.ts'
+
+const [second, hour] = [1000, 3_600_000]
+const [olga, anna, cara] = [1, 2, 4]
+const [channel, target, role] = [idOf('c', 1), idOf('c', 2), idOf('dr', 1)]
+
+async function runtime() {
+  const machine = new TestMachine().setUp().populate()
+  const db = new Database(machine.file, { readonly: true })
+  onTestFinished(() => {
+    db.close()
+    machine[Symbol.dispose]()
+  })
+  const { directory } = machine.machine
+  const clock = Object.assign(new TestClock(), { offMs: 0 })
+  const saved = new Map()
+  const apply = (command) => {
+    const { outcomes, effects } = machine.apply([command], clock.now())
+    expect(outcomes[0]).not.toHaveProperty('refused')
+    for (const [kind, changes] of Object.entries(changesOf(effects))) node.board.committed[kind]?.(changes)
+    return outcomes[0].value
+  }
+  let operations = 0
+  const perform = (personNo, frame) => {
+    const channelNo = directory.channels.get(frame.channel ?? channel).no
+    const operation = operationOf({ channel, id: `op${++operations}`, ...frame }, channelNo, personNo)
+    return apply(JSON.parse(operationText(node.roster.complete(operation))))
+  }
+  const start = async () => {
+    const ages = new AlarmAges(clock, {
+      read: (key) => saved.get(key),
+      note: (key, value) => saved.set(key, { value }),
+    })
+    const performFor = ({ personNo }, frame, done) => {
+      perform(personNo, { t: 'send', ...frame })
+      done(null)
+    }
+    const options = {
+      ...{ db, clock, directory, ages, home: null },
+      presence: new Presence({ directory, clock, site: 'core' }),
+      roster: new Roster({ directory, db, clock, home: null }),
+      alerts: new Alerts(clock),
+      conversations: { sentBefore: () => null, send: performFor, perform: performFor },
+      log: { readIndex: async () => {} },
+      proposer: {
+        propose: async (name, actor, payload) => apply([commandTypes.control, name, actor, payload]),
+      },
+      standing: { home: null, leads: () => true, readOnly: () => null, unfit: () => null },
+    }
+    const board = new AlarmBoard(options)
+    const [escalator, reopener, checker] = [Escalator, Reopener, AlarmAlerts].map(
+      (Kind) => new Kind({ ...options, board }),
+    )
+    ages.load()
+    await board.start({ changed() {}, acknowledged() {} })
+    return { ...options, board, escalator, reopener, checker }
+  }
+  let node = await start()
+  /** Runs the jobs before and after the time passes. @returns the unacknowledged alarms */
+  const after = async (ms) => {
+    for (const stepMs of [0, ms, 0]) {
+      clock.advance(stepMs)
+      node.board.update()
+      node.escalator.check()
+      await node.reopener.run()
+      await new Promise(setImmediate)
+      node.checker.check()
+    }
+    return [...node.board.open.values()]
+  }
+  const control = (name, payload) => apply([commandTypes.control, name, owner, payload])
+  return {
+    ...{ clock, perform, control, after },
+    /** The result 1 ms before a time, and at that time. */
+    around: async (ms, read) => [read(await after(ms - 1)), read(await after(1))],
+    send: (withinMs, fields = {}) =>
+      perform(olga, { t: 'send', body: 'Pump', alarmKey: 'pump', ack: { withinMs, from: 'any' }, ...fields }),
+    setPolicy: (policy) =>
+      control('alarmPolicy.set', {
+        channel,
+        newSender: { id: idOf('p', 9), name: 'holdfast-alarms' },
+        ...policy,
+      }),
+    addRole: () =>
+      control('duty.create', {
+        id: role,
+        name: 'Duty',
+        handle: 'duty',
+        channel,
+        timeZone: 'UTC',
+        ringFirst: true,
+      }),
+    connect(personNo) {
+      const connection = {
+        personId: idOf('p', personNo),
+        deviceId: null,
+        client: '',
+        away: false,
+        openedAt: 0,
+      }
+      node.presence.connected(connection)
+      return () => node.presence.disconnected(connection)
+    },
+    unanswered: () => node.alerts.list().filter(({ code }) => code.startsWith('alarm-unanswered')).length,
+    async crash() {
+      node.ages.save()
+      node = await start()
+    },
+  }
+}
+
+const count = (alarms) => alarms.length
+const onDuty = ([{ routing }]) => routing.onDuty
+const isSilenced = ([{ routing }]) => routing.silencedUntil !== null
+const isHeard = ([{ routing }]) => routing.isHeard === true
+const step = (afterMs) => ({ afterMs, people: [], channels: [target] })
+
+test('steps, the alert and the expiry follow their delays, whatever the wall clock does', async () => {
+  const { clock, setPolicy, send, after, around, unanswered } = await runtime()
+  setPolicy({ steps: [step(0), step(7 * second)] })
+  send(10 * second)
+  await after(second)
+  clock.set(hour)
+  expect(await around(9 * second, count)).toEqual([1, 2])
+  expect(await around(7 * second, count)).toEqual([2, 3])
+  expect(await around(10 * second, unanswered)).toEqual([0, 1])
+  expect(
+    await around(24 * hour - 10 * second, (all) => all.some(({ alarm }) => alarm.escalates === null)),
+  ).toEqual([true, false])
+})
+
+test('an overdue alarm escalates as soon as its channel gets a step', async () => {
+  const { setPolicy, send, after, around, unanswered } = await runtime()
+  send(10 * second)
+  expect(await around(10 * second, unanswered)).toEqual([0, 1])
+  setPolicy({ steps: [step(0)] })
+  expect([count(await after(0)), unanswered()]).toEqual([2, 0])
+})
+
+test('the alert about an alarm that rings nobody follows presence', async () => {
+  const { send, after, around, connect, unanswered } = await runtime()
+  await after(10 * second)
+  send(hour)
+  await after(55 * second)
+  expect(await around(5 * second, unanswered)).toEqual([0, 1])
+  connect(anna)
+  await after(0)
+  expect(unanswered()).toBe(0)
+})
+
+test.each([0, hour])(
+  'a deadline counts from the end of a silence, with a clock step of %i ms',
+  async (stepMs) => {
+    const { clock, setPolicy, perform, send, after, around } = await runtime()
+    setPolicy({ steps: [step(0)] })
+    send(10 * second)
+    await after(5 * second)
+    perform(olga, { t: 'silence', key: 'pump', forMs: 20 * second + stepMs, reason: 'Repair' })
+    await after(second)
+    clock.set(stepMs)
+    expect(await around(19 * second, isSilenced)).toEqual([true, false])
+    expect(await around(10 * second, count)).toEqual([1, 2])
+  },
+)
+
+test('an escalation shares the silence of its original', async () => {
+  const { setPolicy, perform, send, after, around } = await runtime()
+  setPolicy({ steps: [step(0)] })
+  send(second)
+  await after(second)
+  perform(olga, { t: 'silence', key: 'pump', forMs: 20 * second, reason: 'Repair' })
+  expect(await around(20 * second, ([, copy]) => isSilenced([copy]))).toEqual([true, false])
+})
+
+test('an alarm follows a handover, and rings everyone at its deadline', async () => {
+  const { clock, addRole, control, connect, send, around } = await runtime()
+  addRole()
+  const [from, handover] = [clock.now(), clock.now() + 20 * second]
+  control('duty.addOverride', { role, id: 'a', people: [idOf('p', anna)], from, until: handover })
+  control('duty.addOverride', {
+    role,
+    id: 'b',
+    people: [idOf('p', cara)],
+    from: handover,
+    until: from + hour,
+  })
+  for (const personNo of [anna, cara]) connect(personNo)
+  send(30 * second)
+  expect(await around(20 * second, onDuty)).toEqual([[anna], [cara]])
+  expect(await around(10 * second, onDuty)).toEqual([[cara], null])
+})
+
+test('an alarm waits 30 s from the disconnection of its holder', async () => {
+  const { addRole, perform, connect, send, after, around } = await runtime()
+  addRole()
+  perform(anna, { t: 'takeDuty', role })
+  const disconnect = connect(anna)
+  send(hour)
+  await after(10 * second)
+  disconnect()
+  expect(await around(30 * second, onDuty)).toEqual([[anna], null])
+})
+
+test('a taken alarm rings again after its time to clear', async () => {
+  const { setPolicy, perform, send, after, around } = await runtime()
+  setPolicy({ clearWithinMs: 90 * second })
+  const { seq } = send(hour)
+  await after(second)
+  perform(anna, { t: 'acknowledge', seq })
+  await after(70 * second)
+  expect(await around(20 * second, count)).toEqual([0, 1])
+})
+
+test('a cleared alarm rings for 15 s once someone connects, and not again after a crash', async () => {
+  const { perform, connect, send, after, around, crash } = await runtime()
+  send(hour)
+  perform(olga, { t: 'send', body: 'Pump runs', alarmKey: 'pump', allClear: true })
+  expect(isHeard(await after(hour))).toBe(false)
+  connect(anna)
+  expect(await around(15 * second, isHeard)).toEqual([false, true])
+  await crash()
+  expect(isHeard(await after(0))).toBe(true)
+})
+
+test('waiting, overdue and silenced alarms are not examined while nothing is due', async () => {
+  const { setPolicy, perform, send, after } = await runtime()
+  setPolicy({ steps: [step(0)] })
+  perform(olga, { t: 'silence', key: 'door', forMs: hour, reason: 'Painting' })
+  for (const [alarmKey, withinMs] of Object.entries({ pump: hour, gas: second, door: hour }))
+    send(withinMs, { alarmKey })
+  for (const ms of [second, second, second]) await after(ms)
+  using route = vi.spyOn(AlarmRouter.prototype, 'route')
+  using ageMs = vi.spyOn(AlarmAges.prototype, 'ageMs')
+  expect(count(await after(50 * second))).toBe(4)
+  expect([route.mock.calls, ageMs.mock.calls]).toEqual([[], []])
+})
