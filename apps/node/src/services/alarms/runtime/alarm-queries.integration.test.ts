@@ -134,7 +134,7 @@ test('a member who has muted the channel is reachable for an alarm of any priori
   expect((await api.alarms.unreachable.query({ channel, priority: 'normal' })).people).toMatchObject([
     { id: ben.id },
   ])
-  const { seq } = await api.messages.post.mutate({ channel, text: 'Pump', ack: all })
+  const { seq } = await api.messages.post.mutate({ channel, text: 'Pump', ack: all, priority: 'normal' })
   const { recipients } = await api.alarms.recipients.query({ channel, seq })
   expect(recipients.find(({ personId }) => personId === anna.id)?.reachable).toBe('chat')
 })

@@ -27,7 +27,7 @@ test('a cleared alarm rings a pager once, and the button of its notice acknowled
   const unacknowledged = async () =>
     (await anna.api.alarms.list.query({ channel, state: 'unacknowledged' })).alarms
   const live = await phone.stream()
-  await post('Boiler hot', { ack })
+  await post('Boiler hot', { ack, priority: 'normal' })
   await post('Boiler normal', { allClear: true })
   const notice = await live.until(({ title }) => title === 'All clear')
   expect(live.rings.map(({ message }) => message)).toEqual(['Boiler hot'])
@@ -39,12 +39,12 @@ test('a cleared alarm rings a pager once, and the button of its notice acknowled
 
 test('a cleared alarm rings a pager that connects later, also in a muted channel', async () => {
   const { node, anna, channel, post, phone } = await setUp()
-  await post('Boiler hot', { ack })
+  await post('Boiler hot', { ack, priority: 'normal' })
   await post('Boiler normal', { allClear: true })
   await node.sdk(anna).perform({ t: 'prefer', channel, notify: 'none' })
   const live = await phone.stream()
   expect(await live.until('Boiler hot')).toMatchObject({
-    title: expect.stringMatching(/^Cleared alarm/),
+    title: expect.stringMatching(/Cleared alarm from/),
     priority: 4,
   })
 })
@@ -53,8 +53,7 @@ test('a reading does not ring again, and the button of an earlier reading counts
   const { node, anna, channel, program, token, post, phone } = await setUp()
   const rules = [{ when: { contains: ['boiler'] }, do: 'ring', key: 'boiler', ack, readings: true } as const]
   await node.owner.api.equipment.setRules.mutate({ source: program.id, rules })
-  const report = (body: string) =>
-    node.fetch(`/hooks/${channel}`, { method: 'POST', headers: { authorization: `Bearer ${token}` }, body })
+  const report = (body: string) => node.http().call(`/hooks/${channel}/${token}`, { method: 'POST', body })
   const [live, atAnna] = [await phone.stream(), await node.connect(anna)]
   await report('Boiler at 91 °C')
   const first = await live.until('Boiler at 91 °C')
