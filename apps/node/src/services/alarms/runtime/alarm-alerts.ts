@@ -90,11 +90,13 @@ export class AlarmAlerts {
     for (const chain of plan.chainsOf(current)) {
       if (standing.home !== null && !this.#isQueued(current, chain)) continue
       const { timer } = chain
-      // A step that is not due yet has the age 0, so its wait is never too long.
       const answerMs =
         lastStep > 0 ? Math.min(alarm.ack.withinMs, patienceMs) - ages.ageMs(timer, lastStep) : 0
       const deadlineMs = chain.hasStarted ? 0 : Math.max(1, ages.remainingMs(timer, alarm.ack.withinMs))
-      waitMs = nextOf(waitMs, answerMs, deadlineMs, chain.hasStarted ? 0 : patienceMs - ages.ageMs(timer))
+      const hasEscalated = chain.hasStarted || chain.postedStep > 0 || ages.ageMs(timer, 1) > 0
+      // A step that is not due yet has the age 0, so its wait is never too long.
+      if (lastStep > 0) waitMs = nextOf(waitMs, deadlineMs, hasEscalated ? answerMs : 0)
+      else waitMs = nextOf(waitMs, deadlineMs, patienceMs - ages.ageMs(timer))
       const problem = answerMs > 0 ? null : this.#problemOf(current, chain, plan, lastStep > 0)
       if (problem !== null) problems.push({ current, chain, problem })
     }

@@ -169,9 +169,12 @@ export class AlarmRouter {
 
   #silencedUntil({ alarm }: Routed, channelId: string): number | null {
     const { roster, clock } = this.#o
+    const silences = roster.silences(channelId)
+    if (silences.length === 0) return null
     const subject = subjectOf(alarm)
-    const ends = roster.silences(channelId).flatMap((each) => (matches(each, subject) ? each.until : []))
-    return ends.length > 0 && Math.max(...ends) > clock.now() ? Math.max(...ends) : null
+    let end = 0
+    for (const each of silences) if (each.until > end && matches(each, subject)) end = each.until
+    return end > clock.now() ? end : null
   }
 
   #rolesOf({ alarm, data }: Routed, channelId: string): DutyRole[] {
