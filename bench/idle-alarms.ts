@@ -57,12 +57,11 @@ const [emptyData, loadedData] = [
 ]
 populate(loadedData.directory, load)
 await using empty = await startHoldfast(emptyData)
-await using loaded = await startHoldfast(loadedData)
-const nodes = [empty, loaded]
-
-// The owner holds the duty role, and must be reachable within 30 s for its alarms to stay with the role.
 using _atEmpty = await connectOwner(empty, emptyData)
+await using loaded = await startHoldfast(loadedData)
+// The owner holds the duty role, and must be reachable within 30 s for its alarms to stay with the role.
 using _atLoaded = await connectOwner(loaded, loadedData)
+const nodes = [empty, loaded]
 await sleep(Number(options.settle) * 1000)
 
 const rows: { round: number; emptyPercent: number; loadedPercent: number; ratio: number }[] = []
