@@ -84,7 +84,10 @@ printTable(`Idle for ${seconds} s with ${described}`, rows, [
   { title: 'ratio', value: ({ ratio }) => times(ratio) },
 ])
 console.log(`\nMemory (RSS): ${megabytes(emptyRssBytes)} MB empty, ${megabytes(loadedRssBytes)} MB loaded`)
-const ratio = rows.map((row) => row.ratio).sort((a, b) => a - b)[Math.floor(rows.length / 2)]!
+// Some work runs only every 3 minutes, which a median would omit.
+const meanOf = (key: 'emptyPercent' | 'loadedPercent') =>
+  rows.reduce((sum, row) => sum + row[key], 0) / rows.length
+const ratio = meanOf('loadedPercent') / meanOf('emptyPercent')
 const isGoalLoad = (['alarms', 'silences', 'heartbeats'] as const).every((key) => load[key] === goal[key])
 printGoals([
   {

@@ -38,7 +38,7 @@ const boardLimits = {
   /** After replaying the queue, wait this multiple of its duration, so that draining a large outbox cannot occupy the main thread. */
   replayPauseFactor: 10,
   /** All alarms are examined this often, in case a change has not been announced. */
-  sweepEveryMs: 60_000,
+  sweepEveryMs: 180_000,
   /** A larger change of the facility's time against the monotonic clock moves the handovers and the ends of silences. */
   clockStepMs: 250,
 } as const
