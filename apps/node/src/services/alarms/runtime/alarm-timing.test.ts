@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { NodeValues } from '../../../data/node-values.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { AlarmAges } from './alarm-ages.ts'
-import { advanceSteps, expiryMs, hasExpired } from './alarm-deadlines.ts'
+import { advanceSteps, expiresInMs, expiryMs } from './alarm-deadlines.ts'
 import { AlarmRinger, repeatIntervalMs } from './alarm-ringer.ts'
 
 const minute = 60_000
@@ -35,7 +35,7 @@ function node() {
     ages.beginDeadline(alarm.id, alarm.ack.withinMs)
     return { clock, ages }
   }
-  return { start, ...start() }
+  return { start, saved: () => new NodeValues(db, new TestClock()).read('alarmAges'), ...start() }
 }
 
 test.each([0, year, -year])('steps and expiry ignore a wall clock that is off by %i ms', (offsetMs) => {
@@ -47,9 +47,9 @@ test.each([0, year, -year])('steps and expiry ignore a wall clock that is off by
   clock.set(offsetMs)
   expect([10 * minute - 1, 1, 5 * minute - 1, 1, minute].map(dueAfter)).toEqual([0, 1, 1, 2, 3])
   clock.advance(expiryMs - 1)
-  expect(hasExpired(alarm, steps, ages)).toBe(false)
+  expect(expiresInMs(alarm, steps, ages)).toBe(1)
   clock.advance(1)
-  expect(hasExpired(alarm, steps, ages)).toBe(true)
+  expect(expiresInMs(alarm, steps, ages)).toBe(0)
 })
 
 test.each([year, -year])('ages survive a crash, after which the clocks differ by %i ms', (offsetMs) => {
@@ -65,6 +65,23 @@ test.each([year, -year])('ages survive a crash, after which the clocks differ by
   restarted.ages.sweep(new Set())
   restarted.ages.save()
   expect(start().ages.ageMs('p a')).toBe(0)
+})
+
+test('unchanged ages are not written again, yet they continue after repeated crashes', () => {
+  const { clock, ages, start, saved } = node()
+  ages.save()
+  const first = saved()
+  clock.advance(minute)
+  ages.save()
+  const second = start(new TestClock(year))
+  second.clock.advance(minute)
+  second.ages.save()
+  expect(saved()).toEqual(first)
+  second.ages.begin('p b', 0)
+  second.clock.advance(minute)
+  second.ages.save()
+  const third = start()
+  expect([third.ages.ageMs('p a'), third.ages.ageMs('p b')]).toEqual([3 * minute, minute])
 })
 
 test('a step that another node posted starts the delay of the next, unless it is empty', () => {
@@ -103,9 +120,9 @@ function ringing() {
     ring: (personNo, alarms) => events.push(`ring ${personNo}: ${alarms.map(({ id }) => id)}`),
     ended: ({ id }, personNos) => events.push(`ended ${id}: ${personNos}`),
   })
-  const set = (id: string, people: number[], notifies = true, intervalMs = minute) => {
+  const set = (id: string, people: number[], intervalMs = minute) => {
     const ref = { channel: 'c', from: 'p', id }
-    ringer.set({ ref, intervalMs, viewFor: () => ref as AlarmView, notifies: () => notifies }, people)
+    ringer.set({ ref, intervalMs, viewFor: () => ref as AlarmView }, people)
   }
   const eventsAfter = (ms: number) => {
     clock.advance(ms)
@@ -121,13 +138,12 @@ test('a user is rung once per interval for all alarms, until each is answered or
   clock.set(year)
   expect(eventsAfter(minute - 1)).toEqual([])
   set('b', [1])
-  set('muted', [1, 3], false)
   clock.set(-year)
   expect(eventsAfter(1)).toEqual(['ring 1: a,b', 'ring 2: a'])
   ringer.end('p a', [2])
   set('b', [])
   expect(eventsAfter(minute)).toEqual(['ended a: 2', 'ended b: 1', 'ring 1: a'])
-  expect(ringer.waitingIds(1).sort()).toEqual(['p a', 'p muted'])
+  expect(ringer.waitingIds(1).sort()).toEqual(['p a'])
 })
 
 test('a reminder rings at once, and further ones at most every 5 s', () => {
@@ -155,6 +171,6 @@ test('repeats rotate over 5,000 alarms, 10 at a time, and a reminder rings its o
 test('a shorter interval applies at once', () => {
   const { set, eventsAfter } = ringing()
   set('a', [1])
-  set('a', [1], true, 5000)
+  set('a', [1], 5000)
   expect([5000, 5000].flatMap(eventsAfter)).toEqual(['ring 1: a', 'ring 1: a'])
 })

@@ -1,14 +1,16 @@
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Home } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
+import type { Alarm } from '../../../../state/alarms/alarm.ts'
 import { isWaiting, ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
 import { matches, subjectOf } from '../../../../state/duty/silences.ts'
+import type { Presence } from '../../../devices/presence/presence.ts'
 import type { Roster } from '../../duty/roster.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
-import type { AlarmReachOptions, Ringing } from '../alarm-reach.ts'
-import { hasBeenHeard } from './hearing.ts'
+import { hasBeenHeard, remainingRingMs } from './hearing.ts'
 
 /** A holder whose Wi-Fi drops for a moment must not wake the whole channel. */
 const reconnectMs = 30_000
@@ -17,7 +19,6 @@ const reconnectMs = 30_000
 export interface Routing {
   /** The holders, and the people whom the alarm mentions; null: all recipients. */
   readonly onDuty: readonly number[] | null
-  readonly holders?: readonly number[]
   /** Until then, none. */
   readonly silencedUntil: number | null
   /** Monotonic time since which nobody on duty can be rung. */
@@ -46,14 +47,26 @@ export function routingFields(
   }
 }
 
-export interface AlarmRouterOptions extends Pick<AlarmReachOptions, 'directory' | 'presence'> {
+export interface AlarmRouterOptions {
+  directory: Directory
+  presence: Pick<Presence, 'reachOf' | 'version'>
   clock: Clock
   roster: Roster
   ages: AlarmAges
   home: Pick<Home, 'state'> | null
 }
 
-type Routed = Ringing & { recipients: ReadonlySet<number> }
+interface Routed {
+  alarm: Alarm
+  data: MessageData | undefined
+  recipients: ReadonlySet<number>
+}
+
+interface Duty {
+  holders: number[]
+  /** The end of the current period. */
+  until: number
+}
 
 interface Circumstances {
   /** The routing so far, within the same deadline. */
@@ -66,7 +79,7 @@ interface Circumstances {
 /** Applies silences and duty roles. In every doubt, an alarm rings everyone. It caches holders, so call `reset` before each pass. */
 export class AlarmRouter {
   readonly #o: AlarmRouterOptions
-  readonly #holders = new Map<DutyRole, number[]>()
+  readonly #duties = new Map<DutyRole, Duty>()
   /** Whether any of these people is reachable. */
   readonly #audible = new Map<Iterable<number>, boolean>()
 
@@ -75,7 +88,7 @@ export class AlarmRouter {
   }
 
   reset(): void {
-    if (this.#holders.size > 0) this.#holders.clear()
+    if (this.#duties.size > 0) this.#duties.clear()
     if (this.#audible.size > 0) this.#audible.clear()
   }
 
@@ -96,7 +109,25 @@ export class AlarmRouter {
     return mayBeCleared && hasBeenHeard(this.#o, alarm, isAudible) && ringsOnce(alarm) ? heard : routing
   }
 
-  #reaches(people: Iterable<number>, { channelNo }: Ringing['alarm']): boolean {
+  /**
+   * The time until a routing may change although no record, connection or clock does.
+   * @param remainingMs until the alarm's deadline
+   */
+  validForMs(current: Routed & { routing: Routing }, remainingMs: number): number {
+    const { ages, clock, directory } = this.#o
+    const { alarm, routing } = current
+    const { onDuty, silencedUntil, unreachableSince = Infinity, isHeard } = routing
+    const ends = [ringsOnce(alarm) && !isHeard ? remainingRingMs(ages, alarm) : Infinity]
+    if (silencedUntil !== null) ends.push(silencedUntil - clock.now())
+    if (onDuty !== null) {
+      ends.push(ringsOnce(alarm) ? Infinity : remainingMs, unreachableSince + reconnectMs - clock.monotonic())
+      for (const role of this.#rolesOf(current, directory.channelsByNo.get(alarm.channelNo)?.id ?? ''))
+        ends.push(this.#dutyOf(role).until - clock.now())
+    }
+    return Math.min(...ends)
+  }
+
+  #reaches(people: Iterable<number>, { channelNo }: Alarm): boolean {
     const { directory, presence } = this.#o
     const channel = directory.channelsByNo.get(channelNo)
     const isReachable = (no: number) =>
@@ -117,7 +148,7 @@ export class AlarmRouter {
     // An alarm never leaves people whom it has rung because nobody on duty answered.
     if (previous === everyone || isOverdue || alarm.ack.from === 'all') return everyone
     const holders = [
-      ...new Set(this.#rolesOf(current, channelId).flatMap((role) => this.#holdersOf(role))),
+      ...new Set(this.#rolesOf(current, channelId).flatMap((role) => this.#dutyOf(role).holders)),
     ].filter((no) => recipients.has(no))
     const { people = [], groups, channel } = current.data?.mentions ?? {}
     if (holders.length === 0 || groups || channel) return everyone
@@ -125,11 +156,8 @@ export class AlarmRouter {
       .flatMap((id) => directory.people.get(id)?.no ?? [])
       .filter((no) => recipients.has(no))
     const onDuty = [...new Set([...holders, ...mentioned])]
-    const same =
-      previous?.onDuty?.join() === onDuty.join() && previous.holders?.length === holders.length
-        ? previous
-        : undefined
-    const routing = { onDuty, holders, silencedUntil }
+    const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
+    const routing = { onDuty, silencedUntil }
     const served = directory.channels.get(channelId)
     if (holders.some((no) => presence.reachOf(directory.peopleByNo.get(no)?.id ?? '', served) !== null))
       return same !== undefined && same.unreachableSince === undefined ? same : routing
@@ -139,15 +167,17 @@ export class AlarmRouter {
     return clock.monotonic() - same.unreachableSince < reconnectMs ? same : everyone
   }
 
-  #silencedUntil({ alarm }: Ringing, channelId: string): number | null {
+  #silencedUntil({ alarm }: Routed, channelId: string): number | null {
     const { roster, clock } = this.#o
-    const ends = roster
-      .silences(channelId)
-      .flatMap((each) => (matches(each, subjectOf(alarm)) ? each.until : []))
-    return ends.length > 0 && Math.max(...ends) > clock.now() ? Math.max(...ends) : null
+    const silences = roster.silences(channelId)
+    if (silences.length === 0) return null
+    const subject = subjectOf(alarm)
+    let end = 0
+    for (const each of silences) if (each.until > end && matches(each, subject)) end = each.until
+    return end > clock.now() ? end : null
   }
 
-  #rolesOf({ alarm, data }: Ringing, channelId: string): DutyRole[] {
+  #rolesOf({ alarm, data }: Routed, channelId: string): DutyRole[] {
     const { roster } = this.#o
     // The holder has already missed the copy that a repeat replaces.
     if (data?.escalates?.replaces) return []
@@ -159,9 +189,14 @@ export class AlarmRouter {
     return first
   }
 
-  #holdersOf(role: DutyRole): number[] {
-    const holders = this.#holders.get(role) ?? this.#o.roster.holders([role])
-    this.#holders.set(role, holders)
-    return holders
+  #dutyOf(role: DutyRole): Duty {
+    const { roster } = this.#o
+    // The end is read first, so that the holders are never older than it.
+    const duty = this.#duties.get(role) ?? {
+      until: roster.upcoming(role)[0].until,
+      holders: roster.holders([role]),
+    }
+    this.#duties.set(role, duty)
+    return duty
   }
 }
