@@ -164,7 +164,7 @@ export interface UnstoredAlarm {
   text: string
   /** The time of receipt, in ms since 1970. */
   at: number
-  /** It is urgent, and the device has not sent an all-clear since. */
+  /** It is urgent or an alarm, is not silenced, and is still active or has rung nobody yet. */
   rings: boolean
 }
 

@@ -8,7 +8,10 @@ import { type AlarmPoster, senderOf } from '../alarm-poster.ts'
 import { messageText } from '../alarm-text.ts'
 import { type FieldContext, inChannel, repeatsTakenFault, silencesOf, withTerms } from '../message-fields.ts'
 import type { Spool } from './spool.ts'
-import { unstoredList } from './unstored-list.ts'
+import { listedId, unstoredList } from './unstored-list.ts'
+
+/** This node does not learn whether another node's device has rung. If none here has by then, the alarm rings when it is stored. */
+const ringClearedMs = 120_000
 
 export interface SpoolAnnouncerOptions extends FieldContext {
   spool: Pick<Spool, 'alarms'>
@@ -16,7 +19,7 @@ export interface SpoolAnnouncerOptions extends FieldContext {
   hasToken: (programId: string) => boolean
   standing: Pick<Standing, 'readOnly'>
   disk: Pick<DiskGuard, 'refusal'>
-  unstored: Pick<UnstoredAlarms, 'setOwn' | 'update' | 'hasRung'>
+  unstored: Pick<UnstoredAlarms, 'setOwn' | 'update' | 'hasRung' | 'listedAt'>
 }
 
 /** Lists the spooled alarms as unstored while this node cannot write, and until they have left the spool. */
@@ -52,7 +55,7 @@ export class SpoolAnnouncer {
   }
 
   #list(alarms: readonly SpooledAlarm[]) {
-    const { directory, poster, hasToken } = this.#o
+    const { directory, poster, hasToken, unstored, clock } = this.#o
     const programOf = ({ programId }: SpooledAlarm) => directory.people.get(programId) as PersonRecord
     const mayPost = ({ programId, request }: SpooledAlarm) =>
       directory.people.get(programId)?.status === 'active' && (request !== undefined || hasToken(programId))
@@ -74,6 +77,10 @@ export class SpoolAnnouncer {
       isTaken: (alarm, id) => {
         const channel = directory.channels.get(id)
         return channel !== undefined && repeatsTakenFault(this.#o, alarm, channel)
+      },
+      isUnheard: (alarm, channel) => {
+        const id = listedId(alarm, channel)
+        return !unstored.hasRung(id) && clock.now() - (unstored.listedAt(id) ?? Infinity) < ringClearedMs
       },
       textOf: (alarm) => {
         const sender = senderOf({ ...alarm, program: programOf(alarm) }, false)

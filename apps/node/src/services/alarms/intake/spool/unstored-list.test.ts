@@ -17,6 +17,7 @@ function listOf(alarms: readonly (Partial<Alarm> & { run?: SpooledAlarm['run'] }
     isUrgent: ({ priority }) => priority === 'urgent',
     isSilenced: ({ text }) => text === 'Under repair',
     isTaken: () => false,
+    isUnheard: ({ text }) => text === 'Unheard',
     textOf: ({ text }) => text,
   })
 }
@@ -43,6 +44,7 @@ test('an all-clear ends the ringing, and a fault that returns rings as a new ala
     listOf(alarms).alarms.flatMap(({ id, rings }) => (rings ? id : []))
   expect(ringing(down, up, { text: 'Under repair' })).toEqual([])
   expect(ringing(down, { ...down, run: 'continues' })).toEqual(ringing(down))
+  expect(ringing({ ...down, text: 'Unheard' }, up)).toHaveLength(1)
   expect(ringing(down, up, down)).toHaveLength(1)
   expect(ringing(down, up, down)).not.toEqual(ringing(down))
 })

@@ -11,6 +11,8 @@ export interface UnstoredRules {
   isSilenced(alarm: SpooledAlarm, channel: string): boolean
   /** It only repeats a fault that someone has taken. */
   isTaken(alarm: SpooledAlarm, channel: string): boolean
+  /** Nobody has been rung for it, so it rings once even after its all-clear. */
+  isUnheard(alarm: SpooledAlarm, channel: string): boolean
   /** The text of its message. */
   textOf(alarm: SpooledAlarm): string
 }
@@ -23,10 +25,13 @@ export function unstoredList(spooled: readonly SpooledAlarm[], rules: UnstoredRu
   const alarms: ListedAlarm[] = []
   const omitted = new Map<string, number>()
   let bytes = 0
-  for (const { alarm, rings, wasCleared } of ranked(spooled, rules))
+  for (const { alarm, rings, isActive, isReturn } of ranked(spooled, rules))
     for (const { id: channel } of rules.channelsOf(alarm)) {
       if (alarm.storedIn.includes(channel)) continue
-      const isQuiet = () => rules.isSilenced(alarm, channel) || (!wasCleared && rules.isTaken(alarm, channel))
+      const isQuiet = () =>
+        (!isActive && !rules.isUnheard(alarm, channel)) ||
+        rules.isSilenced(alarm, channel) ||
+        (!isReturn && rules.isTaken(alarm, channel))
       const listed =
         alarms.length < unstoredLimits.alarms && listedOf(alarm, channel, rings && !isQuiet(), rules)
       const size = listed ? Buffer.byteLength(JSON.stringify(listed)) : 0
@@ -60,14 +65,19 @@ function ranked(spooled: readonly SpooledAlarm[], rules: UnstoredRules) {
       const turn = turns.get(alarm.subject) ?? 0
       turns.set(alarm.subject, turn + 1)
       const clearNo = clearedNo.get(faultOf(alarm))
+      const isActive = lastNo > (clearNo ?? 0)
       return {
         alarm,
         turn,
-        wasCleared: clearNo !== undefined,
-        rings: lastNo > (clearNo ?? 0) && rules.isUrgent(alarm),
+        isActive,
+        isReturn: isActive && clearNo !== undefined,
+        rings: rules.isUrgent(alarm),
       }
     })
-    .sort((a, b) => Number(b.rings) - Number(a.rings) || a.turn - b.turn)
+    .sort(
+      (a, b) =>
+        Number(b.rings) - Number(a.rings) || Number(b.isActive) - Number(a.isActive) || a.turn - b.turn,
+    )
 }
 
 export const listedId = ({ id }: SpooledAlarm, channel: string): string => hashOf([id, channel]).slice(0, 22)
