@@ -106,6 +106,11 @@ export class AlarmRows implements AlarmSource {
       : this.#select(`${where} AND channelNo = +? ORDER BY +seq`, state, channelNo)
   }
 
+  /** A source that gives each event its own key and sends no all-clear leaves any number of these. */
+  newestTaken(channelNo: number, limit: number): Alarm[] {
+    return this.#select("state = 'taken' AND channelNo = +? ORDER BY +seq DESC LIMIT +?", channelNo, limit)
+  }
+
   openIn(channelNo: number): Alarm[] {
     return this.#select('closeReason IS NULL AND channelNo = ? ORDER BY +seq', channelNo)
   }

@@ -253,3 +253,19 @@ test.each([
     facility.log.map(({ text, allClear }) => (text[0] === 'C' && !allClear ? 'c' : text[0])).join(''),
   ).toBe(expected)
 })
+
+test('an alarm whose attempt timed out after its commit is not stored again', async () => {
+  const facility = new TestFacility()
+  const node = facility.start({ sleepsTakeTime: false })
+  facility.check = (message) => {
+    facility.check = () => {}
+    facility.log.push({ ...message, key: 2 ** 32 + 1, at: facility.clock.now(), aheadMs: 0 })
+    facility.clock.advance(8000)
+    throw new HoldfastError('no-quorum', 'The write timed out.')
+  }
+  await expect(request(node, facility, { text: 'Fire', priority: 'urgent' })).rejects.toThrow('timed out')
+  node.catchUp()
+  facility.clock.advance(1000)
+  await node.drained()
+  expect(facility.texts()).toEqual(['Fire'])
+})

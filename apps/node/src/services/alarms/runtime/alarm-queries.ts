@@ -10,7 +10,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { type Alarm, isCurrentCopy } from '../../../state/alarms/alarm.ts'
 import { audienceOf, isAwaited, notAnAlarm, recipientsOf } from '../../../state/alarms/alarm-access.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
-import { isWaiting } from '../../../state/alarms/alarm-states.ts'
+import { alarmLimits, isWaiting } from '../../../state/alarms/alarm-states.ts'
 import {
   accessTo,
   alarmText,
@@ -72,7 +72,7 @@ export class AlarmQueries implements Part, AlarmsApi {
       // The rows of 0.4.0 have no state, and include events that no all-clear will end.
       ...(state === 'taken'
         ? [
-            ...this.#rows.inState('taken', no),
+            ...this.#rows.newestTaken(no, alarmLimits.openAlarms),
             ...this.#rows.takenBetween(no, this.#o.clock.now() - limits.ackDeadlineMs, Infinity),
           ]
         : []),

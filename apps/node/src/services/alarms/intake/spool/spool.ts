@@ -73,7 +73,7 @@ export class Spool {
   async load(): Promise<number> {
     const damaged = await this.journal.load()
     for (const alarm of this.alarms()) {
-      const receivedAt = this.#clock.monotonic() - Math.max(0, this.#clock.now() - alarm.at)
+      const receivedAt = this.#receivedAt(alarm)
       this.#enqueue({ alarm, receivedAt, isRetry: true, isRestored: true, written: Promise.resolve() })
       this.#lastNo = alarm.no
     }
@@ -108,7 +108,13 @@ export class Spool {
     this.save(alarm)
     // The poster reports a missing file.
     const written = kept ? this.#writeFile(alarm.id, kept).catch(() => {}) : Promise.resolve()
-    return this.#enqueue({ alarm, receivedAt: this.#clock.monotonic(), isRetry: false, written })
+    // A request has first waited for its failed attempt, which may have stored it after all.
+    const receivedAt = alarm.request ? this.#receivedAt(alarm) : this.#clock.monotonic()
+    return this.#enqueue({ alarm, receivedAt, isRetry: false, written })
+  }
+
+  #receivedAt({ at }: SpooledAlarm): number {
+    return this.#clock.monotonic() - Math.max(0, this.#clock.now() - at)
   }
 
   save(alarm: SpooledAlarm): void {
