@@ -155,7 +155,7 @@ export class TestFacility {
         log: { admit() {}, readIndex: () => reachQuorum().then(catchUp) },
       },
       config: { syslogPort: 0, snmpPort: 0, smtpPort: 0, mqttPort: 0 },
-      liveAlarms: { overlay: { latestWithKey, openWithDigest, unclearedWithKey } },
+      liveAlarms: { overlay: { latestWithKey, openWithDigest, unclearedWithKey, ofRef: () => undefined } },
       hasAbsentMember: () => this.isolated.size > 0,
       roster: { silences: () => [] },
       unstored: { hasRung: () => false },
