@@ -49,7 +49,7 @@ export async function shelve(
   const channel = channelId(reference)
   const [alarm] = (await query<{ alarms: AlarmView[] }>('alarms.list', { channel, seqs: [seq] }, options))
     .alarms
-  if (alarm === undefined) throw new HoldfastError('not-found', `There is no alarm ${seq} in this channel.`)
+  if (alarm === undefined) throw new HoldfastError('not-found', `There is no alarm ${seq}.`)
   if (alarm.shelveKey === undefined) throw new HoldfastError('forbidden', 'You cannot shelve this alarm.')
   return perform({ t: 'silence', channel, source: alarm.from, key: alarm.shelveKey, forMs, reason }, options)
 }
