@@ -53,6 +53,9 @@ export function Preview({ view, change, position }: PreviewProps) {
       one: '# outcome changes.',
       other: '# outcomes change.',
     }),
+    matches.some(
+      ({ changed, protocol }) => changed.outcome === 'clear' && changed.key === null && protocol !== 'mqtt',
+    ) && t`Without a fault key, this rule clears nothing. Give it the same key as the rule that rings.`,
   ]
   return (
     <section

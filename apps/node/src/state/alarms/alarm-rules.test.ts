@@ -213,3 +213,18 @@ test('the alarms of 0.4.0 carry over, and those that it cleared stay ended', () 
   for (const alarmKey of ['open', 'taken', 'k']) clear({ alarmKey })
   expect([open, taken, missed].map(state)).toEqual(['cleared', 'ended', 'ended'])
 })
+
+test('a shelved fault rings when its priority rises', () => {
+  const { send, silence, rows } = setUp()
+  send('Tank 80 %', { priority: 'normal' })
+  silence({ key: 'k' }, ben)
+  const later = ['normal', 'urgent'].map((priority) => send('Tank full', { priority }))
+  expect(later.map(({ seq }) => rows.message(1, seq).data.silenced)).toEqual([true, undefined])
+})
+
+test('the all-clear of another occurrence ends nothing', () => {
+  const { send, clear, state } = setUp()
+  const sent = send('Pump 1', { occurrence: '2' })
+  const states = ['1', '2'].map((occurrence) => clear({ occurrence }) && state(sent))
+  expect(states).toEqual(['ringing', 'cleared'])
+})

@@ -154,9 +154,11 @@ class AlarmRules extends AlarmActions {
   }
 
   #clear(message: AlarmMessage): void {
-    const { isSilenced, fault } = message
+    const { isSilenced, fault, occurrence } = message
     for (const alarm of this.clearedBy(message)) {
-      if (alarm.fault?.summary) continue
+      const active = new Map(alarm.fault?.members).get('')
+      const isForAnother = occurrence !== undefined && active !== undefined && occurrence !== active
+      if (alarm.fault?.summary || isForAnother) continue
       const members = fault?.resolved && remainingMembers(alarm, message).filter(([name]) => name !== '')
       if (members?.length) {
         this.update({ ...alarm, fault: { ...alarm.fault, members } }, 'changed')

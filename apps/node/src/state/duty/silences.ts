@@ -32,6 +32,7 @@ export interface Subject {
   /** Of a group. */
   members?: readonly string[] | undefined
   isRollCall?: boolean | undefined
+  priority: number
 }
 
 const membersOf = (members: readonly (readonly [string, string])[] = []): string[] =>
@@ -42,12 +43,14 @@ export const subjectOf = (alarm: Alarm): Subject => ({
   key: faultKeyOf(alarm),
   members: membersOf(alarm.fault?.members),
   isRollCall: alarm.ack.rollCall,
+  priority: alarm.priority,
 })
 
-export const matches = ({ source, key, members, isByMember }: Silence, subject: Subject): boolean =>
+export const matches = ({ source, key, members, isByMember, priority }: Silence, subject: Subject): boolean =>
   (source === null || source === subject.senderId) &&
   (key === null || subject.key === key || subject.key?.startsWith(key + subkeySeparator) === true) &&
   (members === undefined || (subject.members ?? []).every((name) => members.includes(name))) &&
+  subject.priority <= (priority ?? Infinity) &&
   !(isByMember && subject.isRollCall)
 
 /** Whether a user may start and end the silences that are `shelved`. */
@@ -65,7 +68,7 @@ export interface SilenceContext {
   alarms: Pick<AlarmSource, 'latestWithKey'>
 }
 
-/** The silence of a group's key covers the members that are active now, so that it does not hide the next host's fault. */
+/** The silence of a group's key covers the members that are active now, so that it does not hide the next host's fault. Shelving does not cover a higher priority. */
 export function scopeOf(
   { directory, alarms }: SilenceContext,
   { channelNo, personNo, data }: Operation,
@@ -74,13 +77,15 @@ export function scopeOf(
   const { source, key } = fields
   const [channel, author] = [directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo)]
   if (!channel || !author || key === undefined || !coreSupports(directory, 'alarmStates')) return {}
-  const members = directory
+  const active = directory
     .programs()
     .filter(({ id, no }) => channel.members.has(no) && (source ?? id) === id)
     .flatMap(({ no }) => alarms.latestWithKey({ channelNo, senderNo: no }, key) ?? [])
-    .flatMap((alarm) => (stateOf(alarm) === 'ended' ? [] : membersOf(alarm.fault?.members)))
+    .filter((alarm) => stateOf(alarm) !== 'ended')
+  const members = active.flatMap((alarm) => membersOf(alarm.fault?.members))
+  const priority = Math.max(...active.map((alarm) => alarm.priority))
   return {
-    ...(isShelving(fields) && { shelved: true }),
+    ...(isShelving(fields) && { shelved: true, ...(active.length > 0 && { priority }) }),
     ...(!managesAlarms(channel, author) && { isByMember: true }),
     ...(members.length > 0 && { members: members.sort() }),
   }
@@ -147,7 +152,17 @@ export function withSilence(
     ? faultKeyOf({ alarmKey, digest: digestOf(operation, data) })
     : alarmKey
   const members = allClear ? fault?.resolved : membersOf(fault?.members)
-  if (!active.some((each) => matches(each, { senderId: sender.id, key, members, isRollCall: ack?.rollCall })))
+  if (
+    !active.some((each) =>
+      matches(each, {
+        senderId: sender.id,
+        key,
+        members,
+        isRollCall: ack?.rollCall,
+        priority: allClear ? 0 : operation.priority,
+      }),
+    )
+  )
     return operation
   const isAlarm =
     sender.can !== null && key !== undefined && !allClear && priorities[operation.priority] === 'urgent'

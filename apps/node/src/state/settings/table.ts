@@ -218,6 +218,8 @@ export const settingsByPrefix = {
         at: time,
         until: time,
         shelved: z.literal(true).optional(),
+        /** It covers the fault up to this index in `priorities`. */
+        priority: z.int().optional(),
         /** Its author is no manager, so it does not cover a roll call. */
         isByMember: z.literal(true).optional(),
         /** It covers only these members of a monitor's group. */

@@ -119,7 +119,8 @@ export function alarmFields(
   }
   if (kind === 'all-clear') {
     const isExpected = alarmKey !== undefined && (isAlarmSource || hasUncleared(context, alarm, channel))
-    return isExpected && !occasion.isOutdated ? { ...keyed, allClear: true } : { priority }
+    const named = terms.occurrence && { occurrence: terms.occurrence }
+    return isExpected && !occasion.isOutdated ? { ...keyed, ...named, allClear: true } : { priority }
   }
   if (ack === undefined) {
     // Only a silence needs the key of a message that asks for nothing, and a parameter named `key` may be a credential.
@@ -187,13 +188,18 @@ export function repeatsTakenFault(context: FieldContext, received: SpooledAlarm,
 }
 
 /** The active silences that cover the alarm. */
-export function silencesOf({ roster, clock }: FieldContext, { programId, terms }: Ruled, channel: Channel) {
+export function silencesOf(
+  { roster, clock }: FieldContext,
+  { programId, terms, priority }: Ruled,
+  channel: Channel,
+) {
   const { alarmKey, fault, ack } = terms
   const subject = {
     senderId: programId,
     key: faultKeyOf({ alarmKey, digest: fault.content ?? null }),
     members: fault.members?.map(([name]) => name),
     isRollCall: ack?.rollCall,
+    priority: priorities.indexOf(priority),
   }
   return roster.silences(channel.id).filter((each) => each.until > clock.now() && matches(each, subject))
 }

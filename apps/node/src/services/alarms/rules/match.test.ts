@@ -95,3 +95,10 @@ test('any phrase is found between any texts', () => {
   )
   fc.assert(property, { numRuns: cases(2000, 200) })
 })
+
+test('a report about several faults on several lines gets no key of one of them', () => {
+  const rule = { when: { contains: ['tripped'] }, do: 'ring', key: '{before}' }
+  const keyOf = (text) => new Matcher({ text, priority: 'normal' }).keyOf(rule)
+  expect(keyOf('Pump 6 tripped\nPump 6 tripped at 10:02')).toBe('pump 6')
+  expect(keyOf('Pump 6 tripped\nPump 7 tripped')).toBeUndefined()
+})

@@ -60,10 +60,10 @@ export class Matcher {
   }
 
   /** The first occurrence of a phrase as whole words: "OK" is not in "smoke". */
-  #find(phrase: string): { start: number; end: number } | null {
+  #find(phrase: string, from = 0): { start: number; end: number } | null {
     const [text, words] = [this.#text, fold(phrase).replaceAll(/\s+/g, ' ')]
     const [checksStart, checksEnd] = [startsWord.test(words), endsWord.test(words)]
-    for (let start = text.indexOf(words); start >= 0; start = text.indexOf(words, start + 1)) {
+    for (let start = text.indexOf(words, from); start >= 0; start = text.indexOf(words, start + 1)) {
       const end = start + words.length
       if (checksStart && endsWord.test(text.slice(Math.max(0, start - 2), start))) continue
       if (!checksEnd || !startsWord.test(text.slice(end, end + 2))) return { start, end }
@@ -71,12 +71,19 @@ export class Matcher {
     return null
   }
 
-  /** A process ID in a syslog tag is left out, because it changes when the sender restarts. */
+  /** Undefined also if further lines have the phrase beside other words: the report is then about several faults. */
   #around(name: string, phrase: string | undefined): string | undefined {
-    const found = (name === 'before' || name === 'after') && phrase !== undefined && this.#find(phrase)
-    if (!found) return undefined
-    if (name === 'after') return this.#text.slice(found.end).split('\n', 1)[0]
-    const before = this.#text.slice(0, found.start)
-    return before.slice(before.lastIndexOf('\n') + 1).replace(/\[\d{1,10}\]:/, ':')
+    if ((name !== 'before' && name !== 'after') || phrase === undefined) return undefined
+    const text = this.#text
+    const values = new Set<string>()
+    for (let found = this.#find(phrase); found !== null && values.size < 2; ) {
+      const lineEnd = (text.indexOf('\n', found.end) + 1 || text.length + 1) - 1
+      const lineStart = text.lastIndexOf('\n', found.start) + 1
+      // A process ID in a syslog tag changes when the sender restarts.
+      const before = text.slice(lineStart, found.start).replace(/\[\d{1,10}\]:/, ':')
+      values.add((name === 'before' ? before : text.slice(found.end, lineEnd)).trim())
+      found = this.#find(phrase, lineEnd)
+    }
+    return values.size === 1 ? [...values][0] : undefined
   }
 }

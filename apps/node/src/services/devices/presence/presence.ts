@@ -204,10 +204,10 @@ export class Presence {
     return presenceOf(this.everywhere(personId).filter((each) => each.deviceId === id))
   }
 
-  /** How a message in a channel can ring a person now, at any node; null: not at all. */
-  reachOf(personId: string, channel?: ChannelRecord): 'pager' | 'chat' | null {
+  /** How a message in a channel can ring a person now, at any node; null: not at all. @param mustSound a terminal does not count */
+  reachOf(personId: string, channel?: ChannelRecord, mustSound = false): 'pager' | 'chat' | null {
     const connections = this.reportedOf(personId).filter((connection) => {
-      if (connection.isolated) return false
+      if (connection.isolated || (mustSound && connection.client.startsWith('holdfast-cli/'))) return false
       const edge = this.edgeOf(connection)
       if (edge === undefined || channel === undefined || isServedAt(this.directory, edge, channel))
         return true

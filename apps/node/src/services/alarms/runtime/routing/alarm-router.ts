@@ -131,7 +131,7 @@ export class AlarmRouter {
     const { directory, presence } = this.#o
     const channel = directory.channelsByNo.get(channelNo)
     const isReachable = (no: number) =>
-      presence.reachOf(directory.peopleByNo.get(no)?.id ?? '', channel) !== null
+      presence.reachOf(directory.peopleByNo.get(no)?.id ?? '', channel, true) !== null
     const isAudible = this.#audible.get(people) ?? [...people].some(isReachable)
     this.#audible.set(people, isAudible)
     return isAudible
