@@ -61,7 +61,7 @@ test('fields match as a whole and in any case, and a key needs all of its fields
 
 test("a key from the text keeps to the phrase's line, and leaves out a process ID", () => {
   const report = matcher('first\nnas pumpd[811]: Pump 4 failed at 10:02\nlast')
-  expect(report.keyOf(containing('failed', '{before}|{after}'))).toBe('nas pumpd: pump 4 | at 10:02')
+  expect(report.keyOf(containing('failed', '{before}|{after}'))).toBe('nas pumpd: pump 4|at 10:02')
 })
 
 test('a phrase matches exactly where its words occur in a row, and splits the line there', () => {
