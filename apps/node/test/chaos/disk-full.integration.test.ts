@@ -117,6 +117,7 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
   volume.clear()
   await eventually('messages are taken again', async () => (await send()) === null)
   expect(acknowledged.length).toBe(refusedUntilNow + 1)
+  await client.next('entry', ({ body }) => body.startsWith('Fire'))
   // The alert about refused posts outlasts its cause, but not the token.
   await node.owner.api.tokens.revoke.mutate({ program: 'ups' })
   await eventually(
@@ -128,18 +129,20 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
     return lag === 0 && hits.length > 0
   })
 
-  // 5. Nothing acknowledged is missing, nothing refused is there, and everything is whole.
+  // 5. Nothing acknowledged is missing, nothing refused is there except the webhook's spooled alarm, and everything is whole.
   const stored = []
   for (let after = 0, more = true; more; ) {
     const page = await client.history(channel, { after, limit: 100 })
-    stored.push(...page.entries.map((entry) => entry.id))
+    stored.push(...page.entries)
     after = page.entries.at(-1)?.seq ?? after
     more = page.more
   }
-  expect(stored).toEqual(acknowledged)
+  const idsOf = (isAlarm) => stored.filter(({ data }) => Boolean(data?.ack) === isAlarm).map(({ id }) => id)
+  expect(idsOf(false)).toEqual(acknowledged)
+  expect(idsOf(true)).toHaveLength(1)
   expect(node.log).not.toMatch(/died|crashed|fatal/)
   await node.restart()
-  expect((await node.status()).messages).toBe(acknowledged.length)
+  expect((await node.status()).messages).toBe(stored.length)
   await node.stop()
   const db = openDatabase(join(node.dataDir, 'cluster.db'), { role: 'reader' })
   expect(db.pragma('integrity_check', { simple: true })).toBe('ok')
