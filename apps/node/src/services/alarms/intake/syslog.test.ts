@@ -33,7 +33,7 @@ test('alarms name their device, notices are marked, and an empty line is reporte
   send('<14>Dec 26 10:00:00 nas-1 upsmon[8]: started\0<11>\0<11>Dec 26 10:00:00 kuehl-1 temp: 9 \xb0C\0', 0)
   expect(alarms).toEqual([{ text: 'kuehl-1 temp: 9 °C', priority: 'high', device: 'kuehl-1' }])
   expect(drops).toEqual(['10.0.1.7 malformed'])
-  expect(notices).toEqual([{ level: 'info', host: 'nas-1', tag: 'upsmon' }])
+  expect(notices).toEqual([{ level: 'info', host: 'nas-1', origin: 'nas-1', tag: 'upsmon' }])
 })
 
 test('only a timestamp with microseconds identifies an event', () => {

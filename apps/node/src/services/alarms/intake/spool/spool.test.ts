@@ -146,7 +146,7 @@ test('alerts about input survive a restart, and end after a day', async () => {
   const { intake, raised } = facility.start()
   await intake.start()
   expect(await raised()).toMatch(
-    /dropped:ups .*suspended.*\n.*damaged.*\n.*from 10.9.9.9.*\n.*refused:ups .*unreadable/,
+    /dropped:ups .*suspended.*\n.*damaged.*\n.*sender Input from 10.9.9.9.*\n.*sender:10.9.9.9 .*\n.*refused:ups .*unreadable/,
   )
   facility.clock.advance(alertLimits.keepDroppedMs)
   expect(await raised()).toBe('')

@@ -32,7 +32,7 @@ test.each([
       settings: { get: () => ({ clearing }) },
     }
     const alarm = {
-      ...newAlarm({ id: 'p a', channelNo: 1, alarmKey: 'pump' }, { from: 'any' }),
+      ...newAlarm({ id: 'p a', channelNo: 1, alarmKey: 'pump', priority: 2 }, { from: 'any' }),
       reportedAt: hourMs,
       closed: { reason: 'acknowledged', at: 2 * hourMs },
       ...fields,
