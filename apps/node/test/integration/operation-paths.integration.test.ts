@@ -161,9 +161,9 @@ test('direct: an entry has every field of its operation', () => {
   }
   expect(direct.all.preferences).toBeDefined()
   expect(direct.all.alarms).not.toEqual([])
-  expect(new Set(direct.all.notices.map((text) => text.split(' ')[0]))).toEqual(
-    new Set(['Took', 'Released', 'Silenced', 'Ended']),
-  )
+  // The notice calls a short silence of one fault shelving, and the cases draw their durations.
+  const verbs = direct.all.notices.map((text) => text.split(' ')[0].replace('Shelved', 'Silenced'))
+  expect(new Set(verbs)).toEqual(new Set(['Took', 'Released', 'Silenced', 'Ended']))
 })
 
 test('outgoing webhook', async () => {
