@@ -39,7 +39,6 @@ test('only these files pass on a text from elsewhere; add the origin of a new on
     'platform/version-window.ts',
     'services/alarms/duty/duty-alerts.ts',
     'services/alarms/intake/input-alerts.ts',
-    'services/alarms/runtime/alarm-alerts.ts',
     'services/audit/audit-files.ts',
     'services/cluster/processes/process-link.ts',
     'services/cluster/time/timekeeper.ts',

@@ -40,7 +40,13 @@ test('edge nodes receive only these settings', () => {
   ])
   expect(keysOf('derived')).toEqual(['alerts.site', 'program.routes.'])
   expect(keysOf('channel')).toEqual(['alarms.policy.', 'alarms.silences.'])
-  expect(keysOf('program')).toEqual(['alarms.rule.', 'heartbeat.', 'program.channels.', 'snmp.user.'])
+  expect(keysOf('program')).toEqual([
+    'alarms.rule.',
+    'alarms.source.',
+    'heartbeat.',
+    'program.channels.',
+    'snmp.user.',
+  ])
   expect([scopeOf('snmp.user.p_1', 'program'), scopeOf('snmp.user.p_1', 'channel')]).toEqual(['p_1', null])
   expect(declarationOf('constructor')).toBeUndefined()
 })
