@@ -35,8 +35,15 @@ const correctedChannel = (channel: ChannelDetail): ChannelDetail => ({
   ),
 })
 
+/** In 0.4.0 a muted channel silenced an alarm. An alarm rings through it, so no recipient is silenced. */
+function withoutSilenced(result: unknown): unknown {
+  const { alarm, recipients } = result as { alarm: AlarmView; recipients: AlarmRecipient[] }
+  return { alarm, recipients: recipients.map(({ silenced, ...rest }) => rest) }
+}
+
 export function corrected(version: string, procedure: string, result: unknown): unknown {
-  if (semver.gte(version, '0.4.0')) return result
+  if (semver.gte(version, '0.4.0'))
+    return procedure === 'alarms.recipients' ? withoutSilenced(result) : result
   // A webhook's path and query can hold credentials.
   if (procedure === 'tokens.list')
     return (result as ProgramView[]).map((each) => ({
