@@ -59,7 +59,7 @@ function causeOf(ring: Ring, fault: Fault, history: History, graceMs: number): s
     : undefined
 }
 
-/** A device gets an alarm anew after a reconnection, a change of membership, or an outage that kept it from being stored. */
+/** A device receives an alarm again after a reconnection, a membership change, or an outage that delayed storing it. */
 function wasInterrupted(first: Ring, { at, device, person }: Ring, history: History): boolean {
   const changes = [
     ...history.ledger.all('device').filter((each) => each.device === device),

@@ -5,7 +5,7 @@ import type { Step } from './case.ts'
 import { type CasePlayer, peopleOf } from './case-player.ts'
 
 export interface Verdict {
-  /** The numbers of steps that must ring someone, and that must ring nobody anew. */
+  /** The number of steps that must start a ring, and the number that must not. */
   mustRing: number
   mustBeQuiet: number
   /** 1 line per step and person. */
