@@ -48,7 +48,7 @@ export function ChannelPreferenceItems({ channel }: { channel: ChannelState }) {
             <MenuItem
               key={notify}
               isChecked={notify === chosen}
-              {...(notify === 'none' && { description: t`Urgent messages still alert you.` })}
+              {...(notify === 'none' && { description: t`Alarms and urgent messages still alert you.` })}
               onSelect={() => set(id, { notify })}
             >
               {titles[notify]}
