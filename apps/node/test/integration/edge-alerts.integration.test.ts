@@ -8,7 +8,7 @@ import { perform } from '../../src/services/alarms/runtime/runtime-fixture.ts'
 import { cutLink, startEdge } from '../edge-harness.ts'
 import { eventually, startNode, type TestNode } from '../harness.ts'
 import { Volume } from '../volume.ts'
-import { beat, create, events } from './heartbeat-steps.ts'
+import { beat, create, events, untilView } from './heartbeat-steps.ts'
 
 /** 2 ringing rules: for the channel `local`, which the site replicates, and for `central`. */
 async function startSite(options: { dataDir?: string } = {}) {
@@ -45,6 +45,8 @@ test('a full disk rings at a disconnected site and is stored once; a quota delay
   const job = await create(core, 'job', [local], 600_000)
   const pump = await create(core, 'pump', [local])
   for (const token of [job, pump]) await expect.poll(() => beat(edge.node, token)).toBe(200)
+  // Until the site has reported the first beats, the core counts the silence as well.
+  for (const name of ['job', 'pump']) await untilView(core, core.owner, name, 'healthy')
   await cutLink(edge)
   volume.fill(0)
   await client.next('alarm', ({ alarm }) => alarm.text.startsWith('Alert: disk on pier'))
