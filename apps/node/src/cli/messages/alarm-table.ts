@@ -44,8 +44,8 @@ export const wholeText = ({ text, earlierTexts = [] }: AlarmView): string =>
 export function stateText(alarm: AlarmView): string {
   const { state, closed, silencedUntil, reopened, reopensAt, summary } = alarm
   if (closed === null && silencedUntil) return `silenced until ${dateTime(silencedUntil)}`
-  if (state === 'cleared')
-    return closed !== null || summary ? 'cleared, unacknowledged' : `cleared, ${progressText(alarm)}`
+  if (state === 'cleared' && summary) return 'events during maintenance, unacknowledged'
+  if (state === 'cleared') return `cleared, ${closed === null ? progressText(alarm) : 'unacknowledged'}`
   if (closed === null) return `ringing, ${reopened ? 'reopened, ' : ''}${progressText(alarm)}`
   // A node before 0.5.0 does not tell a taken alarm from an ended one.
   if (state === 'ended') return `ended, ${closingText(alarm)}`
