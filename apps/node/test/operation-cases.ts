@@ -20,7 +20,7 @@ const constrained: Record<string, fc.Arbitrary<unknown>> = {
   forMs: fc.integer({ min: 3_600_000, max: 86_400_000 }),
   reason: fc.constantFrom('Seal change', ' Prüfung >5 bar '),
   members: fc.constant([['host-1', 'since']]),
-  resolved: fc.constant(['host-2']),
+  resolved: fc.constant([['host-2', '']]),
   // Few keys, so that messages join and clear alarms.
   alarmKey: fc.constantFrom('pump 3', 'Tür'),
 }

@@ -61,6 +61,7 @@ export const alarmFields = {
 /** The members of a fault that a monitor reports as a group. */
 export const maxFaultMembers = 200
 const memberName = z.string().max(16)
+const memberList = z.array(z.tuple([memberName, memberName])).max(maxFaultMembers)
 
 /** What a source's rules and format say about a report. */
 export const faultSchema = z.object({
@@ -74,13 +75,10 @@ export const faultSchema = z.object({
   isOver: z.literal(true).optional(),
   /** A hash of the report, if its message has more than its text. */
   content: z.string().max(64).optional(),
-  /** The active members of a group, each with its occurrence, which may be empty. */
-  members: z
-    .array(z.tuple([memberName, memberName]))
-    .max(maxFaultMembers)
-    .optional(),
-  /** The members that have recovered. An all-clear that names them ends no others. */
-  resolved: z.array(memberName).max(maxFaultMembers).optional(),
+  /** The active members of a group, each with its occurrence: its start time in base 36, or empty. */
+  members: memberList.optional(),
+  /** The members that have recovered, each with its end time in the same form. An all-clear that names them ends no others. */
+  resolved: memberList.optional(),
 })
 export type FaultData = z.infer<typeof faultSchema>
 

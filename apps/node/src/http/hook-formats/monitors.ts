@@ -53,6 +53,8 @@ export function alertGroup(body: Fields): Notification | null {
 const shortHash = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('base64url').slice(0, 11)
 
+const memberTime = (time: string): string => (Date.parse(time) > 0 ? Date.parse(time).toString(36) : '')
+
 /** @param partialText the text of a group whose alerts are not all listed, which then counts as its only member */
 function membersOf(
   alerts: readonly Alert[],
@@ -67,11 +69,8 @@ function membersOf(
       members: [['', shortHash([partialText, firing.map((alert) => [nameOf(alert), alert.startsAt])])]],
     }
   return {
-    members: firing.map((alert) => [
-      nameOf(alert),
-      Date.parse(alert.startsAt) > 0 ? Date.parse(alert.startsAt).toString(36) : '',
-    ]),
-    resolved: resolved.map(nameOf),
+    members: firing.map((alert) => [nameOf(alert), memberTime(alert.startsAt)]),
+    resolved: resolved.map((alert) => [nameOf(alert), memberTime(alert.endsAt)]),
   }
 }
 
@@ -81,6 +80,7 @@ interface Alert extends Notification {
   headline: string
   labels: Fields
   startsAt: string
+  endsAt: string
 }
 
 /** Leaves room for the mark of a truncation. */
@@ -143,6 +143,7 @@ function alertOf(alert: Fields, group: Fields): Alert {
     headline,
     labels: fieldsIn(alert.labels),
     startsAt: textIn(alert.startsAt),
+    endsAt: textIn(alert.endsAt),
     level: isResolved ? 'resolved' : (labelPriority(labels) ?? 'high'),
   }
 }

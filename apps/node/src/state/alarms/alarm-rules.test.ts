@@ -112,8 +112,23 @@ test('unacknowledged texts stay visible, a note replaces none, and any reading c
   expect([answer(ben, hot).code, state(hot)]).toEqual([undefined, 'taken'])
 })
 
+test('a reading rings when its priority rises again after a fall', () => {
+  const { send, state, answer } = setUp()
+  const reading = (body, priority) => send(body, { ...readings, priority })
+  answer(ben, reading('CO 200 ppm', 'urgent'))
+  expect([reading('CO 35 ppm', 'normal'), reading('CO 36 ppm', 'normal')].map(state)).toEqual([
+    'taken',
+    'taken',
+  ])
+  const risen = reading('CO 400 ppm', 'urgent')
+  expect(state(risen)).toBe('ringing')
+  answer(ben, risen)
+  expect(state(reading('CO 410 ppm', 'urgent'))).toBe('taken')
+})
+
+const timed = (time, names) => names.map((name) => [name, time])
 const group = (members, resolved = []) => ({
-  fault: { ...readings.fault, members: members.map((name) => [name, 't1']), resolved },
+  fault: { ...readings.fault, members: timed('t1', members), resolved: timed('t2', resolved) },
 })
 
 test('a group rings only for a new member, and an all-clear ends only the members that it names', () => {
@@ -123,9 +138,12 @@ test('a group rings only for a new member, and an all-clear ends only the member
   expect(state(send('b; a is resolved', group(['b'], ['a'])))).toBe('taken')
   const added = send('b, c', group(['b', 'c']))
   send('d of another monitor', group(['d']))
-  clear({ fault: { resolved: ['d'] } })
+  clear({ fault: { resolved: timed('', ['d']) } })
   expect([state(added), texts(added)]).toEqual(['ringing', ['d of another monitor', 'b, c']])
-  clear({ fault: { resolved: ['b', 'c'] } })
+  // This recovery ended before the members started again.
+  clear({ fault: { resolved: timed('t0', ['b', 'c']) } })
+  expect(state(added)).toBe('ringing')
+  clear({ fault: { resolved: timed('t2', ['b', 'c']) } })
   expect(state(added)).toBe('cleared')
 })
 

@@ -202,10 +202,16 @@ const textsOf = ({ earlier, textSeq, seq, digest }: Alarm): Alarm['earlier'] => 
 const limited = (texts: Alarm['earlier']): Alarm['earlier'] =>
   texts.toSpliced(1, Math.max(0, texts.length - alarmLimits.earlierTexts))
 
-/** The alarm's members that the message neither reports nor resolves. */
+/** The alarm's members that the message neither reports nor resolves. A recovery does not concern a member that started after it. */
 function remainingMembers(alarm: Alarm, message: AlarmMessage): NonNullable<Fault['members']> {
-  const named = new Set([...membersOf(message).map(([name]) => name), ...(message.fault?.resolved ?? [])])
-  return (alarm.fault?.members ?? []).filter(([name]) => !named.has(name))
+  const active = new Map(membersOf(message))
+  const endedAt = new Map(message.fault?.resolved)
+  return (alarm.fault?.members ?? []).filter(([name, since]) => {
+    const until = endedAt.get(name)
+    return (
+      !active.has(name) && (until === undefined || Number.parseInt(since, 36) > Number.parseInt(until, 36))
+    )
+  })
 }
 
 function faultOf(message: AlarmMessage, alarm?: Alarm): Fault {
@@ -215,6 +221,7 @@ function faultOf(message: AlarmMessage, alarm?: Alarm): Fault {
     ...(event && { event }),
     ...(readings && { readings }),
     ...(latching && { latching }),
+    ...(alarm && message.priority < alarm.priority && { loweredTo: message.priority }),
     ...(members.length > 0 && { members: members.slice(-maxFaultMembers) }),
   }
 }

@@ -80,9 +80,9 @@ export const membersOf = ({ fault, occurrence }: AlarmMessage): NonNullable<Faul
   fault?.members ?? (occurrence === undefined ? [] : [['', occurrence]])
 
 function kindOf(alarm: Alarm, message: AlarmMessage): ReportKind {
-  const { priority, ack } = strictestTerms(alarm, message)
+  const { ack } = strictestTerms(alarm, message)
   const isStricter =
-    priority > alarm.priority ||
+    message.priority > (alarm.fault?.loweredTo ?? alarm.priority) ||
     ack.withinMs < alarm.ack.withinMs ||
     ack.from !== alarm.ack.from ||
     ack.rollCall !== alarm.ack.rollCall

@@ -151,7 +151,7 @@ export function withSilence(
   const key = coreSupports(directory, 'alarmStates')
     ? faultKeyOf({ alarmKey, digest: digestOf(operation, data) })
     : alarmKey
-  const members = allClear ? fault?.resolved : membersOf(fault?.members)
+  const members = membersOf(allClear ? fault?.resolved : fault?.members)
   if (
     !active.some((each) =>
       matches(each, {
