@@ -125,7 +125,7 @@ const counters = (): Record<PageClass, number> => ({
 function classOf(row: Candidate, user: PagerMessagesQuestion['user'], isDirect: boolean): PageClass | null {
   const data = row.data === null ? undefined : JSON.parse(row.data)
   const kind = row.kind === 0 ? 'text' : 'edit'
-  if (row.from === user.id || (kind === 'text' && data?.repeats)) return null
+  if (row.from === user.id || (kind === 'text' && (data?.repeats || data?.stillActive))) return null
   if (data?.ack !== undefined) return 'alarm'
   if (kind === 'text' && data?.silenced) return null
   if (row.priority === urgent) return 'urgent'

@@ -30,6 +30,8 @@ export interface MessageData {
   joins?: number
   /** A repeat or a reading of an alarm that someone has acknowledged. It notifies nobody. Only the core sets it. */
   repeats?: true
+  /** An all-clear that did not end the active fault with its key. Pagers do not show it. Only the core sets it. */
+  stillActive?: true
   /** It was sent during a maintenance silence, and notifies nobody. Only a node sets it. */
   silenced?: true
   /** The message is an escalation step of this alarm. Only a node sets it. */

@@ -23,7 +23,11 @@ export function MessageAlarm(props: MessageAlarmProps) {
   return (
     <>
       {data?.silenced && <Note>{t`Sent during maintenance`}</Note>}
-      {data?.allClear ? <Note>{t`All-clear`}</Note> : data?.ack && <LiveAlarm {...props} />}
+      {data?.allClear ? (
+        <Note>{data.stillActive ? t`This all-clear did not end the fault` : t`All-clear`}</Note>
+      ) : (
+        data?.ack && <LiveAlarm {...props} />
+      )}
     </>
   )
 }

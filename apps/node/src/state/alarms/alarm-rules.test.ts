@@ -240,9 +240,17 @@ test('a shelved fault rings when its priority rises', () => {
   expect(later.map(({ seq }) => rows.message(1, seq).data.silenced)).toEqual([true, undefined])
 })
 
-test('the all-clear of another occurrence ends nothing', () => {
-  const { send, clear, state } = setUp()
+test('the all-clear of another occurrence ends nothing, and is marked so', () => {
+  const { send, clear, state, answer, rows } = setUp()
+  answer(ben, send('Pump 1', { occurrence: '1' }))
   const sent = send('Pump 1', { occurrence: '2' })
-  const states = ['1', '2'].map((occurrence) => clear({ occurrence }) && state(sent))
-  expect(states).toEqual(['ringing', 'cleared'])
+  const results = ['1', '2', '2'].map((occurrence) => {
+    const { seq } = clear({ occurrence })
+    return [state(sent), rows.message(1, seq).data.stillActive]
+  })
+  expect(results).toEqual([
+    ['ringing', true],
+    ['cleared', undefined],
+    ['cleared', undefined],
+  ])
 })

@@ -45,6 +45,7 @@ interface Match {
 
 class AlarmRules extends AlarmActions {
   joinData(message: AlarmMessage): ReturnType<Rules['joinData']> {
+    if (message.allClear) return this.#leavesActive(message) ? { stillActive: true } : undefined
     const match = this.#match(message)
     if (match === undefined || match.action === 'open' || match.action === 'resume') return undefined
     const { alarm, action } = match
@@ -154,13 +155,11 @@ class AlarmRules extends AlarmActions {
   }
 
   #clear(message: AlarmMessage): void {
-    const { isSilenced, fault, occurrence } = message
+    const { isSilenced } = message
     for (const alarm of this.clearedBy(message)) {
-      const active = new Map(alarm.fault?.members).get('')
-      const isForAnother = occurrence !== undefined && active !== undefined && occurrence !== active
-      if (alarm.fault?.summary || isForAnother) continue
-      const members = fault?.resolved && remainingMembers(alarm, message).filter(([name]) => name !== '')
-      if (members?.length) {
+      if (!isAbout(message, alarm)) continue
+      const members = unresolvedMembers(alarm, message)
+      if (members.length > 0) {
         this.update({ ...alarm, fault: { ...alarm.fault, members } }, 'changed')
         continue
       }
@@ -169,6 +168,15 @@ class AlarmRules extends AlarmActions {
       this.recordAllClear(alarm, message, alarm.closed === null && (wasTest || this.endsAtAllClear(alarm)))
       if (isSilenced) this.#end(this.store.get(alarm.id))
     }
+  }
+
+  /** Whether an all-clear names an active fault and ends none. */
+  #leavesActive(message: AlarmMessage): boolean {
+    const { alarmKey } = message
+    const named = alarmKey === undefined ? [] : this.store.unclearedWithKey(message, alarmKey)
+    const isActive = (alarm: Alarm) => stateOf(alarm) !== 'ended' && !alarm.fault?.summary
+    const ends = (alarm: Alarm) => isAbout(message, alarm) && unresolvedMembers(alarm, message).length === 0
+    return named.some(isActive) && !this.clearedBy(message).filter(isActive).some(ends)
   }
 
   /** @returns whether a taken or cleared alarm has ended */
@@ -213,6 +221,15 @@ function remainingMembers(alarm: Alarm, message: AlarmMessage): NonNullable<Faul
     )
   })
 }
+
+/** An all-clear concerns neither a summary of events nor another occurrence. */
+function isAbout({ occurrence }: AlarmMessage, { fault }: Alarm): boolean {
+  const active = new Map(fault?.members).get('')
+  return !fault?.summary && (occurrence === undefined || active === undefined || occurrence === active)
+}
+
+const unresolvedMembers = (alarm: Alarm, allClear: AlarmMessage): NonNullable<Fault['members']> =>
+  allClear.fault?.resolved ? remainingMembers(alarm, allClear).filter(([name]) => name !== '') : []
 
 function faultOf(message: AlarmMessage, alarm?: Alarm): Fault {
   const members = [...(alarm ? remainingMembers(alarm, message) : []), ...membersOf(message)]

@@ -173,8 +173,8 @@ export interface AlarmStore extends AlarmSource {
 }
 
 export interface Rules {
-  /** The fields that a message gains if it joins an alarm. */
-  joinData(message: AlarmMessage): { joins: number; repeats?: true } | undefined
+  /** The fields that a message gains from the alarm that it joins or names. */
+  joinData(message: AlarmMessage): { joins: number; repeats?: true } | { stillActive: true } | undefined
   /** Applies a new message. @returns the ID of the alarm that it opened or joined */
   post(message: AlarmMessage): string | undefined
   edit?(id: string, edit: AlarmEdit): void

@@ -49,6 +49,19 @@ test('a cleared alarm rings a pager that connects later, also in a muted channel
   })
 })
 
+test('a pager shows no all-clear while the fault is still active', async () => {
+  const { post, phone } = await setUp()
+  const [welcome] = await phone.poll()
+  const live = await phone.stream()
+  await post('Boiler hot', { ack, occurrence: '2' })
+  await post('Boiler normal', { allClear: true, occurrence: '1' })
+  await post('Door open', { alarmKey: 'door', priority: 'urgent' })
+  for (const log of [live, await phone.stream(welcome!.id)]) {
+    await log.until('Door open')
+    expect(JSON.stringify(log.events)).not.toMatch(/All clear|Boiler normal/)
+  }
+})
+
 test('a reading does not ring again, and the button of an earlier reading counts', async () => {
   const { node, anna, channel, program, token, post, phone } = await setUp()
   const rules = [{ when: { contains: ['boiler'] }, do: 'ring', key: 'boiler', ack, readings: true } as const]

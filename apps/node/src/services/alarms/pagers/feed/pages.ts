@@ -147,7 +147,8 @@ export class PageRules {
     const channel = this.#directory.channels.get(entry.channel)
     if (channel === undefined || !mayRead(channel, personNo) || entry.from === personId) return false
     if (entry.seq > 0 && (entry.seq < firstReadable(channel, personNo) || entry.at < createdAt)) return false
-    if (entry.kind === 'text' && (entry.data?.repeats || (entry.data?.silenced && !isAlarm))) return false
+    const { repeats, stillActive, silenced } = entry.data ?? {}
+    if (entry.kind === 'text' && (repeats || stillActive || (silenced && !isAlarm))) return false
     if (entry.kind === 'edit' && entry.target && entry.target < firstReadable(channel, personNo)) return false
     // `notifies` says the same, but an alarm to thousands should not read their preferences.
     if (entry.priority === 'urgent' || isAlarm || isScanLimit) return true
