@@ -2,18 +2,18 @@
 
 import { usePathname } from 'next/navigation'
 import { type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react'
-import { canReload } from '../lib/can-reload.ts'
-import { preloadParts } from '../lib/catalogue-parts.ts'
 import { lacksConsoleMessages, language } from '../lib/i18n.ts'
-import { storeChoice, storedChoice } from '../lib/language-choice.ts'
+import { canReload } from '../lib/navigation/can-reload.ts'
+import { preloadParts } from '../lib/text/catalogue-parts.ts'
+import { storeChoice, storedChoice } from '../lib/text/language-choice.ts'
 import {
   chatPaths,
   languageAt,
   languageOfBrowser,
   preferredLanguage,
   signedOutPaths,
-} from '../lib/languages.ts'
-import { translateText } from '../lib/translate-text.ts'
+} from '../lib/text/languages.ts'
+import { translateText } from '../lib/text/translate-text.ts'
 
 /** The unread count, page name and suffix of "(3) Messages · Holdfast". */
 const titleParts = /^(\([^)]*\) )?(.+)( · Holdfast)$/

@@ -2,11 +2,11 @@
 
 import { QueryClientProvider } from '@tanstack/react-query'
 import { type ReactNode, useEffect } from 'react'
-import { ToastProvider } from '../components/toasts.tsx'
+import { useIsDark } from '../components/hooks/use-is-dark.ts'
+import { ToastProvider } from '../components/notice/toasts.tsx'
 import { TranslationProvider } from '../components/trans.tsx'
-import { useIsDark } from '../components/use-is-dark.ts'
-import { followSession } from '../features/messages/offline/offline-session.ts'
 import { queryClient } from '../lib/api.ts'
+import { followSession } from '../live/offline/offline-session.ts'
 import { LanguageBoundary } from './language-boundary.tsx'
 
 /** What every page stands in, signed in or not. */

@@ -1,7 +1,7 @@
 /** Writes the page for older browsers into a finished export: `node browsers/unsupported-page.ts FOLDER`. It uses only ES5 and old CSS. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Language, languages } from '../lib/languages.ts'
+import { type Language, languages } from '../lib/text/languages.ts'
 import { isSupported } from './feature-test.ts'
 import { supportedBrowsers } from './supported.ts'
 

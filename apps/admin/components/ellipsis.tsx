@@ -1,4 +1,4 @@
-import css from './detail.module.css'
+import css from './details/detail.module.css'
 
 /** A name on one line, cut where the room ends, with the whole of it in its tooltip. */
 export function Ellipsis({ text, isShort = false }: { text: string; isShort?: boolean }) {

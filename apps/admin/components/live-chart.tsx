@@ -6,7 +6,7 @@ import { t } from '@lingui/core/macro'
 import { useEffect, useRef, useState } from 'react'
 import uPlot from 'uplot'
 import { formatDate, formatDateTime, formatTime, formatTimeWithSeconds } from '../lib/format.ts'
-import { useIsDark } from './use-is-dark.ts'
+import { useIsDark } from './hooks/use-is-dark.ts'
 
 interface ChartSeries {
   label: string

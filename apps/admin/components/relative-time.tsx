@@ -3,7 +3,7 @@
 import { t } from '@lingui/core/macro'
 import { Tooltip } from '@patternfly/react-core'
 import { formatAge, formatDateTime } from '../lib/format.ts'
-import { useNow } from './use-now.ts'
+import { useNow } from './hooks/use-now.ts'
 
 interface RelativeTimeProps {
   /** Milliseconds since 1970; null when it never happened. */

@@ -2,7 +2,7 @@ import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { t } from '@lingui/core/macro'
 import { TRPCClientError } from '@trpc/client'
 import { chunkErrorText, isChunkError } from './chunk-error.ts'
-import { errorText, messageOf } from './error-text.ts'
+import { errorText, messageOf } from './text/error-text.ts'
 
 /** What the UI shows when a call fails. */
 export interface Failure {

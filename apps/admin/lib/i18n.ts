@@ -1,6 +1,6 @@
 /** The Lingui instance behind the `t` macro. It is active on import, so module-level constants can hold messages. */
 import { setupI18n } from '@lingui/core'
-import { type Language, languages, regionalLocale } from './languages.ts'
+import { type Language, languages, regionalLocale } from './text/languages.ts'
 
 const catalogue = globalThis.holdfastCatalogue
 

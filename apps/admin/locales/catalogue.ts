@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CatalogType } from '@lingui/conf'
-import { languages, type Translation, translations } from '../lib/languages.ts'
+import { languages, type Translation, translations } from '../lib/text/languages.ts'
 import { extractMessages, uiFolder } from './extract.ts'
 import { isMachineMade, poPath, readPo, renderPo } from './po.ts'
 import { messagesFor } from './scope.ts'

@@ -11,7 +11,7 @@ import {
   languages,
   type Translation,
   translations,
-} from '../lib/languages.ts'
+} from '../lib/text/languages.ts'
 import { pagerContext, plainContext, serverContext, uiFolder } from './extract.ts'
 import { isMachineMade, readPo } from './po.ts'
 import { chatMessages } from './scope.ts'

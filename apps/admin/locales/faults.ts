@@ -1,7 +1,7 @@
 /** Checks a translation against its English message. */
 import type { CatalogType } from '@lingui/conf'
 import { type CompiledMessage, compileMessageOrThrow } from '@lingui/message-utils/compileMessage'
-import type { Language } from '../lib/languages.ts'
+import type { Language } from '../lib/text/languages.ts'
 import { isPlain } from './extract.ts'
 
 interface Parts {

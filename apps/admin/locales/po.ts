@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CatalogType } from '@lingui/conf'
 import { formatter } from '@lingui/format-po'
-import type { Language } from '../lib/languages.ts'
+import type { Language } from '../lib/text/languages.ts'
 
 /** The translator comment of a message that no person has reviewed. */
 export const machineMark = 'machine-translated'

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import type { CatalogType } from '@lingui/conf'
-import { type Language, languages } from '../lib/languages.ts'
+import { type Language, languages } from '../lib/text/languages.ts'
 import { membersComment, readSource, uiFiles, uiFolder } from './extract.ts'
 
 /** Sign-in, chat and account. The files that they import belong to the scope too. */

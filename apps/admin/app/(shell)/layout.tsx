@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import { SignedInShell } from '../../features/session/signed-in-shell.tsx'
+import { SignedInShell } from '../../shell/signed-in-shell.tsx'
 
 /** Pages for people who are signed in. */
 export default function ShellLayout({ children }: { children: ReactNode }) {

@@ -4,8 +4,8 @@ import { t } from '@lingui/core/macro'
 import { Alert } from '@patternfly/react-core'
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table'
 import { StatusLabel } from '../status-label.tsx'
-import css from '../table.module.css'
-import { TablePagination, usePaging } from '../table-pagination.tsx'
+import css from '../tables/table.module.css'
+import { TablePagination, usePaging } from '../tables/table-pagination.tsx'
 import type { RowResult } from './run-bulk.ts'
 
 const pageRows = 20

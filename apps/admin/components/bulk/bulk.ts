@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import type { LoadPage } from '../all-rows.ts'
+import type { LoadPage } from '../tables/all-rows.ts'
 
 export interface BulkAction<Row> {
   key: string

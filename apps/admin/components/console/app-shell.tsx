@@ -14,7 +14,7 @@ import {
   useState,
 } from 'react'
 import { paths } from '../../lib/paths.ts'
-import { useOverlay } from '../overlays.ts'
+import { useOverlay } from '../dialogs/overlays.ts'
 import css from './app-shell.module.css'
 import './content.css'
 

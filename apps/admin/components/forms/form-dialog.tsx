@@ -1,7 +1,7 @@
 'use client'
 
-import { ActionDialog, type ActionDialogProps } from '../action-dialog.tsx'
-import { useUnsavedChanges } from '../unsaved-changes.ts'
+import { ActionDialog, type ActionDialogProps } from '../dialogs/action-dialog.tsx'
+import { useUnsavedChanges } from '../dialogs/unsaved-changes.ts'
 import type { FormState } from './use-schema-form.ts'
 
 type FormDialogProps = Omit<ActionDialogProps, 'isPending' | 'error' | 'onSubmit'> & { form: FormState }

@@ -7,8 +7,8 @@ import { Button, InputGroup, InputGroupItem, TextInput } from '@patternfly/react
 import { EyeIcon } from '@patternfly/react-icons/dist/esm/icons/eye-icon'
 import { EyeSlashIcon } from '@patternfly/react-icons/dist/esm/icons/eye-slash-icon'
 import { useState } from 'react'
+import { passwordStrength } from '../../lib/auth/password-strength.ts'
 import { midSentence } from '../../lib/format.ts'
-import { passwordStrength } from '../../lib/password-strength.ts'
 import { CustomField, type FieldProps, type Input } from './custom-field.tsx'
 
 interface PasswordOptions {

@@ -5,8 +5,8 @@ import { Trans } from '@lingui/react/macro'
 import { Button, Flex, Form } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { BusyButton } from '../busy-button.tsx'
-import { FailureAlert } from '../failure-alert.tsx'
-import { useUnsavedChanges } from '../unsaved-changes.ts'
+import { useUnsavedChanges } from '../dialogs/unsaved-changes.ts'
+import { FailureAlert } from '../failures/failure-alert.tsx'
 import type { FormState } from './use-schema-form.ts'
 
 interface SchemaFormProps {

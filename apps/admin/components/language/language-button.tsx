@@ -4,7 +4,7 @@ import { t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
 import { GlobeIcon } from '@patternfly/react-icons/dist/esm/icons/globe-icon'
 import { language } from '../../lib/i18n.ts'
-import { languages } from '../../lib/languages.ts'
+import { languages } from '../../lib/text/languages.ts'
 import { useLanguageDialog } from './use-language-dialog.tsx'
 
 /** The language selector of pages without a user menu. */

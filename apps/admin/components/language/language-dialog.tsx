@@ -3,12 +3,12 @@
 import { t } from '@lingui/core/macro'
 import { FormGroup, Radio } from '@patternfly/react-core'
 import { useId, useState } from 'react'
-import { canReload } from '../../lib/can-reload.ts'
 import { chunkErrorText } from '../../lib/chunk-error.ts'
-import { storeChoice, storedChoice } from '../../lib/language-choice.ts'
-import { type Language, languages, translations } from '../../lib/languages.ts'
-import { ActionDialog } from '../action-dialog.tsx'
-import { confirmLeave } from '../unsaved-changes.ts'
+import { canReload } from '../../lib/navigation/can-reload.ts'
+import { storeChoice, storedChoice } from '../../lib/text/language-choice.ts'
+import { type Language, languages, translations } from '../../lib/text/languages.ts'
+import { ActionDialog } from '../dialogs/action-dialog.tsx'
+import { confirmLeave } from '../dialogs/unsaved-changes.ts'
 
 const choices: Language[] = ['en', ...translations]
 

@@ -1,7 +1,7 @@
 'use client'
 
 import { lazy, type ReactNode, useState } from 'react'
-import { OnDemand } from '../on-demand.tsx'
+import { OnDemand } from '../failures/on-demand.tsx'
 
 const LanguageDialog = lazy(() => import('./language-dialog.tsx'))
 

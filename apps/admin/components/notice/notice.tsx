@@ -14,7 +14,7 @@ import {
 } from 'react'
 import { useRouter } from '../../lib/failover/use-router.ts'
 import { formatNumber } from '../../lib/format.ts'
-import { useIsPhone } from '../use-media.ts'
+import { useIsPhone } from '../hooks/use-media.ts'
 import css from './notice.module.css'
 
 /** The tone of each kind of notice, most important first. */

@@ -1,6 +1,6 @@
 /** The node that this page uses. Only a page of a cluster loads the failover code. */
 import type { DeviceKey } from '@holdfast/api/client/device-key'
-import { otherNodes } from '../other-nodes.ts'
+import { otherNodes } from '../connection/other-nodes.ts'
 import type { Failover } from './failover.ts'
 import { type NodeAccess, signedFetch } from './signed-fetch.ts'
 

@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { ConfirmNetworkPage } from '../../../features/nodes/machine/confirm-network-page.tsx'
+import { ConfirmNetworkPage } from '../../../features/operations/machine/confirm-network-page.tsx'
 
 export const metadata: Metadata = { title: t`Confirm the network change` }
 

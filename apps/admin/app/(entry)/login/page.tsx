@@ -1,7 +1,7 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
 import { Suspense } from 'react'
-import { LoginPage } from '../../../features/session/login-page.tsx'
+import { LoginPage } from '../../../features/identity/sign-in/login-page.tsx'
 
 export const metadata: Metadata = { title: t`Sign in` }
 

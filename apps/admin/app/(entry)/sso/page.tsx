@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { CallbackPage } from '../../../features/single-sign-on/callback-page.tsx'
+import { CallbackPage } from '../../../features/identity/sign-in/provider/callback-page.tsx'
 
 export const metadata: Metadata = { title: t`Single sign-on` }
 

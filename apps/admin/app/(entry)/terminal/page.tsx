@@ -1,7 +1,7 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
 import { Suspense } from 'react'
-import { TerminalPage } from '../../../features/session/terminal-page.tsx'
+import { TerminalPage } from '../../../features/identity/sign-in/terminal-page.tsx'
 
 export const metadata: Metadata = { title: t`Terminal sign-in` }
 

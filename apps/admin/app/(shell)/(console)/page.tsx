@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { OverviewPage } from '../../../features/overview/overview-page.tsx'
+import { OverviewPage } from '../../../features/operations/overview/overview-page.tsx'
 
 export const metadata: Metadata = { title: t`Overview` }
 

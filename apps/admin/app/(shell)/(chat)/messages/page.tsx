@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { MessagesPage } from '../../../../features/messages/messages-page.tsx'
+import { MessagesPage } from '../../../../shell/chat/messages-page.tsx'
 
 export const metadata: Metadata = { title: t`Messages` }
 

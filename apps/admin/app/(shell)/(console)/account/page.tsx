@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { AccountPage } from '../../../../features/settings/account-page.tsx'
+import { AccountPage } from '../../../../features/identity/account/account-page.tsx'
 
 export const metadata: Metadata = { title: t`My account` }
 

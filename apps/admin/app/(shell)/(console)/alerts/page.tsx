@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { AlertsPage } from '../../../../features/alerts/alerts-page.tsx'
+import { AlertsPage } from '../../../../features/operations/alerts/alerts-page.tsx'
 
 export const metadata: Metadata = { title: t`Alerts` }
 

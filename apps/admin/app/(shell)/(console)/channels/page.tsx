@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { ChannelsPage } from '../../../../features/channels/channels-page.tsx'
+import { ChannelsPage } from '../../../../features/messaging/channels/channels-page.tsx'
 
 export const metadata: Metadata = { title: t`Channels` }
 

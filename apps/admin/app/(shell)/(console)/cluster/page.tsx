@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { NodesRedirect } from '../../../../features/nodes/nodes-redirect.tsx'
+import { NodesRedirect } from '../../../../features/cluster/nodes/nodes-redirect.tsx'
 
 export const metadata: Metadata = { title: t`Nodes` }
 

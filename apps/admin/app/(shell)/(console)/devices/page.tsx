@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { DevicesPage } from '../../../../features/devices/devices-page.tsx'
+import { DevicesPage } from '../../../../features/devices/registry/devices-page.tsx'
 
 export const metadata: Metadata = { title: t`Devices` }
 

@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { DirectoryPage } from '../../../../features/directory/directory-page.tsx'
+import { DirectoryPage } from '../../../../features/identity/directory/directory-page.tsx'
 
 export const metadata: Metadata = { title: t`Directory` }
 

@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { EquipmentPage } from '../../../../features/equipment/equipment-page.tsx'
+import { EquipmentPage } from '../../../../features/alarms/equipment/equipment-page.tsx'
 
 export const metadata: Metadata = { title: t`Equipment` }
 

@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { ImportPage } from '../../../../features/import/import-page.tsx'
+import { ImportPage } from '../../../../features/messaging/import/import-page.tsx'
 
 export const metadata: Metadata = { title: t`Import` }
 

@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { NodesPage } from '../../../../features/nodes/nodes-page.tsx'
+import { NodesPage } from '../../../../features/cluster/nodes/nodes-page.tsx'
 
 export const metadata: Metadata = { title: t`Nodes` }
 

@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { PresencePage } from '../../../../features/presence/presence-page.tsx'
+import { PresencePage } from '../../../../features/devices/presence/presence-page.tsx'
 
 export const metadata: Metadata = { title: t`Presence` }
 

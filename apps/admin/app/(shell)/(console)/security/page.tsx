@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { SecurityPage } from '../../../../features/security/security-page.tsx'
+import { SecurityPage } from '../../../../features/operations/security/security-page.tsx'
 
 export const metadata: Metadata = { title: t`Security` }
 

@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
-import { SingleSignOnPage } from '../../../../features/single-sign-on/single-sign-on-page.tsx'
+import { SingleSignOnPage } from '../../../../features/identity/single-sign-on/single-sign-on-page.tsx'
 
 export const metadata: Metadata = { title: t`Single sign-on` }
 

@@ -1,0 +1,33 @@
+/** The side panel is part of the address: `?panel=NAME`, and any parameters other than `id`, `seq`, `view` and `report` are the panel's. */
+import { changeQuery } from '../../lib/navigation/page-query.ts'
+import { withoutPanel } from '../../lib/navigation/screens.ts'
+
+/** At this width and below, a panel covers the conversation. The same width is in `frame/layout.module.css`. */
+const coversQuery = '(max-width: 64rem)'
+
+const current = () => new URLSearchParams(window.location.search)
+
+function go(query: URLSearchParams): void {
+  const search = query.size > 0 ? `?${query}` : ''
+  if (search !== window.location.search) changeQuery(`/messages${search}`)
+}
+
+/** Opens a panel of `panels.tsx`, which reads its parameters with `usePageQuery`. */
+export function openPanel(name: string, parameters: Record<string, string> = {}): void {
+  const query = withoutPanel(location.search)
+  for (const [key, value] of Object.entries({ panel: name, ...parameters })) query.set(key, value)
+  go(query)
+}
+
+export const closePanel = (): void => go(withoutPanel(location.search))
+
+/** Shows a message in its channel, or the channel's end. The panel stays open unless it covers the conversation. */
+export function showMessage(channel: string, seq: number | null): void {
+  const query = matchMedia(coversQuery).matches ? withoutPanel(location.search) : current()
+  query.delete('view')
+  query.delete('report')
+  query.set('id', channel)
+  if (seq === null) query.delete('seq')
+  else query.set('seq', String(seq))
+  go(query)
+}

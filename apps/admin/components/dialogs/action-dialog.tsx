@@ -1,0 +1,78 @@
+'use client'
+
+import { Trans } from '@lingui/react/macro'
+import { Button, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { type FormEvent, type ReactNode, useId } from 'react'
+import { BusyButton } from '../busy-button.tsx'
+import { FailureAlert } from '../failures/failure-alert.tsx'
+import { Dialog } from './dialog.tsx'
+
+export interface ActionDialogProps {
+  title: string
+  /** The verb of the action, as on the button that led here. */
+  confirm: string
+  /** Replaces "Cancel" where the action itself cancels something. */
+  dismiss?: string
+  variant?: 'small' | 'medium' | 'large'
+  isDanger?: boolean
+  /** It raises an alarm, so its button is red. */
+  isAlarm?: boolean
+  /** Its text is read out when it opens. */
+  isQuestion?: boolean
+  isReady?: boolean
+  /** Only the button confirms. For a dialog with a search box, where Enter must not. */
+  needsClick?: boolean
+  isPending: boolean
+  error: unknown
+  onSubmit: (event: FormEvent) => void
+  onClose: () => void
+  /** Between the button and the way back. */
+  actions?: ReactNode
+  children: ReactNode
+}
+
+/** A dialog that does one thing. It stays open while that is done, and says beside the button why it failed. */
+export function ActionDialog(props: ActionDialogProps) {
+  const { variant = 'small', isReady = true, needsClick = false, isPending } = props
+  const id = useId()
+  const close = isPending ? () => undefined : props.onClose
+  return (
+    <Dialog
+      variant={variant}
+      isOpen
+      onClose={close}
+      aria-labelledby={`${id}-title`}
+      aria-describedby={props.isQuestion ? `${id}-body` : undefined}
+    >
+      <ModalHeader
+        title={props.title}
+        labelId={`${id}-title`}
+        titleIconVariant={props.isDanger ? 'warning' : undefined}
+      />
+      <ModalBody id={`${id}-body`}>
+        <Form
+          id={`${id}-form`}
+          onSubmit={needsClick ? (event) => event.preventDefault() : props.onSubmit}
+          noValidate
+        >
+          {props.children}
+        </Form>
+      </ModalBody>
+      <ModalFooter className="hf-dialog-footer">
+        <FailureAlert error={props.error} />
+        <BusyButton
+          {...(needsClick ? { onClick: props.onSubmit } : { type: 'submit', form: `${id}-form` })}
+          variant={props.isAlarm ? 'danger' : props.isDanger ? 'warning' : 'primary'}
+          isDisabled={!isReady}
+          isBusy={isPending}
+        >
+          {props.confirm}
+        </BusyButton>
+        {props.actions}
+        <Button variant="link" onClick={close} isDisabled={isPending}>
+          {props.dismiss ?? <Trans>Cancel</Trans>}
+        </Button>
+      </ModalFooter>
+    </Dialog>
+  )
+}

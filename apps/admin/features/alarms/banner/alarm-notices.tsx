@@ -1,0 +1,156 @@
+'use client'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { plural, t } from '@lingui/core/macro'
+import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
+import { type ReactNode, useContext, useEffect, useEffectEvent, useState } from 'react'
+import { useUnloadWarning } from '../../../components/dialogs/unsaved-changes.ts'
+import { paths } from '../../../lib/paths.ts'
+import { messageOf } from '../../../lib/text/error-text.ts'
+import { shorten } from '../../../lib/text/shorten.ts'
+import { useStoreStatus } from '../../../live/offline/use-offline-store.ts'
+import { useLiveOr } from '../../../live/use-messaging.tsx'
+/** The bars for requests for help, and for answers that are unsent or refused. A toast would be hidden by a full-screen alarm. */
+import { useEntryText } from '../../../live/use-server-text.ts'
+import { announceUrgent } from '../../messaging/notifications/system-notifications.ts'
+import { useAlarm } from '../../messaging/notifications/use-alarm.ts'
+import { SoundBlocked } from '../../messaging/urgent/banners.tsx'
+import css from '../../messaging/urgent/urgent.module.css'
+import { useOpen } from '../../messaging/urgent/use-open.ts'
+import { recipientsUrl } from '../card/addresses.ts'
+import { helpText, isolated } from '../card/alarm-state.tsx'
+import { GuardedButton } from '../card/guarded-button.tsx'
+import type { Alarm } from '../store/alarm.ts'
+import type { AlarmsState, Refusal } from '../store/alarm-store.ts'
+import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
+import { originText } from './use-alarm-rings.ts'
+
+/** A connected node normally confirms an answer within this time. */
+const confirmMs = 1_000
+const quotedCharacters = 60
+
+const hasAskedForHelp = ({ needsHelp, closed, unsent }: Alarm) =>
+  needsHelp && closed === null && unsent === null
+
+export const hasNotices = ({ all, helpNotice, unsent, refusal }: AlarmsState): boolean =>
+  helpNotice !== undefined || unsent.length > 0 || refusal !== null || all.some(hasAskedForHelp)
+
+export function AlarmNotices({ reveal }: { reveal: () => void }) {
+  const { all, helpNotice, unsent, refusal } = useAlarms((state) => state)
+  return (
+    <>
+      {helpNotice && <HelpRequests alarm={helpNotice} reveal={reveal} />}
+      {refusal && <Refused refusal={refusal} />}
+      {unsent.length > 0 && <Unsent count={unsent.length} hasHelp={unsent.includes('help')} />}
+      {all.some(hasAskedForHelp) && <OwnRequest reveal={reveal} />}
+    </>
+  )
+}
+
+export function Notice({
+  title,
+  isUrgent,
+  actions,
+  children,
+}: {
+  title: string
+  isUrgent?: boolean
+  actions?: ReactNode
+  children: ReactNode
+}) {
+  return (
+    <div role="alert" className={`${css.banner} ${css.notice}`} data-tone={isUrgent ? 'urgent' : 'notice'}>
+      <ExclamationTriangleIcon className={css.icon} />
+      <div className={css.text}>
+        <strong>{title}</strong>
+        <div className={css.detail}>{children}</div>
+      </div>
+      {actions && <div className={css.actions}>{actions}</div>}
+    </div>
+  )
+}
+
+/** Rings until the sender or manager opens the board or dismisses it. */
+function HelpRequests({ alarm, reveal }: { alarm: Alarm; reveal: () => void }) {
+  const store = useContext(AlarmsContext)
+  const open = useOpen()
+  const total = useAlarms(({ all }) => all.reduce((sum, each) => sum + each.newHelpRequests, 0))
+  const ringKey = `help ${alarm.key} ${alarm.helpRequests} ${total}`
+  const isSoundBlocked = useAlarm(ringKey)
+  const [title, url] = [helpText(alarm.helpRequests ?? 0), recipientsUrl(alarm)]
+  const dismiss = () => store?.perform({ kind: 'dismiss-help', key: alarm.key })
+  const text = useEntryText(alarm.text, alarm)
+  const onOpen = () => {
+    reveal()
+    open(url, dismiss)
+  }
+  const notify = useEffectEvent(() =>
+    announceUrgent({ title, text: originText(alarm), tag: 'help', url, onOpen }),
+  )
+  // biome-ignore lint/correctness/useExhaustiveDependencies: once for each request
+  useEffect(() => void notify(), [ringKey])
+  const actions = (
+    <>
+      <button type="button" data-kind="primary" onClick={onOpen}>{t`Show names`}</button>
+      <GuardedButton key={ringKey} onClick={dismiss}>{t`Dismiss`}</GuardedButton>
+    </>
+  )
+  return (
+    <Notice isUrgent title={title} actions={actions}>
+      <bdi>{shorten(text, quotedCharacters, 1)}</bdi>
+      {isSoundBlocked && <SoundBlocked />}
+    </Notice>
+  )
+}
+
+function Refused({ refusal: { key, error } }: { refusal: Refusal }) {
+  const store = useContext(AlarmsContext)
+  const asksAgain = useAlarms(({ waiting }) => waiting.some((alarm) => alarm.key === key))
+  const dismiss = (
+    <button type="button" onClick={() => store?.perform({ kind: 'dismiss-refusal' })}>{t`Dismiss`}</button>
+  )
+  return (
+    <Notice title={t`Your answer was not recorded`} actions={dismiss}>
+      {asksAgain && error instanceof HoldfastError && error.code === 'conflict'
+        ? t`The alarm has changed. Read it and answer again.`
+        : messageOf(error)}
+    </Notice>
+  )
+}
+
+function Unsent({ count, hasHelp }: { count: number; hasHelp: boolean }) {
+  const isConnected = useLiveOr(false, ({ link }) => link.state === 'live')
+  useUnloadWarning(useStoreStatus() !== 'on')
+  const [isLate, setLate] = useState(false)
+  useEffect(() => {
+    const timer = setTimeout(setLate, confirmMs, true)
+    return () => clearTimeout(timer)
+  }, [])
+  if (isConnected && !isLate) return null
+  return (
+    <Notice title={plural(count, { one: '# answer not sent yet', other: '# answers not sent yet' })}>
+      {hasHelp && `${t`Call for help in another way if you can.`} `}
+      {t`Keep Holdfast open. It retries automatically.`}
+    </Notice>
+  )
+}
+
+function OwnRequest({ reveal }: { reveal: () => void }) {
+  const open = useOpen()
+  const isOutage = useLiveOr(false, ({ home }) => home?.isConnected === false)
+  const taker = useAlarms(({ all }) => all.find(hasAskedForHelp)?.helpTakenBy)
+  const change = () => {
+    reveal()
+    open(paths.alarms())
+  }
+  return (
+    <Notice
+      title={t`You asked for help`}
+      actions={<button type="button" onClick={change}>{t`Change answer`}</button>}
+    >
+      {taker !== undefined && `${t`${{ name: isolated(taker) }} has taken your request.`} `}
+      {isOutage && taker === undefined
+        ? t`The link to the core is down. Your request may have reached only this site.`
+        : t`Send a message with your location.`}
+    </Notice>
+  )
+}

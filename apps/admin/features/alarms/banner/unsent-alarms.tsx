@@ -1,0 +1,85 @@
+'use client'
+/** The bars for the user's own alarms and urgent messages that are unsent or refused. */
+import { isTimeCritical } from '@holdfast/api/client/text-first'
+import { plural, t } from '@lingui/core/macro'
+import { useEffect, useState } from 'react'
+import { paths } from '../../../lib/paths.ts'
+import type { SendRow } from '../../../live/offline/stored-outbox.ts'
+import { useLiveOr, useMessaging } from '../../../live/use-messaging.tsx'
+import { usePlainText } from '../../messaging/rich-text/use-tree.ts'
+import { useOpen } from '../../messaging/urgent/use-open.ts'
+import { GuardedButton } from '../card/guarded-button.tsx'
+import { Notice } from './alarm-notices.tsx'
+import css from './unsent-alarms.module.css'
+
+/** A connected node normally stores a message within this time. */
+const graceMs = 2_000
+
+const isRefused = ({ send }: SendRow) => send.failure !== null
+
+/** The messages that need a bar, oldest first. One that an edge node has queued already rings at its site. */
+export function useUnsentAlarms(): SendRow[] {
+  const sends = useLiveOr(null, (state) => state.sends)
+  const isConnected = useLiveOr(false, ({ link }) => link.state === 'live')
+  const unsent = [...(sends ?? [])]
+    .flatMap(([channel, pending]) => pending.map((send) => ({ channel, send })))
+    .filter((row) => isTimeCritical(row.send) && (isRefused(row) || !row.send.isKept))
+    .sort((a, b) => a.send.at - b.send.at)
+  const oldestId = unsent.find((row) => !isRefused(row))?.send.id
+  const [lateId, setLateId] = useState<string>()
+  useEffect(() => {
+    const timer = setTimeout(setLateId, graceMs, oldestId)
+    return () => clearTimeout(timer)
+  }, [oldestId])
+  return isConnected && lateId !== oldestId ? unsent.filter(isRefused) : unsent
+}
+
+/** Shows 1 refusal at a time: dismissing it shows the next. */
+export function UnsentAlarms({ unsent, reveal }: { unsent: readonly SendRow[]; reveal: () => void }) {
+  const refused = unsent.find(isRefused)
+  const waiting = unsent.filter((row) => !isRefused(row))
+  const alarms = waiting.filter(({ send }) => send.ack).length
+  const messages = waiting.length - alarms
+  const titles = [
+    alarms > 0 && plural(alarms, { one: '# alarm not sent yet', other: '# alarms not sent yet' }),
+    messages > 0 &&
+      plural(messages, { one: '# urgent message not sent yet', other: '# urgent messages not sent yet' }),
+  ]
+  return (
+    <>
+      {refused && <Refused key={refused.send.id} {...refused} reveal={reveal} />}
+      {waiting.length > 0 && (
+        <Notice title={titles.filter(Boolean).join(' · ')}>
+          {t`Call for help in another way if you can.`} {t`Keep Holdfast open. It retries automatically.`}
+        </Notice>
+      )}
+    </>
+  )
+}
+
+/** Shows the whole text, because a user who was removed from the channel can read it nowhere else. */
+function Refused({ channel, send, reveal }: SendRow & { reveal: () => void }) {
+  const messaging = useMessaging()
+  const open = useOpen()
+  const isMember = useLiveOr(false, ({ channels }) => channels.has(channel))
+  const text = usePlainText({ body: send.body, data: send.format && { format: send.format } })
+  const actions = (
+    <>
+      {isMember && (
+        <button type="button" data-kind="primary" onClick={() => open(paths.messages(channel), reveal)}>
+          {t`Open message`}
+        </button>
+      )}
+      <GuardedButton onClick={() => messaging.cancel(channel, send.id)}>{t`Dismiss`}</GuardedButton>
+    </>
+  )
+  return (
+    <Notice isUrgent title={send.ack ? t`Alarm not sent` : t`Urgent message not sent`} actions={actions}>
+      <p>{send.failure}</p>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a long text */}
+      <blockquote className={css.text} tabIndex={0}>
+        “{text}”
+      </blockquote>
+    </Notice>
+  )
+}

@@ -1,0 +1,58 @@
+'use client'
+import { useContext, useState, useSyncExternalStore } from 'react'
+import { useOverlay } from '../../../components/dialogs/overlays.ts'
+import { usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { isRollCall } from '../store/alarm.ts'
+import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
+
+/** A phone in either orientation. */
+const phoneQuery = '(max-width: 48rem), (max-height: 30rem)'
+
+function subscribe(listener: () => void): () => void {
+  const query = matchMedia(phoneQuery)
+  query.addEventListener('change', listener)
+  return () => query.removeEventListener('change', listener)
+}
+
+export interface BannerSize {
+  size: 'none' | 'bar' | 'banner' | 'full-screen'
+  expand(): void
+  silence(): void
+  /** Makes room for the page. On a phone, that starts a silence. */
+  reveal(): void
+}
+
+export function useBannerSize(): BannerSize {
+  const store = useContext(AlarmsContext)
+  const { waiting, isMinimized } = useAlarms((state) => state)
+  const isPhone = useSyncExternalStore(
+    subscribe,
+    () => matchMedia(phoneQuery).matches,
+    () => false,
+  )
+  const query = usePageQuery()
+  // The Alarms page shows the same texts, and must stay usable during a storm.
+  const isListed =
+    query.get('view') === 'alarms' &&
+    !query.has('panel') &&
+    !query.has('report') &&
+    waiting.length > 1 &&
+    !waiting.some(isRollCall)
+  const prefersBar = waiting.length > 0 && (isListed || (isPhone && isMinimized))
+  const [isExpanded, setExpanded] = useState(false)
+  if (isExpanded && !prefersBar) setExpanded(false)
+  const fullSize = isPhone ? 'full-screen' : 'banner'
+  const size = waiting.length === 0 ? 'none' : prefersBar && !isExpanded ? 'bar' : fullSize
+  const silence = () => {
+    setExpanded(false)
+    store?.perform({ kind: 'silence' })
+  }
+  // Only a button in the banner uncovers the page. A click on a notification must not.
+  useOverlay(size === 'full-screen')
+  return {
+    size,
+    silence,
+    expand: () => setExpanded(true),
+    reveal: size === 'full-screen' ? silence : () => setExpanded(false),
+  }
+}

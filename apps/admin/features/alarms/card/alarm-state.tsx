@@ -1,0 +1,129 @@
+'use client'
+import { stateOfView } from '@holdfast/api/contract/alarm-state'
+import { plural, t } from '@lingui/core/macro'
+import type { ReactNode } from 'react'
+import { Tag } from '../../../components/chat/tag.tsx'
+import { useNow } from '../../../components/hooks/use-now.ts'
+import { nodeNow } from '../../../lib/clock.ts'
+import { formatDateTime, formatDuration, formatList, formatNumber, formatTime } from '../../../lib/format.ts'
+import { dayKey } from '../../messaging/messages/timeline.ts'
+import { type Alarm, isOpen, isRevised, isRollCall } from '../store/alarm.ts'
+import { useSilences } from '../store/use-silences.ts'
+import css from './alarms.module.css'
+import { answerLabel } from './answer-buttons.tsx'
+
+/** The time of day, with the date unless it is today. */
+export const shortTime = (at: number): string =>
+  dayKey(at) === dayKey(nodeNow()) ? formatTime(at) : formatDateTime(at)
+
+/** Isolates a name, which may be written in the other direction. */
+export const isolated = (name: string) => `\u2068${name}\u2069`
+
+export const groupedText = (count: number): string =>
+  plural(count, { one: '# more message grouped', other: '# more messages grouped' })
+
+export const helpText = (count: number): string =>
+  plural(count, { one: '# person needs help', other: '# people need help' })
+
+/** The reason why a revised alarm asks again. */
+export const revisionText = ({ reopened }: Alarm): string => (reopened ? t`Not cleared` : t`Alarm updated`)
+
+/** The role `timer` keeps screen readers from announcing every tick. */
+export function Countdown({ alarm }: { alarm: Alarm }) {
+  useNow()
+  const leftMs = alarm.dueAt - performance.now()
+  // Rounded up, so that a deadline of 10 min starts at 10 min.
+  const unitMs = leftMs > 60_000 ? 60_000 : 1_000
+  return (
+    <span role="timer" data-overdue={leftMs <= 0}>
+      {leftMs > 0
+        ? t`Due in ${{ duration: formatDuration(Math.ceil(leftMs / unitMs) * unitMs) }}`
+        : t`Overdue`}
+    </span>
+  )
+}
+
+function headline(alarm: Alarm): string {
+  const { closed, ack, takenBy } = alarm
+  if (closed === null && isRollCall(alarm)) return t`Roll call`
+  if (closed === null)
+    return ack.from === 'all' ? t`Waiting for everyone to acknowledge` : t`Waiting for anyone to acknowledge`
+  const time = shortTime(closed.at)
+  switch (closed.reason) {
+    case 'acknowledged': {
+      const by = takenBy ?? closed.by
+      if (ack.from === 'all' || by === null) return t`Acknowledged at ${time}`
+      return takenText(by)
+    }
+    case 'all-clear':
+      return t`All-clear at ${time}`
+    case 'cancelled':
+      return closed.by
+        ? t`Cancelled by ${{ name: isolated(closed.by.displayName) }} at ${time}`
+        : t`Cancelled at ${time}`
+    case 'expired':
+      return t`Expired at ${time}`
+  }
+}
+
+const takenText = ({ displayName, at }: NonNullable<Alarm['takenBy']>) =>
+  t`Taken by ${{ name: isolated(displayName) }} at ${{ time: shortTime(at) }}`
+
+function OwnAnswer({ alarm }: { alarm: Alarm }) {
+  if (alarm.unsent !== null) return <b>{t`Not sent yet: ${{ answer: answerLabel(alarm, alarm.unsent) }}`}</b>
+  if (alarm.needsHelp) return <b>{t`You asked for help`}</b>
+  if (alarm.mine !== 'acknowledged') return null
+  return <span>{isRollCall(alarm) ? t`You reported that you are safe` : t`You acknowledged`}</span>
+}
+
+function SilencedTag({ channel, until }: { channel: string; until: number }) {
+  const isShelved = useSilences().some(
+    (each) => each.shelved && each.channel === channel && each.until === until,
+  )
+  const time = shortTime(until)
+  return <Tag>{isShelved ? t`Shelved until ${time}` : t`Maintenance until ${time}`}</Tag>
+}
+
+/** Only the sender and managers receive live counts, so only they see them. */
+export function AlarmState({ alarm, origin }: { alarm: Alarm; origin: ReactNode }) {
+  const { closed, ack, step, grouped, takenBy, clearedAt, canManage, helpRequests = 0 } = alarm
+  const { onDuty, silencedUntil, reopensAt } = alarm
+  const [count, total] = [formatNumber(alarm.acknowledged), formatNumber(alarm.recipients)]
+  const state = stateOfView(alarm)
+  const hasDeadline = state === 'ringing' && silencedUntil === undefined
+  const isClosedByAllClear = closed?.reason === 'all-clear'
+  return (
+    <div className={css.facts}>
+      <strong>{headline(alarm)}</strong>
+      {state === 'cleared' && !alarm.summary && (
+        <Tag>{t({ message: 'Cleared', context: 'alarm state' })}</Tag>
+      )}
+      {state === 'taken' && <Tag tone="warning">{t`Still active`}</Tag>}
+      {state === 'ringing' && isRevised(alarm) && <b>{revisionText(alarm)}</b>}
+      {hasDeadline && <Countdown alarm={alarm} />}
+      {hasDeadline && onDuty && <span>{t`Rings first: ${{ names: formatList(onDuty.map(isolated)) }}`}</span>}
+      {isOpen(alarm) && silencedUntil !== undefined && (
+        <SilencedTag channel={alarm.channel} until={silencedUntil} />
+      )}
+      {reopensAt !== undefined && (
+        <span>{t`Rings again at ${{ time: shortTime(reopensAt) }} unless cleared`}</span>
+      )}
+      {isClosedByAllClear && ack.from === 'any' && (takenBy || !alarm.reopened) && (
+        <span>{takenBy ? takenText(takenBy) : t`Not acknowledged`}</span>
+      )}
+      {!isClosedByAllClear && clearedAt !== undefined && (
+        <span>{t`All-clear at ${{ time: shortTime(clearedAt) }}`}</span>
+      )}
+      {canManage && helpRequests > 0 && <b>{helpText(helpRequests)}</b>}
+      {canManage && ack.from === 'all' && (
+        <span>
+          {isRollCall(alarm) ? t`${count} of ${total} answered` : t`${count} of ${total} acknowledged`}
+        </span>
+      )}
+      <OwnAnswer alarm={alarm} />
+      {step > 0 && <span>{t`Escalation step ${step}`}</span>}
+      {grouped > 0 && <span>{groupedText(grouped)}</span>}
+      {origin}
+    </div>
+  )
+}

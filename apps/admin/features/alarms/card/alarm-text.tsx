@@ -1,0 +1,20 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import { EntryText } from '../../../live/use-server-text.ts'
+import type { Alarm } from '../store/alarm.ts'
+import css from './alarms.module.css'
+import { Attachments } from './attachments.tsx'
+
+/** The whole text, and its files. Each line has its own direction. */
+export const AlarmText = ({ alarm }: { alarm: Alarm }) => (
+  <>
+    <p className={css.text} dir="auto">
+      {alarm.text ? (
+        <EntryText text={alarm.text} of={alarm} />
+      ) : (
+        <i>{t`This message is no longer available.`}</i>
+      )}
+    </p>
+    <Attachments alarm={alarm} />
+  </>
+)

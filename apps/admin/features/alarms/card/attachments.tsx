@@ -1,0 +1,25 @@
+'use client'
+import { fileNames } from '@holdfast/api/contract/file-name'
+import { lazy, Suspense } from 'react'
+import type { Alarm } from '../store/alarm.ts'
+
+/** The console's pages load the file components only for an alarm that has files. Without a connection, the names remain. */
+const AlarmFiles = lazy(() =>
+  import('./alarm-files.tsx').then(
+    (module) => ({ default: module.AlarmFiles }),
+    () => ({ default: Names }),
+  ),
+)
+
+const Names = ({ files }: { files: readonly NonNullable<Alarm['files']>[number][] }) => (
+  <p dir="auto">📎 {fileNames(files)}</p>
+)
+
+export function Attachments({ alarm: { files } }: { alarm: Alarm }) {
+  if (files === undefined) return null
+  return (
+    <Suspense fallback={<Names files={files} />}>
+      <AlarmFiles files={files} />
+    </Suspense>
+  )
+}

@@ -1,0 +1,108 @@
+'use client'
+import type { Entry } from '@holdfast/api/contract/frames'
+import { t } from '@lingui/core/macro'
+import { useContext, useEffect } from 'react'
+import { Tag } from '../../../components/chat/tag.tsx'
+import { useMessaging } from '../../../live/use-messaging.tsx'
+import { useSpokenText } from '../../messaging/rich-text/use-tree.ts'
+import { type AlarmMessage, isOpen, isRevised } from '../store/alarm.ts'
+import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
+import { showRecipients } from './addresses.ts'
+import { AlarmCard } from './alarm-card.tsx'
+import { AlarmText } from './alarm-text.tsx'
+import css from './alarms.module.css'
+
+interface MessageAlarmProps {
+  entry: AlarmMessage & Pick<Entry, 'body' | 'data'>
+  tabIndex: number
+}
+
+/** Below a stored or queued message: the alarm that it opened or joined, and its all-clear and maintenance labels. */
+export function MessageAlarm(props: MessageAlarmProps) {
+  const { data } = props.entry
+  return (
+    <>
+      {data?.silenced && <Note>{t`Sent during maintenance`}</Note>}
+      {data?.allClear ? (
+        <Note>{data.stillActive ? t`This all-clear did not end the fault` : t`All-clear`}</Note>
+      ) : (
+        data?.ack && <LiveAlarm {...props} />
+      )}
+    </>
+  )
+}
+
+export const AckRequested = () => <Note>{t`Acknowledgement requested`}</Note>
+
+const Note = ({ children }: { children: string }) => (
+  <p className={css.note}>
+    <Tag>{children}</Tag>
+  </p>
+)
+
+function LiveAlarm({ entry, tabIndex }: MessageAlarmProps) {
+  const store = useContext(AlarmsContext)
+  const messaging = useMessaging()
+  const connects = useAlarms((state) => state.connects)
+  const text = useSpokenText(entry)
+  const alarm = useAlarms(({ all }) => {
+    const own = store?.of(entry)
+    if (own !== undefined || entry.seq !== undefined) return own
+    // A queued message cannot be looked up. It has joined the sender's alarm with the same key or text.
+    const { conversations, waiting } = messaging.state
+    const messages = [
+      ...(conversations.get(entry.channel)?.entries ?? []),
+      ...(waiting.get(entry.channel) ?? []),
+    ]
+    const earlier = messages.slice(
+      0,
+      Math.max(
+        0,
+        messages.findLastIndex(({ id }) => id === entry.id),
+      ),
+    )
+    const key = entry.data?.alarmKey
+    const groups = all.filter(({ channel, from }) => channel === entry.channel && from === entry.from)
+    const hasKey = ({ id }: AlarmMessage) =>
+      earlier.some((each) => each.id === id && each.data?.alarmKey === key)
+    return (
+      groups.find(({ revision }) => revision === entry.id) ??
+      (key === undefined ? undefined : groups.find(hasKey)) ??
+      // A core without revisions also groups different texts.
+      groups.find((each) => each.grouped > 0 && (each.text === text || each.revision === undefined))
+    )
+  })
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the alarm may have closed before a connect
+  useEffect(() => store?.lookUp(entry), [store, entry, connects])
+  if (alarm === undefined)
+    return connects === 0 ? (
+      <Note>{t`Alarm; its state is unknown without a connection`}</Note>
+    ) : (
+      <AckRequested />
+    )
+  const step = entry.data?.escalates?.step
+  const isOutdated = text === null ? isRevised(alarm) : text.trim() !== alarm.text.trim()
+  const currentText = isOutdated && (alarm.text !== '' || isOpen(alarm)) && (
+    <div className={css.current}>
+      <small>{t`Current text of this alarm`}</small>
+      <AlarmText alarm={alarm} />
+    </div>
+  )
+  return (
+    <>
+      {step !== undefined && <Note>{t`Escalation step ${step}`}</Note>}
+      {alarm.id !== entry.id && (
+        <Note>
+          {entry.data?.repeats ? t`Repeat of an acknowledged alarm` : t`Grouped with an earlier alarm`}
+        </Note>
+      )}
+      <AlarmCard alarm={alarm} text={currentText} tabIndex={tabIndex}>
+        {alarm.canManage && (
+          <button type="button" tabIndex={tabIndex} onClick={() => showRecipients(alarm)}>
+            {t`Recipients`}
+          </button>
+        )}
+      </AlarmCard>
+    </>
+  )
+}

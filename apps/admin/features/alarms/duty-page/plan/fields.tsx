@@ -1,0 +1,130 @@
+'use client'
+import type { DutyPerson, DutyRoleView } from '@holdfast/api/contract/duty'
+import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import { foldText } from '@holdfast/api/contract/name-match'
+import { t } from '@lingui/core/macro'
+import { TextInput } from '@patternfly/react-core'
+import { ArrowUpIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-up-icon'
+import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import * as z from 'zod'
+import { IconButton } from '../../../../components/chat/icon-button.tsx'
+import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
+import { CustomField, type FieldProps } from '../../../../components/forms/custom-field.tsx'
+import { trpc } from '../../../../lib/api.ts'
+import css from '../../duty/duty.module.css'
+import { personName } from '../../duty/duty-text.ts'
+
+const shownMembers = 8
+
+export const peopleSchema = z
+  .array(z.custom<DutyPerson>())
+  .min(1, t`Choose at least 1 person.`)
+  .max(dutyLimits.people)
+
+export function TimeField({
+  type,
+  ...props
+}: FieldProps<string> & { type: 'time' | 'date' | 'datetime-local' }) {
+  return (
+    <CustomField {...props}>
+      {({ control, value, onChange }) => (
+        <TextInput {...control} type={type} value={value} onChange={(_event, text) => onChange(text)} />
+      )}
+    </CustomField>
+  )
+}
+
+interface PeopleFieldProps extends FieldProps<DutyPerson[]> {
+  role: DutyRoleView
+  /** Makes the list ordered, and describes each place. */
+  turnText?: ((index: number) => string) | undefined
+}
+
+/** Members of the role's channel. In the search box, Enter adds the first match. */
+export function PeopleField({ role, turnText, ...props }: PeopleFieldProps) {
+  const { data, error } = useQuery(trpc.channels.get.queryOptions({ id: role.channel?.id ?? '' }))
+  const [text, setText] = useState('')
+  const wanted = foldText(text.trim())
+  const members = (data?.members ?? []).filter(
+    (each) =>
+      !each.isProgram && !each.isSuspended && foldText(`${each.displayName} ${each.name}`).includes(wanted),
+  )
+  return (
+    <CustomField {...props}>
+      {({ control, value, onChange }) => {
+        const matches = members
+          .filter(({ id }) => !value.some((each) => each.id === id))
+          .slice(0, shownMembers)
+        const add = ({ id, name, displayName }: DutyPerson) => {
+          onChange([...value, { id, name, displayName }])
+          setText('')
+        }
+        return (
+          <>
+            <Chosen people={value} turnText={turnText} onChange={onChange} />
+            <TextInput
+              {...control}
+              type="search"
+              autoComplete="off"
+              placeholder={t`Search members`}
+              value={text}
+              onChange={(_event, typed) => setText(typed)}
+              onKeyDown={(event) => {
+                if (event.key !== 'Enter') return
+                event.preventDefault()
+                if (wanted !== '' && matches[0]) add(matches[0])
+              }}
+            />
+            <div className={css.matches}>
+              {matches.map((person) => (
+                <button
+                  key={person.id}
+                  type="button"
+                  title={`@${person.name}`}
+                  aria-label={t`Add ${{ name: person.displayName }}`}
+                  onClick={() => add(person)}
+                >
+                  + <bdi>{person.displayName}</bdi>
+                </button>
+              ))}
+              {data && members.length === 0 && t`No member of the role’s channel matches.`}
+            </div>
+            <FailureAlert error={error} />
+          </>
+        )
+      }}
+    </CustomField>
+  )
+}
+
+function Chosen({
+  people,
+  turnText,
+  onChange,
+}: Pick<PeopleFieldProps, 'turnText'> & { people: DutyPerson[]; onChange: (people: DutyPerson[]) => void }) {
+  return (
+    <ol>
+      {[...people.entries()].map(([index, person]) => {
+        const [name, others] = [person.displayName, people.toSpliced(index, 1)]
+        return (
+          <li key={index} className={css.chosen}>
+            <span>
+              {turnText && `${index + 1}. `}
+              {personName(person)} <small className={css.subtle}>{turnText?.(index)}</small>
+            </span>
+            {turnText && index > 0 && (
+              <IconButton
+                icon={<ArrowUpIcon />}
+                label={t`Move ${name} up`}
+                onClick={() => onChange(others.toSpliced(index - 1, 0, person))}
+              />
+            )}
+            <IconButton icon={<TimesIcon />} label={t`Remove ${name}`} onClick={() => onChange(others)} />
+          </li>
+        )
+      })}
+    </ol>
+  )
+}

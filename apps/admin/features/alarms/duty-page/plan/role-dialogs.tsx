@@ -1,0 +1,91 @@
+'use client'
+import { type DutyCalendar, dutyCreate } from '@holdfast/api/contract/duty'
+import { t } from '@lingui/core/macro'
+import * as z from 'zod'
+import { CheckboxField, SelectField } from '../../../../components/forms/choice-field.tsx'
+import { FormDialog } from '../../../../components/forms/form-dialog.tsx'
+import { TextField } from '../../../../components/forms/text-field.tsx'
+import { useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
+import { api } from '../../../../lib/api.ts'
+import { changeQuery } from '../../../../lib/navigation/page-query.ts'
+import { paths } from '../../../../lib/paths.ts'
+import { useLive } from '../../../../live/use-messaging.tsx'
+import { reloadDuty } from '../../duty/use-duty-roles.ts'
+import { browserTimeZone } from '../../duty/zoned-time.ts'
+
+const editSchema = dutyCreate.pick({ name: true, timeZone: true })
+const createSchema = editSchema.extend({
+  channel: z.string().min(1, t`Choose a channel.`),
+  ringFirst: z.boolean(),
+})
+
+const zoneOptions = (current: string) =>
+  [...new Set([current, 'UTC', ...Intl.supportedValuesOf('timeZone')])]
+    .sort()
+    .map((value) => ({ value, label: value }))
+
+export function CreateDialog({ onClose }: { onClose: () => void }) {
+  const channels = [...useLive((state) => state.channels).values()]
+    .filter(({ kind, archived }) => kind !== 'direct' && !archived)
+    .map(({ id, name }) => ({ value: id, label: name ?? id }))
+    .sort((a, b) => a.label.localeCompare(b.label))
+  const form = useSchemaForm({
+    schema: createSchema,
+    values: { name: '', channel: '', timeZone: browserTimeZone(), ringFirst: true },
+    refusals: { 'name-taken': 'name', forbidden: 'channel' },
+    send: async (role) => {
+      const { id } = await api.duty.create.mutate(role)
+      await reloadDuty()
+      onClose()
+      changeQuery(paths.duty(id))
+      return undefined
+    },
+  })
+  return (
+    <FormDialog form={form} title={t`Create duty role`} confirm={t`Create`} onClose={onClose}>
+      <TextField field={form.field('name')} label={t`Name`} placeholder={t`Duty electrician`} autoFocus />
+      <SelectField
+        field={form.field('channel')}
+        label={t`Channel`}
+        help={t`You must be one of its managers. Its members can hold the role.`}
+        options={[{ value: '', label: '' }, ...channels]}
+      />
+      <SelectField
+        field={form.field('timeZone')}
+        label={t`Time zone`}
+        options={zoneOptions(browserTimeZone())}
+      />
+      <CheckboxField field={form.field('ringFirst')} label={t`The channel’s alarms ring the holder first`} />
+    </FormDialog>
+  )
+}
+
+export function EditDialog({
+  calendar: { role, version },
+  onClose,
+}: {
+  calendar: DutyCalendar
+  onClose: () => void
+}) {
+  const form = useSchemaForm({
+    schema: editSchema,
+    values: { name: role.name, timeZone: role.timeZone },
+    refusals: { 'name-taken': 'name' },
+    send: async (change) => {
+      await api.duty.update.mutate({ role: role.id, version, ...change }).finally(reloadDuty)
+      onClose()
+      return undefined
+    },
+  })
+  return (
+    <FormDialog form={form} title={t`Edit role`} confirm={t`Save`} onClose={onClose}>
+      <TextField field={form.field('name')} label={t`Name`} autoFocus />
+      <SelectField
+        field={form.field('timeZone')}
+        label={t`Time zone`}
+        help={t`Shifts keep their times of day in the new zone.`}
+        options={zoneOptions(role.timeZone)}
+      />
+    </FormDialog>
+  )
+}

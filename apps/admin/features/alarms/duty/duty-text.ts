@@ -1,0 +1,49 @@
+import type { DutyPerson, DutyRoleView, DutySource, DutyWarning } from '@holdfast/api/contract/duty'
+import { t } from '@lingui/core/macro'
+import { nodeNow } from '../../../lib/clock.ts'
+import { formatList } from '../../../lib/format.ts'
+import { isolated } from '../card/alarm-state.tsx'
+import { localDate, zonedDateTime, zonedTime } from './zoned-time.ts'
+
+export const sourceTitles: Record<DutySource, string> = {
+  plan: t`Planned`,
+  override: t`Override`,
+  taken: t`Taken`,
+}
+
+export function personName({ displayName, isUnavailable }: DutyPerson): string {
+  const name = isolated(displayName)
+  return isUnavailable ? t`${name} (unavailable)` : name
+}
+
+export const holderNames = (people: readonly DutyPerson[]): string =>
+  people.length === 0 ? t`Nobody on duty` : formatList(people.map(personName))
+
+/** The time of day, with the date unless it is today. */
+export const momentText = (at: number, timeZone?: string): string =>
+  (localDate(at, timeZone) === localDate(nodeNow(), timeZone) ? zonedTime : zonedDateTime)(at, timeZone)
+
+export function untilText({ until, source, holders }: DutyRoleView, timeZone?: string): string {
+  if (holders.length === 0) return ''
+  if (until !== null) return t`until ${{ time: momentText(until, timeZone) }}`
+  return source === 'taken' ? t`until released` : ''
+}
+
+export const nextText = ({ next }: DutyRoleView, timeZone?: string): string =>
+  next === null
+    ? t`No handover planned`
+    : t`Next: ${{ names: holderNames(next.people) }} from ${{ time: momentText(next.from, timeZone) }}`
+
+export function warningText(warning: DutyWarning, timeZone?: string): string {
+  if (warning.kind === 'clock')
+    return t`The node’s clock may be wrong. Alarms ignore the plan and ring the whole channel, unless the role is taken.`
+  const from = momentText(warning.from ?? 0, timeZone)
+  if (warning.kind === 'gap')
+    return warning.until === null
+      ? t`Gap in the plan from ${from}.`
+      : t`Gap in the plan from ${from} to ${{ until: momentText(warning.until, timeZone) }}.`
+  const name = personName(warning.person)
+  return warning.from === null
+    ? t`${name} cannot be rung: no phone or chat is connected.`
+    : t`${name} is on duty from ${from}, but no phone or chat is connected.`
+}

@@ -1,0 +1,50 @@
+'use client'
+/** The parts of this folder that are in the chat's first load. */
+import { t } from '@lingui/core/macro'
+import { UserClockIcon } from '@patternfly/react-icons/dist/esm/icons/user-clock-icon'
+import { lazy } from 'react'
+import { SidebarLink } from '../../../components/chat/sidebar-link.tsx'
+import { OnDemand } from '../../../components/failures/on-demand.tsx'
+import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { paths } from '../../../lib/paths.ts'
+import { useSilences } from '../store/use-silences.ts'
+import { servesChannel } from './roles.ts'
+import { useDutyRoles } from './use-duty-roles.ts'
+
+const loadBar = () => import('./channel-bar.tsx')
+const ChannelBar = lazy(async () => ({ default: (await loadBar()).ChannelBar }))
+const RingsFirstLine = lazy(async () => ({ default: (await loadBar()).RingsFirstLine }))
+
+export function DutyLink() {
+  return (
+    <SidebarLink
+      icon={<UserClockIcon />}
+      isCurrent={usePageQuery().get('view') === 'duty'}
+      onClick={() => changeQuery(paths.duty())}
+    >{t`On duty`}</SidebarLink>
+  )
+}
+
+/** Below a channel's header: its duty roles and maintenance, if it has any. */
+export function ChannelStatus({ channel }: { channel: string }) {
+  const { roles: all, error } = useDutyRoles()
+  const roles = all.filter((role) => servesChannel(role, channel))
+  const silences = useSilences().filter((silence) => silence.channel === channel)
+  if (roles.length + silences.length === 0) return null
+  return (
+    <OnDemand>
+      <ChannelBar roles={roles} silences={silences} isOutdated={error !== null} />
+    </OnDemand>
+  )
+}
+
+/** For the sender of an alarm for Anyone. */
+export function RingsFirst({ channel }: { channel: string }) {
+  const roles = useDutyRoles({ isLive: true }).roles.filter((role) => role.ringsFirstIn.includes(channel))
+  if (roles.length === 0) return null
+  return (
+    <OnDemand>
+      <RingsFirstLine channel={channel} roles={roles} />
+    </OnDemand>
+  )
+}

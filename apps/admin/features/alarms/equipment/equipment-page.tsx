@@ -1,0 +1,87 @@
+'use client'
+
+import { t } from '@lingui/core/macro'
+import { Alert, Button, Card, CardBody, CardTitle, PageSection, Stack } from '@patternfly/react-core'
+import { useState } from 'react'
+import { Facts } from '../../../components/details/facts.tsx'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { Link } from '../../../components/link.tsx'
+import { PageHeader } from '../../../components/page/page-header.tsx'
+import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
+import { paths } from '../../../lib/paths.ts'
+import { useAllowed } from '../../../session/use-session.ts'
+import { inputTitles } from '../inputs/input-text.ts'
+import { ConnectFlow } from './connect/connect-flow.tsx'
+import { ProgramList } from './program-list.tsx'
+import { RefusedSenders } from './senders/refused-senders.tsx'
+import { SourcePage } from './source/source-page.tsx'
+import { useInputs } from './use-inputs.ts'
+
+export function EquipmentPage() {
+  const [id] = useSelectedId()
+  return id === null ? <AllEquipment /> : <SourcePage key={id} id={id} />
+}
+
+function AllEquipment() {
+  const may = useAllowed()
+  const [isConnecting, setIsConnecting] = useState(false)
+  return (
+    <>
+      <PageHeader
+        title={t`Equipment`}
+        description={t`Machines and programs that send alarms or read channels.`}
+        actions={
+          may('tokens.create') && (
+            <Button onClick={() => setIsConnecting(true)}>{t`Connect equipment`}</Button>
+          )
+        }
+      />
+      <PageSection hasBodyWrapper={false}>
+        <Stack hasGutter>
+          <ProgramList />
+          {may('nodeConfig.inputs') && <InputSections />}
+        </Stack>
+      </PageSection>
+      {isConnecting && <ConnectFlow onClose={() => setIsConnecting(false)} />}
+    </>
+  )
+}
+
+function InputSections() {
+  const { views, missing, error } = useInputs()
+  const facts = views.map(({ node, inputs }) => {
+    const ports = (inputs ?? [])
+      .filter(({ state }) => state !== 'off')
+      .map(({ key, state, port }) => `${inputTitles[key]}: ${state === 'failed' ? t`Not listening` : port}`)
+    return {
+      term: node,
+      value: <Link href={paths.nodes(node, 'inputs')}>{ports.join(' · ') || t`All inputs are off`}</Link>,
+    }
+  })
+  return (
+    <>
+      <Card>
+        <CardTitle component="h2">{t`Refused senders`}</CardTitle>
+        <CardBody>
+          <FailureAlert error={error} />
+          {missing.length > 0 && (
+            <Alert
+              variant="warning"
+              isInline
+              isPlain
+              component="p"
+              title={t`No response from ${{ nodes: missing.join(', ') }}. This list may be incomplete.`}
+            />
+          )}
+          <RefusedSenders views={views} />
+        </CardBody>
+      </Card>
+      <Card>
+        <CardTitle component="h2">{t`Inputs`}</CardTitle>
+        <CardBody>
+          <Facts label={t`Inputs`} facts={facts} />
+        </CardBody>
+      </Card>
+    </>
+  )
+}

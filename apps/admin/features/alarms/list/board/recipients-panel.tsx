@@ -1,0 +1,84 @@
+'use client'
+import type { AlarmRecipient, AlarmRef } from '@holdfast/api/contract/alarm-state'
+import { t } from '@lingui/core/macro'
+import { useQuery } from '@tanstack/react-query'
+import { useContext, useEffect } from 'react'
+import { SidePanel } from '../../../../components/chat/side-panel.tsx'
+import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
+import { type CsvColumns, csvTime, ExportButton } from '../../../../components/tables/export-button.tsx'
+import { api, trpc } from '../../../../lib/api.ts'
+import { usePageQuery } from '../../../../lib/navigation/page-query.ts'
+import { Loading } from '../../../messaging/panes/nothing-open.tsx'
+import { isRollCall } from '../../store/alarm.ts'
+import { AlarmsContext, useAlarms } from '../../store/use-alarms.ts'
+import { ListedAlarm } from '../listed-alarm.tsx'
+import css from './board.module.css'
+import { Board } from './board.tsx'
+
+/** Receipts and reachability cause no frames, so the list is polled: every 2 s, and every 10 s with 2,000 recipients. */
+const pollMs = (recipients: number) => Math.max(2_000, recipients * 5)
+
+const columns: CsvColumns<AlarmRecipient> = {
+  person: (row) => row.person,
+  displayName: (row) => row.displayName,
+  site: (row) => row.site,
+  received: (row) => row.received,
+  read: (row) => row.read,
+  acknowledged: (row) => row.acknowledged,
+  acknowledgedAt: (row) => csvTime(row.acknowledgedAt),
+  reachable: (row) => row.reachable,
+  needsHelp: (row) => row.needsHelp === true,
+  silenced: (row) => row.silenced === true,
+  viaEscalation: (row) => row.viaEscalation === true,
+  hasLeft: (row) => row.hasLeft === true,
+}
+
+/** For the sender and managers: the recipients of the alarm in the address. */
+export function RecipientsPanel() {
+  const query = usePageQuery()
+  const [channel = '', from = '', id = ''] = ['channel', 'from', 'alarm'].map((name) => query.get(name) ?? '')
+  return <Recipients key={`${from} ${id}`} target={{ channel, from, id }} />
+}
+
+function Recipients({ target }: { target: AlarmRef }) {
+  const store = useContext(AlarmsContext)
+  const alarm = useAlarms(() => store?.of(target))
+  const { data, error, refetch } = useQuery({
+    ...trpc.alarms.recipients.queryOptions(target),
+    refetchInterval: ({ state }) => pollMs(state.data?.recipients.length ?? 0),
+    gcTime: 0,
+  })
+  useEffect(() => data && store?.lookUp(data.alarm), [store, data])
+  // biome-ignore lint/correctness/useExhaustiveDependencies: these changes must not wait for the next poll
+  useEffect(() => void refetch(), [refetch, alarm?.helpRequests, alarm?.revision, alarm?.closed?.reason])
+  const isForEveryone = (alarm ?? data?.alarm)?.ack.from === 'all'
+  const loadAll = async () => {
+    const { recipients: rows } = await api.alarms.recipients.query(target)
+    return { rows, total: rows.length }
+  }
+  return (
+    <SidePanel
+      isWide={isForEveryone}
+      title={t`Recipients`}
+      actions={
+        data && (
+          <ExportButton
+            name="acknowledgements"
+            columns={columns}
+            loadPage={loadAll}
+            rowKey={(row) => row.personId}
+          />
+        )
+      }
+    >
+      {error !== null && <FailureAlert error={error} onRetry={() => void refetch()} />}
+      <div className={css.board}>
+        {alarm && <ListedAlarm alarm={alarm} />}
+        {data && (
+          <Board recipients={data.recipients} isRollCall={isRollCall(data.alarm)} hasCounts={isForEveryone} />
+        )}
+        {data === undefined && error === null && <Loading label={t`Loading…`} />}
+      </div>
+    </SidePanel>
+  )
+}

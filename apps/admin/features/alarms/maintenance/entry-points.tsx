@@ -1,0 +1,54 @@
+'use client'
+/** The controls that start maintenance, for a channel's managers. */
+import { stateOfView } from '@holdfast/api/contract/alarm-state'
+import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { t } from '@lingui/core/macro'
+import { WrenchIcon } from '@patternfly/react-icons/dist/esm/icons/wrench-icon'
+import { lazy } from 'react'
+import { showDialog } from '../../../components/chat/dialogs.tsx'
+import { MenuItem } from '../../../components/chat/menu.tsx'
+import { useMembers } from '../../../live/channels/use-members.ts'
+import { usePerson } from '../../../live/people/use-directory.ts'
+import type { AnyMessage } from '../../messaging/messages/queued.tsx'
+import { useManagesAlarms } from '../policy/entry-points.tsx'
+import type { Alarm } from '../store/alarm.ts'
+import type { MaintenanceTarget } from './start-dialog.tsx'
+
+const StartDialog = lazy(async () => ({ default: (await import('./start-dialog.tsx')).StartDialog }))
+
+const start = (target: MaintenanceTarget) =>
+  showDialog((close) => <StartDialog {...target} onClose={close} />)
+
+const Item = (target: MaintenanceTarget) => (
+  <MenuItem icon={<WrenchIcon />} onSelect={() => start(target)}>{t`Start maintenance`}</MenuItem>
+)
+
+function useProgram(id: string | undefined) {
+  const sender = usePerson(id)
+  return sender?.kind === 'person' ? undefined : sender
+}
+
+export const ChannelMaintenanceItem = ({ detail }: { detail: ChannelDetail }) =>
+  useManagesAlarms(detail) && <Item channel={detail.id} />
+
+export function MessageMaintenanceItem({ entry: { channel, from, data } }: { entry: AnyMessage }) {
+  const source = useProgram(from)
+  const isManager = useManagesAlarms(useMembers(channel).detail)
+  if (!isManager || data?.escalates || !(source || data?.alarmKey)) return null
+  return <Item channel={channel} source={source} alarmKey={data?.alarmKey} />
+}
+
+export function AlarmMaintenanceButton({ alarm }: { alarm: Alarm }) {
+  const { channel, alarmKey } = alarm
+  const isActive = (stateOfView(alarm) !== 'ended' || alarm.canClear) && alarm.silencedUntil === undefined
+  const canSilence = alarm.canManage && alarm.channelName !== null && !alarm.id.startsWith('escalation-')
+  const source = useProgram(isActive && canSilence ? alarm.from : undefined)
+  return (
+    source && (
+      <button
+        type="button"
+        onClick={() => start({ channel, source, alarmKey })}
+      >{t`Start maintenance`}</button>
+    )
+  )
+}

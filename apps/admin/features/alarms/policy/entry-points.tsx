@@ -1,0 +1,49 @@
+'use client'
+/** The parts of this folder that are in the chat's first load. */
+import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { t } from '@lingui/core/macro'
+import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-icon'
+import { lazy } from 'react'
+import { showDialog } from '../../../components/chat/dialogs.tsx'
+import { MenuItem } from '../../../components/chat/menu.tsx'
+import { useAllowed, useSession } from '../../../session/use-session.ts'
+import css from './raise-button.module.css'
+import { useTemplates } from './use-templates.ts'
+
+const SettingsDialog = lazy(async () => ({ default: (await import('./settings-dialog.tsx')).SettingsDialog }))
+const RaiseDialog = lazy(async () => ({ default: (await import('./raise-dialog.tsx')).RaiseDialog }))
+
+export function useManagesAlarms(detail: ChannelDetail | undefined): boolean {
+  const { personId } = useSession()
+  const may = useAllowed()
+  const self = detail?.members.find(({ id }) => id === personId)
+  if (!detail || detail.kind === 'direct' || detail.archived || self === undefined) return false
+  return self.role === 'manager' || may('channels.listAll')
+}
+
+export function AlarmSettingsItem({ detail }: { detail: ChannelDetail }) {
+  if (!useManagesAlarms(detail)) return null
+  return (
+    <MenuItem
+      icon={<BullhornIcon />}
+      onSelect={() => showDialog((close) => <SettingsDialog channel={detail} onClose={close} />)}
+    >
+      {t`Alarm settings`}
+    </MenuItem>
+  )
+}
+
+export function RaiseAlarmButton() {
+  if (useTemplates().length === 0) return null
+  return (
+    <button
+      type="button"
+      className={css.button}
+      aria-haspopup="dialog"
+      onClick={() => showDialog((close) => <RaiseDialog onClose={close} />)}
+    >
+      <BullhornIcon />
+      {t`Raise alarm`}
+    </button>
+  )
+}

@@ -1,0 +1,84 @@
+'use client'
+import { alarmReportCsv } from '@holdfast/api/client/alarm-report-csv'
+import type { AlarmReportQuery } from '@holdfast/api/contract/alarm-report'
+import { type AlarmReport, alarmReportLimits } from '@holdfast/api/contract/alarm-report-view'
+import { t } from '@lingui/core/macro'
+import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left-icon'
+import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
+import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { IconButton } from '../../../components/chat/icon-button.tsx'
+import layout from '../../../components/chat/messages.module.css'
+import { TextButton } from '../../../components/chat/text-button.tsx'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { useSettled } from '../../../components/hooks/use-settled.ts'
+import { trpc } from '../../../lib/api.ts'
+import { downloadText } from '../../../lib/download.ts'
+import { changeQuery } from '../../../lib/navigation/page-query.ts'
+import { paths } from '../../../lib/paths.ts'
+import frame from '../../messaging/panes/frame.module.css'
+import { Loading } from '../../messaging/panes/nothing-open.tsx'
+import css from './report.module.css'
+import { ReportFigures } from './report-figures.tsx'
+import { localTimeZone, ReportFilters } from './report-filters.tsx'
+
+const partialRefreshMs = 30_000
+
+const exportCsv = (report: AlarmReport): void =>
+  downloadText(
+    `holdfast-alarms-${report.from}-${report.to}.csv`,
+    alarmReportCsv(report),
+    'text/csv;charset=utf-8',
+  )
+
+export function ReportPage() {
+  const [filters, setFilters] = useState<AlarmReportQuery>(() => ({
+    days: alarmReportLimits.defaultDays,
+    timeZone: localTimeZone(),
+  }))
+  const asked = useSettled(filters)
+  const query = useQuery({
+    ...trpc.alarms.report.queryOptions(asked),
+    placeholderData: keepPreviousData,
+    refetchInterval: ({ state }) => (state.data?.partial ? partialRefreshMs : false),
+    gcTime: 0,
+  })
+  const report = query.isError ? undefined : query.data
+  const isOutdated = asked !== filters || query.isPlaceholderData
+  return (
+    <>
+      <header className={`${layout.top} ${css.header}`}>
+        <IconButton
+          icon={<ArrowLeftIcon className="pf-v6-m-mirror-inline-rtl" />}
+          label={t`Back to alarms`}
+          onClick={() => changeQuery(paths.alarms())}
+        />
+        <div className={layout.topText}>
+          <h2>{t`Alarm report`}</h2>
+        </div>
+        <TextButton disabled={report === undefined || isOutdated} onClick={() => report && exportCsv(report)}>
+          {t`Export CSV`}
+        </TextButton>
+      </header>
+      <div className={css.page} aria-busy={isOutdated}>
+        <ReportFilters filters={filters} shown={report} onChange={setFilters} />
+        <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
+        {query.isPending && <Loading label={t`Loading…`} />}
+        {report?.partial && (
+          <p className="hf-callout" role="status">
+            {t`Partial report: this site cannot reach the core. Older alarms and those from other sites may be missing.`}
+          </p>
+        )}
+        {report?.total.alarms === 0 ? (
+          <div className={frame.empty}>
+            <BellIcon />
+            <h2>{t`No alarms in this period`}</h2>
+            <p>{t`The report counts only alarms that you may read.`}</p>
+          </div>
+        ) : (
+          report && <ReportFigures report={report} />
+        )}
+      </div>
+    </>
+  )
+}

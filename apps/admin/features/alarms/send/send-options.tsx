@@ -1,0 +1,101 @@
+'use client'
+import { isTimeCritical } from '@holdfast/api/client/text-first'
+import type { Priority } from '@holdfast/api/contract/names'
+import { plural, t } from '@lingui/core/macro'
+import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
+import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
+import { useQuery } from '@tanstack/react-query'
+import { IconButton } from '../../../components/chat/icon-button.tsx'
+import { Tag } from '../../../components/chat/tag.tsx'
+import { trpc } from '../../../lib/api.ts'
+import { formatDuration, formatList, formatNumber } from '../../../lib/format.ts'
+import type { Urgency } from '../../../live/outbox/draft.ts'
+import { RingsFirst } from '../duty/entry-points.tsx'
+import css from './alarm-control.module.css'
+import { toneOf, urgencyTexts } from './alarm-control.tsx'
+
+const deadlinesMs = [1, 2, 5, 10, 15, 30, 60, 240, 480, 1440].map((minutes) => minutes * 60_000)
+const shownNames = 3
+const pollMs = 10_000
+
+interface SendOptionsProps {
+  channel: string
+  urgency: Urgency
+  onChange: (urgency: Urgency) => void
+  onClear: () => void
+}
+
+/** In the composer: the state of the Alarm control, the alarm's terms, and the members who cannot be rung. */
+export function SendOptions({ channel, urgency, onChange, onClear }: SendOptionsProps) {
+  const { ack, priority } = urgency
+  const { label, description } = urgencyTexts(urgency)
+  return (
+    <div className={css.options} data-tone={toneOf(urgency)}>
+      <div className={css.summary}>
+        <p>
+          <Tag tone={toneOf(urgency)}>{ack && !ack.rollCall ? t`Alarm` : label}</Tag> {description}
+        </p>
+        <IconButton icon={<TimesIcon />} label={t`No alarm`} onClick={onClear} />
+      </div>
+      {ack && (
+        <>
+          <label>
+            {t`Deadline`}
+            <select
+              value={ack.withinMs}
+              onChange={(event) =>
+                onChange({ priority, ack: { ...ack, withinMs: Number(event.target.value) } })
+              }
+            >
+              {deadlinesMs.map((ms) => (
+                <option key={ms} value={ms}>
+                  {formatDuration(ms)}
+                </option>
+              ))}
+            </select>
+          </label>
+          <label>
+            {t`Priority`}
+            <select
+              value={priority}
+              onChange={(event) => onChange({ ack, priority: event.target.value as Priority })}
+            >
+              <option value="urgent">{t`Urgent`}</option>
+              <option value="high">{t`High`}</option>
+              <option value="normal">{t`Normal`}</option>
+            </select>
+          </label>
+        </>
+      )}
+      {ack?.from === 'any' && <RingsFirst channel={channel} />}
+      {isTimeCritical(urgency) && (
+        <p role="status">
+          <Unreachable channel={channel} />
+        </p>
+      )}
+    </div>
+  )
+}
+
+function Unreachable({ channel }: { channel: string }) {
+  const { data, isError } = useQuery({
+    ...trpc.alarms.unreachable.queryOptions({ channel }),
+    refetchInterval: pollMs,
+    gcTime: 0,
+  })
+  if (isError) return t`Could not check who can be rung.`
+  if (data === undefined) return t`Checking who can be rung…`
+  if (data.recipients === 0) return t`Nobody else is in this channel.`
+  if (data.total === 0) return t`Everyone can be rung now.`
+  const named = data.people.slice(0, shownNames).map(({ displayName }) => `\u2068${displayName}\u2069`)
+  const others = data.total - named.length
+  const names = formatList(
+    others > 0 ? [...named, plural(others, { one: '# other', other: '# others' })] : named,
+  )
+  const [count, total] = [formatNumber(data.total), formatNumber(data.recipients)]
+  return (
+    <>
+      <ExclamationTriangleIcon /> {t`Cannot be rung now (${count} of ${total}): ${names}`}
+    </>
+  )
+}

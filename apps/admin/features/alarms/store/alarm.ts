@@ -1,0 +1,78 @@
+import { type AlarmView, isUnacknowledged, stateOfView } from '@holdfast/api/contract/alarm-state'
+import type { Entry } from '@holdfast/api/contract/frames'
+import type { Priority } from '@holdfast/api/contract/names'
+import { nodeNow } from '../../../lib/clock.ts'
+
+/** A request for help reopens an alarm that everyone has answered. The button is offered for this long. */
+const reopenMs = 3_600_000
+
+export type Answer = 'acknowledge' | 'safe' | 'help'
+
+export interface Alarm extends AlarmView {
+  key: string
+  /** The deadline by `performance.now()`, because the wall clock may be wrong. */
+  dueAt: number
+  /** When this tab first saw the current content, by `performance.now()`. */
+  askedAt: number
+  /** The user's answer to this revision, until the node has it. */
+  unsent: Answer | null
+  /** Number of other people's requests for help that the user, as sender or manager, has not dismissed. */
+  newHelpRequests: number
+}
+
+export type AlarmMessage = Pick<Entry, 'channel' | 'from' | 'id'> & { seq?: number | undefined }
+
+/** It is ringing or cleared, so it waits for an acknowledgement. */
+export const isOpen = (alarm: AlarmView): boolean => isUnacknowledged(stateOfView(alarm))
+
+export const isCleared = (alarm: AlarmView): boolean => stateOfView(alarm) === 'cleared'
+
+export const isWaiting = (alarm: Alarm): boolean =>
+  alarm.mine === 'waiting' && isOpen(alarm) && alarm.unsent === null
+
+/** An alarm on standby can be acknowledged, but has no banner, sound or notification. */
+export const isRinging = (alarm: Alarm): boolean => isWaiting(alarm) && !alarm.standby
+
+/** A core without revisions accepts only plain acknowledgements. */
+export const acceptsHelp = ({ ack, revision }: AlarmView): boolean =>
+  ack.from === 'all' && revision !== undefined
+
+export const isRollCall = (alarm: AlarmView): boolean => acceptsHelp(alarm) && alarm.ack.rollCall === true
+
+export const isRevised = ({ id, revision = id }: AlarmView): boolean => revision !== id
+
+/** Identifies the content that an answer covers. A new reading keeps the revision, but a text that arrives late is new content. */
+export const contentKey = ({ key, revision, text }: Alarm): string =>
+  revision === undefined ? `${key} ${text}` : `${key} ${revision} ${text !== ''}`
+
+/** The answers that the user can give now, including a change of an earlier answer. */
+export function possibleAnswers(alarm: Alarm): Answer[] {
+  if (!acceptsHelp(alarm)) return isWaiting(alarm) ? ['acknowledge'] : []
+  const { mine, closed, clearedAt } = alarm
+  const hasEnded =
+    closed !== null &&
+    (closed.reason !== 'acknowledged' || clearedAt !== undefined || nodeNow() - closed.at > reopenMs)
+  if (mine === null || hasEnded) return isWaiting(alarm) ? ['acknowledge'] : []
+  if (isWaiting(alarm)) return [isRollCall(alarm) ? 'safe' : 'acknowledge', 'help']
+  const needsHelp = alarm.unsent === null ? alarm.needsHelp : alarm.unsent === 'help'
+  return [needsHelp ? 'safe' : 'help']
+}
+
+/** A latching alarm and a roll call keep their place after the all-clear. */
+const isOver = (alarm: Alarm): boolean => isCleared(alarm) && alarm.closed !== null
+
+const ranks: Record<Priority, number> = { urgent: 0, high: 1, normal: 2 }
+
+/** Cleared alarms last; by priority, then roll calls, then by deadline. Overdue alarms go by age, because the node does not report their deadline. */
+export function strictestFirst(alarms: readonly Alarm[]): Alarm[] {
+  const now = performance.now()
+  return alarms.toSorted(
+    (a, b) =>
+      Number(isOver(a)) - Number(isOver(b)) ||
+      ranks[a.priority] - ranks[b.priority] ||
+      Number(isRollCall(b)) - Number(isRollCall(a)) ||
+      Math.max(a.dueAt, now) - Math.max(b.dueAt, now) ||
+      a.at - b.at ||
+      a.seq - b.seq,
+  )
+}

@@ -1,8 +1,0 @@
-import { channelCreate } from '@holdfast/api/contract/channels'
-import { kindTexts } from '../messages/channel-looks.tsx'
-
-export const kindOptions = channelCreate.shape.kind.options.map((kind) => ({
-  value: kind,
-  label: kindTexts[kind].title,
-  description: kindTexts[kind].text,
-}))

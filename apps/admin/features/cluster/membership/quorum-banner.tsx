@@ -1,0 +1,74 @@
+'use client'
+
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { useQuery } from '@tanstack/react-query'
+import { usePathname } from 'next/navigation'
+import { lazy, useSyncExternalStore } from 'react'
+import { OnDemand } from '../../../components/failures/on-demand.tsx'
+import { OtherNodesLinks } from '../../../components/failures/other-nodes-links.tsx'
+import { Notice, NoticeLink } from '../../../components/notice/notice.tsx'
+import { trpc } from '../../../lib/api.ts'
+import { reachability, subscribeReachability } from '../../../lib/connection/reachability.ts'
+import { readOnlyReason, subscribeReadOnly } from '../../../lib/connection/read-only.ts'
+import { paths } from '../../../lib/paths.ts'
+import { useServerText } from '../../../live/use-server-text.ts'
+import { useAllowed } from '../../../session/use-session.ts'
+
+const CopyDecision = lazy(async () => ({ default: (await import('./copy-decision.tsx')).CopyDecision }))
+
+/** How soon a page without news of its own says that the quorum is lost, or is back. */
+const clusterMs = 5_000
+/** A single node cannot lose a quorum; what else keeps it from changes waits for a person. */
+const singleMs = 15_000
+
+/** Says on every page that the cluster accepts nothing new, why, and that what there is can be read. */
+export function QuorumBanner() {
+  const may = useAllowed()
+  const pathname = usePathname()
+  const mayAsk = may('cluster.status')
+  const status = useQuery(
+    trpc.cluster.status.queryOptions(undefined, {
+      enabled: mayAsk,
+      refetchInterval: (query) => (query.state.data?.mode === 'cluster' ? clusterMs : singleMs),
+    }),
+  )
+  const { reachable } = useSyncExternalStore(subscribeReachability, reachability, reachability)
+  const heard = useSyncExternalStore(subscribeReadOnly, readOnlyReason, () => null)
+  // Where the node can be asked its answer decides; a notice may be older. At a site that is cut off it cannot.
+  const reason = useServerText(
+    status.data === undefined || status.isError
+      ? heard
+      : status.data.writable
+        ? null
+        : (status.data.reason ?? t`Too few nodes are available for a quorum.`),
+  )
+  const isThere = pathname.replace(/\/$/, '') === paths.nodes()
+  // While the node is silent its last answer is old, and the connection notice names the other nodes already.
+  if (!reachable || reason === null) return null
+  return (
+    <Notice
+      kind="readOnly"
+      summary={t`Read-only`}
+      actions={
+        <>
+          {may('copies.keep') && (
+            <OnDemand>
+              <CopyDecision />
+            </OnDemand>
+          )}
+          {mayAsk && !isThere && (
+            <NoticeLink href={paths.nodes()}>
+              <Trans>View nodes</Trans>
+            </NoticeLink>
+          )}
+        </>
+      }
+    >
+      <Trans>
+        <strong>Read-only:</strong> {reason}
+      </Trans>{' '}
+      <OtherNodesLinks reason="cut-off" />
+    </Notice>
+  )
+}

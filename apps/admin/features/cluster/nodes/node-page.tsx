@@ -1,0 +1,79 @@
+'use client'
+
+import { t } from '@lingui/core/macro'
+import { Alert, PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/react-core'
+import { confirmLeave } from '../../../components/dialogs/unsaved-changes.ts'
+import { Link } from '../../../components/link.tsx'
+import { PageHeader } from '../../../components/page/page-header.tsx'
+import { StatusLabel } from '../../../components/status-label.tsx'
+import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { paths } from '../../../lib/paths.ts'
+import { useAllowed } from '../../../session/use-session.ts'
+import { nodeKinds } from '../node/node-kinds.ts'
+import { useNodes } from '../node/use-nodes.ts'
+import { nodeTabs } from './node-tabs.tsx'
+
+const contentId = 'node-tab-content'
+
+/** One node of the facility, by subject. */
+export function NodePage({ name }: { name: string }) {
+  const nodes = useNodes().rows
+  const may = useAllowed()
+  const wanted = usePageQuery().get('tab')
+  const node = nodes?.find((each) => each.name === name)
+  const tabs = nodeTabs.filter(
+    ({ action, isEdgeOnly }) => may(action) && (!isEdgeOnly || node?.kind === 'edge'),
+  )
+  const active = tabs.find(({ key }) => key === wanted) ?? tabs[0]
+  const obstacle =
+    nodes !== undefined && node === undefined
+      ? t`There is no node named ${name}.`
+      : node?.kind === 'relay'
+        ? t`A relay only forwards connections. Its settings and log are on its own machine.`
+        : null
+  return (
+    <>
+      <PageHeader
+        title={name}
+        {...(active && { help: active.help })}
+        status={node !== undefined && node.state !== 'online' && <StatusLabel status={node.state} />}
+        description={node && t`${{ role: nodeKinds[node.kind] }} · version ${{ version: node.version }}`}
+        actions={<Link href={paths.nodes()}>{t`All nodes`}</Link>}
+      />
+      {obstacle !== null && (
+        <PageSection hasBodyWrapper={false}>
+          <Alert variant="info" isInline component="h2" title={obstacle} />
+        </PageSection>
+      )}
+      {obstacle === null && active !== undefined && (
+        <>
+          <PageSection hasBodyWrapper={false} type="tabs">
+            <Tabs
+              activeKey={active.key}
+              onSelect={(_event, key) => {
+                if (key !== active.key)
+                  confirmLeave(() => changeQuery(paths.nodes(name, String(key)), { replace: true }))
+              }}
+              aria-label={t`Node`}
+              usePageInsets
+            >
+              {tabs.map(({ key, title }) => (
+                <Tab
+                  key={key}
+                  eventKey={key}
+                  title={<TabTitleText>{title}</TabTitleText>}
+                  tabContentId={contentId}
+                />
+              ))}
+            </Tabs>
+          </PageSection>
+          <PageSection hasBodyWrapper={false}>
+            <TabContent id={contentId} aria-label={active.title}>
+              <active.Content key={active.key} node={name} />
+            </TabContent>
+          </PageSection>
+        </>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,148 @@
+'use client'
+import { kindOfFile, voiceNoteSeconds } from '@holdfast/api/contract/file-types'
+import type { FileView } from '@holdfast/api/contract/files'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
+import { useState } from 'react'
+import { Confirm } from '../../../components/chat/confirm.tsx'
+import { IconButton } from '../../../components/chat/icon-button.tsx'
+import { OnDemand } from '../../../components/failures/on-demand.tsx'
+import { api } from '../../../lib/api.ts'
+import { useFailoverNode } from '../../../lib/failover/use-node-url.ts'
+import { formatBytes } from '../../../lib/format.ts'
+import { paths } from '../../../lib/paths.ts'
+import { smallPictureBytes } from '../../../lib/pictures/pictures.ts'
+import { VoicePlayer } from '../../messaging/voice/voice-player.tsx'
+import { FileIcon } from './file-icon.tsx'
+import css from './files.module.css'
+import { SentPicture } from './sent-picture.tsx'
+import { isViewable } from './viewable.ts'
+
+interface FileProps {
+  file: FileView
+  /** Inside a message, which is reached by arrow keys, Tab passes over most. */
+  tabIndex: number
+  /** Shows it on the whole page. */
+  onOpen: (file: FileView) => void
+}
+
+interface MessageFilesProps extends Omit<FileProps, 'file'> {
+  files: readonly FileView[]
+  /** Whether the person may take files out of the message. */
+  mayRemove: boolean
+}
+
+/** What a message carries: pictures as they are, everything else by name. */
+export function MessageFiles({ files, mayRemove, ...props }: MessageFilesProps) {
+  const [removing, setRemoving] = useState<FileView | null>(null)
+  return (
+    <>
+      <ul className={css.files} aria-label={t`Files`}>
+        {files.map((file) => (
+          <li key={file.id} className={css.file}>
+            <CarriedFile file={file} {...props} />
+            {mayRemove && !file.expired && (
+              <IconButton
+                className={css.remove}
+                icon={<TimesIcon />}
+                label={t`Remove ${{ name: file.name }} from the message`}
+                tabIndex={props.tabIndex}
+                onClick={() => setRemoving(file)}
+              />
+            )}
+          </li>
+        ))}
+      </ul>
+      {removing !== null && (
+        <OnDemand onFailure={() => setRemoving(null)}>
+          <Confirm
+            isDanger
+            title={t`Remove “${{ name: removing.name }}” from the message?`}
+            confirm={t`Remove`}
+            run={() => api.files.remove.mutate({ id: removing.id })}
+            onClose={() => setRemoving(null)}
+          >
+            <p>
+              <Trans>
+                The file is deleted for everyone, from every message that it is attached to. This cannot be
+                undone.
+              </Trans>
+            </p>
+          </Confirm>
+        </OnDemand>
+      )}
+    </>
+  )
+}
+
+function CarriedFile(props: FileProps) {
+  const { file, tabIndex, onOpen } = props
+  const node = useFailoverNode()
+  // An image that failed at one node is tried again at the next.
+  const [refusedAt, setRefusedAt] = useState<string | null>()
+  const isRefused = refusedAt === node
+  if (file.expired || file.held) return <FileCard {...props} />
+  const seconds = voiceNoteSeconds(file)
+  if (seconds !== null) return <VoicePlayer src={paths.file(file.id)} seconds={seconds} tabIndex={tabIndex} />
+  const isShown = file.preview !== undefined || file.size <= smallPictureBytes
+  if (kindOfFile(file.type) !== 'picture' || !isShown || isRefused) return <FileCard {...props} />
+  return (
+    <button
+      type="button"
+      className={css.picture}
+      tabIndex={tabIndex}
+      aria-label={t`Show ${{ name: file.name }}`}
+      onClick={() => onOpen(file)}
+    >
+      <SentPicture
+        src={paths.file(file.preview ?? file.id)}
+        alt={file.name}
+        isLazy
+        placeholder={<span className={css.placeholder} data-name={file.name} />}
+        onRefused={() => setRefusedAt(node)}
+      />
+    </button>
+  )
+}
+
+function FileCard({ file, tabIndex, onOpen }: FileProps) {
+  const { id, name, size, type } = file
+  const closed = file.expired ? t`no longer available` : file.held && t`quarantined: may contain malware`
+  const content = (
+    <>
+      <span className={css.mark}>
+        <FileIcon type={type} />
+      </span>
+      <span className={css.fileText}>
+        <span className={css.name} dir="auto" title={name}>
+          {name}
+        </span>
+        <span className={css.facts}>
+          {formatBytes(size)} · {typeText(file)}
+          {closed && ` · ${closed}`}
+        </span>
+      </span>
+    </>
+  )
+  if (closed) return <span className={`${css.card} ${css.closed}`}>{content}</span>
+  if (isViewable(file))
+    return (
+      <button type="button" className={css.card} tabIndex={tabIndex} onClick={() => onOpen(file)}>
+        {content}
+      </button>
+    )
+  // The browser shows a PDF in a process of its own, which it does not start inside of a page that is locked up.
+  const target = kindOfFile(type) === 'pdf' ? { target: '_blank', rel: 'noopener' } : { download: name }
+  return (
+    <a className={css.card} href={paths.file(id)} tabIndex={tabIndex} {...target}>
+      {content}
+    </a>
+  )
+}
+
+/** The ending says more to people than a media type does. */
+function typeText({ name, type }: FileView): string {
+  const ending = /\.([a-z\d]{1,8})$/i.exec(name)?.[1]
+  return ending === undefined ? type : ending.toUpperCase()
+}

@@ -1,0 +1,130 @@
+'use client'
+
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import {
+  PageSection,
+  Skeleton,
+  Stack,
+  StackItem,
+  Tab,
+  TabContent,
+  Tabs,
+  TabTitleText,
+  Title,
+} from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
+import { type ReactNode, useState } from 'react'
+import { DetailDrawer } from '../../../components/details/detail-drawer.tsx'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { PageHeader } from '../../../components/page/page-header.tsx'
+import { StatusLabel } from '../../../components/status-label.tsx'
+import { trpc } from '../../../lib/api.ts'
+import { formatBytes } from '../../../lib/format.ts'
+import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
+import { paths } from '../../../lib/paths.ts'
+import { useAllowed } from '../../../session/use-session.ts'
+import { TargetHistory } from '../../audit/log/target-history.tsx'
+import { FileDetail } from './file-detail.tsx'
+import { fileTitle } from './file-title.ts'
+import { HeldFiles } from './held-files.tsx'
+import { LargestFiles } from './largest-files.tsx'
+import { NodesFiles } from './nodes-files.tsx'
+import { UsageTable } from './usage-table.tsx'
+
+const tabs = { files: t`Files`, channels: t`Channels`, people: t`People`, nodes: t`Nodes` }
+type TabKey = keyof typeof tabs
+/** A file that was just held back shows up within this. */
+const heldRefetchMs = 5000
+
+/** What the files of messages take, whose they are, and on which nodes they lie. */
+export function StoredFilesPage() {
+  const may = useAllowed()
+  const [selectedId, select] = useSelectedId()
+  const [tab, setTab] = useState<TabKey>('files')
+  const usage = useQuery(trpc.storedFiles.usage.queryOptions())
+  const detail = useQuery(
+    trpc.storedFiles.get.queryOptions({ id: selectedId ?? '' }, { enabled: selectedId !== null }),
+  )
+  const held = useQuery(
+    trpc.storedFiles.held.queryOptions(undefined, {
+      enabled: may('storedFiles.held'),
+      refetchInterval: heldRefetchMs,
+    }),
+  )
+  const file = detail.data
+  const { channels = [], people = [], channelBytes = null, personBytes = null } = usage.data ?? {}
+  const panels: Record<TabKey, ReactNode> = {
+    files: (
+      <Stack hasGutter>
+        {held.data !== undefined && <HeldFiles files={held.data} onOpen={(row) => select(row.id)} />}
+        <LargestFiles selectedId={selectedId} onSelect={select} />
+      </Stack>
+    ),
+    channels: (
+      <UsageTable kind="Channels" rows={channels} limitBytes={channelBytes} pathOf={paths.channels} />
+    ),
+    people: <UsageTable kind="People" rows={people} limitBytes={personBytes} pathOf={paths.people} />,
+    nodes: <NodesFiles />,
+  }
+  return (
+    <DetailDrawer
+      isOpen={selectedId !== null}
+      title={file ? fileTitle(file) : t`File`}
+      status={file && file.held !== null && <StatusLabel status="alert">{t`Quarantined`}</StatusLabel>}
+      onClose={() => select(null)}
+      detail={
+        <Stack hasGutter>
+          <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />
+          {file === undefined && detail.error === null && <Skeleton screenreaderText={t`Loading the file`} />}
+          {file && <FileDetail file={file} />}
+          {file && may('audit.search') && (
+            <StackItem>
+              <Title headingLevel="h3" size="md">
+                <Trans>History</Trans>
+              </Title>
+              <TargetHistory target={file.id} />
+            </StackItem>
+          )}
+        </Stack>
+      }
+    >
+      <PageHeader
+        title={t`Files`}
+        description={t`Files attached to messages. A file’s name is visible only to people who can read the file.`}
+        status={
+          usage.data && (
+            <span className="hf-subtle">
+              {t`${{ size: formatBytes(usage.data.bytes) }} in ${plural({ count: usage.data.files }, { one: '# file', other: '# files' })}`}
+            </span>
+          )
+        }
+      />
+      <PageSection hasBodyWrapper={false} type="tabs">
+        <Tabs
+          activeKey={tab}
+          aria-label={t`File views`}
+          onSelect={(_event, key) => {
+            setTab(key as TabKey)
+            select(null)
+          }}
+        >
+          {Object.entries(tabs).map(([key, title]) => (
+            <Tab
+              key={key}
+              eventKey={key}
+              tabContentId={`panel-${key}`}
+              title={<TabTitleText>{title}</TabTitleText>}
+            />
+          ))}
+        </Tabs>
+      </PageSection>
+      <PageSection hasBodyWrapper={false}>
+        <TabContent id={`panel-${tab}`} eventKey={tab} activeKey={tab} aria-label={tabs[tab]}>
+          <FailureAlert error={usage.error} onRetry={() => void usage.refetch()} />
+          {panels[tab]}
+        </TabContent>
+      </PageSection>
+    </DetailDrawer>
+  )
+}

@@ -1,0 +1,100 @@
+'use client'
+
+import type { LdapSettings } from '@holdfast/api/contract/ldap'
+import { plural, t } from '@lingui/core/macro'
+import { Alert, Button, Card, CardBody, PageSection, Skeleton, Stack } from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { PageHeader } from '../../../components/page/page-header.tsx'
+import { StatusLabel } from '../../../components/status-label.tsx'
+import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { useAllowed } from '../../../session/use-session.ts'
+import { DirectoryForm } from './directory-form.tsx'
+import { refreshSync } from './refresh.ts'
+import { SyncCard } from './sync-card.tsx'
+
+function store(settings: LdapSettings): void {
+  queryClient.setQueryData(trpc.ldap.get.queryKey(), settings)
+  void refreshSync()
+}
+
+export function DirectoryPage() {
+  const mayChange = useAllowed()('ldap.set')
+  const { data: settings, error, refetch } = useQuery(trpc.ldap.get.queryOptions())
+  const [isRemoving, setIsRemoving] = useState(false)
+  // Removal replaces the form, with its edits and its test result.
+  const [removals, setRemovals] = useState(0)
+  const isOn = settings !== undefined && settings.config !== null
+  return (
+    <>
+      <PageHeader
+        title={t`Directory`}
+        description={t`Sign-in and groups from Active Directory or LDAP.`}
+        status={settings && <StatusLabel status="active">{isOn ? t`On` : t`Off`}</StatusLabel>}
+        actions={
+          isOn && mayChange ? (
+            <Button variant="secondary" isDanger onClick={() => setIsRemoving(true)}>
+              {t`Remove directory…`}
+            </Button>
+          ) : undefined
+        }
+      />
+      <PageSection>
+        <Stack hasGutter className="hf-form-card">
+          <FailureAlert error={error} onRetry={() => void refetch()} />
+          {settings === undefined && error === null && (
+            <Skeleton height="20rem" screenreaderText={t`Loading`} />
+          )}
+          {settings && !mayChange && (
+            <Alert
+              variant="info"
+              isInline
+              component="p"
+              title={
+                isOn
+                  ? t`Only an owner can change these settings.`
+                  : t`No directory is connected. Only an owner can set one up.`
+              }
+            />
+          )}
+          {isOn && <SyncCard />}
+          {settings && (isOn || mayChange) && (
+            <Card>
+              <CardBody>
+                <DirectoryForm key={removals} settings={settings} isReadOnly={!mayChange} onSaved={store} />
+              </CardBody>
+            </Card>
+          )}
+        </Stack>
+      </PageSection>
+      {isRemoving && settings && (
+        <RemoveDialog
+          run={async () => {
+            store(await api.ldap.remove.mutate({ version: settings.version }))
+            setRemovals(removals + 1)
+          }}
+          onClose={() => setIsRemoving(false)}
+        />
+      )}
+    </>
+  )
+}
+
+function RemoveDialog(props: { run: () => Promise<void>; onClose: () => void }) {
+  const accounts = useQuery(trpc.ldapSync.status.queryOptions()).data?.accounts ?? 0
+  return (
+    <ConfirmDialog title={t`Remove the directory?`} confirm={t`Remove directory`} isDanger {...props}>
+      {accounts > 0 && (
+        <p>
+          {plural(accounts, {
+            one: '# account can no longer sign in with its directory password.',
+            other: '# accounts can no longer sign in with their directory passwords.',
+          })}
+        </p>
+      )}
+      <p>{t`The settings, mappings and bind password are deleted. Accounts, links and messages remain. To give an account a local password, unlink it under People & groups.`}</p>
+    </ConfirmDialog>
+  )
+}

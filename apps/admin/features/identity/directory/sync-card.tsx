@@ -1,0 +1,108 @@
+'use client'
+
+import { isLargeSuspension, type LdapSyncReport, type LdapSyncStatus } from '@holdfast/api/contract/ldap-sync'
+import { t } from '@lingui/core/macro'
+import { Alert, Button, Card, CardBody, CardTitle, Flex, Skeleton, Stack } from '@patternfly/react-core'
+import { useMutation, useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { BusyButton } from '../../../components/busy-button.tsx'
+import { Facts } from '../../../components/details/facts.tsx'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { useToasts } from '../../../components/notice/toasts.tsx'
+import { api, trpc } from '../../../lib/api.ts'
+import { failureOf } from '../../../lib/errors.ts'
+import { formatDateTime, formatNumber } from '../../../lib/format.ts'
+import { translateText } from '../../../lib/text/translate-text.ts'
+import { useAllowed } from '../../../session/use-session.ts'
+import { LinkAllDialog } from '../people/identities/link-all-dialog.tsx'
+import { refreshSync } from './refresh.ts'
+import { holdText, ResultDialog, ReviewDialog } from './sync-dialogs.tsx'
+import { countsText } from './sync-report.tsx'
+
+const pollMs = 5000
+
+const factsOf = ({ accounts, last, nextAt, isRunning }: LdapSyncStatus) => [
+  { term: t`Active accounts`, value: formatNumber(accounts) },
+  { term: t`Directory users`, value: last && formatNumber(last.directoryUsers) },
+  { term: t`Last sync`, value: last === null ? t`Never` : formatDateTime(last.at) },
+  { term: t`Result`, value: last && countsText(last.counts) },
+  {
+    term: t`Next sync`,
+    value: isRunning ? t`Running now` : nextAt === null ? t`Not scheduled` : formatDateTime(nextAt),
+  },
+]
+
+export function SyncCard() {
+  const mayRun = useAllowed()('ldapSync.run')
+  const toasts = useToasts()
+  const query = useQuery(trpc.ldapSync.status.queryOptions(undefined, { refetchInterval: pollMs }))
+  const status = query.data
+  const [dialog, setDialog] = useState<'review' | 'link' | LdapSyncReport | null>(null)
+  const close = () => setDialog(null)
+  const show = (report: LdapSyncReport) => {
+    if (report.outcome === 'held') return setDialog('review')
+    if (report.changes.length > 0) return setDialog(report)
+    close()
+    toasts.success(t`Sync finished`, t`No changes`)
+  }
+  const run = useMutation({
+    mutationFn: () => api.ldapSync.run.mutate({}),
+    onSuccess: show,
+    onSettled: refreshSync,
+  })
+  const isRunErrorShown = run.error !== null && failureOf(run.error).text === status?.failure?.message
+  return (
+    <Card role="region" aria-label={t`Sync`}>
+      <CardTitle component="h2">{t`Sync`}</CardTitle>
+      <CardBody>
+        <Stack hasGutter>
+          <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
+          {query.isPending && <Skeleton height="5rem" screenreaderText={t`Loading`} />}
+          {status?.hold && (
+            <Alert variant="warning" isInline component="p" title={t`The sync needs an owner’s confirmation`}>
+              {holdText(status.hold)}{' '}
+              {isLargeSuspension(status.hold)
+                ? t`No sync has been applied since ${{ time: formatDateTime(status.hold.since) }}.`
+                : t`Only suspensions have been applied since ${{ time: formatDateTime(status.hold.since) }}.`}
+            </Alert>
+          )}
+          {status?.failure && (
+            <Alert
+              variant="danger"
+              isInline
+              role="alert"
+              component="p"
+              title={t`The sync has been failing since ${{ time: formatDateTime(status.failure.since) }}`}
+            >
+              {translateText(status.failure.message)}
+            </Alert>
+          )}
+          {status && <Facts label={t`Sync status`} facts={factsOf(status)} />}
+          {!isRunErrorShown && <FailureAlert error={run.error} />}
+          {mayRun && (
+            <Flex gap={{ default: 'gapSm' }}>
+              {!status?.hold && (
+                <BusyButton variant="secondary" isBusy={run.isPending} onClick={() => run.mutate()}>
+                  {t`Sync now`}
+                </BusyButton>
+              )}
+              <Button
+                variant={status?.hold ? 'primary' : 'secondary'}
+                onClick={() => {
+                  run.reset()
+                  setDialog('review')
+                }}
+              >
+                {t`Review sync…`}
+              </Button>
+              <Button variant="secondary" onClick={() => setDialog('link')}>{t`Link accounts…`}</Button>
+            </Flex>
+          )}
+        </Stack>
+      </CardBody>
+      {dialog === 'review' && <ReviewDialog onApplied={show} onClose={close} />}
+      {dialog === 'link' && <LinkAllDialog providers={['ldap']} onClose={close} />}
+      {typeof dialog === 'object' && dialog !== null && <ResultDialog report={dialog} onClose={close} />}
+    </Card>
+  )
+}

@@ -1,0 +1,99 @@
+'use client'
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { t } from '@lingui/core/macro'
+import { useQuery } from '@tanstack/react-query'
+import { type KeyboardEvent, useId } from 'react'
+import { SidePanel } from '../../../components/chat/side-panel.tsx'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { trpc } from '../../../lib/api.ts'
+import { formatNumber } from '../../../lib/format.ts'
+import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { channelTitle } from '../../../live/channels/channel-looks.tsx'
+import { detailInput } from '../../../live/channels/member-pages.ts'
+import { useAllowed, useSession } from '../../../session/use-session.ts'
+import { roleIn } from '../channels/member-roles.ts'
+import { AboutTab } from './about-tab.tsx'
+import css from './channel.module.css'
+import { FilesTab } from './files-tab.tsx'
+import { MembersTab } from './members-tab.tsx'
+
+const titles = { about: t`About`, members: t`Members`, files: t`Files` }
+const tabs = ['about', 'members', 'files'] as const
+/** Another manager's changes of membership cause no frame. */
+const refetchMs = 15_000
+
+/** `?panel=channel&tab=NAME`: the details of the open conversation. */
+export function ChannelPanel({ channel }: { channel: ChannelState | undefined }) {
+  return (
+    <SidePanel title={channel ? t`Details of ${{ channel: channelTitle(channel) }}` : t`Channel details`}>
+      {channel && <Details key={channel.id} channel={channel} />}
+    </SidePanel>
+  )
+}
+
+/** Replaces the address, so that Back closes the panel. */
+function selectTab(tab: string): void {
+  const address = new URL(window.location.href)
+  address.searchParams.set('tab', tab)
+  changeQuery(address, { replace: true })
+}
+
+function moveByArrow({ key, currentTarget }: KeyboardEvent<HTMLElement>, from: number): void {
+  if (key !== 'ArrowLeft' && key !== 'ArrowRight') return
+  const step = (key === 'ArrowLeft') === (document.dir === 'rtl') ? 1 : -1
+  const next = [...currentTarget.querySelectorAll('button')].at((from + step) % tabs.length)
+  next?.focus()
+  next?.click()
+}
+
+function Details({ channel }: { channel: ChannelState }) {
+  const id = useId()
+  const { personId } = useSession()
+  const may = useAllowed()
+  const wanted = usePageQuery().get('tab')
+  const tab = tabs.find((each) => each === wanted) ?? 'about'
+  const query = useQuery(
+    trpc.channels.get.queryOptions(detailInput(channel.id), { staleTime: 0, refetchInterval: refetchMs }),
+  )
+  const detail = query.data && { ...query.data, topic: channel.topic, archived: channel.archived }
+  const mayManage =
+    detail !== undefined &&
+    detail.kind !== 'direct' &&
+    !detail.archived &&
+    (roleIn(detail, personId) === 'manager' || may('channels.listAll'))
+  return (
+    <>
+      <div role="tablist" className={css.tabs} onKeyDown={(event) => moveByArrow(event, tabs.indexOf(tab))}>
+        {tabs.map((each) => (
+          <button
+            key={each}
+            id={`${id}-${each}`}
+            type="button"
+            role="tab"
+            aria-selected={each === tab}
+            aria-controls={id}
+            tabIndex={each === tab ? 0 : -1}
+            onClick={() => selectTab(each)}
+          >
+            {titles[each]} {each === 'members' && detail && <small>{formatNumber(detail.memberCount)}</small>}
+          </button>
+        ))}
+      </div>
+      <div id={id} role="tabpanel" aria-labelledby={`${id}-${tab}`} className={css.content}>
+        {tab === 'files' ? (
+          <FilesTab channel={channel} />
+        ) : detail === undefined ? (
+          query.isError ? (
+            <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
+          ) : (
+            <p className={css.note}>{t`Loading…`}</p>
+          )
+        ) : tab === 'members' ? (
+          <MembersTab detail={detail} mayManage={mayManage} />
+        ) : (
+          <AboutTab detail={detail} mayManage={mayManage} />
+        )}
+      </div>
+    </>
+  )
+}

@@ -1,0 +1,263 @@
+'use client'
+import { limits } from '@holdfast/api/contract/limits'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-icon'
+import { UserClockIcon } from '@patternfly/react-icons/dist/esm/icons/user-clock-icon'
+import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
+import { useQuery } from '@tanstack/react-query'
+import { type RefObject, useEffect, useId, useLayoutEffect, useMemo, useState } from 'react'
+import { isInputMethodKey } from '../../../components/chat/input-method.ts'
+import { trpc } from '../../../lib/api.ts'
+import { isPaged } from '../../../live/channels/member-pages.ts'
+import { useMembers } from '../../../live/channels/use-members.ts'
+import { AuthorDisc } from '../../../live/people/author.tsx'
+import { useDirectory } from '../../../live/people/use-directory.ts'
+import { useLive } from '../../../live/use-messaging.tsx'
+import { holderNames } from '../../alarms/duty/duty-text.ts'
+import { servesChannel } from '../../alarms/duty/roles.ts'
+import { useDutyRoles } from '../../alarms/duty/use-duty-roles.ts'
+import css from '../mentions/mentions.module.css'
+import { type Audience, type Candidate, candidatesFor, type Unreached, unreachedBy } from './candidates.ts'
+import { applyEdit, mentionAt } from './editing.ts'
+import { shortcutAt } from './shortcuts.ts'
+import { type Suggestion, useShortcuts } from './use-shortcuts.tsx'
+
+type FieldRef = RefObject<HTMLTextAreaElement | null>
+
+const freshMs = 60_000
+const shownWarnings = 3
+
+/** Null until the members are known. Those of a large channel are loaded only for a draft with a mention. */
+function useAudience(channel: string, hasMention: boolean): Audience | null {
+  const me = useLive((state) => state.me?.id)
+  const { detail } = useMembers(channel)
+  const isLarge = detail !== undefined && isPaged(detail)
+  const whole = useQuery(
+    trpc.channels.get.queryOptions({ id: channel }, { enabled: isLarge && hasMention, staleTime: freshMs }),
+  )
+  const { people } = useDirectory({ forLabels: true })
+  // Until the list arrives everyone is suggested, so that Enter completes a name instead of sending half of it.
+  const members = isLarge ? (whole.data?.members ?? people) : detail?.members
+  const query = trpc.groups.list.queryOptions({ limit: limits.listRows }, { staleTime: freshMs })
+  const groups = useQuery(query).data?.rows
+  const duty = useDutyRoles({ isLive: hasMention }).roles
+  const roles = useMemo(
+    () => duty.map((role) => ({ ...role, fallsBack: servesChannel(role, channel) })),
+    [duty, channel],
+  )
+  return useMemo(
+    () => (members === undefined ? null : { me, members, people, groups: groups ?? [], roles }),
+    [me, members, people, groups, roles],
+  )
+}
+
+/** The caret's offset in the field; null: the field has no focus, or text is selected. */
+function useCaret(inputRef: FieldRef, text: string): number | null {
+  const [caret, setCaret] = useState<number | null>(null)
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the caret moves with the text
+  useLayoutEffect(() => {
+    const field = inputRef.current
+    if (field === null) return
+    const read = () => {
+      const { selectionStart: start, selectionEnd: end } = field
+      setCaret(document.activeElement === field && start === end ? start : null)
+    }
+    read()
+    const events = ['selectionchange', 'keyup', 'click', 'focus', 'blur']
+    for (const name of events) field.addEventListener(name, read)
+    return () => {
+      for (const name of events) field.removeEventListener(name, read)
+    }
+  }, [inputRef, text])
+  return caret
+}
+
+/**
+ * Suggests people after `@`, channels after `#` and emoji after `:`, and warns of mentioned people who are not in the channel.
+ * It follows the ARIA combobox pattern, except for the role, which a multi-line field may not have.
+ */
+export function Completion({
+  channel,
+  text,
+  inputRef,
+}: {
+  channel: string
+  text: string
+  inputRef: FieldRef
+}) {
+  const listId = useId()
+  const audience = useAudience(channel, /[@＠]/.test(text))
+  const caret = useCaret(inputRef, text)
+  const mention = caret === null ? null : mentionAt(text, caret)
+  const shortcut = caret === null ? null : shortcutAt(text, caret)
+  const { suggestions, leftover } = useShortcuts(text, shortcut)
+  const typed = mention ?? shortcut
+  const query = mention?.query
+  const place = typed && `${typed.start} ${typed.query}`
+  /** The active option; null: the list was closed with Escape. It holds until the typed name changes. */
+  const [choice, setChoice] = useState<{ place: string | null; index: number | null }>({ place, index: 0 })
+  if (choice.place !== place) setChoice({ place, index: 0 })
+  const found = useMemo(
+    () => (audience === null || query === undefined ? [] : candidatesFor(query, audience)),
+    [audience, query],
+  )
+  const unreached = useMemo(() => (audience === null ? [] : unreachedBy(text, audience)), [audience, text])
+  const people = found.map((each) => ({
+    key: `${each.kind} ${each.name}`,
+    text: `@${each.name}`,
+    content: <Option candidate={each} />,
+  }))
+  const candidates = choice.index === null ? [] : [...people, ...suggestions]
+  const active = Math.min(choice.index ?? 0, candidates.length - 1)
+  const activeId = active < 0 ? null : `${listId}-${active}`
+
+  const accept = (suggestion: Suggestion) => {
+    if (inputRef.current === null || typed === null) return
+    const end = text[typed.end] === ' ' ? typed.end + 1 : typed.end
+    applyEdit(inputRef.current, { start: typed.start, end, text: `${suggestion.text} ` })
+  }
+
+  // A listener on the field runs before React's handlers, so Enter does not also send.
+  useLayoutEffect(() => {
+    const field = inputRef.current
+    const candidate = candidates[active]
+    if (field === null || candidate === undefined) return
+    const move = (by: number) =>
+      setChoice({ place, index: (active + by + candidates.length) % candidates.length })
+    const actions = new Map([
+      ['ArrowDown', () => move(1)],
+      ['ArrowUp', () => move(-1)],
+      ['Enter', () => accept(candidate)],
+      ['Tab', () => accept(candidate)],
+      ['Escape', () => setChoice({ place, index: null })],
+    ])
+    const onKeyDown = (event: KeyboardEvent) => {
+      const action = actions.get(event.key)
+      if (action === undefined || event.shiftKey || isInputMethodKey(event)) return
+      event.preventDefault()
+      event.stopPropagation()
+      action()
+    }
+    field.addEventListener('keydown', onKeyDown)
+    return () => field.removeEventListener('keydown', onKeyDown)
+  })
+
+  useEffect(() => {
+    const field = inputRef.current
+    if (field === null || activeId === null) return
+    const attributes = Object.entries({
+      'aria-autocomplete': 'list',
+      'aria-haspopup': 'listbox',
+      'aria-controls': listId,
+      'aria-activedescendant': activeId,
+    })
+    for (const [name, value] of attributes) field.setAttribute(name, value)
+    document.getElementById(activeId)?.scrollIntoView({ block: 'nearest' })
+    return () => {
+      for (const [name] of attributes) field.removeAttribute(name)
+    }
+  }, [inputRef, listId, activeId])
+
+  return (
+    <>
+      {candidates.length > 0 && (
+        <div
+          id={listId}
+          role="listbox"
+          aria-label={mention ? t`People and groups to mention` : t`Suggestions`}
+          className={css.options}
+          tabIndex={-1}
+        >
+          {candidates.map((candidate, index) => (
+            // biome-ignore lint/a11y/useKeyWithClickEvents: the focus stays in the field, which handles the keys
+            <div
+              key={candidate.key}
+              id={`${listId}-${index}`}
+              role="option"
+              tabIndex={-1}
+              aria-selected={index === active}
+              onMouseDown={(event) => event.preventDefault()}
+              onClick={() => accept(candidate)}
+            >
+              {candidate.content}
+            </div>
+          ))}
+        </div>
+      )}
+      <div aria-live="polite" className={css.warnings}>
+        {candidates.length === 0 && leftover && (
+          <p>
+            <button
+              type="button"
+              onClick={() =>
+                inputRef.current && applyEdit(inputRef.current, { ...leftover, text: leftover.emoji })
+              }
+            >{t`Replace ${{ code: leftover.code }} with ${{ emoji: leftover.emoji }}`}</button>
+          </p>
+        )}
+        {candidates.length === 0 &&
+          unreached.slice(0, shownWarnings).map((each) => <Warning key={each.name} unreached={each} />)}
+      </div>
+    </>
+  )
+}
+
+function Option({ candidate }: { candidate: Candidate }) {
+  const name = <bdi dir="ltr">@{candidate.name}</bdi>
+  if (candidate.kind === 'role')
+    return (
+      <>
+        <span className={css.icon}>
+          <UserClockIcon />
+        </span>
+        <strong>{name}</strong> <span>{holderNames(candidate.role.holders)}</span>{' '}
+        <small>{t`Duty role`}</small>
+      </>
+    )
+  if ('person' in candidate)
+    return (
+      <>
+        <AuthorDisc author={candidate.person} small />
+        <strong dir="auto">{candidate.person.displayName}</strong> <span>{name}</span>{' '}
+        {candidate.kind === 'outsider' && <small>{t`Not in this channel`}</small>}
+      </>
+    )
+  return (
+    <>
+      <span className={css.icon}>{candidate.kind === 'group' ? <UsersIcon /> : <BullhornIcon />}</span>
+      <strong>{name}</strong>{' '}
+      <span>
+        {candidate.kind === 'group'
+          ? plural(candidate.size, { one: 'Group of # person', other: 'Group of # people' })
+          : t`Everyone in this channel`}
+      </span>
+    </>
+  )
+}
+
+function Warning({ unreached }: { unreached: Unreached }) {
+  const { name } = unreached
+  if (unreached.kind === 'role') {
+    const texts = {
+      fallback: t`Nobody here is on duty as ${name}, so the mention notifies the whole channel.`,
+      vacant: t`Nobody is on duty as ${name}, so the mention reaches nobody.`,
+      outside: t`No holder of ${name} is in this channel, so the mention reaches nobody.`,
+    }
+    return <p>{texts[unreached.cause]}</p>
+  }
+  return (
+    <p>
+      {unreached.kind === 'person' ? (
+        <Trans>
+          <bdi>{name}</bdi> is not in this channel and will not see the message.
+        </Trans>
+      ) : (
+        plural(unreached.outsiders, {
+          one: `# person in the group ${name} is not in this channel and will not see the message.`,
+          other: `# people in the group ${name} are not in this channel and will not see the message.`,
+        })
+      )}
+    </p>
+  )
+}

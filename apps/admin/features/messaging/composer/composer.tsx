@@ -1,0 +1,204 @@
+'use client'
+import type { MessageRef } from '@holdfast/api/client/queued'
+import { limits } from '@holdfast/api/contract/limits'
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import { plural, t } from '@lingui/core/macro'
+import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
+import { PaperPlaneIcon } from '@patternfly/react-icons/dist/esm/icons/paper-plane-icon'
+import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
+import { type KeyboardEvent, type ReactNode, type RefObject, useEffect, useRef } from 'react'
+import { IconButton } from '../../../components/chat/icon-button.tsx'
+import { isInputMethodKey } from '../../../components/chat/input-method.ts'
+import { useIsPhone, useIsTouch } from '../../../components/hooks/use-media.ts'
+import { typingMs } from '../../../live/live-state.ts'
+import type { Urgency } from '../../../live/outbox/draft.ts'
+import { useLive } from '../../../live/use-messaging.tsx'
+import { AlarmControl, AlarmItems, toneOf } from '../../alarms/send/alarm-control.tsx'
+import { SendOptions } from '../../alarms/send/send-options.tsx'
+import { Quote } from '../messages/quote.tsx'
+import css from './composer.module.css'
+import { ComposerItems } from './composer-tools.tsx'
+import { WritingAids } from './writing-aids.tsx'
+
+export type ComposerMode =
+  | { kind: 'new' }
+  | { kind: 'reply'; message: MessageRef; author: string; text: string; data: MessageData | undefined }
+  | { kind: 'edit'; message: MessageRef; text: string; isAlarm: boolean }
+
+interface ComposerProps {
+  /** ID of the channel, whose members can be mentioned. */
+  channel: string
+  /** The field's name and placeholder. */
+  label: string
+  text: string
+  urgency: Urgency | undefined
+  mode: ComposerMode
+  inputRef: RefObject<HTMLTextAreaElement | null>
+  autoFocus: boolean
+  /** What goes with the next message; null: nothing. */
+  attached: ReactNode
+  /** The buttons beside the field, given a function that inserts text at the caret. */
+  tools: (insert: (text: string) => void) => ReactNode
+  onText: (text: string) => void
+  onUrgency: (urgency: Urgency | undefined) => void
+  onSend: (text: string) => void
+  onCancelMode: () => void
+  onEditLast: () => void
+  onTyping: () => void
+}
+
+const limitKb = limits.bodyBytes / 1024
+const encoder = new TextEncoder()
+const bytesOf = (text: string) => (text.length * 3 <= limits.bodyBytes ? 0 : encoder.encode(text).length)
+
+function Context({ channel, mode, onCancel }: { channel: string; mode: ComposerMode; onCancel: () => void }) {
+  const origin = useLive(({ conversations }) => {
+    if (mode.kind !== 'reply') return undefined
+    if (typeof mode.message !== 'number') return mode.message
+    return conversations.get(channel)?.entries.find(({ seq }) => seq === mode.message)
+  })
+  if (mode.kind === 'new') return null
+  const quoted =
+    mode.kind === 'reply'
+      ? {
+          author: t`Reply to ${{ author: mode.author }}`,
+          text: mode.text,
+          data: mode.data,
+          id: origin?.id,
+          from: origin?.from,
+        }
+      : { author: t`Edit your message`, text: mode.text }
+  return (
+    <div className={css.context}>
+      <Quote quoted={quoted} />
+      <IconButton
+        icon={<TimesIcon />}
+        label={mode.kind === 'reply' ? t`Cancel reply` : t`Stop editing`}
+        onClick={onCancel}
+      />
+    </div>
+  )
+}
+
+/** The message field. Enter sends, except on a touch keyboard, which has no Shift+Enter. Escape leaves a reply or an edit. */
+export function Composer(props: ComposerProps) {
+  const { text, urgency, mode, inputRef } = props
+  const [isPhone, isTouch] = [useIsPhone(), useIsTouch()]
+  const lastTyping = useRef(0)
+  const bytes = bytesOf(text)
+  const excessBytes = bytes - limits.bodyBytes
+  const isTooLong = excessBytes > 0
+  const hasFiles = props.attached !== null && mode.kind !== 'edit'
+  const maySend = (text.trim() !== '' || hasFiles) && !isTooLong
+
+  useEffect(() => {
+    if (mode.kind !== 'new') inputRef.current?.focus()
+  }, [mode, inputRef])
+
+  const send = () => {
+    if (!maySend) return
+    props.onSend(text)
+    inputRef.current?.focus()
+  }
+  const onKeyDown = (event: KeyboardEvent<HTMLTextAreaElement>) => {
+    // While an input method composes a character, Enter and the arrows belong to it.
+    if (isInputMethodKey(event.nativeEvent)) return
+    if (event.key === 'Enter' && !event.shiftKey && (!isTouch || event.ctrlKey || event.metaKey)) {
+      event.preventDefault()
+      send()
+    } else if (event.key === 'Escape' && mode.kind !== 'new') {
+      event.stopPropagation()
+      props.onCancelMode()
+    } else if (event.key === 'ArrowUp' && text === '' && mode.kind === 'new') {
+      event.preventDefault()
+      props.onEditLast()
+    }
+  }
+  const onChange = (typed: string) => {
+    props.onText(typed)
+    const now = Date.now()
+    if (typed !== '' && mode.kind !== 'edit' && now - lastTyping.current > typingMs / 3) {
+      lastTyping.current = now
+      props.onTyping()
+    }
+  }
+  const insert = (inserted: string) => {
+    const field = inputRef.current
+    if (field === null) return
+    field.setRangeText(inserted, field.selectionStart, field.selectionEnd, 'end')
+    field.focus()
+    onChange(field.value)
+  }
+
+  return (
+    <div className={css.composer}>
+      <div
+        className={css.composerBox}
+        data-blank={text === '' && !hasFiles && mode.kind !== 'edit'}
+        data-tone={urgency && mode.kind !== 'edit' ? toneOf(urgency) : undefined}
+      >
+        {mode.kind !== 'edit' && urgency && (
+          <SendOptions
+            channel={props.channel}
+            urgency={urgency}
+            onChange={props.onUrgency}
+            onClear={() => {
+              props.onUrgency(undefined)
+              inputRef.current?.focus()
+            }}
+          />
+        )}
+        <Context channel={props.channel} mode={mode} onCancel={props.onCancelMode} />
+        {mode.kind === 'edit' && mode.isAlarm && (
+          <p className={css.notice} role="status">
+            {t`Saving a change rings again and asks for a new acknowledgement, unless the alarm was cancelled, cleared or has expired.`}
+          </p>
+        )}
+        {hasFiles && <div className={css.attached}>{props.attached}</div>}
+        <div className={css.field} data-text={text || props.label} data-empty={text === ''}>
+          <textarea
+            enterKeyHint={isTouch ? 'enter' : 'send'}
+            ref={inputRef}
+            // biome-ignore lint/a11y/noAutofocus: asked for by who opened the channel with the keyboard
+            autoFocus={props.autoFocus}
+            dir={text === '' ? undefined : 'auto'}
+            rows={1}
+            value={text}
+            aria-label={props.label}
+            aria-invalid={isTooLong}
+            onChange={(event) => onChange(event.target.value)}
+            onKeyDown={onKeyDown}
+          />
+        </div>
+        <WritingAids channel={props.channel} text={text} inputRef={inputRef} />
+        <div className={css.composerBar}>
+          {mode.kind !== 'edit' && (
+            <ComposerItems value={<AlarmItems urgency={urgency} onChange={props.onUrgency} />}>
+              {props.tools(insert)}
+            </ComposerItems>
+          )}
+          {mode.kind !== 'edit' && !isPhone && <AlarmControl urgency={urgency} onChange={props.onUrgency} />}
+          <IconButton
+            className={css.send}
+            label={mode.kind === 'edit' ? t`Save` : t`Send`}
+            icon={
+              mode.kind === 'edit' ? <CheckIcon /> : <PaperPlaneIcon className="pf-v6-m-mirror-inline-rtl" />
+            }
+            disabled={!maySend}
+            // Keeps the focus in the field, and with it the on-screen keyboard.
+            onMouseDown={(event) => event.preventDefault()}
+            onClick={send}
+          />
+        </div>
+        {isTooLong && (
+          <p className={css.tooLong} role="alert">
+            {plural(excessBytes, {
+              one: `The message is # byte over the limit of ${limitKb} KB.`,
+              other: `The message is # bytes over the limit of ${limitKb} KB.`,
+            })}
+          </p>
+        )}
+      </div>
+    </div>
+  )
+}

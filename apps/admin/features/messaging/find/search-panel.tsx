@@ -1,0 +1,131 @@
+'use client'
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { limits } from '@holdfast/api/contract/limits'
+import { parseSearchQuery, type QueryProblem } from '@holdfast/api/contract/search-query'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { useEffect, useRef, useState } from 'react'
+import { showMessage } from '../../../components/chat/panel-address.ts'
+import { SidePanel } from '../../../components/chat/side-panel.tsx'
+import { useSettled } from '../../../components/hooks/use-settled.ts'
+import { failureOf } from '../../../lib/errors.ts'
+import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { DestinationRow } from './destination-row.tsx'
+import { type Destination, findDestinations } from './destinations.ts'
+import find from './find.module.css'
+import css from './search.module.css'
+import { FilterHints, typedFilter, useCompletions } from './search-filters.tsx'
+import { SearchResults } from './search-results.tsx'
+import { useCombobox } from './use-combobox.tsx'
+import { useDestinations, useGoTo } from './use-destinations.ts'
+
+const maxNameMatches = 4
+
+/** The query is in the address, so that Back returns to the results after a phone has opened one. */
+function putInAddress(query: string): void {
+  const address = new URL(window.location.href)
+  if (address.searchParams.get('panel') !== 'search' || (address.searchParams.get('q') ?? '') === query)
+    return
+  address.searchParams.set('q', query)
+  changeQuery(address, { replace: true })
+}
+
+export function SearchPanel({ channel }: { channel: ChannelState | undefined }) {
+  const query = (usePageQuery().get('q') ?? '').slice(0, limits.searchLength).trim()
+  const [text, setText] = useState(query)
+  const input = useRef<HTMLInputElement>(null)
+  const submitted = useRef<string>(null)
+  useEffect(() => {
+    // Otherwise the quick switcher or the browser's history has changed the address.
+    if (query === submitted.current) return
+    submitted.current = query
+    setText(query)
+    input.current?.focus()
+  }, [query])
+  const submit = useRef((next: string) => {
+    submitted.current = next.trim()
+    putInAddress(next.trim())
+  }).current
+  const settled = useSettled(text)
+  // A half-typed filter would only produce errors.
+  useEffect(() => void (typedFilter(settled) === undefined && submit(settled)), [settled, submit])
+
+  const change = (next: string) => {
+    setText(next.slice(0, limits.searchLength))
+    input.current?.focus()
+  }
+  const destinations = useDestinations()
+  const { field, list } = useCombobox(t`Suggestions`, text, useCompletions(text, destinations, change))
+  const { words, problem } = parseSearchQuery(query)
+  return (
+    <SidePanel title={t`Search`}>
+      <search className={css.top}>
+        <form
+          onSubmit={(event) => {
+            event.preventDefault()
+            submit(text)
+          }}
+        >
+          <input
+            {...field}
+            ref={input}
+            dir="auto"
+            enterKeyHint="search"
+            aria-label={t`Search messages, files and people`}
+            placeholder={t`Search messages, files and people`}
+            maxLength={limits.searchLength}
+            value={text}
+            onChange={({ target }) => setText(target.value)}
+          />
+        </form>
+        {list}
+        {!list && <FilterHints text={text} channel={channel} isCompact={query !== ''} onChange={change} />}
+      </search>
+      {problem !== null ? (
+        <p className={find.problem} role="alert">
+          {problemText(problem)}
+        </p>
+      ) : (
+        query !== '' && (
+          <>
+            {words === query && <NameMatches found={findDestinations(destinations, words)} />}
+            <SearchResults query={query} />
+          </>
+        )
+      )}
+    </SidePanel>
+  )
+}
+
+function problemText({ filter, value }: QueryProblem): string {
+  if (filter === '-') return t`A minus sign excludes only words and phrases, not filters.`
+  return filter === 'has'
+    ? t`“has:${value}” is not a filter. Use has:file, or put the text in quotes to search for it.`
+    : t`“${value}” is not a valid date. Use YYYY-MM-DD, “today” or “yesterday”.`
+}
+
+function NameMatches({ found }: { found: Destination[] }) {
+  const { goTo, error } = useGoTo((channel) => showMessage(channel, null))
+  if (found.length === 0) return null
+  return (
+    <>
+      <h3 className={css.heading}>
+        <Trans>People and channels</Trans>
+      </h3>
+      {error !== null && (
+        <p className={find.problem} role="alert">
+          {failureOf(error).text}
+        </p>
+      )}
+      <ul className={find.options} aria-label={t`People and channels`}>
+        {found.slice(0, maxNameMatches).map((each) => (
+          <li key={each.id}>
+            <button type="button" className={find.row} onClick={() => goTo(each)}>
+              <DestinationRow destination={each} />
+            </button>
+          </li>
+        ))}
+      </ul>
+    </>
+  )
+}

@@ -1,0 +1,112 @@
+'use client'
+
+import { UnreachableError } from '@holdfast/api/client/errors'
+import { type ImportCalls, uploadExport } from '@holdfast/api/client/upload-export'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { ImportView } from '@holdfast/api/contract/imports'
+import { t } from '@lingui/core/macro'
+import { Button, Card, CardBody, CardTitle, FileUpload, Progress, Stack } from '@patternfly/react-core'
+import { useMutation } from '@tanstack/react-query'
+import { useEffect, useRef, useState } from 'react'
+import { useUnloadWarning } from '../../../components/dialogs/unsaved-changes.ts'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { api } from '../../../lib/api.ts'
+import { failureOf } from '../../../lib/errors.ts'
+import { formatBytes } from '../../../lib/format.ts'
+
+/** `uploadExport` repeats a part after an `UnreachableError`, which the browser's client does not throw. */
+const calls: ImportCalls = {
+  imports: {
+    create: api.imports.create,
+    status: api.imports.status,
+    upload: {
+      mutate: (part) =>
+        api.imports.upload.mutate(part).catch((cause: unknown) => {
+          const { code, text } = failureOf(cause)
+          throw code === 'unreachable' ? new UnreachableError(text, { cause }) : cause
+        }),
+    },
+  },
+}
+
+/** @returns the import, which is still `uploading` if `signal` paused the upload */
+async function send(file: File, signal: AbortSignal, onSent: (bytes: number) => void): Promise<ImportView> {
+  if (file.size === 0) throw new HoldfastError('bad-request', t`The file is empty.`)
+  let id = ''
+  const onProgress = (bytes: number, importId: string) => {
+    id = importId
+    onSent(bytes)
+  }
+  try {
+    return await uploadExport(calls, file, { signal, onProgress })
+  } catch (error) {
+    if (signal.aborted && id !== '') return api.imports.status.query({ id })
+    throw error instanceof UnreachableError ? error.cause : error
+  }
+}
+
+interface ExportUploadProps {
+  onUploading: (isUploading: boolean) => void
+  onUploaded: (view: ImportView) => void
+}
+
+export function ExportUpload({ onUploading, onUploaded }: ExportUploadProps) {
+  const [sentBytes, setSentBytes] = useState(0)
+  const pause = useRef<AbortController | null>(null)
+  const upload = useMutation({
+    mutationFn: (file: File) => {
+      pause.current = new AbortController()
+      setSentBytes(0)
+      return send(file, pause.current.signal, setSentBytes)
+    },
+    onMutate: () => onUploading(true),
+    onSettled: () => onUploading(false),
+  })
+  // This callback is dropped when the owner leaves the page, so it cannot change the address of another.
+  const start = (chosen: File) => upload.mutate(chosen, { onSuccess: onUploaded })
+  const { isPending, variables: file } = upload
+  const isPaused = upload.data?.state === 'uploading'
+  useUnloadWarning(isPending)
+  useEffect(() => () => pause.current?.abort(), [])
+  return (
+    <Card>
+      <CardTitle component="h2">{t`Upload an export`}</CardTitle>
+      <CardBody>
+        <Stack hasGutter className="hf-form-card">
+          <p>
+            {t`Choose a Mattermost bulk export: a JSONL file, or a ZIP archive with attachments. Convert exports of Slack and Rocket.Chat with mmetl first. Uploading changes nothing.`}
+          </p>
+          <FileUpload
+            // A new input accepts the same file again.
+            key={upload.status}
+            id="import-export"
+            filename={upload.isSuccess && !isPaused ? '' : (file?.name ?? '')}
+            filenamePlaceholder={t`JSONL file or ZIP archive`}
+            browseButtonText={t`Choose export…`}
+            hideDefaultPreview
+            isDisabled={isPending}
+            isClearButtonDisabled={!upload.isError && !isPaused}
+            // `onFileInputChange` fires twice per file.
+            dropzoneProps={{ disabled: isPending, onDropAccepted: ([chosen]) => chosen && start(chosen) }}
+            onClearClick={upload.reset}
+          />
+          {file && (isPending || isPaused) && (
+            <>
+              <Progress
+                title={isPaused ? t`Upload paused` : t`Uploading. Keep this page open.`}
+                value={(sentBytes / file.size) * 100}
+                label={t`${{ sent: formatBytes(sentBytes) }} of ${{ size: formatBytes(file.size) }}`}
+              />
+              <div>
+                <Button variant="secondary" onClick={() => (isPaused ? start(file) : pause.current?.abort())}>
+                  {isPaused ? t`Continue upload` : t`Pause upload`}
+                </Button>
+              </div>
+            </>
+          )}
+          <FailureAlert error={upload.error} onRetry={file?.size ? () => start(file) : undefined} />
+        </Stack>
+      </CardBody>
+    </Card>
+  )
+}

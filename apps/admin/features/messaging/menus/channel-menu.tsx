@@ -1,0 +1,33 @@
+'use client'
+import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { t } from '@lingui/core/macro'
+import { InfoCircleIcon } from '@patternfly/react-icons/dist/esm/icons/info-circle-icon'
+import { MenuItem } from '../../../components/chat/menu.tsx'
+import { openPanel } from '../../../components/chat/panel-address.ts'
+import { ChannelMaintenanceItem } from '../../alarms/maintenance/entry-points.tsx'
+import { AlarmSettingsItem } from '../../alarms/policy/entry-points.tsx'
+import { LeaveItem } from '../channel-panel/leave-item.tsx'
+import { ChannelPreferenceItems } from '../preferences/menu-items.tsx'
+
+interface ChannelMenuProps {
+  channel: ChannelState
+  /** Undefined until it is loaded. */
+  detail: ChannelDetail | undefined
+  onLeft: () => void
+}
+
+/** The items of the channel menu in the conversation header, in their order. Each renders a `MenuItem` or nothing. */
+export function ChannelMenuItems(props: ChannelMenuProps) {
+  return (
+    <>
+      <MenuItem icon={<InfoCircleIcon />} onSelect={() => openPanel('channel')}>
+        {props.channel.kind === 'direct' ? t`Conversation details` : t`Channel details`}
+      </MenuItem>
+      <ChannelPreferenceItems channel={props.channel} />
+      {props.detail && <AlarmSettingsItem detail={props.detail} />}
+      {props.detail && <ChannelMaintenanceItem detail={props.detail} />}
+      {props.detail && <LeaveItem detail={props.detail} onLeft={props.onLeft} />}
+    </>
+  )
+}

@@ -1,0 +1,20 @@
+'use client'
+import { useEffect, useState } from 'react'
+import { enableSound, onSoundEnabled } from './alarm-sound.ts'
+
+/** Whether the browser's autoplay policy blocks sound. Opening the audio device is slow, so it is first tried after `delayMs`. */
+export function useIsSoundBlocked(delayMs: number): boolean {
+  const [isBlocked, setIsBlocked] = useState(false)
+  useEffect(() => {
+    let stopListening = () => {}
+    const timer = setTimeout(() => {
+      stopListening = onSoundEnabled(() => setIsBlocked(false))
+      void enableSound().then((isEnabled) => setIsBlocked(!isEnabled))
+    }, delayMs)
+    return () => {
+      clearTimeout(timer)
+      stopListening()
+    }
+  }, [delayMs])
+  return isBlocked
+}

@@ -1,0 +1,22 @@
+'use client'
+import { createContext, useContext, useSyncExternalStore } from 'react'
+import { useAlarms } from '../../alarms/store/use-alarms.ts'
+import { noUrgent, type UrgentInbox, type UrgentState } from './urgent-inbox.ts'
+
+export const UrgentContext = createContext<UrgentInbox | null>(null)
+
+const toNothing = () => () => {}
+
+/** A part of the inbox's state; `select` must return the same value while nothing changes. */
+export function useUrgent<Part>(select: (state: UrgentState) => Part): Part {
+  const inbox = useContext(UrgentContext)
+  const read = () => select(inbox?.state ?? noUrgent)
+  return useSyncExternalStore(inbox?.subscribe ?? toNothing, read, read)
+}
+
+/** The number of unopened urgent messages and unanswered urgent alarms in the channels that `has` accepts. */
+export const useUrgentCount = (has: (channel: string) => boolean = () => true): number =>
+  useUrgent(({ messages }) => messages.filter(({ channel }) => has(channel)).length) +
+  useAlarms(
+    ({ waiting }) => waiting.filter(({ channel, priority }) => priority === 'urgent' && has(channel)).length,
+  )

@@ -1,0 +1,77 @@
+'use client'
+
+import type { Passage, PortName, TopologyView } from '@holdfast/api/contract/topology'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import {
+  Card,
+  CardBody,
+  CardTitle,
+  ClipboardCopy,
+  ClipboardCopyVariant,
+  Content,
+} from '@patternfly/react-core'
+import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
+import css from './topology.module.css'
+
+const places = (all: Passage['to']) => all.map(({ name, address }) => `${name} (${address})`).join(', ')
+
+const purposes: Record<PortName, string> = { https: 'HTTPS', peer: t`Peer link`, raft: t`Raft replication` }
+
+const columns: Column<Passage>[] = [
+  { key: 'from', title: t`Source`, cell: ({ from }) => places(from), modifier: 'breakWord' },
+  { key: 'to', title: t`Destination`, cell: ({ to }) => places(to), modifier: 'breakWord' },
+  { key: 'ports', title: t`TCP ports`, cell: ({ ports }) => ports.join(', ') },
+]
+
+/** For those who look after the firewall: as a table, and ready to be copied. */
+export function FirewallCard({ view: { passages, nftables, paths } }: { view: TopologyView }) {
+  const purpose: Column<Passage> = {
+    key: 'purpose',
+    title: t`Purpose`,
+    cell: ({ ports }) =>
+      [
+        ...new Set(paths.filter(({ number }) => ports.includes(number)).map(({ port }) => purposes[port])),
+      ].join(', '),
+  }
+  return (
+    <Card isCompact>
+      <CardTitle component="h2">
+        <Trans>Required firewall rules</Trans>
+      </CardTitle>
+      <CardBody>
+        <DataTable
+          label={t`Required firewall rules`}
+          columns={[...columns, purpose]}
+          rows={passages}
+          rowKey={({ from, to, ports }) => [places(from), places(to), ports].join()}
+          empty={{ title: t`No rules needed`, body: t`The facility has only 1 node.` }}
+        />
+        {nftables.length > 0 && (
+          <div className={css.faults}>
+            <Content component="p">
+              <Trans>The same rules for the nftables “forward” chain:</Trans>
+            </Content>
+            <ClipboardCopy
+              key={nftables.join()}
+              variant={ClipboardCopyVariant.expansion}
+              isExpanded
+              isCode
+              isReadOnly
+              hoverTip={t`Copy`}
+              clickTip={t`Copied`}
+              textAriaLabel={t`nftables rules`}
+            >
+              {nftables.join('\n')}
+            </ClipboardCopy>
+          </div>
+        )}
+        {paths.some(({ port }) => port === 'raft') && (
+          <div className={css.faults}>
+            <Content component="p">{t`A shared address also needs VRRP (IP protocol 112) between the core nodes, and HTTPS from them to that address.`}</Content>
+          </div>
+        )}
+      </CardBody>
+    </Card>
+  )
+}

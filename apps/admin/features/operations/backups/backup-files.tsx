@@ -1,0 +1,187 @@
+'use client'
+
+import { type BackupFile, type BackupStatus, contentText } from '@holdfast/api/contract/backups'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { Alert, Button, ExpandableSection, Progress, Stack, StackItem } from '@patternfly/react-core'
+import { useMutation, useQuery } from '@tanstack/react-query'
+import { useEffect, useState } from 'react'
+import { BusyButton } from '../../../components/busy-button.tsx'
+import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { RelativeTime } from '../../../components/relative-time.tsx'
+import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
+import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { downloadFrom } from '../../../lib/download.ts'
+import { formatBytes, formatNumber } from '../../../lib/format.ts'
+import { paths } from '../../../lib/paths.ts'
+import { translateText } from '../../../lib/text/translate-text.ts'
+import { useAllowed } from '../../../session/use-session.ts'
+
+const columns: Column<BackupFile>[] = [
+  {
+    key: 'age',
+    title: t`Age`,
+    cell: (row) => <RelativeTime at={row.createdAt === 0 ? null : row.createdAt} never={t`unknown`} />,
+    sort: (row) => row.createdAt,
+  },
+  {
+    key: 'file',
+    title: t`File`,
+    cell: (row) => row.file,
+    sort: (row) => row.file,
+    modifier: 'breakWord',
+    width: 40,
+  },
+  { key: 'node', title: t`Node`, cell: (row) => row.nodeName, sort: (row) => row.nodeName },
+  {
+    key: 'size',
+    title: t`Size`,
+    cell: (row) => (
+      <>
+        {formatBytes(row.bytes)}
+        {row.problem === null && (
+          <div className="hf-subtle">{translateText(contentText(row.files, formatBytes))}</div>
+        )}
+      </>
+    ),
+    sort: (row) => row.bytes,
+  },
+  {
+    key: 'proven',
+    title: t`Restore tested`,
+    cell: (row) => row.problem ?? <RelativeTime at={row.provenAt} />,
+    sort: (row) => row.provenAt,
+    modifier: 'breakWord',
+  },
+]
+
+const downloadColumn: Column<BackupFile> = {
+  key: 'download',
+  title: t`Download`,
+  isTitleHidden: true,
+  modifier: 'fitContent',
+  cell: (row) =>
+    row.problem === null && (
+      <Button variant="secondary" size="sm" onClick={() => downloadFrom(paths.backup(row.file), row.file)}>
+        <Trans>Download</Trans>
+      </Button>
+    ),
+}
+const columnsWithDownload = [...columns, downloadColumn]
+
+const technicalColumns: Column<BackupFile>[] = [
+  { key: 'file', title: t`File`, cell: (row) => row.file, modifier: 'breakWord' },
+  { key: 'index', title: t`Log index`, cell: (row) => formatNumber(row.index), sort: (row) => row.index },
+]
+
+/** What the node's folder holds, with making one now. */
+export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCreate: boolean }) {
+  const { running, failure } = status
+  const list = useQuery(trpc.backups.list.queryOptions())
+  const create = useMutation(
+    trpc.backups.create.mutationOptions({
+      onSettled: () => void queryClient.invalidateQueries(trpc.backups.status.pathFilter()),
+    }),
+  )
+  const may = useAllowed()
+  const [asked, setAsked] = useState<BackupFile | null>(null)
+  const isRunning = running !== null
+  const newest = status.last[0]?.sha256
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the list changes when one begins, ends or is made elsewhere
+  useEffect(() => {
+    void queryClient.invalidateQueries(trpc.backups.list.pathFilter())
+  }, [isRunning, newest])
+  return (
+    <Stack hasGutter>
+      <FailureAlert error={create.error} />
+      {failure !== null && !isRunning && (
+        <StackItem>
+          <Alert variant="danger" isInline title={t`The last backup failed`}>
+            {translateText(failure.message)} (<RelativeTime at={failure.at} />)
+          </Alert>
+        </StackItem>
+      )}
+      {running !== null && (
+        <StackItem>
+          <Progress
+            title={running.step === 'copying' ? t`Copying the database` : t`Compressing and encrypting`}
+            value={running.totalBytes === 0 ? 0 : (running.doneBytes / running.totalBytes) * 100}
+          />
+        </StackItem>
+      )}
+      {mayCreate && (
+        <StackItem>
+          <BusyButton
+            variant="secondary"
+            onClick={() => create.mutate()}
+            isDisabled={isRunning}
+            isBusy={create.isPending}
+          >
+            <Trans>Back up now</Trans>
+          </BusyButton>
+        </StackItem>
+      )}
+      <StackItem>
+        <DataTable
+          label={t`Backups`}
+          columns={may('backups.download') ? columnsWithDownload : columns}
+          rows={list.data?.files}
+          rowKey={(row) => row.file}
+          actions={(row) => [
+            ...(may('backups.download') && row.files !== null && row.files.count > 0
+              ? [
+                  {
+                    title: t`Download without files`,
+                    onClick: () => downloadFrom(`${paths.backup(row.file)}?files=no`, row.file),
+                  },
+                ]
+              : []),
+            ...(may('backups.remove') ? [{ title: t`Delete…`, onClick: () => setAsked(row) }] : []),
+          ]}
+          error={list.error}
+          onRetry={() => void list.refetch()}
+          initialSort={{ key: 'age', direction: 'desc' }}
+          empty={{ title: t`No backups yet`, body: t`This node’s backups are listed here.` }}
+        />
+      </StackItem>
+      <StackItem>
+        <p className="hf-subtle">
+          <Trans>
+            To test a restore, run{' '}
+            <code className="hf-nowrap">holdfast backup verify FILE --key-file KEY</code> with the backup key
+            on any machine with Holdfast. The node cannot run this test because it does not have the key.
+          </Trans>
+        </p>
+      </StackItem>
+      {list.data !== undefined && list.data.files.length > 0 && (
+        <StackItem>
+          <ExpandableSection toggleText={t`Technical details`}>
+            <DataTable
+              label={t`Log indexes`}
+              columns={technicalColumns}
+              rows={list.data.files}
+              rowKey={(row) => row.file}
+              initialSort={{ key: 'index', direction: 'desc' }}
+              empty={{ title: t`No backups yet`, body: '' }}
+            />
+          </ExpandableSection>
+        </StackItem>
+      )}
+      {asked !== null && (
+        <ConfirmDialog
+          title={t`Delete this backup?`}
+          confirm={t`Delete`}
+          isDanger
+          run={async () => {
+            await api.backups.remove.mutate({ file: asked.file })
+            await queryClient.invalidateQueries(trpc.backups.list.pathFilter())
+          }}
+          onClose={() => setAsked(null)}
+        >
+          {t`${{ file: asked.file }} will be deleted from this node. Copies stored elsewhere are not affected.`}
+        </ConfirmDialog>
+      )}
+    </Stack>
+  )
+}

@@ -1,0 +1,117 @@
+'use client'
+
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { Alert, ExpandableSection, SearchInput, Skeleton, Stack, Switch, Title } from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { trpc } from '../../../lib/api.ts'
+import { translateText } from '../../../lib/text/translate-text.ts'
+import { useAllowed } from '../../../session/use-session.ts'
+import { RestartButton } from '../../cluster/node/restart-button.tsx'
+import { groupSettings, type LabelledSetting, withLabels } from './labelled-settings.ts'
+import { MetricsTokenCard } from './metrics-token-card.tsx'
+import { ResetDialog, SettingDialog } from './setting-dialog.tsx'
+import { SettingRow } from './setting-row.tsx'
+import css from './settings.module.css'
+
+/** Often enough to notice the end of a restart. */
+const refreshMs = 5000
+
+export function SettingsTab({ node }: { node: string }) {
+  const mayChange = useAllowed()('nodeConfig.set')
+  const config = useQuery(trpc.nodeConfig.get.queryOptions({ node }, { refetchInterval: refreshMs }))
+  const [search, setSearch] = useState('')
+  const [isChangedOnly, setChangedOnly] = useState(false)
+  const [showsExpert, setShowsExpert] = useState(false)
+  const [dialog, setDialog] = useState<{ kind: 'edit' | 'reset'; setting: LabelledSetting } | null>(null)
+  const failure = <FailureAlert error={config.error} onRetry={() => void config.refetch()} />
+  if (config.data === undefined)
+    return config.isError ? failure : <Skeleton height="16rem" screenreaderText={t`Loading`} />
+  const { fileError } = config.data
+  const settings = withLabels(config.data.settings)
+  const isFiltered = isChangedOnly || search.trim() !== ''
+  const groups = groupSettings(isChangedOnly ? settings.filter(isChanged) : settings, search)
+  const expert = groups.filter(({ isExpert }) => isExpert)
+  const changed = expert.flatMap((group) => group.settings).filter(isChanged).length
+  const section = (group: (typeof groups)[number]) => (
+    <section key={group.key} className={css.group}>
+      <Title headingLevel="h2" size="md">
+        {group.title}
+      </Title>
+      <ul>
+        {group.settings.map((setting) => (
+          <SettingRow
+            key={setting.key}
+            setting={setting}
+            onChange={mayChange && fileError === null ? (kind) => setDialog({ kind, setting }) : undefined}
+          />
+        ))}
+      </ul>
+    </section>
+  )
+  const ChangeDialog = dialog?.kind === 'reset' ? ResetDialog : SettingDialog
+  return (
+    <Stack hasGutter>
+      {failure}
+      {fileError !== null && (
+        <Alert variant="danger" isInline component="h2" title={t`The settings file is invalid`}>
+          {translateText(fileError)} <Trans>Correct it on the machine before the node restarts.</Trans>
+        </Alert>
+      )}
+      <PendingRestart node={node} settings={settings} />
+      <div className={css.filters}>
+        <SearchInput
+          aria-label={t`Search settings`}
+          placeholder={t`Name, key or value`}
+          value={search}
+          onChange={(_event, text) => setSearch(text)}
+          onClear={() => setSearch('')}
+        />
+        <Switch
+          label={t`Changed only`}
+          isChecked={isChangedOnly}
+          onChange={(_event, isOn) => setChangedOnly(isOn)}
+        />
+      </div>
+      {groups.length === 0 && <p role="status">{t`No setting matches the filter.`}</p>}
+      {groups.filter(({ isExpert }) => isFiltered || !isExpert).map(section)}
+      {!isFiltered && (
+        <>
+          <MetricsTokenCard node={node} config={config.data} />
+          <ExpandableSection
+            toggleText={changed === 0 ? t`Expert settings` : t`Expert settings (${changed} changed)`}
+            isExpanded={showsExpert}
+            onToggle={(_event, isOpen) => setShowsExpert(isOpen)}
+          >
+            <Stack hasGutter>{expert.map(section)}</Stack>
+          </ExpandableSection>
+        </>
+      )}
+      {dialog && <ChangeDialog node={node} setting={dialog.setting} onClose={() => setDialog(null)} />}
+    </Stack>
+  )
+}
+
+const isChanged = ({ source, restartPending }: LabelledSetting) => source !== 'default' || restartPending
+
+function PendingRestart({ node, settings }: { node: string; settings: LabelledSetting[] }) {
+  const pending = settings.filter(({ restartPending }) => restartPending)
+  if (pending.length === 0) return null
+  const keys = pending.map(({ label }) => label.name).join(', ')
+  const port = pending.find(({ key }) => key === 'port')?.configured
+  return (
+    <Alert variant="warning" isInline component="h2" title={t`Restart required`}>
+      <p className="hf-gap-below">
+        <Trans>These changes take effect after a restart: {keys}.</Trans>{' '}
+        {typeof port === 'number' && (
+          <Trans>
+            Allow port {port} in your firewall first, and use it in the node’s address afterwards.
+          </Trans>
+        )}
+      </p>
+      <RestartButton node={node} />
+    </Alert>
+  )
+}

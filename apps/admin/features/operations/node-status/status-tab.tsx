@@ -1,0 +1,56 @@
+'use client'
+
+import { t } from '@lingui/core/macro'
+import { Card, CardBody, CardTitle, Grid, GridItem, Skeleton } from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { trpc } from '../../../lib/api.ts'
+import { NodeCharts } from './node-charts.tsx'
+import { DiskHealthFacts, DiskUse } from './node-disk.tsx'
+import { NodeFacts, TechnicalFacts } from './node-facts.tsx'
+import { NodeJobs } from './node-jobs.tsx'
+
+const refreshMs = 5000
+
+export function StatusTab({ node }: { node: string }) {
+  const query = useQuery(trpc.nodeStatus.get.queryOptions({ node }, { refetchInterval: refreshMs }))
+  const view = query.data
+  const failure = <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
+  if (view === undefined)
+    return query.isError ? failure : <Skeleton height="16rem" screenreaderText={t`Loading the node status`} />
+  return (
+    <Grid hasGutter>
+      {query.isError && <GridItem>{failure}</GridItem>}
+      <FactCard title={t`Node`}>
+        <NodeFacts view={view} />
+      </FactCard>
+      <FactCard title={t`Disk use`}>
+        <DiskUse view={view} />
+      </FactCard>
+      <FactCard title={t`Background jobs`} md={12}>
+        <NodeJobs node={node} />
+      </FactCard>
+      <GridItem>
+        <NodeCharts node={node} />
+      </GridItem>
+      <FactCard title={t`Disk health`}>
+        <DiskHealthFacts health={view.disk.health} />
+      </FactCard>
+      <FactCard title={t`Technical details`}>
+        <TechnicalFacts view={view} />
+      </FactCard>
+    </Grid>
+  )
+}
+
+function FactCard({ title, md = 6, children }: { title: string; md?: 6 | 12; children: ReactNode }) {
+  return (
+    <GridItem md={md}>
+      <Card isCompact isFullHeight>
+        <CardTitle component="h2">{title}</CardTitle>
+        <CardBody>{children}</CardBody>
+      </Card>
+    </GridItem>
+  )
+}

@@ -1,0 +1,110 @@
+/** What a facility still lacks, or somebody waits for: shown until it is done. */
+import type { BackupStatus } from '@holdfast/api/contract/backups'
+import type { StatusView } from '@holdfast/api/contract/overview'
+import { plural, t } from '@lingui/core/macro'
+import { paths } from '../../../lib/paths.ts'
+
+interface NextStep {
+  title: string
+  text: string
+  path: string
+  /** The user may mark the step as done, under this key. */
+  markAs?: 'dns' | 'trust' | 'shared-address'
+}
+
+interface Known {
+  status: Pick<StatusView, 'people' | 'channels' | 'devices'>
+  /** Undefined for those who may not see it. */
+  backups: Pick<BackupStatus, 'settings' | 'last' | 'lastCopy'> | undefined
+  may: (action: string) => boolean
+  /** Keys of the steps that were marked as done. */
+  marked: string[]
+  /** The node's name in the facility's domain, and the host by which this page was opened. */
+  host: string | null
+  pageHost: string
+  /** `pageHost` has a site certificate. */
+  isSiteName?: boolean
+  /** True only for a cluster. */
+  lacksSharedAddress?: boolean
+}
+
+/** Only steps that the signed-in person can take. */
+export function nextSteps(known: Known): NextStep[] {
+  const { status, backups, may, marked, host, pageHost, lacksSharedAddress = false } = known
+  const { people, channels, devices } = status
+  const steps: (NextStep & { isOpen: boolean; action: string })[] = [
+    {
+      isOpen: devices.pending > 0,
+      action: 'devices.approve',
+      title: plural(
+        { count: devices.pending },
+        { one: '# device waiting for approval', other: '# devices waiting for approval' },
+      ),
+      text: t`Compare the approval code with the device’s user, then approve or reject the device.`,
+      path: paths.devices(),
+    },
+    {
+      isOpen: backups !== undefined && backups.settings.recipient === null,
+      action: 'backups.setKey',
+      title: t`Create a backup key`,
+      text: t`Backups are encrypted with this key. Without it there are no backups, and a disk failure can destroy all data.`,
+      path: paths.backups(),
+    },
+    {
+      isOpen: backups !== undefined && backups.settings.recipient !== null && backups.last.length === 0,
+      action: 'backups.create',
+      title: t`Create the first backup`,
+      text: t`Do not wait for the schedule: until then, nothing can be restored.`,
+      path: paths.backups(),
+    },
+    {
+      isOpen: backups !== undefined && backups.settings.recipient !== null && backups.lastCopy === null,
+      action: 'backups.configure',
+      title: t`Copy backups off this machine`,
+      text: t`Choose a USB stick, a file server or another node. A backup on the same disk is lost with it.`,
+      path: paths.backups(),
+    },
+    {
+      isOpen: lacksSharedAddress,
+      action: 'sharedAddress.set',
+      title: t`Give the cluster a shared address`,
+      text: t`Pagers and equipment then keep working when a node fails. A load balancer does the same.`,
+      path: paths.nodesView('availability'),
+      markAs: 'shared-address',
+    },
+    {
+      // A page that was opened by a name in the facility's domain proves that DNS works.
+      isOpen: host !== null && !known.isSiteName && !`.${pageHost}`.endsWith(host.slice(host.indexOf('.'))),
+      action: 'discovery.dns',
+      title: t`Add the facility’s names to your DNS`,
+      text: t`Passkeys work only by name, and a name survives a change of address.`,
+      path: paths.settings('node'),
+      markAs: 'dns',
+    },
+    {
+      isOpen: !known.isSiteName,
+      action: 'auth.me',
+      title: t`Trust the facility’s CA on this computer`,
+      text: t`The browser then stops warning about the certificate.`,
+      path: paths.trust(),
+      markAs: 'trust',
+    },
+    {
+      isOpen: people <= 1,
+      action: 'people.add',
+      title: t`Add people`,
+      text: t`Add them one at a time, or import a CSV file.`,
+      path: paths.people(),
+    },
+    {
+      isOpen: channels === 0,
+      action: 'channels.create',
+      title: t`Create a channel`,
+      text: t`Channels are for teams, places or topics. Direct messages work without one.`,
+      path: paths.channels(),
+    },
+  ]
+  return steps.filter(
+    ({ isOpen, action, markAs }) => isOpen && may(action) && !(markAs && marked.includes(markAs)),
+  )
+}

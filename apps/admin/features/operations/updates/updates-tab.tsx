@@ -1,0 +1,134 @@
+'use client'
+
+import type { UpdateEventView, UpdateStatusView } from '@holdfast/api/contract/updates'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { Alert, Card, CardBody, CardTitle, Skeleton, Stack, StackItem } from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
+import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { RelativeTime } from '../../../components/relative-time.tsx'
+import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
+import { trpc } from '../../../lib/api.ts'
+import { useAllowed } from '../../../session/use-session.ts'
+import { SiteUpdates } from './site-updates.tsx'
+import { UpdateInstaller } from './update-installer.tsx'
+import { UpdateRollout } from './update-rollout.tsx'
+import { UpdateSteps } from './update-steps.tsx'
+
+const refreshMs = 5_000
+
+const outcomes: Record<UpdateEventView['phase'], string> = {
+  installed: t`Installed`,
+  trial: t`Trial run`,
+  confirmed: t`Confirmed`,
+  'rolled-back': t`Rolled back`,
+  refused: t`Rejected`,
+  failed: t`Failed`,
+}
+
+const columns: Column<UpdateEventView>[] = [
+  { key: 'at', title: t`Time`, cell: (row) => <RelativeTime at={row.at} />, sort: (row) => row.at },
+  { key: 'phase', title: t`Status`, cell: (row) => outcomes[row.phase], sort: (row) => row.phase },
+  { key: 'from', title: t`From`, cell: (row) => row.from },
+  { key: 'to', title: t`To`, cell: (row) => row.to },
+  { key: 'by', title: t`Started by`, cell: (row) => row.by, modifier: 'breakWord' },
+  { key: 'reason', title: t`Reason`, cell: (row) => row.reason ?? '', modifier: 'breakWord', width: 35 },
+]
+
+const noBundles = {
+  title: t`This installation does not support update bundles.`,
+  body: t`For the update steps of each installation type, see docs/operating/update.md.`,
+}
+/** Who updates what cannot install bundles by itself. */
+const byOthers: Record<UpdateStatusView['kind'], { title: string; body: string }> = {
+  appliance: noBundles,
+  package: noBundles,
+  container: {
+    title: t`A container cannot update itself.`,
+    body: t`Start the new image or, on Kubernetes, install the new chart. See “In containers” in docs/operating/update.md.`,
+  },
+  program: {
+    title: t`This node was built from source.`,
+    body: t`Stop the node, build or install the new version, then start it. See “Updating” in docs/operating/install-checkout.md.`,
+  },
+}
+
+/** Which version runs, the results of earlier updates, and installing the next one. */
+export function UpdatesTab() {
+  const may = useAllowed()
+  const status = useQuery(trpc.updates.status.queryOptions(undefined, { refetchInterval: refreshMs }))
+  if (status.data === undefined)
+    return status.error ? (
+      <FailureAlert error={status.error} onRetry={() => void status.refetch()} />
+    ) : (
+      <Skeleton height="20rem" screenreaderText={t`Loading the update status`} />
+    )
+  const { version, kind, slot, canInstall, requested, nodes, rollout, history } = status.data
+  const isUnderWay = rollout?.state === 'running' || rollout?.state === 'stopping'
+  return (
+    <Stack hasGutter>
+      <StackItem>
+        <Card className="hf-form-card">
+          <CardTitle component="h2">
+            Holdfast {version}
+            {slot && (
+              <p className="hf-subtle hf-lead">
+                <Trans>Running from slot {slot}.</Trans>
+              </p>
+            )}
+          </CardTitle>
+          <CardBody>
+            {!isUnderWay && <UpdateSteps status={status.data} isOffline={status.isError} />}
+            {isUnderWay ? (
+              <UpdateRollout rollout={rollout} mayStop={may('updates.stopRollout')} />
+            ) : !canInstall ? (
+              <Alert variant="info" isInline title={byOthers[kind].title}>
+                {byOthers[kind].body}
+              </Alert>
+            ) : may('updates.install') ? (
+              <UpdateInstaller isRequested={requested} nodes={nodes} />
+            ) : (
+              <Alert
+                variant="info"
+                isInline
+                title={t`Only an owner, operator or installer can install updates.`}
+              />
+            )}
+          </CardBody>
+        </Card>
+      </StackItem>
+      {rollout !== null && !isUnderWay && (
+        <StackItem>
+          <Card className="hf-form-card">
+            <CardTitle component="h2">
+              <Trans>Last cluster update</Trans>
+            </CardTitle>
+            <CardBody>
+              <UpdateRollout rollout={rollout} mayStop={false} />
+            </CardBody>
+          </Card>
+        </StackItem>
+      )}
+      <SiteUpdates />
+      <StackItem>
+        <Card>
+          <CardTitle component="h2">
+            <Trans>Update history</Trans>
+          </CardTitle>
+          <CardBody>
+            <DataTable
+              label={t`Updates`}
+              columns={columns}
+              rows={history}
+              rowKey={(row) => String(row.at)}
+              empty={{
+                title: t`No updates yet`,
+                body: t`Updates installed on this machine are listed here.`,
+              }}
+            />
+          </CardBody>
+        </Card>
+      </StackItem>
+    </Stack>
+  )
+}

@@ -1,0 +1,45 @@
+/** Loads the parts of the catalogue that the chat's first paint does not need. */
+import { addConsoleMessages, language } from '../i18n.ts'
+
+const requested = new Set<string>()
+const listeners = new Set<() => void>()
+
+/** A failed load is repeated at the next call. */
+export function loadPart(part: 'console' | 'server'): void {
+  const src = language === 'en' ? undefined : globalThis.holdfastLanguages?.index[language][part]
+  if (src === undefined || requested.has(part) || globalThis.holdfastParts?.[part]) return
+  requested.add(part)
+  const script = Object.assign(document.createElement('script'), { src })
+  script.onload = () => {
+    addConsoleMessages()
+    for (const listener of listeners) listener()
+  }
+  script.onerror = () => {
+    requested.delete(part)
+    script.remove()
+  }
+  document.head.append(script)
+}
+
+export function subscribeParts(listener: () => void): () => void {
+  listeners.add(listener)
+  return () => listeners.delete(listener)
+}
+
+const idleMs = 3000
+
+/** Loads all parts at the user's first input, or when the start is over. */
+export function preloadParts(): () => void {
+  const stopped = new AbortController()
+  const load = () => {
+    loadPart('server')
+    loadPart('console')
+  }
+  const timer = setTimeout(load, idleMs)
+  for (const event of ['pointerdown', 'pointermove', 'keydown', 'input'])
+    window.addEventListener(event, load, { once: true, capture: true, signal: stopped.signal })
+  return () => {
+    clearTimeout(timer)
+    stopped.abort()
+  }
+}

@@ -1,0 +1,28 @@
+import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
+import { createElement } from 'react'
+import { renderToString } from 'react-dom/server'
+import { expect, test } from 'vitest'
+import { trpc } from '../../lib/api.ts'
+import type { Messaging } from '../messaging.ts'
+import { MessagingContext } from '../use-messaging.tsx'
+import { detailInput } from './member-pages.ts'
+import { countsOf, type MemberMark, type Receipts, receipts, receiptText } from './receipts.ts'
+import { useMembers } from './use-members.ts'
+
+const textOf = (lists: Receipts) => receiptText(countsOf(lists))
+const Receipt = () => textOf(receipts(useMembers('c').marks as MemberMark[], { seq: 1, from: 'me', at: 100 }))
+
+test('regression: receipts count neither programs nor later joiners', () => {
+  const client = new QueryClient()
+  const members = [
+    { id: 'reader', read: 1 },
+    { id: 'absent' },
+    { id: 'boiler', isProgram: true },
+    { id: 'newcomer', joinedAt: 101, read: 1 },
+  ].map((member) => ({ joinedAt: 1, delivered: 0, read: 0, ...member }))
+  client.setQueryData(trpc.channels.get.queryKey(detailInput('c')), { members } as ChannelDetail)
+  const value = { state: { marks: new Map() } } as unknown as Messaging
+  const receipt = createElement(MessagingContext, { value }, createElement(Receipt))
+  expect(renderToString(createElement(QueryClientProvider, { client }, receipt))).toBe('Read by 1 of 2')
+})

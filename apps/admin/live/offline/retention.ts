@@ -1,0 +1,94 @@
+/**
+ * When stored messages are kept and when they are deleted.
+ *
+ * | Event | History, open alarms and alarm templates | Drafts, unsent messages and answers |
+ * |---|---|---|
+ * | sign-out, revocation, another person's sign-in | deleted | deleted |
+ * | the session expires, also by a restore or a shorter lifetime | deleted | kept for the same person's next sign-in |
+ * | policy forbids storage | deleted | moved into the tab |
+ */
+import type { Caller } from '@holdfast/api/contract/calls'
+import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
+import { clockOffsetMs } from '../../lib/clock.ts'
+import { noteWrite, removeAllRows, removeHistory, setStoreEnabled } from './message-store.ts'
+import { type OutboxContents, readOutbox } from './stored-outbox.ts'
+import { mayStore, type StoredSession, sessionKey, storedSession, writeItem } from './stored-session.ts'
+
+/** `signedInAt` is absent in the response of a node before version 0.4.0. */
+type Me = Caller & { storeUntil?: number | null; signedInAt?: number | null }
+
+/** The outbox as it was when policy forbade storage, until the tab has taken it over. */
+let evicted: { person: string; contents: Promise<OutboxContents> } | null = null
+
+const save = (session: StoredSession) => writeItem(sessionKey, JSON.stringify(session))
+
+export function removeStoredMessages(): Promise<void> {
+  writeItem(sessionKey, null)
+  evicted = null
+  setStoreEnabled(false)
+  return removeAllRows()
+}
+
+function expire(stored: StoredSession): void {
+  save({ ...stored, me: null })
+  setStoreEnabled(false)
+  void removeHistory(stored.person)
+}
+
+export function onSignIn(person: string): void {
+  if ((storedSession() ?? evicted)?.person !== person) void removeStoredMessages()
+}
+
+/** The node has confirmed the session. */
+export function onSessionConfirmed(me: Me): void {
+  const { personId: person, storeUntil = null, signedInAt = null } = me
+  onSignIn(person)
+  const stored = storedSession()
+  if (me.deviceMissing) void removeStoredMessages()
+  else if (storeUntil === null) {
+    if (stored === null) return
+    const contents = readOutbox(person)
+    void removeStoredMessages()
+    evicted = { person, contents }
+  } else if (me.mustChange || me.factorDue?.isOver) {
+    if (stored !== null) expire(stored)
+  } else {
+    const times = signedInAt !== null && { createdAt: signedInAt, usedAt: Date.now() + clockOffsetMs() }
+    const isSaved = save({ person, me, until: storeUntil - clockOffsetMs(), ...(times && { times }) })
+    setStoreEnabled(mayStore(person))
+    noteWrite('session', isSaved)
+  }
+}
+
+function hasExpired({ until, times }: StoredSession, cutoffs: SessionCutoffs | undefined): boolean {
+  if (Date.now() >= until) return true
+  if (times === undefined || cutoffs === undefined) return false
+  return times.createdAt <= cutoffs.createdBefore || times.usedAt <= cutoffs.usedBefore
+}
+
+/** A session that has not provably expired counts as revoked. */
+export function onSessionRefused(_reason: string, cutoffs?: SessionCutoffs): void {
+  const stored = storedSession()
+  if (stored === null || stored.me === null) return
+  // A session opened at an edge node during an outage ends by design when the link is restored.
+  if (hasExpired(stored, cutoffs) || stored.me.accountRole !== undefined) expire(stored)
+  else void removeStoredMessages()
+}
+
+/** Deletes the history if the session's lifetime has passed. @returns whether it has just done so */
+export function expireIfDue(): boolean {
+  const stored = storedSession()
+  if (stored === null || stored.me === null || Date.now() < stored.until) return false
+  expire(stored)
+  return true
+}
+
+export async function loadOutbox(person: string): Promise<OutboxContents> {
+  if (evicted?.person === person) return evicted.contents
+  return mayStore(person) ? readOutbox(person) : { sends: [], drafts: [] }
+}
+
+/** The tab has taken over the result of `loadOutbox`. */
+export function releaseEvicted(): void {
+  evicted = null
+}

@@ -1,0 +1,233 @@
+/**
+ * Keeps the channel list, names, alarm templates and the newest messages of recent conversations in the message store, as one row.
+ * It follows the connection independently of the conversations on screen, whose windows may be anywhere in the past.
+ * Every edit or deletion advances a channel's head, so a stored page with the node's head is current.
+ */
+import type { Client } from '@holdfast/api/client'
+import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
+import type { QueryKey } from '@tanstack/react-query'
+import { queryClient, trpc } from '../../lib/api.ts'
+import { paths } from '../../lib/paths.ts'
+import { type Conversation, receive, showPage } from '../channels/conversation.ts'
+import type { LiveState } from '../live-state.ts'
+import type { Messaging } from '../messaging.ts'
+import { readRows, subscribeStoreStatus, writeRows } from './message-store.ts'
+import {
+  chooseConversations,
+  storedConversationsMax,
+  storedEntriesMax,
+  trim,
+} from './recent-conversations.ts'
+import { mayStore } from './stored-session.ts'
+
+/** Changes within this time are written together. */
+const syncDelayMs = 1_000
+/** A connection that neither opens nor fails within this time counts as down. */
+const showAfterMs = 2_000
+const storedNamesMax = 2_000
+
+interface StoredQuery {
+  key: QueryKey
+  data: unknown
+}
+
+export interface History {
+  me: NonNullable<LiveState['me']>
+  channels: ChannelState[]
+  conversations: [channel: string, Conversation][]
+  /** Most recent first. */
+  opened: string[]
+  queries: StoredQuery[]
+}
+
+const directoryKey = [...trpc.people.list.queryKey(), 'directory']
+const templatesKey = trpc.alarmPolicy.templates.queryKey()
+/** The API results that the chat needs to open and to raise an alarm. */
+const storedQueryKeys = [
+  directoryKey,
+  templatesKey,
+  trpc.devices.mine.queryKey(),
+  trpc.setup.state.queryKey(),
+]
+
+export async function readHistory(person: string): Promise<History | null> {
+  return mayStore(person) ? ((await readRows<History>(person, 'history'))?.[0] ?? null) : null
+}
+
+/** The `dataUpdatedAt` of restored query results, by which they are recognized. */
+export const restoredAt = 1
+
+/** Fills the queries that have no result yet. Each is still fetched from the node. */
+export function restoreQueries(queries: readonly StoredQuery[]): void {
+  for (const { key, data } of queries) {
+    if (queryClient.getQueryData(key) !== undefined) continue
+    queryClient.setQueryData<unknown>(key, data, { updatedAt: restoredAt })
+    void queryClient.invalidateQueries({ queryKey: key, exact: true, refetchType: 'none' })
+  }
+}
+
+/** Whether the store has all that the address asks for. A link to anything else waits for the node. */
+function coversAddress({ conversations }: History): boolean {
+  const { pathname, search } = window.location
+  return (
+    pathname === paths.messages() &&
+    (search === '' || conversations.some(([id]) => paths.messages(id) === pathname + search))
+  )
+}
+
+export class StoredHistory {
+  readonly #person: string
+  readonly #client: Client
+  readonly #messaging: Messaging
+  #conversations = new Map<string, Conversation>()
+  #opened: string[] = []
+  #queries: StoredQuery[] = []
+  #timer: ReturnType<typeof setTimeout> | null = null
+  #isFetching = false
+  #isStopped = false
+  #endings: (() => void)[] = []
+
+  constructor({ person, client, messaging }: { person: string; client: Client; messaging: Messaging }) {
+    this.#person = person
+    this.#client = client
+    this.#messaging = messaging
+  }
+
+  start(history: History | null): void {
+    const [client, messaging] = [this.#client, this.#messaging]
+    this.#conversations = new Map(history?.conversations)
+    this.#opened = history?.opened ?? []
+    this.#queries = history?.queries ?? []
+    messaging.storedConversation = (channel) => this.#conversations.get(channel)
+    const show = () => {
+      if (history !== null) messaging.showStored(history.me, history.channels)
+    }
+    if (history !== null && coversAddress(history)) {
+      restoreQueries(history.queries)
+      show()
+    }
+    const showing = setTimeout(show, showAfterMs)
+    let { channels, conversations } = messaging.state
+    const onChange = () => {
+      const { state } = messaging
+      if (state.link.state === 'waiting' && state.me === null) show()
+      else if (state.channels !== channels || state.conversations !== conversations) this.#schedule()
+      ;({ channels, conversations } = state)
+    }
+    let templates = queryClient.getQueryData(templatesKey)
+    const onHidden = () => this.#write()
+    document.addEventListener('visibilitychange', onHidden)
+    this.#endings = [
+      () => clearTimeout(showing),
+      () => document.removeEventListener('visibilitychange', onHidden),
+      messaging.subscribe(onChange),
+      subscribeStoreStatus(() => this.#schedule()),
+      queryClient.getQueryCache().subscribe(({ type, query }) => {
+        if (type !== 'updated') return
+        const previous = templates
+        templates = queryClient.getQueryData(templatesKey)
+        if (templates !== previous || query.queryKey.at(-1) === 'directory') this.#schedule()
+      }),
+      client.on('state', () => this.#schedule()),
+      client.on('entry', (entry) => this.#receive(entry)),
+      client.on('gap', ({ channel }) => void this.#conversations.delete(channel)),
+      client.on('branch', ({ undone }) => {
+        for (const { channel } of undone) this.#conversations.delete(channel)
+      }),
+    ]
+    onChange()
+    this.#schedule()
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    for (const end of this.#endings) end()
+    if (this.#timer !== null) clearTimeout(this.#timer)
+  }
+
+  /** Only a connected tab writes, so that a disconnected one cannot overwrite newer data. */
+  get #isCurrent(): boolean {
+    const { link, me } = this.#messaging.state
+    return !this.#isStopped && link.state === 'live' && me?.id === this.#person && mayStore(this.#person)
+  }
+
+  #receive(entry: Entry): void {
+    const known = this.#conversations.get(entry.channel)
+    if (known === undefined || entry.seq <= known.head) return
+    // A notice with a target changes how earlier messages are shown.
+    const isOutdated = entry.seq > known.head + 1 || (entry.kind === 'notice' && entry.target !== undefined)
+    if (isOutdated) this.#conversations.delete(entry.channel)
+    else this.#conversations.set(entry.channel, trim(receive(known, entry), known.floor))
+  }
+
+  #schedule(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = null
+      void this.#sync()
+    }, syncDelayMs)
+  }
+
+  async #sync(): Promise<void> {
+    if (!mayStore(this.#person)) this.#conversations.clear()
+    if (!this.#isCurrent) return
+    const opened = new Set([...this.#messaging.recentlyOpened, ...this.#opened])
+    this.#opened = [...opened].slice(0, storedConversationsMax)
+    const wanted = chooseConversations(this.#messaging.state.channels, this.#opened)
+    for (const id of this.#conversations.keys()) if (!wanted.includes(id)) this.#conversations.delete(id)
+    if (!this.#isFetching) await this.#fetchOutdated(wanted)
+    this.#write()
+  }
+
+  async #fetchOutdated(wanted: readonly string[]): Promise<void> {
+    this.#isFetching = true
+    for (const id of wanted) {
+      const head = this.#messaging.state.channels.get(id)?.head
+      if (!this.#isCurrent || head === this.#conversations.get(id)?.head) continue
+      try {
+        const page = await this.#client.history(id, { limit: storedEntriesMax })
+        this.#conversations.set(id, trim(showPage(page), page.floor))
+      } catch {
+        // The outdated page may hold deleted messages. The next change fetches it again.
+        this.#conversations.delete(id)
+      }
+    }
+    this.#isFetching = false
+  }
+
+  #write(): void {
+    const { me, channels } = this.#messaging.state
+    if (!this.#isCurrent || me === null) return
+    const conversations: History['conversations'] = []
+    for (const [id, conversation] of this.#conversations) {
+      const channel = channels.get(id)
+      if (channel !== undefined) conversations.push([id, trim(conversation, channel.floor)])
+    }
+    const named = new Set([
+      me.id,
+      ...conversations.flatMap(([, { entries }]) => entries.map(({ from }) => from)),
+      ...[...channels.values()].flatMap(({ peer }) => peer?.id ?? []),
+    ])
+    this.#queries = storedQueryKeys.flatMap((key) => {
+      const data = queryClient.getQueryData(key)
+      // A console page may not have loaded it.
+      if (data === undefined)
+        return this.#queries.filter((old) => JSON.stringify(old.key) === JSON.stringify(key))
+      return { key, data: key === directoryKey ? namesToStore(data as { id: string }[], named) : data }
+    })
+    const history: History = {
+      me,
+      channels: [...channels.values()],
+      conversations,
+      opened: this.#opened,
+      queries: this.#queries,
+    }
+    void writeRows(this.#person, 'history', [['recent', history]])
+  }
+}
+
+/** The people in the stored conversations, then others for mentions while there is room. */
+function namesToStore(people: readonly { id: string }[], named: ReadonlySet<string>): unknown[] {
+  // In the node's order, an unchanged response renders no message again.
+  if (people.length <= storedNamesMax) return [...people]
+  return people.toSorted((a, b) => Number(named.has(b.id)) - Number(named.has(a.id))).slice(0, storedNamesMax)
+}

@@ -1,0 +1,66 @@
+'use client'
+import { useState } from 'react'
+import { useNodeUrl } from '../../lib/failover/use-node-url.ts'
+import { once } from '../../lib/once.ts'
+import css from './author.module.css'
+import { pictureUrl, useProfile } from './profiles.ts'
+
+export interface Author {
+  id: string
+  name: string
+  displayName: string
+}
+
+const hues = 8
+
+// Firefox 115 has no segmenter.
+const graphemes = once(() => ('Segmenter' in Intl ? new Intl.Segmenter() : null))
+
+function firstLetter(word = '?'): string {
+  if (/^[ -ɏ](?:[ -ɏ]|$)/.test(word)) return word.charAt(0)
+  return graphemes()?.segment(word).containing(0)?.segment ?? [...word][0] ?? '?'
+}
+
+/** First letters of up to two words; by grapheme, so that an emoji or a combined letter stays whole. */
+function initials(displayName: string): string {
+  const words = displayName.split(/\s+/u).filter((word) => word !== '')
+  const chosen = words.length > 1 ? [words[0], words.at(-1)] : [words[0]]
+  return chosen
+    .map((word) => firstLetter(word))
+    .join('')
+    .toLocaleUpperCase()
+}
+
+function hue(id: string): number {
+  let sum = 0
+  for (const character of id) sum = (sum * 31 + (character.codePointAt(0) ?? 0)) % 9973
+  return sum % hues
+}
+
+interface DiscProps {
+  author: Author
+  small?: boolean
+  large?: boolean
+}
+
+/** An image, or initials in a colour that stays the same for the same person. Decoration: the name stands beside it. */
+export function Disc({ author, url, small = false, large = false }: DiscProps & { url: string | null }) {
+  const [failedUrl, setFailedUrl] = useState<string | null>(null)
+  const src = useNodeUrl(url ?? '')
+  const size = small ? css.discSmall : large ? css.discLarge : ''
+  return (
+    <span aria-hidden="true" className={`${css.disc} ${css[`hue${hue(author.id)}`]} ${size}`}>
+      {!src || src === failedUrl ? (
+        initials(author.displayName)
+      ) : (
+        <img src={src} alt="" loading="lazy" onError={() => setFailedUrl(src)} />
+      )}
+    </span>
+  )
+}
+
+/** A person's profile picture, or their initials. */
+export function AuthorDisc(props: DiscProps) {
+  const digest = useProfile(props.author.id)?.picture
+  return <Disc {...props} url={digest ? pictureUrl(digest) : null} />
+}

@@ -1,0 +1,80 @@
+import { UnreachableError } from '@holdfast/api/client/errors'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { kindOfFile } from '@holdfast/api/contract/file-types'
+import { t } from '@lingui/core/macro'
+import { api, noteFailure } from '../../lib/api.ts'
+import { failureOf } from '../../lib/errors.ts'
+import { nodeAccess } from '../../lib/failover/current-node.ts'
+import type { SendFile } from './file-upload.ts'
+
+/** Larger photos than any camera makes are not looked into. */
+const photoBytesMax = 256 * 1024 ** 2
+
+/**
+ * Uploads a file to the current node: 1 a photo goes without the place where it was taken, unless that is kept ·
+ * 2 a large picture gets a small one, which is uploaded first · 3 then the file.
+ */
+export const sendFile: SendFile = async (original, { name, type, signal, ...options }) => {
+  // Loaded with the first file, so that the page does not carry it.
+  const [{ upload }, { provingKey }, { previewOf }, { uploadStack }] = await Promise.all([
+    import('@holdfast/api/client/upload'),
+    import('../../lib/auth/browser-proof.ts'),
+    import('../../lib/pictures/pictures.ts'),
+    import('../../lib/failover/upload-stack.ts'),
+  ])
+  const placeless = await withoutPlace(original, type)
+  const content = placeless === null || options.keepsPlace ? original : placeless
+  const small = await previewOf(content, type)
+  const isPicture = kindOfFile(type) === 'picture'
+  options.onFound({ hasPlace: placeless !== null, picture: small ?? (isPicture ? content : null) })
+  const { url, ...credentials } = await nodeAccess(await provingKey())
+  const access = { urls: [url], signal, httpStack: uploadStack, ...credentials }
+  try {
+    const { begun } = options
+    const preview =
+      begun === null && small !== null
+        ? await upload(small, { ...access, name: `small ${name}`, type: small.type }).catch(withoutPreview)
+        : begun?.preview
+    const about = { name, type, ...(preview !== undefined && { preview }) }
+    return await upload(content, {
+      ...access,
+      ...about,
+      begun: begun?.address,
+      onBegun: (address) => options.onBegun({ address, ...(preview !== undefined && { preview }) }),
+      onProgress: options.onProgress,
+      onBreak: options.onBreak,
+    })
+  } catch (error) {
+    if (error instanceof UnreachableError)
+      throw new Error(t`The node is not responding. The upload resumes when it is back.`, { cause: error })
+    noteFailure(error)
+    throw new Error(failureOf(error).text, { cause: error })
+  }
+}
+
+/** What cannot be removed now is given up by the node after a day. */
+export const removeFile = (id: string): void => void api.files.remove.mutate({ id }).catch(() => {})
+
+/** A picture whose preview is refused is sent all the same. */
+function withoutPreview(error: unknown): undefined {
+  if (!(error instanceof HoldfastError)) throw error
+}
+
+/** The photo without its place; null: it has none, or is no photo. */
+async function withoutPlace(photo: Blob, type: string): Promise<Blob | null> {
+  const clean = await cleaners[type]?.()
+  if (clean === undefined || photo.size > photoBytesMax) return null
+  const parts = clean(new Uint8Array(await photo.arrayBuffer()))
+  return parts === null ? null : new Blob(parts, { type })
+}
+
+type Clean = (photo: Uint8Array<ArrayBuffer>) => Uint8Array<ArrayBuffer>[] | null
+const heif = async () => (await import('../../lib/pictures/heif.ts')).withoutPlaceInHeif
+const cleaners: Partial<Record<string, () => Promise<Clean>>> = {
+  'image/jpeg': async () => (await import('../../lib/pictures/jpeg.ts')).withoutPlace,
+  'image/webp': async () => (await import('../../lib/pictures/webp.ts')).withoutAbout,
+  'image/png': async () => (await import('../../lib/pictures/png.ts')).withoutPlaceInPng,
+  'image/heic': heif,
+  'image/heif': heif,
+  'image/avif': heif,
+}

@@ -1,0 +1,29 @@
+'use client'
+
+import type { ReactNode } from 'react'
+import { UnreachableBanner } from '../../components/failures/unreachable-banner.tsx'
+import { NoticeBar } from '../../components/notice/notice.tsx'
+import { QuorumBanner } from '../../features/cluster/membership/quorum-banner.tsx'
+import { FactorBanner } from '../../features/identity/factors/factor-banner.tsx'
+import { NewCaBanner } from '../../features/network/trust/new-ca-banner.tsx'
+import { OfflineBanner } from './offline-banner.tsx'
+
+/** The notices above both the chat and the console, and the frame's own as `children`. */
+export function Banners({
+  unreachable = <UnreachableBanner />,
+  children,
+}: {
+  unreachable?: ReactNode
+  children?: ReactNode
+}) {
+  return (
+    <NoticeBar>
+      {unreachable}
+      <QuorumBanner />
+      <OfflineBanner />
+      <NewCaBanner />
+      <FactorBanner />
+      {children}
+    </NoticeBar>
+  )
+}

@@ -1,0 +1,58 @@
+'use client'
+import type { SetAsideView } from '@holdfast/api/contract/messages'
+import { plural, t } from '@lingui/core/macro'
+import { useQuery } from '@tanstack/react-query'
+import { lazy, useState } from 'react'
+import { OnDemand } from '../../components/failures/on-demand.tsx'
+import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
+import { trpc } from '../../lib/api.ts'
+import { useAllowed } from '../../session/use-session.ts'
+
+const SetAsideDialog = lazy(async () => ({
+  default: (await import('./set-aside-dialog.tsx')).SetAsideDialog,
+}))
+
+const refreshMs = 30_000
+
+/** Shows a banner for the user's undelivered messages and, to staff, 1 banner for each program that has some. */
+export function SetAsideBanner() {
+  const enabled = useAllowed()('messages.undeliveredOfPrograms')
+  const { data: own = [] } = useQuery(trpc.messages.setAside.queryOptions())
+  const { data: others = [] } = useQuery(
+    trpc.messages.undeliveredOfPrograms.queryOptions({}, { enabled, refetchInterval: refreshMs }),
+  )
+  return (
+    <>
+      <Banner messages={own} />
+      {[...new Set(others.map(({ program }) => program))].map((name) => (
+        <Banner key={name} program={name} messages={others.filter(({ program }) => program === name)} />
+      ))}
+    </>
+  )
+}
+
+function Banner({ messages, program }: { messages: readonly SetAsideView[]; program?: string }) {
+  const [isOpen, setOpen] = useState(false)
+  if (messages.length === 0) return null
+  return (
+    <>
+      <Notice
+        kind="undelivered"
+        title={
+          program
+            ? t`Undelivered messages of ${program}: ${{ count: messages.length }}`
+            : plural(messages.length, {
+                one: '# of your messages was not delivered',
+                other: '# of your messages were not delivered',
+              })
+        }
+        actions={<NoticeButton onClick={() => setOpen(true)}>{t`Review`}</NoticeButton>}
+      />
+      {isOpen && (
+        <OnDemand onFailure={() => setOpen(false)}>
+          <SetAsideDialog program={program} messages={messages} onClose={() => setOpen(false)} />
+        </OnDemand>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,141 @@
+'use client'
+
+import { allowed, type Role } from '@holdfast/api/contract/policy'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { Bullseye, EmptyState, EmptyStateBody, PageSection, Spinner } from '@patternfly/react-core'
+import { LockIcon } from '@patternfly/react-icons/dist/esm/icons/lock-icon'
+import { usePathname } from 'next/navigation'
+import { lazy, type ReactNode, Suspense, useEffect } from 'react'
+import { AppShell } from '../../components/console/app-shell.tsx'
+import { UserMenu } from '../../components/console/user-menu.tsx'
+import { confirmLeave } from '../../components/dialogs/unsaved-changes.ts'
+import { UnreachableBanner } from '../../components/failures/unreachable-banner.tsx'
+import { useSignOut } from '../../features/identity/sign-out/use-sign-out.ts'
+import { InboxDrawer } from '../../features/messaging/notices/inbox-drawer.tsx'
+import { useInbox } from '../../features/messaging/notices/use-inbox.ts'
+import { useRouter } from '../../lib/failover/use-router.ts'
+import { paths } from '../../lib/paths.ts'
+import { roleTitles } from '../../lib/text/role-titles.ts'
+import { AuthorDisc } from '../../live/people/author.tsx'
+import { actionOfPage, homeOf, navigationFor } from '../../session/navigation.ts'
+import { useFacilityName } from '../../session/use-facility-name.ts'
+import { useNodeName } from '../../session/use-node-name.ts'
+import { useAllowed, useSession } from '../../session/use-session.ts'
+import { Banners } from '../banners/banners.tsx'
+import { FailoverBanner } from '../banners/failover-banner.tsx'
+import { TabBar } from '../phone/tab-bar.tsx'
+import { UnreadBadge, UnreadButton } from '../unread-signs.tsx'
+
+const DeviceGate = lazy(async () => ({ default: (await import('./device-gate.tsx')).DeviceGate }))
+const FactorGate = lazy(async () => ({
+  default: (await import('../../features/identity/factors/factor-gate.tsx')).FactorGate,
+}))
+
+/** The frame of every page but the chat: with the navigation for staff, and without it for members. */
+export function ConsoleFrame({ children }: { children?: ReactNode }) {
+  const router = useRouter()
+  const pathname = usePathname()
+  const signOut = useSignOut()
+  const inbox = useInbox()
+  const { personId, role, accountRole, displayName, name, deviceMissing, factorDue } = useSession()
+  const page = pathname === '/' ? '/' : pathname.replace(/\/$/, '')
+  const mayChat = allowed('frame.send', role) && !deviceMissing && !factorDue?.isOver
+  const hasTabs = mayChat && (page === paths.presence() || page === paths.account())
+  const parts = {
+    facility: useFacilityName(),
+    node: useNodeName(),
+    banner: (
+      <Banners
+        unreachable={
+          <>
+            <UnreachableBanner />
+            <FailoverBanner />
+          </>
+        }
+      />
+    ),
+    inbox,
+    inboxDrawer: inbox.isOpen && <InboxDrawer inbox={inbox} />,
+    userMenu: (
+      <UserMenu
+        name={displayName}
+        avatar={<AuthorDisc author={{ id: personId, name, displayName }} small />}
+        detail={`${name} · ${roleTitles[role]}`}
+        onAccount={() => confirmLeave(() => router.push(paths.account()))}
+        onSignOut={signOut}
+      />
+    ),
+  }
+  const may = useAllowed()
+  const action = actionOfPage(page)
+  const isGated = deviceMissing || factorDue?.isOver === true
+  const redirectsHome = page === paths.overview() && !isGated && action !== null && !may(action)
+  useEffect(() => {
+    if (redirectsHome) router.replace(homeOf(role))
+  }, [redirectsHome, role, router])
+  // No frame: the redirect would close a menu or the inbox that the user opened in it.
+  if (redirectsHome) return <PageLoading />
+  const content = (
+    <Suspense fallback={<PageLoading />}>
+      {deviceMissing ? (
+        <DeviceGate />
+      ) : factorDue?.isOver ? (
+        <FactorGate due={factorDue} />
+      ) : (
+        <PageGate page={page} role={role}>
+          {children}
+        </PageGate>
+      )}
+    </Suspense>
+  )
+  return (
+    <AppShell
+      {...parts}
+      groups={(accountRole ?? role) === 'member' ? null : navigationFor(role, accountRole)}
+      page={page}
+      tabs={hasTabs && <TabBar />}
+      unread={<UnreadBadge />}
+      unreadButton={<UnreadButton />}
+      onNavigate={(path) => router.push(path)}
+    >
+      {content}
+    </AppShell>
+  )
+}
+
+function PageLoading() {
+  return (
+    <PageSection>
+      <Bullseye>
+        <Spinner aria-label={t`Loading`} />
+      </Bullseye>
+    </PageSection>
+  )
+}
+
+/** Shows a page only to roles that have it. The node decides anyway. */
+function PageGate({ page, role, children }: { page: string; role: Role; children: ReactNode }) {
+  const may = useAllowed()
+  const { accountRole = role } = useSession()
+  const action = actionOfPage(page)
+  const isRefused = action !== null && !may(action)
+  if (isRefused)
+    return (
+      <PageSection>
+        <EmptyState headingLevel="h1" icon={LockIcon} titleText={t`You do not have access to this page`}>
+          <EmptyStateBody>
+            {allowed(action, accountRole) ? (
+              <Trans>This page is not available in a session that was opened during an outage.</Trans>
+            ) : (
+              <Trans>
+                Your role is {ph({ role: roleTitles[accountRole] })}. An owner or security officer can change
+                it.
+              </Trans>
+            )}
+          </EmptyStateBody>
+        </EmptyState>
+      </PageSection>
+    )
+  return children
+}
