@@ -5,6 +5,13 @@ import { type Import, readImports, repoRoot, type SourceFile, sourceFiles } from
 
 /** Longer files hide more than one subject. */
 const maxFileLines = 500
+/** Tables and public facades have 1 subject, and grow by a row or method with each feature. */
+const unlimitedFiles = [
+  'apps/node/src/platform/alert-codes.ts',
+  'packages/api/src/client/client.ts',
+  'packages/api/src/contract/policy.ts',
+  'packages/api/src/sdk/holdfast.ts',
+]
 
 const files = sourceFiles()
 const byPath = new Map(files.map((file) => [file.path, file]))
@@ -130,17 +137,14 @@ describe('who may import whom', () => {
   })
 
   it('services import each other in no ring', () => {
-    const uses = new Map<string, Set<string>>()
-    for (const file of nodeFiles.filter(({ path }) => inServices(path)))
-      for (const path of importedNodeFiles(file).filter(inServices)) {
-        const [from, to] = [serviceOf(file.path), serviceOf(path)]
-        if (from !== to) uses.set(from, (uses.get(from) ?? new Set()).add(to))
-      }
-    const reaches = (from: string, wanted: string, seen = new Set<string>()): boolean =>
-      [...(uses.get(from) ?? [])].some(
-        (next) => next === wanted || (!seen.has(next) && reaches(next, wanted, seen.add(next))),
+    const imports = nodeFiles
+      .filter(({ path }) => inServices(path))
+      .flatMap((file) =>
+        importedNodeFiles(file)
+          .filter(inServices)
+          .map((to) => ({ from: file.path, to })),
       )
-    expect([...uses.keys()].filter((service) => reaches(service, service))).toEqual([])
+    expect(groupCycles(imports, serviceOf)).toEqual([])
   })
 
   it('the state machine knows no clock, random, network or service: it is the same on every node', () => {
@@ -173,8 +177,57 @@ describe('who may import whom', () => {
   })
 })
 
+describe('the layers of the UI', () => {
+  /** Top to bottom; apps/admin/DESIGN.md describes them. */
+  const uiLayers = ['app', 'shell', 'features', 'live', 'session', 'components', 'lib']
+  const uiLayerOf = (path: string) => uiLayers.findIndex((name) => path.startsWith(`apps/admin/${name}/`))
+  const inFeatures = (path: string) => path.startsWith('apps/admin/features/')
+  const featureOf = (path: string) => path.split('/').slice(3, 5).join('/')
+  const imports = files
+    .filter(({ path }) => uiLayerOf(path) !== -1 && !isForTests(path))
+    .flatMap((file) =>
+      file.imports.flatMap(({ path: to }) => (to && uiLayerOf(to) !== -1 ? [{ from: file.path, to }] : [])),
+    )
+
+  it('imports go only downwards', () => {
+    expect(new Set(imports.map(({ from }) => uiLayerOf(from))).size).toBe(uiLayers.length)
+    expect(imports.filter(({ from, to }) => uiLayerOf(to) < uiLayerOf(from))).toEqual([])
+  })
+
+  it("every feature is a folder in one of the node's domains", () => {
+    const domains = new Set(
+      nodeFiles
+        .map(({ path }) => path)
+        .filter(inServices)
+        .map(domainOf),
+    )
+    const misplaced = files.filter(({ path }) => {
+      const [domain = '', , file] = path.split('/').slice(3)
+      return inFeatures(path) && (!domains.has(domain) || file === undefined)
+    })
+    expect(misplaced.map(({ path }) => path)).toEqual([])
+  })
+
+  it('no features import each other in a cycle, not even by type or lazily', () => {
+    const between = imports.filter(({ from, to }) => inFeatures(from) && inFeatures(to))
+    expect(groupCycles(between, featureOf)).toEqual([])
+  })
+})
+
+/** The cycles between groups of files, such as services or features. */
+function groupCycles(
+  imports: readonly { from: string; to: string }[],
+  groupOf: (path: string) => string,
+): string[] {
+  const groups = [...Map.groupBy(imports, ({ from }) => groupOf(from))].map(([group, own]) => ({
+    path: group,
+    imports: own.map(({ to }) => ({ path: groupOf(to) })).filter(({ path }) => path !== group),
+  }))
+  return importCycles(groups)
+}
+
 /** One line for each import that closes a cycle in a depth-first search. */
-function importCycles(all: readonly Pick<SourceFile, 'path' | 'imports'>[]): string[] {
+function importCycles(all: readonly { path: string; imports: readonly Pick<Import, 'path'>[] }[]): string[] {
   const importsOf = new Map(all.map(({ path, imports }) => [path, imports]))
   const done = new Set<string>()
   const visit = (path: string, trail: readonly string[]): string[] => {
@@ -221,8 +274,10 @@ function closure(entries: string[]): SourceFile[] {
 }
 
 describe('how files look', () => {
-  it(`no file has more than ${maxFileLines} lines`, () => {
+  it(`no file has more than ${maxFileLines} lines, except tables and public facades`, () => {
+    expect(unlimitedFiles.filter((path) => !byPath.has(path))).toEqual([])
     const long = files
+      .filter((file) => !unlimitedFiles.includes(file.path))
       .map((file) => ({ path: file.path, lines: file.text.split('\n').length - 1 }))
       .filter((file) => file.lines > maxFileLines)
     expect(long).toEqual([])
@@ -333,6 +388,15 @@ describe('the reader of imports', () => {
     }
     const all = Object.entries(texts).map(([path, text]) => ({ path, imports: readImports(path, text) }))
     expect(importCycles(all)).toEqual(['b.ts -> c.ts -> b.ts'])
+  })
+
+  it('prints a cycle between folders whose files form none', () => {
+    const imports = [
+      { from: 'a/1.ts', to: 'a/2.ts' },
+      { from: 'a/1.ts', to: 'b/1.ts' },
+      { from: 'b/2.ts', to: 'a/2.ts' },
+    ]
+    expect(groupCycles(imports, dirname)).toEqual(['a -> b -> a'])
   })
 
   it('finds every form', () => {
