@@ -1,4 +1,4 @@
-/** The frames and calls of the browser chat (apps/admin/features/messages), without its state and rendering. */
+/** The frames and calls of the browser chat (apps/admin/live), without its state and rendering. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { TLSSocket } from 'node:tls'
 import { clientBounds } from '@holdfast/api/client/bounds'

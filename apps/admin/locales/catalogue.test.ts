@@ -63,10 +63,13 @@ test.each([
 
 test('the scope "chat" has the chat, sign-in, the account and their imports, but no console page', () => {
   const files = chatFiles()
-  expect(uiFiles().filter((path) => path.startsWith('features/messages/') && !files.has(path))).toEqual([])
-  expect(files).toContain('features/settings/change-password-form.tsx')
-  expect(files).toContain('components/failure-alert.tsx')
-  expect(files).not.toContain('features/audit/audit-page.tsx')
+  const chatOnly = /^(components\/chat|features\/messaging\/(composer|conversation|menus|threads|timeline))\//
+  expect(uiFiles().filter((path) => chatOnly.test(path) && !files.has(path))).toEqual([])
+  expect(files).toContain('features/alarms/duty-page/duty-page.tsx')
+  expect(files).toContain('features/identity/sign-in/login-page.tsx')
+  expect(files).toContain('features/identity/account/change-password-form.tsx')
+  expect(files).toContain('components/failures/failure-alert.tsx')
+  expect(files).not.toContain('features/audit/log/audit-page.tsx')
 })
 
 /** Commands, example values and product names, which are the same in every language. */

@@ -34,7 +34,7 @@ const apiFiles = [
 ].map((pattern) => `../../packages/api/src/${pattern}`)
 
 export const uiFiles = (): string[] =>
-  globSync('{app,components,features,lib}/**/*.{ts,tsx}', { cwd: uiFolder })
+  globSync('{app,components,features,lib,live,session,shell}/**/*.{ts,tsx}', { cwd: uiFolder })
     .filter((path) => !/\.test\.|-fixture\./.test(path))
     .toSorted()
 

@@ -15,6 +15,9 @@ test('the manual and the UI list exactly the declared jobs', () => {
   const page = readFileSync(join(repoRoot, 'docs/reference/jobs.md'), 'utf8')
   const listed = page.match(/^\| `[^|]+/gm)?.flatMap((cell) => cell.match(/[a-z-]+/g))
   expect(listed?.sort()).toEqual([...new Set(declared)].sort())
-  const titles = readFileSync(join(repoRoot, 'apps/admin/features/nodes/status/job-titles.ts'), 'utf8')
+  const titles = readFileSync(
+    join(repoRoot, 'apps/admin/features/operations/node-status/job-titles.ts'),
+    'utf8',
+  )
   expect(titles.match(/[a-z-]+(?='?: t`)/g)?.sort()).toEqual(listed)
 })

@@ -4,8 +4,12 @@ import { exportsOnly, signedInEntries, withoutLazyImports } from './browser-only
 
 test('signed-in pages are cut off, but not their shell or the pages before sign-in', () => {
   const entries = signedInEntries(join(import.meta.dirname, '../..'))
-  for (const name of ['people/people-page', 'messages/messages-page', 'session/console-frame'])
-    expect(`apps/admin/features/${name}.tsx`).toMatch(entries)
+  for (const name of [
+    'features/identity/people/people-page',
+    'shell/chat/messages-page',
+    'shell/console/console-frame',
+  ])
+    expect(`apps/admin/${name}.tsx`).toMatch(entries)
   expect(entries.source).not.toMatch(/signed-in-shell|login|setup/)
 })
 

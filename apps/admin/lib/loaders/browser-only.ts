@@ -5,12 +5,14 @@
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
-/** Matches the modules that the pages and layouts inside `SignedInShell` import from `features`. */
+/** Matches the modules that the pages and layouts inside `SignedInShell` import from `features` or `shell`. */
 export function signedInEntries(uiFolder: string): RegExp {
   const entries = globSync('app/(shell)/*/**/{page,layout}.tsx', { cwd: uiFolder }).flatMap((page) =>
-    [...readFileSync(join(uiFolder, page), 'utf8').matchAll(/from '([./]+\/features\/[\w/-]+)\.tsx'/g)].map(
-      ([, target = '']) => join(dirname(page), target),
-    ),
+    [
+      ...readFileSync(join(uiFolder, page), 'utf8').matchAll(
+        /from '([./]+\/(?:features|shell)\/[\w/-]+)\.tsx'/g,
+      ),
+    ].map(([, target = '']) => join(dirname(page), target)),
   )
   return new RegExp(`/(${entries.join('|')})\\.tsx$`)
 }

@@ -13,7 +13,7 @@ export interface PendingSend {
   threadOnly?: boolean
   ack?: AckRequest | undefined
   alarmKey?: string
-  /** Whether it waits for files, which are at the place with its id (features/files/uploads.ts). */
+  /** Whether it waits for files, which are at the place with its id (live/uploads/uploads.ts). */
   withFiles?: boolean
   /** Files that the node already has, as in a forwarded message. */
   fileIds?: string[]
