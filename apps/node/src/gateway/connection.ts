@@ -62,6 +62,10 @@ export class Connection {
   /** On which branch of the past the client keeps its places. */
   branch = ''
   away = false
+  /** Its page is not on the screen. */
+  isHidden = false
+  /** The page's session cookie has authenticated it. */
+  hasCookie = false
   watchesPresence = false
   watchesDevices = true
   watchesMembers = true

@@ -188,14 +188,14 @@ export class FanOut {
   }
 
   /** Sends one frame to everybody in the channel, leaving out one connection, or those that do not know an operation's kind. */
-  toChannel(channelNo: number, text: string, except?: Connection, kind?: string): void {
+  toChannel(channelNo: number, text: string, isFor: (connection: Connection) => boolean = () => true): void {
     const send = this.byHistory(channelNo, text, (visible) => {
       const frame = textFrame(visible)
       return (connection) => connection.sendFrame(frame)
     })
     const connections = [...this.ofChannel(channelNo)]
     this.slices.each(ownerOf(channelNo), connections, (connection) => {
-      if (connection !== except && (kind === undefined || connection.kinds.includes(kind))) send(connection)
+      if (isFor(connection)) send(connection)
     })
   }
 

@@ -79,6 +79,7 @@ export class Gateway implements Part {
   /** Entries that wait for home, as the clients know. */
   private toldWaiting = 0
   private isStopped = false
+  private readonly dropListeners: ((connection: Connection) => void)[] = []
   readonly jobs = [new Job({ name: 'client-timeouts', everyMs: sweepMs, run: () => this.sweep() })]
 
   constructor(options: GatewayOptions) {
@@ -171,8 +172,14 @@ export class Gateway implements Part {
       facility,
       nonce: connection.nonce,
       version: node.version,
+      queries: true,
       at: clock.now(),
     })
+  }
+
+  /** Calls the listener when an authenticated connection ends. */
+  onDrop(listener: (connection: Connection) => void): void {
+    this.dropListeners.push(listener)
   }
 
   /** Ids of the sessions that have connections. */
@@ -345,6 +352,7 @@ export class Gateway implements Part {
     this.pace.left(connection)
     this.fanOut.remove(connection)
     this.options.presence.disconnected(connection)
+    for (const listener of this.dropListeners) listener(connection)
   }
 
   /** Closes connections that did not authenticate or fell silent, and resyncs lagging ones once they have drained. */

@@ -58,8 +58,8 @@ const knowsKind = ({ kinds }: Connection, { name }: PendingEffect): boolean =>
 
 /** Sends the `pending` frame of a queued operation to the channel's clients that know its kind; if it is private, only to its author's. */
 function tellChannel(fanOut: FanOut, entry: PendingEffect, text: string): void {
-  const { kind, isPrivate } = ruleOf(entry.name)
-  if (!isPrivate) fanOut.toChannel(entry.channelNo, text, undefined, kind)
+  const { isPrivate } = ruleOf(entry.name)
+  if (!isPrivate) fanOut.toChannel(entry.channelNo, text, (connection) => knowsKind(connection, entry))
   else
     for (const connection of fanOut.ofPeople(entry.channelNo, [entry.personNo]))
       if (knowsKind(connection, entry)) connection.sendText(text)

@@ -3,6 +3,7 @@ import type { Holds } from '../data/holds.ts'
 import type { Part } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import type { Gateway } from './gateway.ts'
+import type { LiveQueries } from './live/live-queries.ts'
 
 /** Tells clients that this node takes no changes, and why, or that it takes them again. */
 const quorumNotice = (reason: string | null): ServerFrame => ({
@@ -31,14 +32,17 @@ export const holdsPart = ({
 export function linePart({
   standing,
   gateway,
+  liveQueries,
   onRemoved,
 }: {
+  liveQueries: Pick<LiveQueries, 'changed'>
   onRemoved: () => void
   standing: Pick<Standing, 'readOnly' | 'home'>
   gateway: Pick<Gateway, 'broadcast' | 'lineChanged' | 'drain'>
 }): Part & { changed(): void; coreChecked(): void } {
   /** Why nothing can be stored here, as clients were told last; null: it can. */
   let told: string | null | undefined
+  let wasLive = false
   const tell = () => {
     const reason = standing.readOnly()
     if (reason !== told) gateway.broadcast(quorumNotice(reason))
@@ -57,6 +61,9 @@ export function linePart({
     changed: () => {
       tell()
       gateway.lineChanged()
+      const isLive = standing.home?.state.isLive === true
+      if (isLive !== wasLive) liveQueries.changed('link')
+      wasLive = isLive
       const refused = standing.home?.state.refused
       if (refused == null) return
       gateway.drain(refused)

@@ -74,6 +74,7 @@ export class SessionFrames {
       connection.personId = person.id
       connection.sessionId = caller.sessionId
       connection.deviceId = caller.deviceId
+      connection.hasCookie = frame.token === undefined
       connection.client = frame.client ?? connection.meta.userAgent
       if (frame.ordered) connection.order = new WriteOrder()
       connection.watchesMembers = frame.memberChanges ?? true

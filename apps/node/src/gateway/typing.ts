@@ -30,27 +30,28 @@ export class Typing {
   /** Somebody types; `typist` is their connection, which is not told. */
   tell(channel: Pick<ChannelRecord, 'id' | 'no'>, typist: Connection): void {
     const { personId: person } = typist
-    const { clock, fanOut, peers } = this.options
+    const { clock, peers } = this.options
     const key = `${channel.id} ${person}`
     const now = clock.monotonic()
     if (now - (this.toldAt.get(key) ?? Number.NEGATIVE_INFINITY) < everyMs) return
     if (this.toldAt.size >= maxRemembered) this.toldAt.clear()
     this.toldAt.set(key, now)
-    fanOut.toChannel(channel.no, typingText(channel.id, person), typist)
+    this.show(channel, person, typist)
     peers?.send(typingKind, { channel: channel.id, person })
   }
 
   private heard(payload: unknown): void {
-    const { directory, fanOut } = this.options
+    const { directory } = this.options
     const told = typingSchema.safeParse(payload).data
     const channel = told && directory.channels.get(told.channel)
     const person = told && directory.people.get(told.person)
     // This node may be behind, or ahead: membership is judged by what it knows.
     if (!channel || !person || !may('read', channel, person)) return
-    fanOut.toChannel(channel.no, typingText(channel.id, person.id))
+    this.show(channel, person.id)
   }
-}
 
-function typingText(channel: string, person: string): string {
-  return JSON.stringify({ t: 'typing', channel, person } satisfies ServerFrame)
+  private show({ id, no }: Pick<ChannelRecord, 'id' | 'no'>, person: string, typist?: Connection): void {
+    const text = JSON.stringify({ t: 'typing', channel: id, person } satisfies ServerFrame)
+    this.options.fanOut.toChannel(no, text, (connection) => connection !== typist && !connection.isHidden)
+  }
 }

@@ -66,6 +66,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     shared.use,
     presencePart(shared),
     profilesPart(shared),
+    shared.liveQueries,
     has('auth') && signInPart(shared),
     has('auth') && new FactorDuties(shared),
     has('auth') && oidcPart(shared),

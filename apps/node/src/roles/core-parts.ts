@@ -91,6 +91,7 @@ export function coreParts(
     core.disk,
     presencePart(shared),
     profilesPart(shared),
+    shared.liveQueries,
     shared.marks,
     accessPart(shared),
     localPart(core, coreCourier(core, edges)),

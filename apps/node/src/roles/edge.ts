@@ -161,6 +161,7 @@ export async function edge(
     core.disk,
     presencePart(shared),
     profilesPart(shared),
+    shared.liveQueries,
     shared.marks,
     new NodeRestart(shared, service),
     nodeSecurityPart(shared, () => nodeNetwork(shared, urls())),

@@ -7,6 +7,7 @@ import { Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import { AlarmFrames } from '../gateway/alarm-frames.ts'
 import { gatewayPart } from '../gateway/gateway-part.ts'
+import { LiveQueries } from '../gateway/live/live-queries.ts'
 import { sendUnstoredFrames } from '../gateway/unstored-frames.ts'
 import { builtUi } from '../http/built-ui.ts'
 import { appliancePaths } from '../machine/paths.ts'
@@ -160,6 +161,17 @@ export function sharedServices(
     trial,
     closed,
     gateway,
+    liveQueries: new LiveQueries({
+      ...core,
+      ...signIn,
+      gateway,
+      parts,
+      standing,
+      presence,
+      roster,
+      slices,
+      budgets,
+    }),
     heartbeats,
     alarmAges,
     liveAlarms,

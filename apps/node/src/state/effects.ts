@@ -52,6 +52,8 @@ export type RecordKind =
   | 'former_edge'
   | 'profile'
   | 'picture'
+  /** The account notices of the person with this ID. */
+  | 'notice'
   /** A message that waits for its sender's decision; the id is theirs and the message's, with a blank between. */
   | 'set_aside'
   /** A user's preferences for a channel; the id is the user's and the channel's, with a space between. */

@@ -27,4 +27,5 @@ export function tell<K extends NoticeKind>(
     personId,
     maxNotices,
   )
+  applying.changed('notice', personId)
 }

@@ -7,6 +7,8 @@ import type { OnDelayed } from './outbox.ts'
 import type { MessageRef } from './queued.ts'
 
 export interface ClientOptions extends ConnectionOptions {
+  /** Asks for no entries, as a role that does not chat must. */
+  queriesOnly?: boolean
   /** The newest sequence the application has, by channel id: the client goes on behind it. */
   since?: Readonly<Record<string, number>>
   /**
@@ -99,6 +101,8 @@ export interface ClientEvents {
   /** The equipment alarms that wait in a spool. The node sends the list again after each connect, unless it is empty. */
   unstored: Extract<ServerFrame, { t: 'unstored' }>
   typing: Extract<ServerFrame, { t: 'typing' }>
+  /** The answer to a `query` frame; `client/live-queries` handles it. */
+  result: Extract<ServerFrame, { t: 'result' }>
   notice: Extract<ServerFrame, { t: 'notice' }>
   /** Something went wrong that ends neither the connection nor a call of the application. */
   failure: Error

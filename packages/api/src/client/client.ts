@@ -15,7 +15,7 @@ import type {
   EditOptions,
   SendOptions,
 } from './client-options.ts'
-import { Connection, type ReadyFrame, type StateChange } from './connection.ts'
+import { Connection, type HelloFrame, type ReadyFrame, type StateChange } from './connection.ts'
 import type { ConnectionState } from './connection-state.ts'
 import type { Handler } from './emitter.ts'
 import type { Gap } from './entry-feed.ts'
@@ -54,7 +54,7 @@ export class Client {
   readonly #nextId = createMessageIds()
   readonly #sender: Sender
   readonly #liveWaiters = new Waiters()
-  readonly signatures = new Signatures((frame) => this.#tell(frame))
+  readonly signatures = new Signatures((frame) => this.write(frame))
   #person: ReadyFrame['person'] | null = null
   #device: string | null = null
   #home: HomeLine | null = null
@@ -72,7 +72,14 @@ export class Client {
     const marks = new Marks({ isOpen, write })
     this.#outbox = outbox
     this.#marks = marks
-    this.#inbox = new Inbox(options, { events: this.#events, requests: this.#requests, marks, outbox, write })
+    this.#inbox = new Inbox(options, {
+      events: this.#events,
+      requests: this.#requests,
+      marks,
+      outbox,
+      write,
+      synced: () => this.#connection.synced(),
+    })
     this.#connection = new Connection(options, {
       onState: (change) => this.#stateChanged(change),
       onReady: (frame) => this.#ready(frame),
@@ -111,6 +118,11 @@ export class Client {
       facility: hello?.facility ?? null,
       version: hello?.version ?? null,
     }
+  }
+
+  /** That node's first frame. */
+  get hello(): HelloFrame | null {
+    return this.#connection.hello
   }
 
   /** Addresses of the nodes that are known now, the best first. */
@@ -230,25 +242,25 @@ export class Client {
     if (this.#stopped) throw this.#stopped
     const frame = { t: 'history', id: this.#requests.nextId(), channel, ...range } as const
     const answer = this.#requests.add(frame)
-    this.#tell(frame)
+    this.write(frame)
     return await answer
   }
 
   /** Begins or ends the `presence` events; the first one names everybody. With `devices: false`, the node may leave the device lists empty, and split the users over several events. */
   watchPresence(watching: boolean, options?: { devices?: boolean }): void {
     this.#watch = { t: 'watch', presence: watching, ...(options?.devices === false && { devices: false }) }
-    this.#tell(this.#watch)
+    this.write(this.#watch)
   }
 
   /** Says whether the person is at this device. */
   setPresence(state: 'online' | 'away'): void {
     this.#presence = state
-    this.#tell({ t: 'presence', state })
+    this.write({ t: 'presence', state })
   }
 
   /** Says that the person is writing in a channel. Not kept, not repeated. */
   typing(channel: string): void {
-    this.#tell({ t: 'typing', channel })
+    this.write({ t: 'typing', channel })
   }
 
   /** Ends the connection. What is not acknowledged is refused to its sender with ConnectionStoppedError. */
@@ -257,7 +269,8 @@ export class Client {
     this.#connection.stop(closedByProgram())
   }
 
-  #tell(frame: ClientFrame): void {
+  /** Sends a frame if there is a connection. It is not kept or repeated. */
+  write(frame: ClientFrame): void {
     if (this.#authenticated) this.#connection.write(frame)
   }
 
@@ -307,7 +320,7 @@ export class Client {
         if (!this.#requests.answer(frame)) this.#inbox.feed.page(frame)
         return
       case 'synced':
-        if (this.#inbox.synced()) this.#connection.synced()
+        this.#inbox.synced()
         return
       case 'resync':
         this.#inbox.sync()
@@ -338,6 +351,7 @@ export class Client {
       case 'marks':
       case 'preferences':
       case 'profile':
+      case 'result':
       case 'typing':
       case 'unstored':
         this.#events.publish(frame.t, frame)

@@ -33,6 +33,8 @@ export interface ConnectionOptions extends Credentials {
   timing?: Partial<Timing>
   /** The heartbeat's timer. A hidden browser tab needs one that is not throttled. */
   setTimer?: SetTimer
+  /** Replaces the idle time of `timing` while it returns a number. A shorter time applies from the next frame. */
+  idleMs?: () => number | undefined
 }
 
 export interface StateChange {
@@ -281,8 +283,8 @@ export class Connection {
     socket.onclose = (event) =>
       this.#ended(closeReason(link.url, { code: event.code, reason: event.reason || reason }, this.#said))
     this.#heartbeat = new Heartbeat({
+      ...this.#options,
       timing: this.#timing,
-      setTimer: this.#options.setTimer,
       hasOthers: () => this.nodes.urls.length > 1,
       onOverdue: () => {
         this.#isOverdue = true

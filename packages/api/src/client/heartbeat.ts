@@ -20,6 +20,8 @@ export interface HeartbeatOptions {
   hasOthers?(): boolean
   /** No reply came within `answerMs` on a socket that may be receiving a large message. Called once per ping. */
   onOverdue?(): void
+  /** Replaces the idle time of `timing` while it returns a number. */
+  idleMs?: (() => number | undefined) | undefined
   /** Whether the node owes an answer. */
   isOwed(): boolean
   /** Bytes received so far; undefined when the socket tells of whole messages only. */
@@ -79,7 +81,7 @@ export class Heartbeat {
 
   get #idleMs(): number {
     const { idleMs, clusterIdleMs = idleMs } = this.#o.timing
-    return this.#o.hasOthers?.() ? clusterIdleMs : idleMs
+    return this.#o.idleMs?.() ?? (this.#o.hasOthers?.() ? clusterIdleMs : idleMs)
   }
 
   #look(): void {

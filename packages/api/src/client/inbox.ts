@@ -16,6 +16,7 @@ interface Parts {
   outbox: Pick<Outbox, 'goBack'>
   requests: Pick<Requests, 'nextId'>
   write: (frame: ClientFrame) => void
+  synced: () => void
 }
 
 /** The receiving side of a client: the user's channels, the position in each, and their sync after a reconnect or rollback. */
@@ -87,13 +88,13 @@ export class Inbox {
     }
   }
 
-  /** Counts a `synced` frame, and returns whether the sync is complete. */
-  synced(): boolean {
+  /** Counts a `synced` frame. */
+  synced(): void {
     this.#syncsUnanswered = Math.max(0, this.#syncsUnanswered - 1)
-    if (this.#syncsUnanswered > 0) return false
+    if (this.#syncsUnanswered > 0) return
     this.#undone = []
     this.#feed.synced()
-    return true
+    this.#parts.synced()
   }
 
   connectionLost(): void {
@@ -120,9 +121,10 @@ export class Inbox {
 
   /** Asks for what was missed; each frame is answered with a `synced`. */
   sync(): void {
-    const frames = syncFrames(this.#feed.syncPositions(), this.#undone)
+    const frames = this.#options.queriesOnly ? [] : syncFrames(this.#feed.syncPositions(), this.#undone)
     this.#syncsUnanswered = frames.length
     for (const frame of frames) this.#parts.write(frame)
+    if (frames.length === 0) this.synced()
   }
 
   #follow(channel: ChannelState): void {

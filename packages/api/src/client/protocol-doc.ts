@@ -146,6 +146,17 @@ const meanings: {
     devices:
       'With `false`, each user’s `devices` list is empty, which saves most of the data, and a long list of users comes in several frames.',
   },
+  query: {
+    id: 'Echoed in each `result`. It replaces an open query with the same ID.',
+    path: 'A query of the [API](http.md), such as `channels.get`.',
+    input: 'The query’s input.',
+    subscribe: 'Asks for each later result that differs; see [live queries](#live-queries).',
+    background: 'Asks for them while the page is hidden too.',
+    version: 'The `version` of the result that the client has.',
+    delayMs: 'The shortest wait between a change and its result.',
+  },
+  unsubscribe: { id: 'The ID of the `query`.' },
+  visibility: { hidden: 'While `true`, the node holds back changed results and sends no `typing`.' },
   typing: { channel: 'Channel ID.' },
   ping: { id: 'Echoed in the `pong`.' },
 }

@@ -13,6 +13,7 @@ export const alarmAccess = {
   'alarmPolicy.set': { who: talkers, result: 'runs' },
   'alarmPolicy.templates': { who: talkers, result: 'talks' },
   'duty.list': { who: talkers, result: 'talks' },
+  'duty.mine': { who: talkers, result: 'own' },
   'duty.calendar': { who: talkers, result: 'talks' },
   'duty.create': { who: talkers, result: 'runs' },
   'duty.update': { who: talkers, result: 'runs' },

@@ -1,6 +1,9 @@
 /** Limits of duty roles and maintenance silences. No schemas here, so that any client can load this file. */
 const dayMs = 86_400_000
 
+/** Apart from the table, so that the browser SDK need not load that. */
+export const maxOverrideMs = 366 * dayMs
+
 export const dutyLimits = {
   roles: 100,
   nameLength: 60,
@@ -10,7 +13,7 @@ export const dutyLimits = {
   turnDays: 31,
   /** Current and future overrides of one role. */
   overrides: 100,
-  overrideMs: 366 * dayMs,
+  overrideMs: maxOverrideMs,
   /** Also the range in which the next handover is sought. */
   calendarDays: 42,
   /** The roles that one channel rings first. */

@@ -149,6 +149,8 @@ export interface DutyCalendar {
 export interface DutyApi {
   /** Every role of the facility, by name. `now` is the node's time. */
   list(caller: Caller): Promise<{ roles: DutyRoleView[]; now: number }>
+  /** Whether the caller holds a role now. */
+  mine(caller: Caller): { isOnDuty: boolean }
   /** For the members of the role's channel. */
   calendar(query: DutyCalendarQuery, caller: Caller): Promise<DutyCalendar>
   create(value: DutyCreate, caller: Caller): Promise<DutyRoleView>

@@ -78,6 +78,23 @@ export const clientFrames = {
   }),
   presence: z.object({ t: z.literal('presence'), state: z.enum(['online', 'away']) }),
   watch: z.object({ t: z.literal('watch'), presence: z.boolean(), devices: z.boolean().optional() }),
+  query: z.object({
+    t: z.literal('query'),
+    id: z.int().min(0),
+    /** A query of the API, such as `channels.get`. */
+    path: z.string().max(100),
+    input: z.unknown().optional(),
+    /** Asks for each later result that differs. */
+    subscribe: z.boolean().optional(),
+    /** Asks for them while the page is hidden too. */
+    background: z.boolean().optional(),
+    /** Of the result that the client has. */
+    version: z.string().max(64).optional(),
+    /** The shortest wait between a change and its result. */
+    delayMs: z.int().min(0).max(600_000).optional(),
+  }),
+  unsubscribe: z.object({ t: z.literal('unsubscribe'), id: z.int().min(0) }),
+  visibility: z.object({ t: z.literal('visibility'), hidden: z.boolean() }),
   typing: z.object({ t: z.literal('typing'), channel: idSchema }),
   ping: z.object({ t: z.literal('ping'), id: requestId.optional() }),
 } as const
@@ -213,6 +230,28 @@ export const homeLineSchema = z.object({
 })
 export type HomeLine = z.infer<typeof homeLineSchema>
 
+/** The `error` of a tRPC response. */
+export interface QueryError {
+  code: number
+  message: string
+  data: { httpStatus: number; holdfast: ErrorCode; retryAfterMs: number | null }
+}
+
+/** The answer to a `query`, or a change of a subscribed one. With only a `version`, the client's result is current. */
+export interface ResultFrame {
+  t: 'result'
+  id: number
+  /** The node's clock, as in `hello`. */
+  at?: number
+  version?: string
+  data?: unknown
+  error?: QueryError
+  /** The client must make the call over HTTP. */
+  fetch?: true
+  /** This query has no subscriptions, so no other result follows. */
+  once?: true
+}
+
 export type ServerFrame =
   | {
       t: 'hello'
@@ -222,6 +261,8 @@ export type ServerFrame =
       facility: string
       nonce: string
       version: string
+      /** The node accepts `query`, `unsubscribe` and `visibility`. */
+      queries?: true
       /** The node's clock, milliseconds since 1970: a proof made by it is fresh however wrong the client's clock is. */
       at: number
     }
@@ -276,6 +317,7 @@ export type ServerFrame =
   | { t: 'preferences'; quietHours?: QuietHours; language?: string; browserLanguage?: string }
   | { t: 'presence'; people: PresenceState[] }
   | ({ t: 'profile' } & Profile)
+  | ResultFrame
   | AlarmFrame
   | UnstoredFrame
   | { t: 'typing'; channel: string; person: string }

@@ -111,3 +111,15 @@ export const limits = {
   /** A signed checkpoint of the audit log with all its lines. */
   checkpointBytes: 16 * 1024,
 } as const
+
+/** Of queries on the client protocol. */
+export const queryLimits = {
+  /** Subscriptions and unanswered queries of one connection. */
+  openQueries: 256,
+  /** The input of a `query` frame, as JSON. */
+  queryInputBytes: 16 * 1024,
+  /** The data of a `result` frame. A larger one would delay the messages behind it. */
+  resultBytes: 32 * 1024,
+  /** The people in one lookup of profiles or presence. */
+  lookupPeople: 100,
+} as const

@@ -1,9 +1,10 @@
 /** Profile pictures and statuses: inputs, views, and the service behind the procedures. */
 import * as z from 'zod'
 import type { Caller, Page } from './calls.ts'
-import { limits } from './limits.ts'
+import { limits, queryLimits } from './limits.ts'
 import { idSchema, lineSchema } from './names.ts'
 import { emojiSchema } from './operations.ts'
+import type { PersonName } from './people.ts'
 
 const statusSchema = z.object({
   emoji: emojiSchema,
@@ -47,7 +48,19 @@ export interface Profile {
   status: Status | null
 }
 
+export const profilesGet = z.object({
+  ids: z.array(idSchema).max(queryLimits.lookupPeople).optional(),
+  /** A channel's ID. Adds the senders of its newest entries, if the caller can read them. */
+  authorsOf: idSchema.optional(),
+})
+export type ProfilesGet = z.infer<typeof profilesGet>
+
+/** `profile` is absent for a person without a picture or status. */
+export type NamedProfile = PersonName & { profile?: Omit<Profile, 'person'> }
+
 export interface ProfilesApi {
+  /** Ordered by ID, without erased and unknown people. */
+  get(query: ProfilesGet, caller: Caller): NamedProfile[]
   /** Everybody who has a picture or a status. */
   list(query: ProfilesQuery): Promise<Page<Profile>>
   update(value: ProfileUpdate, caller: Caller): Promise<Profile>

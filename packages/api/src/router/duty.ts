@@ -10,6 +10,8 @@ import { procedure, router } from './trpc.ts'
 
 export const duty = router({
   list: procedure.query(({ ctx }) => ctx.services.duty.list(ctx.caller)),
+  /** Whether the caller holds a role now. */
+  mine: procedure.query(({ ctx }) => ctx.services.duty.mine(ctx.caller)),
   calendar: procedure
     .input(dutyCalendarQuery)
     .query(({ ctx, input }) => ctx.services.duty.calendar(input, ctx.caller)),

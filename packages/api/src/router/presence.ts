@@ -1,8 +1,12 @@
-import { presenceHere } from '../contract/presence.ts'
+import { presenceHere, presenceStates } from '../contract/presence.ts'
 import { procedure, router } from './trpc.ts'
 
 export const presence = router({
   list: procedure.query(({ ctx }) => ctx.services.presence.list()),
+  /** The state of each of these people, in the same order. */
+  states: procedure
+    .input(presenceStates)
+    .query(({ ctx, input }) => input.people.map((id) => ctx.services.presence.of(id))),
   /** First everybody, then what changed, at most once a second. */
   live: procedure.subscription(({ ctx, signal }) =>
     ctx.services.presence.live(signal ?? new AbortController().signal),

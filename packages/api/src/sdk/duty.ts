@@ -1,7 +1,7 @@
 import { findDutyRole, releaseOperation } from '../client/find-duty-role.ts'
 import { parseDuration } from '../contract/deadline.ts'
 import type { DutyCalendar, DutyPerson, DutyRoleView } from '../contract/duty.ts'
-import { dutyLimits } from '../contract/duty-limits.ts'
+import { maxOverrideMs } from '../contract/duty-limits.ts'
 import type { CancelOptions, Duty, DutyPeriod, DutyRole } from './api.ts'
 import type { NodeCalls } from './node-calls.ts'
 
@@ -40,8 +40,7 @@ export function createDuty({ query, mutate, perform, channelId }: NodeCalls): Du
       }
     },
     async take(role, { duration, ...options } = {}) {
-      const forMs =
-        duration === undefined ? undefined : parseDuration(String(duration), dutyLimits.overrideMs)
+      const forMs = duration === undefined ? undefined : parseDuration(String(duration), maxOverrideMs)
       const { id, channel } = findDutyRole(await views(options), role)
       return perform({ t: 'takeDuty', channel: channel.id, role: id, forMs }, options)
     },

@@ -140,7 +140,11 @@ function scrubUndelivered(
 /** Fields that store the login name of the person who acted. */
 function scrubLogin(applying: Applying, login: string): void {
   const names = [erasedPersonName, login]
-  applying.run("UPDATE notice SET detail = json_set(detail, '$.by', ?) WHERE detail ->> 'by' = ?", ...names)
+  const notified = applying.all<{ personId: string }>(
+    "UPDATE notice SET detail = json_set(detail, '$.by', ?) WHERE detail ->> 'by' = ? RETURNING personId",
+    ...names,
+  )
+  for (const { personId } of notified) applying.changed('notice', personId)
   applying.run('UPDATE invitation SET createdBy = ? WHERE createdBy = ?', ...names)
   for (const [kind, column] of [
     ['device', 'decidedBy'],

@@ -48,6 +48,11 @@ export class DutyService implements Part, DutyApi {
     return { roles: visible.sort((a, b) => a.name.localeCompare(b.name)), now: this.#o.clock.now() }
   }
 
+  mine({ personId }: Caller): { isOnDuty: boolean } {
+    const { roster } = this.#o
+    return { isOnDuty: roster.roles().some((role) => roster.upcoming(role)[0].people.includes(personId)) }
+  }
+
   async calendar(query: DutyCalendarQuery, caller: Caller): Promise<DutyCalendar> {
     const [role, me] = [this.#role(query.role), this.#me(caller)]
     if (!mayRead(this.#o.directory.channels.get(role.channel), me.no))

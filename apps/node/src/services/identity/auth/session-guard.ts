@@ -263,6 +263,13 @@ export class SessionGuard {
     return caller
   }
 
+  /** The caller that an open connection is now. @throws HoldfastError if its session has ended */
+  callerOf(open: Pick<Caller, 'sessionId' | 'deviceId' | 'remote'>): Caller {
+    const session = this.directory.sessions.get(open.sessionId)
+    if (session === undefined) throw unknownSession(null, this.cutoffs())
+    return this.caller(session, open.remote, open.deviceId)
+  }
+
   /**
    * The one judgement of what is open, made in the turn of every commit that changed a session, person, device or the
    * policy. Null: it goes on.

@@ -39,6 +39,7 @@ import type { Attempts } from '../auth/attempts.ts'
 import { sessionViews } from '../auth/session-views.ts'
 import { importCsv } from './import-csv.ts'
 import { nameFilter } from './name-filter.ts'
+import { personNames } from './person-names.ts'
 
 export interface PeopleOptions {
   db: Database.Database
@@ -77,19 +78,7 @@ export class PeopleService {
   }
 
   async names(query?: NamesQuery): Promise<PersonName[]> {
-    const { people } = this.o.directory
-    return (query?.ids?.flatMap((id) => people.get(id) ?? []) ?? [...people.values()])
-      .filter(({ status }) => status !== 'erased')
-      .map(({ id, name, displayName, kind, role, status, can }) => ({
-        id,
-        name,
-        displayName,
-        kind,
-        role,
-        status,
-        isProgram: can !== null,
-        ...(can !== null && isBuiltInSender(this.o.directory, id) && { isBuiltIn: true }),
-      }))
+    return personNames(this.o.directory, query?.ids)
   }
 
   async get({ id }: { id: string }, caller: Caller): Promise<PersonDetail> {

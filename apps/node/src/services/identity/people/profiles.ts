@@ -2,20 +2,29 @@ import type { Caller, Page } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type {
+  NamedProfile,
   Profile,
   ProfileClear,
   ProfilesApi,
+  ProfilesGet,
   ProfilesQuery,
   ProfileUpdate,
   Status,
 } from '@holdfast/api/contract/profiles'
+import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { callerActor } from '../../../state/commands.ts'
+import { firstReadable, mayRead } from '../../../state/conversation.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { messageKey } from '../../../state/keys.ts'
+import { demandDevice } from '../auth/device-policy.ts'
+import { personNames } from './person-names.ts'
 
 export interface ProfilesOptions {
   db: Database.Database
+  directory: Directory
   proposer: Proposer
   clock: Pick<Clock, 'now'>
 }
@@ -27,6 +36,9 @@ const selectRows = `SELECT id AS person, iif(profile.picture IS NULL, NULL, dige
   FROM profile LEFT JOIN picture USING (id)`
 const isFilled =
   "(profile.picture IS NOT NULL OR (status IS NOT NULL AND coalesce(status ->> 'until' > @now, 1)))"
+
+/** The entries whose senders count as a channel's authors: the chat's first page. */
+const authoredEntries = 60
 
 /** The media type by the file signature; the node never decodes an image. */
 function pictureType(data: Buffer): string | null {
@@ -54,8 +66,29 @@ export class ProfilesService implements ProfilesApi {
     return { rows: rows.map((row) => this.#view(row)), total }
   }
 
+  get({ ids = [], authorsOf }: ProfilesGet, caller: Caller): NamedProfile[] {
+    if (authorsOf !== undefined) demandDevice(this.#o.directory, caller)
+    const authors = authorsOf === undefined ? [] : this.#authors(authorsOf, caller)
+    return personNames(this.#o.directory, [...new Set([...ids, ...authors])].sort()).map((name) => {
+      const { picture, status } = this.of(name.id)
+      return picture === null && status === null ? name : { ...name, profile: { picture, status } }
+    })
+  }
+
+  #authors(channelId: string, { personId }: Caller): string[] {
+    const { db, directory } = this.#o
+    const [channel, no] = [directory.channels.get(channelId), directory.people.get(personId)?.no ?? 0]
+    if (channel === undefined || !mayRead(channel, no)) return []
+    const first = Math.max(firstReadable(channel, no), channel.head - authoredEntries + 1)
+    const rows = prepared(db, 'SELECT DISTINCT sender FROM message WHERE key BETWEEN ? AND ?').all(
+      messageKey(channel.no, first),
+      messageKey(channel.no, channel.head),
+    ) as { sender: number }[]
+    return rows.flatMap(({ sender }) => directory.peopleByNo.get(sender)?.id ?? [])
+  }
+
   of(person: string): Profile {
-    const row = this.#o.db.prepare(`${selectRows} WHERE id = ?`).get(person) as Row | undefined
+    const row = prepared(this.#o.db, `${selectRows} WHERE id = ?`).get(person) as Row | undefined
     return this.#view(row ?? { person, picture: null, status: null })
   }
 

@@ -1,0 +1,118 @@
+/** The dependencies of the queries that every open chat holds. Thousands of clients subscribe, so topics name records, not kinds. */
+import { proofMs } from '@holdfast/api/contract/access'
+import { sessionLife } from '../../state/session-life.ts'
+import type { Call, Declarations } from './declaration.ts'
+import type { Topic } from './topics.ts'
+
+/** A role's warnings look ahead by hours, and so begin without a handover. */
+const dutyWarningsMs = 5 * 60_000
+/** Longer than the node caches receipt counts. */
+const receiptCountsMs = 1_500
+
+export const handovers = ({ roster }: Call): number[] =>
+  roster.roles().map((role) => roster.upcoming(role)[0].until)
+
+export const dutyChanges = (call: Call): number[] =>
+  call.roster.roles().length === 0 ? [] : [...handovers(call), call.now + dutyWarningsMs]
+
+/** Inputs name a channel by its ID or its name. */
+export const channelId = ({ directory }: Call, reference: string): string =>
+  directory.findChannel(reference)?.id ?? reference
+
+/** Access to a channel, and the entries that are in it. */
+export function entriesOf(call: Call, reference: string): Topic[] {
+  const id = channelId(call, reference)
+  return [`memberships:${call.caller.personId}`, `channel:${id}`, `entries:${id}`]
+}
+
+export const chatQueries = {
+  'auth.me': {
+    on: ({ caller: { sessionId, personId } }) => [
+      `session:${sessionId}`,
+      `person:${personId}`,
+      `devices:${personId}`,
+      `preference:${personId}`,
+      'setting:policy',
+      'setting:domain',
+      'setting:cluster.shared-address',
+      'group',
+      'node',
+    ],
+    at: ({ caller, directory }) => {
+      const session = directory.sessions.get(caller.sessionId)
+      if (session === undefined) return []
+      const provenAt = session.provenAt ?? session.createdAt
+      return [sessionLife(directory, session).expiresAt, provenAt + proofMs, caller.factorDue?.until]
+    },
+  },
+  'notices.list': { on: ({ caller }) => [`notice:${caller.personId}`] },
+  'devices.mine': {
+    on: ({ caller: { personId }, result = [] }) => [
+      `devices:${personId}`,
+      ...result.flatMap(({ id }) => [`device:${id}`, `presence:${personId}`] as const),
+    ],
+  },
+  'presence.states': {
+    on: ({ input }) => input.people.map((id) => `presence:${id}` as const),
+    isLocal: true,
+  },
+  'profiles.get': {
+    on: (call) => [
+      ...(call.input.authorsOf === undefined ? [] : entriesOf(call, call.input.authorsOf)),
+      ...[...(call.input.ids ?? []), ...(call.result ?? []).map(({ id }) => id)].flatMap(
+        (id) => [`person:${id}`, `profile:${id}`, `picture:${id}`] as const,
+      ),
+    ],
+    at: ({ result = [] }) => result.map(({ profile }) => profile?.status?.until),
+    isLocal: true,
+  },
+  'people.names': { on: () => ['person'] },
+  'channels.mayCreate': { on: () => ['setting:policy'] },
+  'channels.get': {
+    on: (call) => {
+      const id = channelId(call, call.input.id)
+      const { members, memberCount = 0 } = call.result ?? {}
+      // A large channel lists only the caller and its managers, whatever the others read.
+      const isPartial = members !== undefined && members.length < memberCount
+      return [
+        ...entriesOf(call, id),
+        'person',
+        'group',
+        'setting:defaultChannels',
+        ...(isPartial ? members.map((each) => `marks:${id} ${each.id}` as const) : [`marks:${id}` as const]),
+      ]
+    },
+  },
+  'messages.receiptCounts': {
+    on: (call) => [...entriesOf(call, call.input.channel), `marks:${channelId(call, call.input.channel)}`],
+    delayMs: receiptCountsMs,
+  },
+  'messages.setAside': { on: ({ caller }) => [`set_aside:${caller.personId}`] },
+  'messages.undeliveredOfPrograms': { on: () => ['set_aside'] },
+  'alarmPolicy.templates': {
+    on: ({ caller, result }) => [
+      `memberships:${caller.personId}`,
+      'setting:alarms.policy.',
+      // Each template counts its recipients.
+      ...(result?.templates ?? []).flatMap(({ channel }) => [`channel:${channel}`, 'person'] as const),
+    ],
+  },
+  'duty.list': {
+    on: ({ caller }) => ['duty', 'setting:alarms.policy.', `memberships:${caller.personId}`],
+    at: dutyChanges,
+  },
+  'duty.mine': {
+    on: ({ caller }) => ['duty', `memberships:${caller.personId}`],
+    at: handovers,
+    isLocal: true,
+  },
+  'silences.list': {
+    on: ({ caller, result }) => [
+      'silence',
+      `memberships:${caller.personId}`,
+      // Each silence names its author and source, and counts its open alarms.
+      ...(result?.silences.length ? (['alarm', 'person'] as const) : []),
+    ],
+    at: ({ result }) => result?.silences.map(({ until }) => until) ?? [],
+  },
+} satisfies Declarations
