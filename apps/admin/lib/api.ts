@@ -1,13 +1,24 @@
 import './zod-without-eval.ts'
+import { LiveQueries } from '@holdfast/api/client/live-queries'
 import { withinBudget } from '@holdfast/api/client/patience'
 import type { AppRouter } from '@holdfast/api/router'
 import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query'
-import { createTRPCClient, createWSClient, httpLink, splitLink, TRPCClientError, wsLink } from '@trpc/client'
+import {
+  createTRPCClient,
+  createTRPCUntypedClient,
+  createWSClient,
+  httpLink,
+  splitLink,
+  TRPCClientError,
+  wsLink,
+} from '@trpc/client'
 import { createTRPCOptionsProxy } from '@trpc/tanstack-react-query'
 import { signingKey } from './auth/call-proof.ts'
 import { proofLink } from './auth/proof-link.ts'
 import { reportSessionEnd } from './auth/session-end.ts'
 import { learnNodeTime } from './clock.ts'
+import { followQueryCache } from './connection/live-cache.ts'
+import { liveLink } from './connection/live-link.ts'
 import { markReachable, markUnreachable, onRecovery } from './connection/reachability.ts'
 import { noteReadOnly } from './connection/read-only.ts'
 import { resubscribeLink } from './connection/resubscribe-link.ts'
@@ -16,7 +27,9 @@ import { fetchAtNode, loadFailover } from './failover/current-node.ts'
 
 const endpoint = '/trpc'
 /** Where a facility that admits only approved devices demands a proof of this browser's key. */
-const provenPrefixes = ['messages', 'files', 'alarms', 'silences'].map((area) => `${endpoint}/${area}.`)
+const provenPrefixes = ['messages', 'files', 'alarms', 'silences', 'profiles'].map(
+  (area) => `${endpoint}/${area}.`,
+)
 
 /** A query is tried again this often when the node does not answer; a refusal is never tried again. */
 const queryRetries = 2
@@ -38,6 +51,18 @@ export function noteFailure(error: unknown): void {
   } else if (failure.code === 'no-quorum') noteReadOnly(failure.text)
 }
 
+const overHttp = httpLink<AppRouter>({
+  url: endpoint,
+  fetch: (input, init) => fetchFromNode(input as string, init as RequestInit),
+})
+const http = createTRPCUntypedClient({ links: [overHttp] })
+
+/** Carries the page's queries over its connection, and keeps their results current. */
+export const liveQueries: LiveQueries = new LiveQueries({
+  fetch: (path, input) => (path === 'auth.failover' ? http.mutation(path, input) : http.query(path, input)),
+  toError: (error) => TRPCClientError.from({ error }),
+})
+
 export const queryClient = new QueryClient({
   queryCache: new QueryCache({ onError: noteFailure }),
   mutationCache: new MutationCache({ onError: noteFailure, onSuccess: () => noteReadOnly(null) }),
@@ -46,19 +71,17 @@ export const queryClient = new QueryClient({
     queries: {
       networkMode: 'always',
       staleTime: freshMs,
+      refetchOnWindowFocus: () => !liveQueries.isLive,
       retry: (failures, error) => failures < queryRetries && failureOf(error).code === 'unreachable',
     },
     mutations: { networkMode: 'always' },
   },
 })
 
-onRecovery(
-  () =>
-    void queryClient.invalidateQueries({
-      predicate: ({ meta, state }) =>
-        !(typeof meta?.survivesOutage === 'function' && meta.survivesOutage(state)),
-    }),
-)
+followQueryCache(queryClient.getQueryCache(), liveQueries)
+
+// After the other listeners, one of which reconnects.
+onRecovery(() => queueMicrotask(() => void queryClient.invalidateQueries()))
 
 /** The one socket for subscriptions: opened by the first, closed after the last. The session cookie speaks for it. */
 const socket = createWSClient({
@@ -92,10 +115,7 @@ export const api = createTRPCClient<AppRouter>({
     splitLink({
       condition: (operation) => operation.type === 'subscription',
       true: [resubscribeLink(), wsLink({ client: socket })],
-      false: httpLink({
-        url: endpoint,
-        fetch: (input, init) => fetchFromNode(input as string, init as RequestInit),
-      }),
+      false: [liveLink(liveQueries), overHttp],
     }),
   ],
 })

@@ -10,7 +10,10 @@ const resolutionMs = 2000
 /** Takes the time of an answer that just arrived. `dateHeader` as in RFC 9110, section 6.6.1. */
 export function learnNodeTime(dateHeader: string | null): void {
   if (dateHeader === null) return
-  const nodeMs = Date.parse(dateHeader)
+  setNodeTime(Date.parse(dateHeader))
+}
+
+export function setNodeTime(nodeMs: number): void {
   if (Number.isNaN(nodeMs)) return
   const measuredMs = nodeMs - Date.now()
   if (Math.abs(measuredMs - offsetMs) > resolutionMs)

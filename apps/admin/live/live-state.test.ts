@@ -15,7 +15,6 @@ import {
   onOwnRead,
   onPending,
   onTyping,
-  presenceOf,
   setConversation,
   typingMs,
   unreadText,
@@ -147,7 +146,6 @@ test('the loss of the connection is counted from its beginning, through every at
   expect(onLink(initialState(0), { state: 'waiting', reason: null, now: 5 }).link.since).toBe(0)
   const live = onLink(initialState(0), { state: 'live', reason: null, now: 1 })
   const lost = onLink(live, { state: 'waiting', reason: null, now: 5 })
-  expect([live, lost].map((state) => presenceOf(state, 'ben'))).toEqual(['offline', undefined])
   const trying = onLink(lost, { state: 'connecting', reason: null, now: 9 })
   const again = onLink(trying, { state: 'waiting', reason: { code: '', message: 'gone' }, now: 12 })
   expect(again.link).toEqual({ state: 'waiting', since: 5, reason: { code: '', message: 'gone' } })

@@ -5,7 +5,7 @@
 import type { Gap } from '@holdfast/api/client'
 import { hasEnded, isSameMessage } from '@holdfast/api/client/queued'
 import { mentionsAfter, mergedMentions } from '@holdfast/api/client/unread-mentions'
-import type { ChannelState, Entry, HomeLine, PresenceState, ServerFrame } from '@holdfast/api/contract/frames'
+import type { ChannelState, Entry, HomeLine, ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { QuietHours } from '@holdfast/api/contract/preferences'
 import { isChange } from '@holdfast/api/contract/protocol'
@@ -40,7 +40,6 @@ export interface LiveState {
   link: Link
   me: ReadyFrame['person'] | null
   channels: ReadonlyMap<string, ChannelState>
-  presence: ReadonlyMap<string, PresenceState>
   conversations: ReadonlyMap<string, Conversation>
   sends: Sends
   /** Operations that are queued at this site, in order, by channel. */
@@ -62,7 +61,6 @@ export const initialState = (now: number, sends: Sends = new Map()): LiveState =
   link: { state: 'connecting', since: now, reason: null },
   me: null,
   channels: new Map(),
-  presence: new Map(),
   conversations: new Map(),
   sends,
   waiting: new Map(),
@@ -159,16 +157,6 @@ export function onLink(
   const next = { ...state, link: { state: link, since, reason } }
   // The node that answers next says again what waits there.
   return link === 'waiting' ? { ...next, waiting: new Map(), home: null } : next
-}
-
-/** Undefined without a connection, when presence is unknown. */
-export function presenceOf(
-  { link, presence }: LiveState,
-  person?: string,
-): PresenceState['state'] | undefined {
-  return person === undefined || link.state !== 'live'
-    ? undefined
-    : (presence.get(person)?.state ?? 'offline')
 }
 
 export function onChannel(state: LiveState, frame: ChannelFrame): LiveState {
@@ -299,12 +287,6 @@ export function onOwnRead(state: LiveState, channelId: string, seq: number): Liv
   const channel = state.channels.get(channelId)
   if (channel === undefined || channel.read >= seq) return state
   return { ...state, channels: withKey(state.channels, channelId, readUpTo(state, channel, seq)) }
-}
-
-export function onPresence(state: LiveState, people: readonly PresenceState[]): LiveState {
-  const presence = new Map(state.presence)
-  for (const person of people) presence.set(person.person, person)
-  return { ...state, presence }
 }
 
 export function onTyping(state: LiveState, frame: TypingFrame, now: number): LiveState {

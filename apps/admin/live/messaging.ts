@@ -40,7 +40,6 @@ import {
   onLink,
   onMarks,
   onPending,
-  onPresence,
   onTyping,
   setConversation,
   type WaitingMessage,
@@ -137,7 +136,6 @@ export class Messaging {
       client.on('marks', (frame) => this.#update((state) => onMarks(state, frame))),
       client.on('channel', (frame) => this.#update((state) => onChannel(state, frame))),
       client.on('groups', () => this.#update((state) => ({ ...state, me: client.person }))),
-      client.on('presence', (people) => this.#update((state) => onPresence(state, people))),
       client.on('typing', (frame) => this.#update((state) => onTyping(state, frame, Date.now()))),
       client.on('preferences', ({ quietHours = null }) =>
         this.#update((state) => ({ ...state, quietHours })),
@@ -159,20 +157,9 @@ export class Messaging {
             : { code: error instanceof HoldfastError ? error.code : '', message: messageOf(error) }
         // After a reconnection to another node, no notice ends the previous node's outage.
         if (state === 'live') noteReadOnly(null)
-        // `syncing` is announced before the client has the node's channels, which must replace the stored ones.
-        if (isLive(state) || (state === 'syncing' && !this.#showsStored)) {
-          const { person, channels } = client
-          const [open = ''] = this.recentlyOpened
-          if (person !== null)
-            this.#update((now) =>
-              onChannels(withoutStored(now, this.#showsStored, open), person, channels.values()),
-            )
-          this.#showsStored = false
-          if (isLive(state) && this.#state.conversations.get(open)?.isOffline)
-            // Without a window, the view loads it again and reports the error.
-            this.open(open).catch(() => this.#update((now) => dropConversation(now, open)))
-          this.#update((now) => onHome(now, client.home))
-        }
+        // `syncing` is announced just before the client has the node's channels.
+        if (state === 'syncing') queueMicrotask(() => this.#takeChannels())
+        else if (isLive(state)) this.#takeChannels()
         this.#update((now) => onLink(now, { state: linkOf(state), reason, now: Date.now() }))
       }),
     ]
@@ -180,6 +167,19 @@ export class Messaging {
     // What was on its way when the page was left; their ids keep the node from storing any of them twice.
     for (const [channel, sends] of this.#state.sends)
       for (const send of sends) if (send.failure === null) void this.#submit(channel, send)
+  }
+
+  /** Replaces the stored or earlier channels without waiting for the sync, so that the open conversation loads beside it. */
+  #takeChannels(): void {
+    const { person, channels, home, state } = this.#client
+    if (person === null || !isConnected(state)) return
+    const [open = ''] = this.recentlyOpened
+    this.#update((now) => onChannels(withoutStored(now, this.#showsStored, open), person, channels.values()))
+    this.#showsStored = false
+    if (this.#state.conversations.get(open)?.isOffline)
+      // Without a window, the view loads it again and reports the error.
+      this.open(open).catch(() => this.#update((now) => dropConversation(now, open)))
+    this.#update((now) => onHome(now, home))
   }
 
   stop(): void {
@@ -232,11 +232,6 @@ export class Messaging {
     this.#update((state) => ({ ...state, lost: [] }))
   }
 
-  /** Whether everybody's presence is told. */
-  watchPresence(watching: boolean): void {
-    this.#client.watchPresence(watching, { devices: false })
-  }
-
   setPresence(state: 'online' | 'away'): void {
     this.#client.setPresence(state)
   }
@@ -255,7 +250,7 @@ export class Messaging {
     }
     const { read = 0, head = 0, unread = 0, floor = 1 } = this.#state.channels.get(channel) ?? {}
     const isLoaded = this.#window(channel) !== undefined
-    if (!isLoaded && this.storedConversation !== null && !isLive(this.#client.state)) {
+    if (!isLoaded && this.storedConversation !== null && !isConnected(this.#client.state)) {
       // Even an empty window shows the messages that are written meanwhile.
       const stored = this.storedConversation(channel) ?? { ...emptyConversation, head }
       this.#update((state) => setConversation(state, channel, { ...stored, isOffline: true }))
@@ -275,7 +270,7 @@ export class Messaging {
   /** A window from the browser's store counts only until the node can be asked. */
   #window(channel: string): Conversation | undefined {
     const known = this.#state.conversations.get(channel)
-    return known?.isOffline && isLive(this.#client.state) ? undefined : known
+    return known?.isOffline && isConnected(this.#client.state) ? undefined : known
   }
 
   async showNewest(channel: string): Promise<void> {
@@ -481,6 +476,7 @@ export class Messaging {
 }
 
 const isLive = (state: Client['state']) => linkOf(state) === 'live'
+const isConnected = (state: Client['state']) => state === 'syncing' || isLive(state)
 
 /** The connection's states as the banner tells them apart. */
 function linkOf(state: Client['state']): Link['state'] {

@@ -3,7 +3,7 @@ import { mayBeServerWritten, type TextOrigin, translateEntry } from '@holdfast/a
 import { useEffect, useMemo, useSyncExternalStore } from 'react'
 import { loadPart, subscribeParts } from '../lib/text/catalogue-parts.ts'
 import { serverTranslator } from '../lib/text/translate-text.ts'
-import { usePerson } from './people/use-directory.ts'
+import { usePerson } from './people/people.ts'
 
 const none = () => null
 

@@ -1,13 +1,9 @@
 'use client'
-import { Client } from '@holdfast/api/client'
-import { NodeList } from '@holdfast/api/client/node-list'
-import type { SocketLike } from '@holdfast/api/client/socket'
 import { type ReactNode, useContext, useEffect, useState } from 'react'
 import { useUnloadWarning } from '../components/dialogs/unsaved-changes.ts'
 import { useIsAway } from '../components/hooks/use-is-away.ts'
 import { AlarmStore } from '../features/alarms/store/alarm-store.ts'
 import { listAlarms } from '../features/alarms/store/list-alarms.ts'
-import { followChanges } from '../features/alarms/store/refresh.ts'
 import { storeAnswers, storeOpenAlarms } from '../features/alarms/store/stored-alarms.ts'
 import { unstoredSources } from '../features/alarms/store/unstored-sources.ts'
 import { AlarmsContext } from '../features/alarms/store/use-alarms.ts'
@@ -15,9 +11,8 @@ import { useApprovedKey } from '../features/devices/browser/use-browser-device.t
 import { SignOutQuestion } from '../features/identity/sign-out/sign-out-question.tsx'
 import { UrgentInbox } from '../features/messaging/urgent/urgent-inbox.ts'
 import { UrgentContext } from '../features/messaging/urgent/use-urgent.ts'
-import { api, queryClient, trpc } from '../lib/api.ts'
+import { api, liveQueries, queryClient, trpc } from '../lib/api.ts'
 import { onRecovery } from '../lib/connection/reachability.ts'
-import { realmFor } from '../lib/failover/realms.ts'
 import { setUnthrottledTimer } from '../lib/unthrottled-timer.ts'
 import type { LiveState } from '../live/live-state.ts'
 import { Messaging } from '../live/messaging.ts'
@@ -27,21 +22,15 @@ import { useServiceWorker } from '../live/offline/service-worker.ts'
 import { connectStore, useStored, useStoreStatus } from '../live/offline/use-offline-store.ts'
 import { hasUnsent, idsWithFiles } from '../live/outbox/sends.ts'
 import { Unsent } from '../live/outbox/unsent.ts'
-import { followProfiles } from '../live/people/profiles.ts'
 import { removeFile, sendFile } from '../live/uploads/send-file.ts'
 import { UploadShelf } from '../live/uploads/upload-shelf.ts'
 import { Uploads } from '../live/uploads/uploads.ts'
 import { MessagingContext, useLiveOr } from '../live/use-messaging.tsx'
-import packageJson from '../package.json' with { type: 'json' }
 import { useAllowed, useSession } from '../session/use-session.ts'
+import { connectWaitMs, createPageClient } from './page-client.ts'
+import { QueryConnection } from './query-connection.tsx'
+import { useAttendance } from './use-attendance.ts'
 import { type Dialled, useChatFailover } from './use-chat-failover.ts'
-
-/** Somebody looks at the page and waits: a browser tries more often than a machine does. */
-const backoffBaseMs = 250
-const backoffMaxMs = 5_000
-
-/** With the 1.5 s for the reply, another node is dialled at most 3.5 s after a node has gone silent. */
-const clusterIdleMs = 2_000
 
 /** A member behind a load balancer lists no other nodes. */
 function isCluster(): boolean {
@@ -61,9 +50,11 @@ export function MessagingProvider({ children }: { children: ReactNode }) {
   // Until a second factor is added the node refuses the connection, and a client does not try again.
   const isRefused = useSession().factorDue?.isOver === true
   const [stores, setStores] = useState<Stores | null>(null)
+  // Before the first render, whose queries then leave together on the connection.
+  useState(() => isRefused || liveQueries.expectConnection(connectWaitMs))
   return (
     <MessagingContext value={stores?.messaging ?? null}>
-      {may('frame.sync') && !isRefused && <Connection onChange={setStores} />}
+      {!isRefused && (may('frame.sync') ? <Connection onChange={setStores} /> : <QueryConnection />)}
       <UrgentContext value={stores?.urgent ?? null}>
         <AlarmsContext value={stores?.alarms ?? null}>{children}</AlarmsContext>
       </UrgentContext>
@@ -95,24 +86,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
   const stored = useStored(personId, key)
   useEffect(() => {
     if (key === undefined || stored === null) return
-    const nodes = new NodeList([window.location.origin], {
-      backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
-    })
-    const client = new Client({
-      urls: nodes,
-      credentialsAt: (url) => {
-        const { token, deviceKey } = failover.current?.access(key, url) ?? {}
-        return token && deviceKey ? { token, deviceKey } : null
-      },
-      openSocket: (url) => new (realmFor(url).WebSocket)(url) as unknown as SocketLike,
-      timing: { clusterIdleMs },
-      setTimer: setUnthrottledTimer,
-      begin: 'now',
-      previews: true,
-      memberChanges: false,
-      program: `holdfast-browser/${packageJson.version}`,
-      ...(key === null ? {} : { deviceKey: key }),
-    })
+    const { client, nodes, end } = createPageClient({ key, failover: () => failover.current })
     const made = new Messaging(client, {
       unsent: new Unsent(personId, sessionStorage, stored.outbox),
       uploads,
@@ -135,24 +109,13 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     }
     let wasDisconnected = false
     const endings = [
+      end,
       () => window.removeEventListener('storage', onStorage),
       urgent.start(),
       alarms.start(),
       storeAnswers({ person: personId, alarms }),
       storeOpenAlarms({ person: personId, client, alarms }),
-      followProfiles(client),
-      followChanges(
-        client,
-        (topic) =>
-          void queryClient.invalidateQueries((topic === 'duty' ? trpc.duty : trpc.silences).pathFilter()),
-      ),
       connectStore({ person: personId, client, messaging: made, ...stored }),
-      // A lost connection means a cut line or an ended session; asking who is signed in tells which.
-      client.on('state', ({ state, error }) => {
-        if (error !== undefined) void queryClient.invalidateQueries(trpc.auth.me.pathFilter())
-        // Something may have been refused while there was no connection.
-        if (state === 'live') void queryClient.invalidateQueries(trpc.messages.setAside.pathFilter())
-      }),
       client.on('state', ({ state }) => {
         if (state === 'live' && wasDisconnected) uploads.resume()
         wasDisconnected = state === 'waiting' || (wasDisconnected && state !== 'live')
@@ -164,14 +127,6 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       client.on('state', ({ state }) => {
         if (state === 'live' && client.home?.isConnected) onLinkUp()
       }),
-      client.on('pending', ({ refused, from }) => {
-        if (refused === true)
-          void queryClient.invalidateQueries(trpc.messages.undeliveredOfPrograms.pathFilter())
-        if (refused === true && from === client.person?.id)
-          void queryClient.invalidateQueries(trpc.messages.setAside.pathFilter())
-      }),
-      // The shell asks the node every two seconds whether it is back; the answer cuts the wait short.
-      onRecovery(() => made.retryNow()),
       afterSessionCheck(personId, () => {
         made.start()
         setDialled({ client, nodes })
@@ -179,12 +134,16 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     ]
     onChange({ messaging: made, urgent, alarms })
     return () => {
-      for (const end of endings) end()
+      for (const each of endings) each()
       made.stop()
       onChange(null)
     }
   }, [key, personId, stored, uploads, failover, onChange])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
+  useAttendance(
+    useLiveOr(false, (state) => state.link.state === 'stopped'),
+    isAway,
+  )
   useServiceWorker(useLiveOr(false, (state) => state.link.state === 'live'))
   const isStored = useStoreStatus() === 'on'
   // Without a connection, waiting would not help a stored message. Attachments are kept in the tab only.

@@ -10,14 +10,16 @@ import { FailureAlert } from '../components/failures/failure-alert.tsx'
 import { OtherNodesLinks } from '../components/failures/other-nodes-links.tsx'
 import { UnreachableBanner } from '../components/failures/unreachable-banner.tsx'
 import { ProofDialog } from '../features/identity/sign-in/proof/proof-dialog.tsx'
-import { queryClient, trpc } from '../lib/api.ts'
+import { liveQueries, queryClient, trpc } from '../lib/api.ts'
 import { browserKeyOptions } from '../lib/auth/call-proof.ts'
 import { onSessionEnd } from '../lib/auth/session-end.ts'
 import { rememberNodes } from '../lib/connection/other-nodes.ts'
+import { pollingUntilConnected } from '../lib/connection/polling.ts'
 import { reachability, subscribeReachability, watchReachability } from '../lib/connection/reachability.ts'
 import { failureOf, signedOutCodes } from '../lib/errors.ts'
 import { paths } from '../lib/paths.ts'
 import { restoredAt } from '../live/offline/stored-history.ts'
+import { people } from '../live/people/people.ts'
 import { useAccountLanguage } from '../session/use-account-language.ts'
 import { openLogin, useFailoverCredential } from '../session/use-failover.ts'
 import { SessionContext } from '../session/use-session.ts'
@@ -25,13 +27,18 @@ import { ChatSkeleton } from './chat/skeleton.tsx'
 import { MessagingProvider } from './messaging-provider.tsx'
 import { NewsSignal } from './news/news-signal.tsx'
 import { UrgentAlert } from './urgent-alert.tsx'
-import { useAttendance } from './use-attendance.ts'
 
-/** An idle page finds out within this time that its session was ended elsewhere. */
+/** A page without a connection finds out within this time that its session was ended elsewhere. */
 const sessionCheckMs = 30_000
 
 /** The page that was asked for. */
 const here = () => `${window.location.pathname}${window.location.search}`
+
+function forgetResults(): void {
+  queryClient.clear()
+  people.clear()
+  liveQueries.clear()
+}
 
 /**
  * Lets in people who have a session, sends others to the login and back to the page they asked for. The chat and the console
@@ -42,7 +49,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   // From the end of the session until the login page is there nothing is asked any more: each answer would be a refusal.
   const [leaving, setLeaving] = useState(false)
   const me = useQuery({
-    ...trpc.auth.me.queryOptions(undefined, { refetchInterval: sessionCheckMs }),
+    ...trpc.auth.me.queryOptions(undefined, pollingUntilConnected(sessionCheckMs)),
     enabled: !leaving,
   })
   const isChat = usePathname() === paths.messages()
@@ -87,7 +94,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   }, [mustChange, router])
   useAccountLanguage(leaving || mustChange ? undefined : me.data)
   // What the last person saw is forgotten once their pages are gone.
-  useEffect(() => (leaving ? () => queryClient.clear() : undefined), [leaving])
+  useEffect(() => (leaving ? forgetResults : undefined), [leaving])
   const isWaiting = me.data === undefined || leaving
   useEffect(() => (isWaiting ? watchReachability() : undefined), [isWaiting])
 
@@ -126,7 +133,6 @@ export function SignedInShell({ children }: { children: ReactNode }) {
     <SessionContext value={me.data}>
       <MessagingProvider key={me.data.personId}>
         <UrgentAlert />
-        <Attendance />
         <NewsSignal />
         <ProofDialog />
         <LeaveDialog />
@@ -134,10 +140,4 @@ export function SignedInShell({ children }: { children: ReactNode }) {
       </MessagingProvider>
     </SessionContext>
   )
-}
-
-/** Of its own, so that leaving and coming back renders nothing again. */
-function Attendance() {
-  useAttendance()
-  return null
 }

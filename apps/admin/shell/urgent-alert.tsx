@@ -25,7 +25,7 @@ import { paths } from '../lib/paths.ts'
 import { shorten } from '../lib/text/shorten.ts'
 import { channelTitle } from '../live/channels/channel-looks.tsx'
 import { unreadText } from '../live/live-state.ts'
-import { useDisplayName } from '../live/people/use-directory.ts'
+import { usePerson } from '../live/people/people.ts'
 import { useLiveOr } from '../live/use-messaging.tsx'
 import { useEntryText } from '../live/use-server-text.ts'
 
@@ -85,7 +85,7 @@ function UrgentBanner({
   const count = useUrgent(({ messages }) => messages.length)
   const isSounding = useUrgent(({ sounding }) => sounding !== null)
   const channel = useLiveOr(undefined, (state) => state.channels.get(message.channel))
-  const sender = useDisplayName(message.from)
+  const sender = usePerson(message.from)?.displayName
   const now = useNow()
   const openButton = useRef<HTMLButtonElement>(null)
   const title = channel === undefined ? '' : channelTitle(channel)

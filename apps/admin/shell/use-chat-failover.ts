@@ -16,7 +16,7 @@ export interface Dialled {
 }
 
 /** In a cluster, lets the messaging client, uploads and downloads fail over. */
-export function useChatFailover(dialled: Dialled | null, uploads: Uploads): RefObject<Failover | null> {
+export function useChatFailover(dialled: Dialled | null, uploads?: Uploads): RefObject<Failover | null> {
   const hasOthers = useSession().others.length > 0
   const toasts = useToasts()
   const onDownloadFailure = useEffectEvent((error: unknown) => toasts.failure(failureOf(error)))
@@ -35,7 +35,7 @@ export function useChatFailover(dialled: Dialled | null, uploads: Uploads): RefO
         .then(loadFailover)
         .then((loaded) => {
           failover.current = loaded
-          return loaded?.follow({ ...dialled, onLost: (lost) => uploads.restartFrom(lost) })
+          return loaded?.follow({ ...dialled, onLost: (lost) => uploads?.restartFrom(lost) })
         }),
       import('./failover-extras.ts').then(
         ({ startFailoverExtras }) => startFailoverExtras((error) => onDownloadFailure(error)),

@@ -5,8 +5,6 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useSettled } from '../../components/hooks/use-settled.ts'
 import { trpc } from '../../lib/api.ts'
 
-const refetchMs = 15_000
-
 /** The input of `channels.get`. A core before 0.4.0 ignores the limit, so the UI never asks it for pages. */
 export const detailInput = (id: string) => ({ id, maxMembers: limits.listRows })
 
@@ -25,7 +23,6 @@ export function useMemberPage(
     trpc.channels.members.queryOptions(input, {
       enabled: isPaged(channel),
       placeholderData: keepPreviousData,
-      refetchInterval: refetchMs,
     }),
   )
 }

@@ -3,14 +3,17 @@
  * It follows the connection independently of the conversations on screen, whose windows may be anywhere in the past.
  * Every edit or deletion advances a channel's head, so a stored page with the node's head is current.
  */
+
 import type { Client } from '@holdfast/api/client'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
+import type { NamedProfile } from '@holdfast/api/contract/profiles'
 import type { QueryKey } from '@tanstack/react-query'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
 import { type Conversation, receive, showPage } from '../channels/conversation.ts'
 import type { LiveState } from '../live-state.ts'
 import type { Messaging } from '../messaging.ts'
+import { people } from '../people/people.ts'
 import { readRows, subscribeStoreStatus, writeRows } from './message-store.ts'
 import {
   chooseConversations,
@@ -24,7 +27,6 @@ import { mayStore } from './stored-session.ts'
 const syncDelayMs = 1_000
 /** A connection that neither opens nor fails within this time counts as down. */
 const showAfterMs = 2_000
-const storedNamesMax = 2_000
 
 interface StoredQuery {
   key: QueryKey
@@ -38,17 +40,13 @@ export interface History {
   /** Most recent first. */
   opened: string[]
   queries: StoredQuery[]
+  /** Absent in a store that was written before 0.5.0. */
+  people?: NamedProfile[]
 }
 
-const directoryKey = [...trpc.people.list.queryKey(), 'directory']
 const templatesKey = trpc.alarmPolicy.templates.queryKey()
 /** The API results that the chat needs to open and to raise an alarm. */
-const storedQueryKeys = [
-  directoryKey,
-  templatesKey,
-  trpc.devices.mine.queryKey(),
-  trpc.setup.state.queryKey(),
-]
+const storedQueryKeys = [templatesKey, trpc.devices.mine.queryKey(), trpc.setup.state.queryKey()]
 
 export async function readHistory(person: string): Promise<History | null> {
   return mayStore(person) ? ((await readRows<History>(person, 'history'))?.[0] ?? null) : null
@@ -98,6 +96,7 @@ export class StoredHistory {
     this.#conversations = new Map(history?.conversations)
     this.#opened = history?.opened ?? []
     this.#queries = history?.queries ?? []
+    people.restore(history?.people ?? namesInQueries(this.#queries))
     messaging.storedConversation = (channel) => this.#conversations.get(channel)
     const show = () => {
       if (history !== null) messaging.showStored(history.me, history.channels)
@@ -122,11 +121,12 @@ export class StoredHistory {
       () => document.removeEventListener('visibilitychange', onHidden),
       messaging.subscribe(onChange),
       subscribeStoreStatus(() => this.#schedule()),
-      queryClient.getQueryCache().subscribe(({ type, query }) => {
+      people.onChange(() => this.#schedule()),
+      queryClient.getQueryCache().subscribe(({ type }) => {
         if (type !== 'updated') return
         const previous = templates
         templates = queryClient.getQueryData(templatesKey)
-        if (templates !== previous || query.queryKey.at(-1) === 'directory') this.#schedule()
+        if (templates !== previous) this.#schedule()
       }),
       client.on('state', () => this.#schedule()),
       client.on('entry', (entry) => this.#receive(entry)),
@@ -205,14 +205,14 @@ export class StoredHistory {
     const named = new Set([
       me.id,
       ...conversations.flatMap(([, { entries }]) => entries.map(({ from }) => from)),
-      ...[...channels.values()].flatMap(({ peer }) => peer?.id ?? []),
+      ...[...channels.values()].flatMap(({ peer, last }) => [peer?.id ?? '', last?.from ?? '']),
     ])
     this.#queries = storedQueryKeys.flatMap((key) => {
       const data = queryClient.getQueryData(key)
       // A console page may not have loaded it.
       if (data === undefined)
         return this.#queries.filter((old) => JSON.stringify(old.key) === JSON.stringify(key))
-      return { key, data: key === directoryKey ? namesToStore(data as { id: string }[], named) : data }
+      return { key, data }
     })
     const history: History = {
       me,
@@ -220,14 +220,11 @@ export class StoredHistory {
       conversations,
       opened: this.#opened,
       queries: this.#queries,
+      people: [...named].flatMap((id) => people.get(id) ?? []),
     }
     void writeRows(this.#person, 'history', [['recent', history]])
   }
 }
 
-/** The people in the stored conversations, then others for mentions while there is room. */
-function namesToStore(people: readonly { id: string }[], named: ReadonlySet<string>): unknown[] {
-  // In the node's order, an unchanged response renders no message again.
-  if (people.length <= storedNamesMax) return [...people]
-  return people.toSorted((a, b) => Number(named.has(b.id)) - Number(named.has(a.id))).slice(0, storedNamesMax)
-}
+const namesInQueries = (queries: readonly StoredQuery[]): NamedProfile[] =>
+  (queries.find(({ key }) => key.at(-1) === 'directory')?.data as NamedProfile[] | undefined) ?? []

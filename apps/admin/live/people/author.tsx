@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { useNodeUrl } from '../../lib/failover/use-node-url.ts'
 import { once } from '../../lib/once.ts'
 import css from './author.module.css'
-import { pictureUrl, useProfile } from './profiles.ts'
+import { pictureUrl, useProfile } from './people.ts'
 
 export interface Author {
   id: string

@@ -1,21 +1,24 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { useMemo } from 'react'
+import { useMemo, useSyncExternalStore } from 'react'
 import type { Author } from './author.tsx'
-import { requestName, useDirectory } from './use-directory.ts'
+import { people } from './people.ts'
 
-/** Looks up who wrote an entry. The same id gives the same object until the names are loaded again. */
+const known = () => people.known
+
+/** Looks up who wrote an entry. The same id gives the same object until that person changes. */
 export function useAuthorOf(): (id: string) => Author {
-  const { byId, isLoaded } = useDirectory({ forLabels: true })
+  const version = useSyncExternalStore(people.onChange, known, known)
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a new function makes its callers look again
   return useMemo(() => {
     const strangers = new Map<string, Author>()
     return (id: string) => {
-      const known = byId.get(id) ?? strangers.get(id)
-      if (known !== undefined) return known
-      if (isLoaded && id !== '') requestName(id)
-      const stranger = { id, name: id, displayName: isLoaded ? t`Unknown user` : '…' }
+      const person = people.get(id)
+      if (person) return person
+      const displayName = person === null ? t`Unknown user` : '…'
+      const stranger = strangers.get(id) ?? { id, name: id, displayName }
       strangers.set(id, stranger)
       return stranger
     }
-  }, [byId, isLoaded])
+  }, [version])
 }

@@ -12,15 +12,11 @@ const SetAsideDialog = lazy(async () => ({
   default: (await import('./set-aside-dialog.tsx')).SetAsideDialog,
 }))
 
-const refreshMs = 30_000
-
 /** Shows a banner for the user's undelivered messages and, to staff, 1 banner for each program that has some. */
 export function SetAsideBanner() {
   const enabled = useAllowed()('messages.undeliveredOfPrograms')
   const { data: own = [] } = useQuery(trpc.messages.setAside.queryOptions())
-  const { data: others = [] } = useQuery(
-    trpc.messages.undeliveredOfPrograms.queryOptions({}, { enabled, refetchInterval: refreshMs }),
-  )
+  const { data: others = [] } = useQuery(trpc.messages.undeliveredOfPrograms.queryOptions({}, { enabled }))
   return (
     <>
       <Banner messages={own} />

@@ -42,10 +42,6 @@ export function MessagesPage() {
   const messaging = useContext(MessagingContext)
   useBackStack()
   usePreloadedPopups()
-  useEffect(() => {
-    messaging?.watchPresence(true)
-    return () => messaging?.watchPresence(false)
-  }, [messaging])
   return (
     <>
       {messaging === null ? (

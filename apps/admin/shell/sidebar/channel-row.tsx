@@ -13,10 +13,11 @@ import { UrgentMark } from '../../features/messaging/urgent/urgent-mark.tsx'
 import { useUrgentCount } from '../../features/messaging/urgent/use-urgent.ts'
 import { nodeNow } from '../../lib/clock.ts'
 import { ChannelMark, channelTitle } from '../../live/channels/channel-looks.tsx'
-import { presenceOf, unreadText } from '../../live/live-state.ts'
+import { unreadText } from '../../live/live-state.ts'
 import { AuthorDisc } from '../../live/people/author.tsx'
+import { usePerson } from '../../live/people/people.ts'
 import { useAuthorOf } from '../../live/people/use-authors.tsx'
-import { useDirectory } from '../../live/people/use-directory.ts'
+import { usePresence } from '../../live/presence/use-presence.ts'
 import { useLive } from '../../live/use-messaging.tsx'
 import css from './channel-row.module.css'
 import { rowTime } from './row-time.ts'
@@ -31,7 +32,7 @@ interface ChannelRowProps {
 export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, onOpen }: ChannelRowProps) {
   const { id, last } = channel
   const peer = channel.peers ? undefined : channel.peer
-  const presence = useLive((state) => presenceOf(state, peer?.id))
+  const presence = usePresence(peer?.id)
   const hasUrgent = useUrgentCount((other) => other === id) > 0
   const previewId = useId()
   const unread = unreadText(channel.unread)
@@ -95,7 +96,7 @@ function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: 
   const author = useAuthorOf()(last.from)
   const text = usePlainText(last.source ?? { body: last.text, data: last.format && { format: last.format } })
   // Equipment often differs only in its last word.
-  const isPerson = useDirectory({ forLabels: true }).byId.get(last.from)?.kind === 'person'
+  const isPerson = usePerson(last.from)?.kind === 'person'
   const name = isPerson ? shortName(author.displayName) : author.displayName
   const sender = last.from === me ? t`You` : last.from === peerId ? undefined : name
   return (

@@ -26,7 +26,7 @@ import { RolePage } from './role-page.tsx'
 
 /** All duty roles, or the one whose ID or handle is in the address. */
 export function DutyPage({ onBack }: { onBack: () => void }) {
-  const { roles, isLoaded, error } = useDutyRoles({ isLive: true })
+  const { roles, isLoaded, error } = useDutyRoles()
   const wanted = usePageQuery().get('role')
   const role = roles.find(({ id, handle }) => id === wanted || handle === wanted)
   const isOutage = useLive(({ home }) => home?.isConnected === false)

@@ -17,7 +17,6 @@ import css from '../duty/duty.module.css'
 import { isHeldBy } from '../duty/roles.ts'
 import { reloadDuty } from '../duty/use-duty-roles.ts'
 import { addDays, localDate } from '../duty/zoned-time.ts'
-import { pollMs } from '../store/refresh.ts'
 import { Handover } from './handover.tsx'
 import { addOverride, editRole, removeRole } from './plan/actions.tsx'
 import { Overrides, Shifts } from './plan/plan-lists.tsx'
@@ -54,7 +53,6 @@ function Calendar({ role, isOutage }: RoleProps) {
   const { data: calendar, error } = useQuery({
     ...trpc.duty.calendar.queryOptions({ role: role.id, from, days: weekDays }),
     placeholderData: keepPreviousData,
-    refetchInterval: pollMs.live,
   })
   const failure = <FailureAlert error={error} onRetry={reloadDuty} />
   if (calendar === undefined) return error ? failure : <Loading label={t`Loading…`} />

@@ -1,16 +1,10 @@
 import type { DutyPeriod, DutyRoleView } from '@holdfast/api/contract/duty'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { wholePeriod } from '../duty-page/periods.ts'
-import { followChanges, pollMs, refreshOptions } from '../store/refresh.ts'
 import { firstRung } from './roles.ts'
 import { addDays, localDateTime } from './zoned-time.ts'
 
 const person = (id: string) => ({ id, name: id, displayName: id })
-
-function fakeTimers(): void {
-  vi.useFakeTimers({ now: 0 })
-  onTestFinished(() => void vi.useRealTimers())
-}
 
 test.each([
   ['2027-03-28T00:59Z', '2027-03-28T01:59'],
@@ -58,28 +52,4 @@ test('ring first skips the sender, non-members, and the plan of a node with a wr
     role(['cy'], { warnings, source: 'taken' }),
   ]
   expect(firstRung(roles, 'me', (id) => id !== 'out')).toEqual([person('ana'), person('cy')])
-})
-
-test('notices, queued operations and connects reload their lists once per burst', () => {
-  fakeTimers()
-  const handlers = new Map<string, (value: object) => void>()
-  const reloaded: string[] = []
-  followChanges({ on: handlers.set.bind(handlers) } as never, (topic) => reloaded.push(topic))
-  const after = (name: string, value: object) => {
-    for (const each of [value, value]) handlers.get(name)?.(each)
-    vi.runAllTimers()
-    return reloaded.splice(0)
-  }
-  expect(after('entry', { kind: 'text', id: 'duty-1' })).toEqual([])
-  expect(after('entry', { kind: 'notice', id: 'duty-1' })).toEqual(['duty'])
-  expect(after('pending', { kind: 'silence', id: '1' })).toEqual(['silence'])
-  expect(after('state', { state: 'live' })).toEqual(['duty', 'silence'])
-})
-
-test('a list reloads after its next change, and slowly after a failure', () => {
-  fakeTimers()
-  const { refetchInterval } = refreshOptions(pollMs.background, (changes: number[]) => changes)
-  const state = { data: [60_000, 1e10], dataUpdatedAt: -50_000, status: 'success' }
-  expect(refetchInterval({ state })).toBe(11_000)
-  expect(refetchInterval({ state: { ...state, data: [0], status: 'error' } })).toBe(pollMs.live)
 })

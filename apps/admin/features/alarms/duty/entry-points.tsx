@@ -40,7 +40,7 @@ export function ChannelStatus({ channel }: { channel: string }) {
 
 /** For the sender of an alarm for Anyone. */
 export function RingsFirst({ channel }: { channel: string }) {
-  const roles = useDutyRoles({ isLive: true }).roles.filter((role) => role.ringsFirstIn.includes(channel))
+  const roles = useDutyRoles().roles.filter((role) => role.ringsFirstIn.includes(channel))
   if (roles.length === 0) return null
   return (
     <OnDemand>

@@ -7,7 +7,6 @@ import { isolated } from '../card/alarm-state.tsx'
 import css from '../card/alarms.module.css'
 import { GuardedButton } from '../card/guarded-button.tsx'
 import { useAlarms } from '../store/use-alarms.ts'
-import { useSilences } from '../store/use-silences.ts'
 import { momentText } from './duty-text.ts'
 
 const previewCharacters = 80
@@ -45,7 +44,6 @@ function FaultText({ silence: { channel, source, alarmKey } }: { silence: Silenc
 }
 
 export function SilenceList({ silences, showsChannel }: { silences: SilenceView[]; showsChannel?: boolean }) {
-  useSilences({ isLive: true })
   const perform = useOperation()
   return (
     <ul>

@@ -13,7 +13,7 @@ import { savePolicy } from './use-policy.ts'
 const schema = z.object({ ringFirst: z.array(z.string()).max(dutyLimits.ringFirst) })
 
 export function RingFirstDialog({ policy, onClose }: { policy: AlarmPolicyView; onClose: () => void }) {
-  const { roles, isLoaded, error } = useDutyRoles({ isLive: true })
+  const { roles, isLoaded, error } = useDutyRoles()
   const form = useSchemaForm({
     schema,
     values: { ringFirst: policy.ringFirst.map(({ id }) => id) },

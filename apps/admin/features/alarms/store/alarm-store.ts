@@ -162,8 +162,10 @@ export class AlarmStore {
   start(): () => void {
     const { client } = this.#o
     const endings = [
-      client.on('state', ({ state }) => {
-        if (state === 'live' || state === 'read-only') void this.#loadOpen()
+      client.on('state', ({ state, previous }) => {
+        // `syncing` is announced just before the client has the node's channels.
+        if (state === 'syncing') queueMicrotask(() => void this.#loadOpen())
+        else if ((state === 'live' || state === 'read-only') && previous !== 'syncing') void this.#loadOpen()
       }),
       client.on('alarm', ({ alarm, ...flags }) => {
         this.#changedAt.set(alarmId(alarm), ++this.#changes)

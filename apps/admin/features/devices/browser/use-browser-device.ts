@@ -2,21 +2,15 @@
 import { useQuery } from '@tanstack/react-query'
 import { trpc } from '../../../lib/api.ts'
 import { browserKeyOptions } from '../../../lib/auth/call-proof.ts'
+import { pollingUntilConnected } from '../../../lib/connection/polling.ts'
 
-/** An approval that somebody else gives shows here within this. */
-const pendingMs = 5_000
-/** What else changes a device ends its connection, too. */
-const settledMs = 60_000
+/** A browser that waits for its approval may have no connection. */
+const approvalCheckMs = 5_000
 
 /** This browser's key and the node's record of it. */
 export function useBrowserDevice() {
   const key = useQuery(browserKeyOptions)
-  const mine = useQuery(
-    trpc.devices.mine.queryOptions(undefined, {
-      refetchInterval: ({ state }) =>
-        state.data?.some(({ status }) => status === 'pending') ? pendingMs : settledMs,
-    }),
-  )
+  const mine = useQuery(trpc.devices.mine.queryOptions(undefined, pollingUntilConnected(approvalCheckMs)))
   const device = mine.data?.find((each) => each.thumbprint === key.data?.thumbprint)
   return { key, mine, device, isLoaded: key.data !== undefined && mine.data !== undefined }
 }

@@ -10,7 +10,7 @@ import { useDutyRoles } from '../../alarms/duty/use-duty-roles.ts'
 const shownRoles = 8
 
 export function PresenceDuty() {
-  const { roles, error } = useDutyRoles({ isLive: true })
+  const { roles, error } = useDutyRoles()
   if (roles.length === 0) return null
   return (
     <section aria-label={t`On duty`}>

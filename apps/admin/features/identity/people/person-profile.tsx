@@ -5,13 +5,12 @@ import { mayGrant } from '@holdfast/api/contract/policy'
 import type { ProfileClear } from '@holdfast/api/contract/profiles'
 import { t } from '@lingui/core/macro'
 import { Button, Content, Flex } from '@patternfly/react-core'
-import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { DetailPart } from '../../../components/details/detail-part.tsx'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
-import { api, trpc } from '../../../lib/api.ts'
+import { api } from '../../../lib/api.ts'
 import { Disc } from '../../../live/people/author.tsx'
-import { listProfiles, pictureUrl } from '../../../live/people/profiles.ts'
+import { pictureUrl, useProfile } from '../../../live/people/people.ts'
 import { refreshPeople } from '../../../live/people/refresh.ts'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
 
@@ -20,8 +19,7 @@ export function PersonProfile({ person }: { person: PersonView }) {
   const may = useAllowed()
   const { role } = useSession()
   const [field, setField] = useState<ProfileClear['field'] | null>(null)
-  const all = useQuery({ queryKey: trpc.profiles.list.pathKey(), queryFn: listProfiles })
-  const profile = all.data?.find((each) => each.person === person.id)
+  const profile = useProfile(may('profiles.get') ? person.id : '')
   if (profile === undefined) return null
   const mayClear = may('profiles.clear') && mayGrant(role, person.role)
   const name = person.displayName
@@ -49,7 +47,7 @@ export function PersonProfile({ person }: { person: PersonView }) {
           confirm={t`Remove`}
           run={async () => {
             await api.profiles.clear.mutate({ id: person.id, field })
-            await Promise.all([all.refetch(), refreshPeople()])
+            await refreshPeople()
           }}
           onClose={() => setField(null)}
         >

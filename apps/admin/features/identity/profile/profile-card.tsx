@@ -5,11 +5,9 @@ import { useRouter } from '../../../lib/failover/use-router.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { PresenceDot, stateWords } from '../../../live/channels/channel-looks.tsx'
-import { presenceOf } from '../../../live/live-state.ts'
 import { type Author, AuthorDisc } from '../../../live/people/author.tsx'
-import { useProfile } from '../../../live/people/profiles.ts'
-import { useDirectory } from '../../../live/people/use-directory.ts'
-import { useLive } from '../../../live/use-messaging.tsx'
+import { usePerson } from '../../../live/people/people.ts'
+import { usePresence } from '../../../live/presence/use-presence.ts'
 import { useSession } from '../../../session/use-session.ts'
 import css from './profile.module.css'
 import { showProfileDialog } from './profile-item.tsx'
@@ -17,9 +15,9 @@ import { showProfileDialog } from './profile-item.tsx'
 export function ProfileCard({ author, onClose }: { author: Author; onClose: () => void }) {
   const router = useRouter()
   const isSelf = useSession().personId === author.id
-  const person = useDirectory().byId.get(author.id)
-  const presence = useLive((state) => presenceOf(state, author.id))
-  const status = useProfile(author.id)?.status
+  const person = usePerson(author.id)
+  const presence = usePresence(author.id)
+  const status = person?.profile?.status
   const act = () => {
     onClose()
     if (isSelf) showProfileDialog()

@@ -13,7 +13,7 @@ import { api } from '../../../lib/api.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { Disc } from '../../../live/people/author.tsx'
-import { pictureUrl, profiles, useProfile } from '../../../live/people/profiles.ts'
+import { pictureUrl, useProfile } from '../../../live/people/people.ts'
 import { useSession } from '../../../session/use-session.ts'
 import { EmojiPicker } from '../../messaging/emoji/emoji-picker.tsx'
 import css from './profile.module.css'
@@ -64,10 +64,7 @@ export function ProfileDialog({ onClose }: { onClose: () => void }) {
   const scale = useMutation({ mutationFn: scalePicture, onSuccess: setPicture })
   const save = useMutation({
     mutationFn: () => api.profiles.update.mutate({ picture, status: draft && statusOf(draft) }),
-    onSuccess: (saved) => {
-      profiles.set(saved)
-      onClose()
-    },
+    onSuccess: onClose,
   })
   const storedUrl = stored?.picture ? pictureUrl(stored.picture) : null
   const url = picture === undefined ? storedUrl : picture && `data:image/jpeg;base64,${picture}`

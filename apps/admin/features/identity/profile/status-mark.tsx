@@ -1,5 +1,5 @@
 'use client'
-import { useProfile } from '../../../live/people/profiles.ts'
+import { useProfile } from '../../../live/people/people.ts'
 import css from './profile.module.css'
 
 /** A person's status emoji, with its text as a tooltip or, with `hasText`, beside it. */

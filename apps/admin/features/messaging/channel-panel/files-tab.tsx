@@ -15,7 +15,7 @@ import { api, trpc } from '../../../lib/api.ts'
 import { formatBytes, formatDate } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { smallPictureBytes } from '../../../lib/pictures/pictures.ts'
-import { useDirectory } from '../../../live/people/use-directory.ts'
+import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { FileIcon } from '../../files/attachments/file-icon.tsx'
 import { SentPicture } from '../../files/attachments/sent-picture.tsx'
 import { isViewable } from '../../files/attachments/viewable.ts'
@@ -30,7 +30,7 @@ const FileViewer = lazy(async () => ({
 const refetchMs = 2000
 
 export function FilesTab({ channel: { id, head, floor } }: { channel: ChannelState }) {
-  const { byId } = useDirectory()
+  const authorOf = useAuthorOf()
   const [viewed, setViewed] = useState<FileView | null>(null)
   const query = useInfiniteQuery({
     queryKey: [...trpc.files.list.queryKey({ channel: id }), 'pages', floor],
@@ -51,7 +51,7 @@ export function FilesTab({ channel: { id, head, floor } }: { channel: ChannelSta
       <ul aria-label={t`Files`} className={css.list}>
         {files.map((file) => (
           <li key={`${file.seq} ${file.id}`}>
-            <FileLink file={file} sender={byId.get(file.from)?.displayName} onView={() => setViewed(file)} />
+            <FileLink file={file} sender={authorOf(file.from).displayName} onView={() => setViewed(file)} />
             <IconButton
               label={t`Show the message with ${{ name: file.name }}`}
               icon={<OutlinedCommentIcon />}

@@ -13,8 +13,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { PresenceDot } from '../../../live/channels/channel-looks.tsx'
 import { isPaged, useMemberPage } from '../../../live/channels/member-pages.ts'
 import { AuthorDisc } from '../../../live/people/author.tsx'
-import { useDirectory } from '../../../live/people/use-directory.ts'
-import { useLive } from '../../../live/use-messaging.tsx'
+import { usePresence } from '../../../live/presence/use-presence.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { AuthorName } from '../../identity/profile/author-name.tsx'
 import { roleWords } from '../channels/member-roles.ts'
@@ -36,9 +35,9 @@ interface MembersProps {
   mayManage: boolean
 }
 
+const MemberPresence = ({ id }: { id: string }) => <PresenceDot state={usePresence(id)} />
+
 export function MembersTab({ detail, mayManage }: MembersProps) {
-  const presence = useLive(({ link, presence }) => (link.state === 'live' ? presence : undefined))
-  const { byId } = useDirectory()
   const isStaff = useAllowed()('channels.update')
   const [text, setText] = useState('')
   const typed = text.trim().replace(/^@/, '')
@@ -83,7 +82,7 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
               <AuthorDisc author={member} />
               {!member.isProgram && (
                 <span className={css.presence}>
-                  <PresenceDot state={presence && (presence.get(member.id)?.state ?? 'offline')} />
+                  <MemberPresence id={member.id} />
                 </span>
               )}
             </span>
@@ -92,7 +91,7 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
                 <AuthorName author={member} />
               </div>
               {member.isProgram && <small>{t`Equipment or program`}</small>}
-              {byId.get(member.id)?.status === 'suspended' && <small>{t`Suspended`}</small>}
+              {member.isSuspended && <small>{t`Suspended`}</small>}
               {member.via !== null && <small>{t`Through the group ${{ group: member.via }}`}</small>}
               {member.isUnassigned && (
                 <small>{t`Does not use this channel until an owner or security officer adds it.`}</small>

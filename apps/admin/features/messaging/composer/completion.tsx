@@ -25,7 +25,8 @@ import { type Suggestion, useShortcuts } from './use-shortcuts.tsx'
 
 type FieldRef = RefObject<HTMLTextAreaElement | null>
 
-const freshMs = 60_000
+/** The list of a large channel changes with every receipt. */
+const membersDelayMs = 60_000
 const shownWarnings = 3
 
 /** Null until the members are known. Those of a large channel are loaded only for a draft with a mention. */
@@ -34,14 +35,17 @@ function useAudience(channel: string, hasMention: boolean): Audience | null {
   const { detail } = useMembers(channel)
   const isLarge = detail !== undefined && isPaged(detail)
   const whole = useQuery(
-    trpc.channels.get.queryOptions({ id: channel }, { enabled: isLarge && hasMention, staleTime: freshMs }),
+    trpc.channels.get.queryOptions(
+      { id: channel },
+      { enabled: isLarge && hasMention, meta: { delayMs: membersDelayMs } },
+    ),
   )
-  const { people } = useDirectory({ forLabels: true })
+  const { people } = useDirectory({ enabled: hasMention })
   // Until the list arrives everyone is suggested, so that Enter completes a name instead of sending half of it.
   const members = isLarge ? (whole.data?.members ?? people) : detail?.members
-  const query = trpc.groups.list.queryOptions({ limit: limits.listRows }, { staleTime: freshMs })
+  const query = trpc.groups.list.queryOptions({ limit: limits.listRows }, { enabled: hasMention })
   const groups = useQuery(query).data?.rows
-  const duty = useDutyRoles({ isLive: hasMention }).roles
+  const duty = useDutyRoles().roles
   const roles = useMemo(
     () => duty.map((role) => ({ ...role, fallsBack: servesChannel(role, channel) })),
     [duty, channel],

@@ -12,12 +12,13 @@ import { failureOf } from '../../../lib/errors.ts'
 import { ChannelMark, channelTitle, kindTexts, stateWords } from '../../../live/channels/channel-looks.tsx'
 import { hasRow } from '../../../live/channels/conversation.ts'
 import { unreadLineOf } from '../../../live/channels/preferences.ts'
-import { useIsSuspended, useMembers } from '../../../live/channels/use-members.ts'
+import { useMembers } from '../../../live/channels/use-members.ts'
 import { useUnreadMark } from '../../../live/channels/use-preferences.ts'
-import { lastRead, noneWaiting, presenceOf } from '../../../live/live-state.ts'
+import { lastRead, noneWaiting } from '../../../live/live-state.ts'
 import { noSends } from '../../../live/outbox/sends.ts'
+import { useAuthors, usePerson } from '../../../live/people/people.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
-import { useLabelRefresh } from '../../../live/people/use-directory.ts'
+import { usePresence } from '../../../live/presence/use-presence.ts'
 import { useIsWatched, useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { ChannelStatus } from '../../alarms/duty/entry-points.tsx'
 import { StatusMark } from '../../identity/profile/status-mark.tsx'
@@ -52,11 +53,11 @@ export function ConversationView(props: ConversationViewProps) {
   const conversation = useLive((state) => state.conversations.get(id))
   const sends = useLive((state) => state.sends.get(id) ?? noSends)
   const waiting = useLive((state) => state.waiting.get(id) ?? noneWaiting)
-  const presence = useLive((state) => presenceOf(state, channel.peer?.id))
+  const presence = usePresence(channel.peer?.id)
   const authorOf = useAuthorOf()
   const { detail, marks } = useMembers(id)
-  const isSuspended = useIsSuspended(detail, channel.peer?.id, presence)
-  useLabelRefresh()
+  const isSuspended = usePerson(channel.peer?.id)?.status === 'suspended'
+  useAuthors(id)
   const [failure, setFailure] = useState<unknown>(null)
   /** On the way back to the unread line, at which the timeline then begins again. */
   const [isGoingBack, setIsGoingBack] = useState(false)

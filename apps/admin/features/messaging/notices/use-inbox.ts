@@ -11,9 +11,6 @@ import { useRouter } from '../../../lib/failover/use-router.ts'
 import { useSession } from '../../../session/use-session.ts'
 import { useAlerts } from '../../operations/alerts/use-alerts.ts'
 
-/** A notice shows within this on a page that stays open. */
-const refetchMs = 30_000
-
 /** An unseen account notice counts on the bell for this long. */
 const freshMs = 3 * 24 * 3_600_000
 
@@ -25,7 +22,7 @@ export function useInbox() {
   const role = session.deviceMissing || session.factorDue?.isOver ? null : session.role
   const [isOpen, setIsOpen] = useState(false)
   const list = useQuery({
-    ...trpc.notices.list.queryOptions(undefined, { refetchInterval: refetchMs }),
+    ...trpc.notices.list.queryOptions(),
     enabled: !session.mustChange,
   })
   const isStaff = !session.mustChange && allowed('alerts.list', role)

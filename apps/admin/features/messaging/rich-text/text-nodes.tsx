@@ -2,7 +2,7 @@
 import { type TextNode, textParts } from '@holdfast/api/client/markdown/tree'
 import { channelMention, type Mentions } from '@holdfast/api/contract/mentions'
 import { createElement, Fragment, type ReactNode } from 'react'
-import { useDirectory } from '../../../live/people/use-directory.ts'
+import { usePerson } from '../../../live/people/people.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { ChannelLink, channelReference } from './channel-link.tsx'
 import css from './text.module.css'
@@ -109,6 +109,6 @@ function Mention({
       (me?.groups?.includes(target) ?? false) ||
       reachedByRole(target, me?.id ?? '', mentions),
   )
-  const title = useDirectory({ forLabels: true }).byId.get(target)?.displayName
+  const title = usePerson(target.startsWith('p_') ? target : undefined)?.displayName
   return createElement(isMine ? 'mark' : 'span', { className: css.mention, dir: 'auto', title }, text)
 }

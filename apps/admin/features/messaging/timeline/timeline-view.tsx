@@ -22,7 +22,6 @@ import { unreadText, type WaitingMessage as Waiting } from '../../../live/live-s
 import type { PendingSend } from '../../../live/outbox/sends.ts'
 import type { Author } from '../../../live/people/author.tsx'
 import { EntryText } from '../../../live/use-server-text.ts'
-import { topicOf } from '../../alarms/store/refresh.ts'
 import { useAlarms } from '../../alarms/store/use-alarms.ts'
 import type { MessageActions } from '../messages/message-actions.ts'
 import { closesGroup, timeline } from '../messages/timeline.ts'
@@ -237,7 +236,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
           if (item.kind === 'notice')
             return (
               <p key={item.key} className={css.notice} data-seq={item.entry.seq} dir="auto">
-                {topicOf(item.entry) && (
+                {/^(duty|silence)-/.test(item.entry.id) && (
                   <>
                     <bdi>{authorOf(item.entry.from).displayName}</bdi>,{' '}
                     {clockTime(item.entry.writtenAt ?? item.entry.at)}:{' '}

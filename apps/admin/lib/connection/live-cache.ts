@@ -1,0 +1,49 @@
+/** Subscribes to each query that a component shows, and puts the node's changes into the cache. */
+import type { Listener, LiveQueries } from '@holdfast/api/client/live-queries'
+import type { Query, QueryCache, QueryKey } from '@tanstack/react-query'
+
+interface LiveMeta extends Pick<Listener, 'delayMs' | 'isBackground'>, Record<string, unknown> {
+  /** For a query that is not 1 call, such as a paged list: the key of the call whose changes make it load again. */
+  refetchOn?: QueryKey
+}
+
+declare module '@tanstack/react-query' {
+  interface Register {
+    queryMeta: LiveMeta
+  }
+}
+
+/** The call behind one of tRPC's keys. */
+function callOf([path, details]: QueryKey): { path: string; input: unknown } | null {
+  const { type, input } = (details ?? {}) as { type?: string; input?: unknown }
+  return Array.isArray(path) && type === 'query' ? { path: path.join('.'), input } : null
+}
+
+function subscribe(query: Query, live: LiveQueries): (() => void) | null {
+  const { refetchOn, delayMs, isBackground } = query.meta ?? {}
+  const call = callOf(refetchOn ?? query.queryKey)
+  if (call === null) return null
+  // Its failure is stored in the query.
+  const refetch = () => void query.fetch(undefined, { cancelRefetch: true }).catch(() => {})
+  let previous: unknown
+  const onData = (data: unknown) => {
+    const isFetching = query.state.fetchStatus !== 'idle'
+    if (refetchOn === undefined) query.setData(data, { manual: false })
+    else if (data !== previous && !(previous === undefined && isFetching)) refetch()
+    previous = data
+  }
+  return live.subscribe(call.path, call.input, { onData, onError: refetch, delayMs, isBackground })
+}
+
+export function followQueryCache(cache: QueryCache, live: LiveQueries): void {
+  const endings = new Map<Query, (() => void) | null>()
+  cache.subscribe(({ type, query }) => {
+    const isShown = type !== 'removed' && query.isActive()
+    if (isShown === endings.has(query)) return
+    if (isShown) endings.set(query, subscribe(query, live))
+    else {
+      endings.get(query)?.()
+      endings.delete(query)
+    }
+  })
+}
