@@ -77,8 +77,6 @@ async function compile(root, entry, options) {
     mainFields: ['module', 'main'],
     logLevel: 'warning',
     legalComments: 'none',
-    // Modules are always decoded as UTF-8, so text needs no escapes.
-    charset: 'utf8',
     ...options,
   })
   return outputFiles[0].text

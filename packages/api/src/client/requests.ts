@@ -38,10 +38,7 @@ export class Requests {
 
   add(frame: HistoryFrame & { id: number }): Promise<HistoryPage> {
     if (this.#waiting.size >= clientBounds.requests)
-      throw new HoldfastError(
-        'busy',
-        `${this.#waiting.size} history requests are pending. Wait for one to finish before sending more.`,
-      )
+      throw new HoldfastError('busy', 'Too many history requests are pending.')
     return new Promise((resolve, reject) => this.#waiting.set(frame.id, { frame, resolve, reject }))
   }
 
