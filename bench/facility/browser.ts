@@ -1,7 +1,7 @@
 /** The frames and calls of the browser chat (apps/admin/live), without its state and rendering. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { TLSSocket } from 'node:tls'
-import { clientBounds } from '@holdfast/api/client/bounds'
+import { clientBounds, defaultTiming } from '@holdfast/api/client/bounds'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { ClientFrame, Entry, ServerFrame } from '@holdfast/api/contract/frames'
 import { operationKinds } from '@holdfast/api/contract/protocol'
@@ -11,27 +11,19 @@ import { Cursor } from './cursor.ts'
 import type { FrameListener } from './frame-reader.ts'
 import type { Ledger } from './ledger.ts'
 import type { Channel, Person } from './model.ts'
+import { Queries } from './queries.ts'
 import { clientFrame, opcodes, Transport } from './transport.ts'
 
-/** The chat's constants: messaging-provider.tsx, messaging.ts, alarm-store.ts and use-directory.ts. */
-const chat = {
-  idleMs: 2_000,
-  pageEntries: 60,
-  alarmLookupMs: 150,
-  directoryFreshMs: 60_000,
-  labelsFreshMs: 900_000,
-  maxMembers: 500,
-}
+/** The chat's constants: page-client.ts, messaging.ts and alarm-store.ts. */
+const chat = { clusterIdleMs: 2_000, hiddenIdleMs: 17_000, pageEntries: 60, alarmLookupMs: 150 }
 /** Frames that are counted but not parsed. */
-const unparsed = new Set(['presence', 'typing', 'marks', 'pong'])
+const unparsed = new Set(['typing', 'marks', 'pong'])
 const ping = clientFrame(opcodes.text, JSON.stringify({ t: 'ping' } satisfies ClientFrame))
-
-const pathOf = (procedure: string, input?: object): string =>
-  `/trpc/${procedure}${input === undefined ? '' : `?input=${encodeURIComponent(JSON.stringify(input))}`}`
 
 export class Browser implements FrameListener, Disposable {
   readonly person: Person
   readonly transport: Transport
+  readonly queries: Queries
   /** The conversation on the screen; null in a hidden tab. */
   shown: Channel | null = null
   isLive = false
@@ -45,31 +37,35 @@ export class Browser implements FrameListener, Disposable {
   #socket: TLSSocket | null = null
   #branch: string | undefined
   #isAway: boolean
-  #hasPresence = false
-  #pingAt = Number.POSITIVE_INFINITY
-  #directoryAt: number
+  #heardAt = Number.POSITIVE_INFINITY
+  #isHidden = false
+  #rollCall: Entry | undefined
+  /** The queries that follow a connect. */
+  #loading: Promise<unknown> | undefined
+  /** The frames of this tick, which leave as one message. */
+  readonly #outgoing: ClientFrame[] = []
+  readonly #visibleIdleMs: number
   readonly #name: string
 
-  constructor(person: Person, device: number, port: number, ledger: Ledger) {
+  constructor(person: Person, device: number, ports: readonly number[], ledger: Ledger) {
+    const port = ports[(person.index + device) % ports.length]!
     this.person = person
     this.transport = new Transport(port, person.index, person.tokens[device])
+    this.queries = new Queries(this.transport, ledger, (frame) => this.send(frame))
     this.#ledger = ledger
     this.#name = `${person.name}/${device}`
     this.#isAway = device > 0
-    // The tabs were loaded at different times.
-    this.#directoryAt = performance.now() - ((person.index % 97) / 97) * chat.labelsFreshMs
+    this.#visibleIdleMs = ports.length > 1 ? chat.clusterIdleMs : defaultTiming.idleMs
   }
 
-  /** Resolves when the device has synced and has everybody's presence. */
+  /** Resolves when the device has synced and has the results of its queries. */
   async connect(): Promise<void> {
-    this.#hasPresence = false
     this.#socket = this.transport
       .openWebSocket(this)
       .on('error', this.#ledger.fail)
       .on('close', this.#onClose)
-    await Promise.all(
-      ['sync', 'presence'].map((step) => this.#ledger.expect(`${step} ${this.#name}`, [this])),
-    )
+    await this.#ledger.expect(`sync ${this.#name}`, [this])
+    await this.#loading
     this.isLive = true
   }
 
@@ -77,18 +73,16 @@ export class Browser implements FrameListener, Disposable {
     this.isLive = false
     this.#socket?.off('close', this.#onClose).destroy()
     this.#socket = null
-  }
-
-  /** The calls that follow a lost connection. */
-  async refresh(): Promise<void> {
-    await this.call('auth.me')
-    await this.#loadAlarms({ state: 'open', offset: 0 })
-    await this.call('messages.setAside')
-    await this.call('alarmPolicy.templates')
-    await this.call('profiles.list', { offset: 0 })
+    this.queries.setConnected(false)
   }
 
   send(...frames: ClientFrame[]): void {
+    if (this.#outgoing.length === 0) queueMicrotask(() => this.#flush())
+    this.#outgoing.push(...frames)
+  }
+
+  #flush(): void {
+    const frames = this.#outgoing.splice(0)
     this.#socket?.write(clientFrame(opcodes.text, JSON.stringify(frames.length === 1 ? frames[0] : frames)))
   }
 
@@ -99,25 +93,6 @@ export class Browser implements FrameListener, Disposable {
     return this.#ledger.expect(`ack ${operation.id}`, [this])
   }
 
-  /** A query whose result is not parsed. */
-  async call(procedure: string, input?: object): Promise<void> {
-    let bytes = 0
-    await this.transport.stream({ path: pathOf(procedure, input) }, (part) => {
-      bytes += part.length
-    })
-    this.#ledger.count(procedure, bytes)
-  }
-
-  async query<Result>(procedure: string, input: object): Promise<Result> {
-    const { body } = await this.transport.fetch({ path: pathOf(procedure, input) })
-    this.#ledger.count(procedure, body.length)
-    return (JSON.parse(String(body)) as { result: { data: Result } }).result.data
-  }
-
-  loadMembers(): Promise<unknown> {
-    return this.call('channels.get', { id: this.shown!.id, maxMembers: chat.maxMembers })
-  }
-
   get oldestUnread(): Channel | undefined {
     const [oldest] = this.#unread
     return this.person.channels.find(({ id }) => id === oldest)
@@ -125,7 +100,9 @@ export class Browser implements FrameListener, Disposable {
 
   async open(channel: Channel): Promise<void> {
     this.shown = channel
-    const loads = [this.loadMembers()]
+    this.#setHidden(false)
+    const rollCall = this.#rollCall?.channel === channel.id ? this.#rollCall.seq : undefined
+    const loads = [this.queries.open(channel.id, rollCall)]
     if (this.#unread.delete(channel.id)) this.#queueReceipt(channel.id)
     if (!this.#loaded.has(channel.id)) {
       this.#loaded.add(channel.id)
@@ -133,13 +110,17 @@ export class Browser implements FrameListener, Disposable {
       this.send({ t: 'history', id, channel: channel.id, limit: chat.pageEntries })
       loads.push(this.#ledger.expect(`page ${id}`, [this]))
     }
-    const isLarge = this.person.channels.some(({ members }) => members.length > chat.maxMembers)
-    const freshMs = isLarge ? chat.labelsFreshMs : chat.directoryFreshMs
-    if (performance.now() - this.#directoryAt > freshMs) {
-      this.#directoryAt = performance.now()
-      this.#ledger.track(this.call('people.names'))
-    }
     await Promise.all(loads)
+  }
+
+  hide(): void {
+    this.shown = null
+    this.#setHidden(true)
+  }
+
+  #setHidden(isHidden: boolean): void {
+    this.#isHidden = isHidden
+    this.queries.setHidden(isHidden)
   }
 
   toggleAway(): void {
@@ -148,20 +129,17 @@ export class Browser implements FrameListener, Disposable {
   }
 
   pingIfIdle(now: number): void {
-    if (now < this.#pingAt || !this.isLive) return
-    this.#pingAt = Number.POSITIVE_INFINITY
+    const idleMs = this.#isHidden ? chat.hiddenIdleMs : this.#visibleIdleMs
+    if (now < this.#heardAt + idleMs || !this.isLive) return
+    this.#heardAt = Number.POSITIVE_INFINITY
     this.#socket?.write(ping)
   }
 
   wants(prefix: string, bytes: number): boolean {
     if (bytes === 0) return true
-    this.#pingAt = performance.now() + chat.idleMs
+    this.#heardAt = performance.now()
     const type = prefix[0] === '[' ? 'batched' : prefix.slice(6, prefix.indexOf('"', 6) >>> 0)
     this.#ledger.count(type, bytes)
-    if (type === 'presence' && !this.#hasPresence) {
-      this.#hasPresence = true
-      this.#ledger.arrived(`presence ${this.#name}`, this)
-    }
     return !unparsed.has(type)
   }
 
@@ -217,6 +195,9 @@ export class Browser implements FrameListener, Disposable {
         if (frame.id === undefined) for (const entry of frame.entries) this.#receive(entry, false)
         else this.#ledger.arrived(`page ${frame.id}`, this)
         break
+      case 'result':
+        this.queries.receive(frame)
+        break
       case 'alarm':
         this.#ring(frame.alarm, this.isLive)
         break
@@ -248,7 +229,11 @@ export class Browser implements FrameListener, Disposable {
       since[id] = cursor.position
     }
     const away: ClientFrame[] = this.#isAway ? [{ t: 'presence', state: 'away' }] : []
-    this.send({ t: 'sync', since }, { t: 'watch', presence: true, devices: false }, ...away)
+    this.queries.setConnected(true)
+    const isFirst = this.#loading === undefined
+    const alarms = this.#loadAlarms({ state: 'unacknowledged', offset: 0 })
+    this.#loading = Promise.all([alarms, isFirst && this.queries.load(channels)])
+    this.send({ t: 'sync', since }, ...away)
   }
 
   #receive(entry: Entry, isLive: boolean): void {
@@ -260,6 +245,7 @@ export class Browser implements FrameListener, Disposable {
     this.#ledger.arrived(`message ${id}`, this, isLive)
     if (channel !== this.shown?.id) this.#unread.add(channel)
     this.#queueReceipt(channel)
+    if (entry.data?.ack?.rollCall) this.#rollCall = entry
     if (entry.data?.ack) this.#ledger.track(this.#lookUpAlarm(entry))
   }
 
@@ -295,7 +281,7 @@ export class Browser implements FrameListener, Disposable {
   }
 
   async #loadAlarms(query: object, isTimed = false): Promise<void> {
-    const { alarms } = await this.query<{ alarms: AlarmView[] }>('alarms.list', query)
+    const { alarms } = await this.queries.query<{ alarms: AlarmView[] }>('alarms.list', query)
     for (const alarm of alarms) this.#ring(alarm, isTimed)
   }
 }

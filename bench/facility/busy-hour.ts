@@ -1,6 +1,5 @@
-import type { Browser } from './browser.ts'
 import type { Ledger } from './ledger.ts'
-import { alarmEveryMs, isAtDesk, type Person, perPersonHour, type Random, rollCallEveryMs } from './model.ts'
+import { alarmEveryMs, type Person, perPersonHour, type Random, rollCallEveryMs } from './model.ts'
 import type { Population } from './populate.ts'
 import type { Staff } from './staff.ts'
 import { sleepUntil } from './until.ts'
@@ -10,21 +9,7 @@ const hourMs = 3_600_000
 const backupLeadMs = 1_000
 
 const renewFailoverMs = 600_000
-const renewFailover = {
-  method: 'POST',
-  path: '/trpc/auth.failover',
-  headers: { 'content-type': 'application/json' },
-  body: JSON.stringify({ thumbprint: 'a'.repeat(43) }),
-}
-
-/** The periodic calls of a visible tab. */
-const polls: [everyMs: number, poll: (tab: Browser) => Promise<unknown>][] = [
-  [30_000, (tab) => tab.call('auth.me')],
-  [30_000, (tab) => tab.call('notices.list')],
-  [60_000, (tab) => tab.call('devices.mine')],
-  [60_000, (tab) => tab.call('alarmPolicy.templates')],
-  [60_000, (tab) => tab.loadMembers()],
-]
+const renewFailover = { thumbprint: 'a'.repeat(43) }
 
 interface Options {
   population: Population
@@ -87,17 +72,8 @@ export async function runBusyHour({
   repeat(
     startAt,
     () => renewFailoverMs / browsers.length,
-    (_at, _own, n) => browsers[n % browsers.length]!.transport.fetch(renewFailover),
+    (_at, _own, n) => browsers[n % browsers.length]!.queries.query('auth.failover', renewFailover),
   )
-  const desks = people.filter(isAtDesk)
-  for (const [everyMs, poll] of polls) {
-    const offset = random.pick(people).index
-    repeat(
-      startAt,
-      () => everyMs / desks.length,
-      (_at, _own, n) => poll(staff.tabOf(desks[(n + offset) % desks.length]!)),
-    )
-  }
 
   const teams = channels.filter(({ kind }) => kind === 'team')
   repeat(

@@ -33,7 +33,7 @@ export class Staff implements Disposable {
     this.#ledger = ledger
     const portOf = (n: number) => ports[n % ports.length]!
     this.#browsers = people.map((person) =>
-      person.tokens.map((_, device) => new Browser(person, device, portOf(person.index + device), ledger)),
+      person.tokens.map((_, device) => new Browser(person, device, ports, ledger)),
     )
     for (const person of people) {
       if (isAtDesk(person)) this.tabOf(person).shown = random.channelOf(person)
@@ -57,7 +57,12 @@ export class Staff implements Disposable {
   async connect(): Promise<void> {
     const waiting = [...this.#pagers.values(), ...this.browsers].values()
     const work = async () => {
-      for (const device of waiting) await device.connect()
+      for (const device of waiting) {
+        await device.connect()
+        if (!(device instanceof Browser)) continue
+        if (device.shown === null) device.hide()
+        else await device.open(device.shown)
+      }
     }
     await Promise.all(Array.from({ length: concurrentConnects }, work))
   }
@@ -104,7 +109,7 @@ export class Staff implements Disposable {
 
   async search(person: Person, at: number, text: string): Promise<void> {
     const query = { text, filters: true, timeZone: 'UTC', offset: 0, limit: 20 }
-    const { hits } = await this.tabOf(person).query<{ hits: unknown[] }>('messages.search', query)
+    const { hits } = await this.tabOf(person).queries.query<{ hits: unknown[] }>('messages.search', query)
     if (hits.length === 0) throw new BenchError(`${person.name} found no message with "${text}"`)
     this.#ledger.time('search', at)
   }
@@ -116,7 +121,6 @@ export class Staff implements Disposable {
     await sleepUntil(at + offlineMs)
     await browser.connect()
     this.#ledger.time('reconnect', at + offlineMs)
-    await browser.refresh()
   }
 
   /** In the channel of everyone it is a roll call, which all recipients answer. Elsewhere 1 recipient answers. */
@@ -159,13 +163,17 @@ export class Staff implements Disposable {
     for (const person of answering) ledger.track(answer(person))
 
     // The sender watches the list of recipients (recipients-panel.tsx).
-    ledger.track(ledger.expect(`the answers to ${name} ${id}`, [sender]))
-    for (;;) {
-      const { alarm } = await this.tabOf(sender).query<{ alarm: AlarmView }>('alarms.recipients', target)
-      if (alarm.acknowledged === answering.length && alarm.closed !== null) break
-      await sleepUntil(performance.now() + Math.max(2_000, recipients.length * 5))
-    }
-    ledger.arrived(`the answers to ${name} ${id}`, sender)
+    const answered = ledger.expect(`the answers to ${name} ${id}`, [sender])
+    const end = this.tabOf(sender).queries.watch<{ alarm: AlarmView }>(
+      'alarms.recipients',
+      target,
+      ({ alarm }) => {
+        if (alarm.acknowledged === answering.length && alarm.closed !== null)
+          ledger.arrived(`the answers to ${name} ${id}`, sender)
+      },
+    )
+    await answered
+    end()
   }
 
   [Symbol.dispose](): void {
@@ -184,17 +192,8 @@ export class Staff implements Disposable {
     await tab.open(channel)
     this.#ledger.time('open a conversation', at)
     if (!wasHidden) return
-    // A tab that becomes visible refetches its stale queries.
-    for (const procedure of [
-      'auth.me',
-      'notices.list',
-      'devices.mine',
-      'alarmPolicy.templates',
-      'messages.setAside',
-    ])
-      await tab.call(procedure)
     await sleepUntil(at + visitMs)
-    tab.shown = null
+    tab.hide()
   }
 
   async #message(

@@ -231,32 +231,6 @@ test('regression: a conversation says that the other person is suspended', async
   await expect(page.getByText('Suspended', { exact: true })).toBeVisible()
 })
 
-test('a large facility looks up a new sender without reloading all names', { tag: '@cold' }, async ({
-  page,
-  context,
-  node,
-}) => {
-  const ana = await addPerson(node)
-  const channel = await addChannel(node, { members: [ana.id] })
-  let loads = 0
-  // Pads the directory, because adding 500 people is slow.
-  await page.route('**/trpc/people.names', async (route) => {
-    const json = await (await route.fetch()).json()
-    const people = json.result.data
-    for (let i = 0; i < 500; i++) people.push({ ...people[0], id: `p_${i}`, name: `extra-${i}` })
-    await route.fulfill({ json })
-    loads += 1
-  })
-  await signIn(context, node, ana)
-  await openChannel(page, node, channel)
-  await expect.poll(() => loads).toBe(1)
-  const ben = await addPerson(node, { displayName: 'Ben Newman' })
-  await asOwner(node, (call) => call('channels.addMembers', { id: channel.id, members: [ben.id] }))
-  await sendAll(node, { person: ben, channel: channel.id, texts: ['My first day.'] })
-  await expect(message(page, 'My first day.')).toContainText('Ben Newman')
-  expect(loads).toBe(1)
-})
-
 test('an open conversation shows a suspension at once', async ({ page, context, contexts, node }) => {
   const ben = await addTalker(contexts, node, 'Ben Osei')
   await ben.page.goto(`${node.url}/messages`)

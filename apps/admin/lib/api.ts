@@ -17,7 +17,7 @@ import { signingKey } from './auth/call-proof.ts'
 import { proofLink } from './auth/proof-link.ts'
 import { reportSessionEnd } from './auth/session-end.ts'
 import { learnNodeTime } from './clock.ts'
-import { followQueryCache } from './connection/live-cache.ts'
+import { followQueryCache, isKeptCurrent } from './connection/live-cache.ts'
 import { liveLink } from './connection/live-link.ts'
 import { markReachable, markUnreachable, onRecovery } from './connection/reachability.ts'
 import { noteReadOnly } from './connection/read-only.ts'
@@ -71,6 +71,7 @@ export const queryClient = new QueryClient({
     queries: {
       networkMode: 'always',
       staleTime: freshMs,
+      refetchOnMount: (query) => !isKeptCurrent(query, liveQueries),
       refetchOnWindowFocus: () => !liveQueries.isLive,
       retry: (failures, error) => failures < queryRetries && failureOf(error).code === 'unreachable',
     },

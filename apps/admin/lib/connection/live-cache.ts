@@ -19,6 +19,12 @@ function callOf([path, details]: QueryKey): { path: string; input: unknown } | n
   return Array.isArray(path) && type === 'query' ? { path: path.join('.'), input } : null
 }
 
+/** Such a query needs no refetch when another component begins to show it. */
+export function isKeptCurrent({ queryKey }: Pick<Query, 'queryKey'>, live: LiveQueries): boolean {
+  const call = callOf(queryKey)
+  return call !== null && live.follows(call.path, call.input)
+}
+
 function subscribe(query: Query, live: LiveQueries): (() => void) | null {
   const { refetchOn, delayMs, isBackground } = query.meta ?? {}
   const call = callOf(refetchOn ?? query.queryKey)

@@ -7,6 +7,8 @@ import { DialogHost } from '../../components/chat/dialogs.tsx'
 import { showMessage } from '../../components/chat/panel-address.ts'
 import { OnDemand } from '../../components/failures/on-demand.tsx'
 import { useToasts } from '../../components/notice/toasts.tsx'
+import { useDutyRoles } from '../../features/alarms/duty/use-duty-roles.ts'
+import { useSilences } from '../../features/alarms/store/use-silences.ts'
 import { ConversationView } from '../../features/messaging/conversation/conversation-view.tsx'
 import { useMessageLinks } from '../../features/messaging/forward/use-message-links.ts'
 import { usePreloadedPopups } from '../../features/messaging/menus/lazy-popups.tsx'
@@ -100,6 +102,9 @@ function Chat() {
   useDirectFromAddress(person)
   useLastChannel(channel?.id)
   useMessageLinks()
+  // Every conversation shows them, so their subscriptions outlast a switch.
+  useDutyRoles()
+  useSilences()
   const onJump = useCallback(
     (next: number | null) => {
       if (id !== null && next !== seq) showMessage(id, next)

@@ -39,6 +39,8 @@ interface Entry {
   turn: number
 }
 
+const keyOf = (path: string, input: unknown): string => `${path} ${JSON.stringify(input)}`
+
 const isConnected = (state: ConnectionState): boolean =>
   state === 'syncing' || state === 'live' || state === 'read-only'
 
@@ -68,6 +70,12 @@ export class LiveQueries {
   /** Whether a query goes over the connection, now or as soon as it opens. */
   get isInUse(): boolean {
     return this.isLive || this.#expecting !== null
+  }
+
+  /** Whether the node keeps this result current. */
+  follows(path: string, input: unknown): boolean {
+    const entry = this.#entries.get(keyOf(path, input))
+    return entry !== undefined && entry.id !== null && entry.isSubscribed
   }
 
   /** Uses this client whenever it is connected. @returns the function that ends this */
@@ -127,7 +135,7 @@ export class LiveQueries {
   }
 
   #entry(path: string, input: unknown): Entry {
-    const key = `${path} ${JSON.stringify(input)}`
+    const key = keyOf(path, input)
     const entry = this.#entries.get(key) ?? {
       ...{ key, path, input, listeners: new Set<Listener>(), waiters: [] },
       ...{ id: null, isSubscribed: false, result: null, turn: 0 },
