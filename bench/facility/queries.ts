@@ -53,7 +53,7 @@ export class Queries {
     return this.#live.subscribe(path, input, {
       onData: (data) => onData(data as Result),
       onError: this.#ledger.fail,
-      isBackground: path === 'duty.mine',
+      isBackground: path === 'duty.mine' || path === 'auth.me',
       delayMs,
     })
   }

@@ -158,7 +158,7 @@ export class Messaging {
         // After a reconnection to another node, no notice ends the previous node's outage.
         if (state === 'live') noteReadOnly(null)
         // `syncing` is announced just before the client has the node's channels.
-        if (state === 'syncing') queueMicrotask(() => this.#takeChannels())
+        if (state === 'syncing') queueMicrotask(() => isConnected(client.state) && this.#takeChannels())
         else if (isLive(state)) this.#takeChannels()
         this.#update((now) => onLink(now, { state: linkOf(state), reason, now: Date.now() }))
       }),
@@ -171,8 +171,8 @@ export class Messaging {
 
   /** Replaces the stored or earlier channels without waiting for the sync, so that the open conversation loads beside it. */
   #takeChannels(): void {
-    const { person, channels, home, state } = this.#client
-    if (person === null || !isConnected(state)) return
+    const { person, channels, home } = this.#client
+    if (person === null) return
     const [open = ''] = this.recentlyOpened
     this.#update((now) => onChannels(withoutStored(now, this.#showsStored, open), person, channels.values()))
     this.#showsStored = false

@@ -51,6 +51,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   const me = useQuery({
     ...trpc.auth.me.queryOptions(undefined, pollingUntilConnected(sessionCheckMs)),
     enabled: !leaving,
+    meta: { isBackground: true },
   })
   const isChat = usePathname() === paths.messages()
   const isReachable = useSyncExternalStore(

@@ -15,7 +15,7 @@ const burstMs = 500
 const retryMs = 100
 /**
  * Changes go to the watchers in rounds, a group at each step, so that thousands of writes do not delay messages. A round is
- * shorter than the chat's idle time of 2 s: a heartbeat would cost more than the frame that makes it unnecessary.
+ * shorter than the idle time of a chat before 0.5.0, 2 s: a heartbeat would cost more than the frame that makes it unnecessary.
  * Steps are not time-sliced, because a busy node would fall behind, and the heartbeats would make it busier.
  */
 const round = { maxMs: 1600, stepMs: 20, minGroup: 25, maxGroup: 200 } as const

@@ -19,10 +19,11 @@ afterEach(() => {
 })
 
 /** A heartbeat at a node that says nothing by itself. */
-function started({ isOwed = true } = {}) {
+function started({ isOwed = true, idleMs = (): number | undefined => undefined } = {}) {
   const seen = { asked: 0, silent: 0 }
   const heartbeat = new Heartbeat({
     timing: defaultTiming,
+    idleMs,
     isOwed: () => isOwed,
     bytes: () => 0,
     ask: () => {
@@ -104,4 +105,15 @@ test('a browser hears of an overdue reply once, long before its connection is gi
   vi.advanceTimersByTime(timing.blindAnswerMs - answerMs)
   expect(seen).toEqual({ overdue: 1, silent: 1 })
   heartbeat.stop()
+})
+
+test('a longer idle time holds until the first frame after its end', () => {
+  let longMs: number | undefined = 17_000
+  const { heartbeat, seen } = started({ isOwed: false, idleMs: () => longMs })
+  vi.advanceTimersByTime(10_000)
+  expect(seen.asked).toBe(0)
+  longMs = undefined
+  heartbeat.sent()
+  vi.advanceTimersByTime(askMs)
+  expect(seen.asked).toBe(1)
 })

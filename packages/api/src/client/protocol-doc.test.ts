@@ -56,6 +56,7 @@ test('every example of a node is one that the SDK takes, and every server frame 
     'presence',
     'profile',
     'ready',
+    'result',
     'resync',
     'synced',
     'typing',

@@ -5,7 +5,7 @@
 import * as z from 'zod'
 import { errorStatus } from '../contract/errors.ts'
 import { type ClientFrameType, clientFrames } from '../contract/frames.ts'
-import { limits } from '../contract/limits.ts'
+import { limits, queryLimits } from '../contract/limits.ts'
 
 const onAlarm = {
   channel: 'Channel ID.',
@@ -192,6 +192,7 @@ function typeText(schema: JsonSchema): string {
     return `map of IDs to ${typeText(schema.additionalProperties)}`
   if (schema.prefixItems) return `[${schema.prefixItems.map(({ type }) => type).join(', ')}]`
   if (schema.type !== 'string') return schema.type ?? 'any'
+  if (schema.type === undefined) return 'any JSON value'
   if (schema.pattern === idPattern) return 'id'
   const { minLength, maxLength } = schema
   if (maxLength === limits.bodyBytes)
@@ -229,6 +230,8 @@ function limitTable(): string {
       `${limits.inflightReads}`,
       'unanswered `sync` and `history` frames; further ones are refused with `busy`',
     ],
+    [`${queryLimits.openQueries}`, 'subscriptions and unanswered `query` frames per connection'],
+    [`${queryLimits.queryInputBytes} bytes`, 'the `input` of a `query`'],
     [`${limits.pageEntries}`, 'entries in one page'],
     [`${limits.pageBytes} bytes`, 'size of a page’s entries after which it ends early, with `more`'],
     [`${limits.connectionQueueBytes} bytes`, 'bytes queued on a connection before the node skips entries'],
