@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { BenchError } from './lib/bench-error.ts'
 import { describeMachine } from './lib/machine.ts'
-import { printMachine, printTable, times, writeReport } from './lib/report.ts'
+import { integer, printMachine, printTable, times, writeReport } from './lib/report.ts'
 
 type Figures = Record<string, number>
 // biome-ignore lint/suspicious/noExplicitAny: reports of another checkout, whose figures are checked to be numbers
@@ -42,6 +42,37 @@ const figuresOf: Record<string, { options: string[]; read: (report: Report) => F
       'ack p50 ms calm': run.calmLoad.p50Ms,
       'ack p50 ms storm': run.stormLoad.p50Ms,
     }),
+  },
+  fanout: {
+    options: ['--systems', 'holdfast'],
+    read: ({ runs }) =>
+      Object.assign(
+        {},
+        ...runs.map((run: Report) => {
+          const load = `${run.system}, ${integer(run.members)} members, ${run.perSecond}/s`
+          return {
+            [`${load}: p50 ms`]: run.p50Ms,
+            [`${load}: p99 ms`]: run.p99Ms,
+            [`${load}: CPU µs per delivery`]: run.microsPerDelivery,
+          }
+        }),
+      ),
+  },
+  import: {
+    options: [],
+    read: ({ runs }) =>
+      Object.assign(
+        {},
+        ...runs.map((run: Report) => {
+          const size = integer(run.messages)
+          return {
+            [`${size}: total s`]: run.total,
+            [`${size}: peak MB`]: run.peakBytes / 1e6,
+            [`${size}: live p50 ms`]: run.busy.p50Ms,
+            [`${size}: live p99 ms`]: run.busy.p99Ms,
+          }
+        }),
+      ),
   },
   growth: {
     options: [],

@@ -1,4 +1,4 @@
-// `npm run bench -- facility`: the busy hour of 2,000 people on a cluster of 3, with a backup and an all-staff roll call.
+// `npm run bench -- facility`: the busy hour of 2,000 people on 1 or 3 nodes, with a backup and an all-staff roll call.
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -23,6 +23,7 @@ const timeoutMs = 300_000
 
 const { values } = parseArgs({
   options: {
+    nodes: { type: 'string', default: '3' },
     scale: { type: 'string' },
     minutes: { type: 'string' },
     history: { type: 'string' },
@@ -35,6 +36,8 @@ function option(name: keyof typeof values, fallback: number, min: number, max: n
   if (!(value >= min && value <= max)) throw new BenchError(`--${name} must be between ${min} and ${max}`)
   return value
 }
+if (values.nodes !== '1' && values.nodes !== '3') throw new BenchError('--nodes must be 1 or 3')
+const nodes = Number(values.nodes)
 const scale = option('scale', 1, 0.02, 5)
 const people = Math.round(fullSize.people * scale)
 const history = Math.round(option('history', fullSize.history * scale, people, 100_000_000))
@@ -54,8 +57,8 @@ const population = populate(data.directory, { people, history }, random.fork())
 const sizeOf = (file: string) => statSync(join(data.directory, file)).size
 const databaseBytes = sizeOf('cluster.db') - population.emptyBytes
 
-step('indexing the history and forming the cluster')
-await using cluster = new FacilityCluster(data)
+step(nodes === 1 ? 'indexing the history' : 'indexing the history and forming the cluster')
+await using cluster = new FacilityCluster(data, nodes)
 await cluster.start()
 const storedBytes = { database: databaseBytes / history, index: sizeOf('search.db') / history }
 
@@ -71,6 +74,7 @@ await cluster.verifyBackup()
 step(`verified ${integer(ledger.messages.size)} messages on all devices and nodes`)
 writeReport('facility', {
   machine,
+  nodes,
   people,
   browsers,
   pagers,

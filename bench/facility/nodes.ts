@@ -13,7 +13,6 @@ import { outDirectory } from '../lib/report.ts'
 import { TrpcClient } from '../lib/trpc.ts'
 import { until } from './until.ts'
 
-const clusterSize = 3
 /** For steps whose time grows with the history. */
 const timeoutMs = 3_600_000
 
@@ -84,14 +83,16 @@ export class FacilityNode {
   }
 }
 
-/** 3 nodes on loopback, grown from a single node by the commands that an operator uses. */
+/** A single node on loopback, or a cluster that is grown from it by the commands that an operator uses. */
 export class FacilityCluster implements AsyncDisposable {
   readonly nodes: FacilityNode[] = []
   readonly #data: HoldfastData
+  readonly #size: number
   readonly #keyFile: string
 
-  constructor(data: HoldfastData) {
+  constructor(data: HoldfastData, size: number) {
     this.#data = data
+    this.#size = size
     this.#keyFile = `${data.directory}.backup-key`
   }
 
@@ -101,12 +102,11 @@ export class FacilityCluster implements AsyncDisposable {
     await first.start()
     await this.#signIn()
     await first.waitForIndex()
-    await this.#signIn()
-    await first.call((api) => api.mutate('cluster.create', { address: loopback }))
-    await first.waitForVoters(1)
-    while (this.nodes.length < clusterSize) await this.#join(first)
-    // Indexing the history takes longer than storing it, so the other nodes get a copy of the index.
+    const isCluster = this.#size > 1
+    if (isCluster) await this.#formCluster(first)
+    // The restart keeps the preparation out of the peak memory.
     await this[Symbol.asyncDispose]()
+    // Indexing the history takes longer than storing it, so the other nodes get a copy of the index.
     for (const { directory } of this.nodes.slice(1))
       for (const file of ['search.db', 'search.db-wal', 'search.db-shm']) {
         rmSync(join(directory, file), { force: true })
@@ -116,7 +116,7 @@ export class FacilityCluster implements AsyncDisposable {
     await Promise.all(this.nodes.map((node) => node.start()))
     await this.#signIn()
     for (const node of this.nodes) {
-      await node.waitForVoters(clusterSize)
+      if (isCluster) await node.waitForVoters(this.#size)
       await node.waitForIndex()
     }
     const { secret, ...key } = await newRecoveryKey()
@@ -155,6 +155,13 @@ export class FacilityCluster implements AsyncDisposable {
   async #signIn(): Promise<void> {
     const token = await this.nodes[0]!.call((api) => api.login(adminName, this.#data.adminPassword))
     for (const node of this.nodes) node.token = token
+  }
+
+  async #formCluster(first: FacilityNode): Promise<void> {
+    await this.#signIn()
+    await first.call((api) => api.mutate('cluster.create', { address: loopback }))
+    await first.waitForVoters(1)
+    while (this.nodes.length < this.#size) await this.#join(first)
   }
 
   async #join(first: FacilityNode): Promise<void> {

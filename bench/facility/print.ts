@@ -3,7 +3,7 @@ import { integer, megabytes, percent, printTable } from '../lib/report.ts'
 import type { Latency } from './ledger.ts'
 import type { Sample, Usage } from './resources.ts'
 
-const goals = { messageP99Ms: 100, rollCallMs: 1000 }
+const goals = { messageP99Ms: 100, rollCallMs: 1000, answerP99Ms: 500, nodeBytes: 400e6 }
 const memoryRows = 12
 
 export interface Result {
@@ -27,9 +27,14 @@ export function printResult(result: Result): void {
     { title: 'p99 ms', value: (row) => integer(row.p99Ms) },
     { title: 'max ms', value: (row) => integer(row.maxMs) },
   ])
+  const total = { name: 'total', count: 0, bytes: 0 }
+  for (const { count, bytes } of result.traffic) {
+    total.count += count
+    total.bytes += bytes
+  }
   printTable(
     'Received by all clients',
-    result.traffic.toSorted((a, b) => b.bytes - a.bytes),
+    [...result.traffic.toSorted((a, b) => b.bytes - a.bytes), total],
     [
       { title: 'frame or call', value: (row) => row.name },
       { title: 'per s', value: (row) => (row.count / seconds).toFixed(1) },
@@ -51,10 +56,17 @@ export function printResult(result: Result): void {
       reached: ms === undefined ? null : ms <= limitMs,
     }
   }
+  const nodeBytes = Math.max(...samples.at(-1)!.nodes.map(({ peakBytes }) => peakBytes))
   printGoals([
     goal('message: last device', 'p99Ms', goals.messageP99Ms),
     goal('roll call: last browser', 'maxMs', goals.rollCallMs),
     goal('roll call: last pager', 'maxMs', goals.rollCallMs),
+    goal('roll call: answer stored', 'p99Ms', goals.answerP99Ms),
+    {
+      goal: `peak memory of a node ≤ ${megabytes(goals.nodeBytes)} MB`,
+      value: `${megabytes(nodeBytes)} MB`,
+      reached: nodeBytes <= goals.nodeBytes,
+    },
   ])
 }
 
@@ -67,14 +79,15 @@ const processesOf = ({ nodes, etcd, generator }: Sample): (Usage & { name: strin
 function printProcesses({ samples, messages }: Result): void {
   const [first, last] = [samples[0]!, samples.at(-1)!]
   const before = processesOf(first)
-  const rows = processesOf(last).map(({ name, cpuSeconds, writtenBytes }, i) => ({
+  const rows = processesOf(last).map(({ name, cpuSeconds, writtenBytes, peakBytes }, i) => ({
     name,
     cpuSeconds: cpuSeconds - before[i]!.cpuSeconds,
     writtenBytes: writtenBytes - before[i]!.writtenBytes,
-    peakBytes: Math.max(...samples.map((sample) => processesOf(sample)[i]!.rssBytes)),
+    peakBytes,
   }))
   printTable(`Processes: all work of ${integer(last.seconds)} s with ${integer(messages)} messages`, rows, [
     { title: 'process', value: (row) => row.name },
+    { title: 'CPU s', value: (row) => row.cpuSeconds.toFixed(1) },
     { title: 'CPU, of 1 core', value: (row) => percent(row.cpuSeconds / last.seconds) },
     { title: 'CPU ms/message', value: (row) => ((row.cpuSeconds * 1000) / messages).toFixed(1) },
     { title: 'written KB/message', value: (row) => integer(row.writtenBytes / 1000 / messages) },

@@ -6,6 +6,8 @@ import { sleepUntil } from './until.ts'
 export interface Usage {
   cpuSeconds: number
   rssBytes: number
+  /** The highest resident memory since the process started. */
+  peakBytes: number
   writtenBytes: number
 }
 
@@ -22,7 +24,7 @@ const sampleMs = 10_000
 /** Samples the processes every 10 s, from now until `endAt`. */
 export async function sampleResources(nodePids: number[], endAt: number): Promise<Sample[]> {
   const startAt = performance.now()
-  const etcdPids = nodePids.map(etcdOf)
+  const etcdPids = nodePids.length === 1 ? [] : nodePids.map(etcdOf)
   const samples: Sample[] = []
   for (let at = startAt; at < endAt + sampleMs; at += sampleMs) {
     await sleepUntil(Math.min(at, endAt))
@@ -49,7 +51,8 @@ function etcdOf(nodePid: number): number {
 
 function usageOf(pid: number): Usage {
   const figures = readProcess(pid)
-  if (figures === undefined) throw new BenchError(`process ${pid} of the cluster has ended`)
+  if (figures === undefined) throw new BenchError(`process ${pid} of the facility has ended`)
   const writtenBytes = Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'latin1'))?.[1])
-  return { cpuSeconds: figures.cpuSeconds, rssBytes: figures.rssBytes, writtenBytes }
+  const peakBytes = 1024 * Number(/^VmHWM:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1])
+  return { cpuSeconds: figures.cpuSeconds, rssBytes: figures.rssBytes, peakBytes, writtenBytes }
 }
