@@ -11,7 +11,7 @@ import type { FanOut } from './fan-out.ts'
 const countsEveryMs = 1000
 
 export interface AlarmFramesOptions {
-  board: Pick<AlarmBoard, 'viewFor'>
+  board: Pick<AlarmBoard, 'viewFor' | 'personalFields'>
   fanOut: Pick<FanOut, 'inOrder' | 'ofChannel' | 'ofPeople'>
   directory: Directory
   clock: Pick<Clock, 'monotonic'>
@@ -57,11 +57,11 @@ export class AlarmFrames implements BoardListener {
     const alarm = alarms.find(({ priority }) => priority === 'urgent') ?? alarms[0]
     const channel = alarm && directory.channels.get(alarm.channel)
     if (alarm === undefined || channel === undefined) return
-    fanOut.inOrder(channel.no, fanOut.ofPeople(channel.no, [personNo]), (connection) =>
-      connection.sendFrame(
-        frameOf({ t: 'alarm', alarm, ring: true, ...(cause === 'reminder' && { reminder: true }) }),
-      ),
-    )
+    let frame: Buffer | undefined
+    fanOut.inOrder(channel.no, fanOut.ofPeople(channel.no, [personNo]), (connection) => {
+      frame ??= frameOf({ t: 'alarm', alarm, ring: true, ...(cause === 'reminder' && { reminder: true }) })
+      connection.sendFrame(frame)
+    })
   }
 
   sendCountsIfDue(): void {
@@ -78,16 +78,18 @@ export class AlarmFrames implements BoardListener {
     this.#counted.clear()
   }
 
-  /** Serializes the frame once for each distinct view. */
+  /** Builds the frame once for each distinct view. */
   #send(current: BoardAlarm, connections: Iterable<Connection>): void {
+    const { board, fanOut } = this.#o
     const frames = new Map<string, Buffer>()
-    this.#o.fanOut.inOrder(current.alarm.channelNo, connections, (connection) => {
-      const alarm = this.#o.board.viewFor(current, connection.personNo)
-      if (alarm === null) return
-      const variant = `${alarm.mine} ${alarm.canManage} ${alarm.needsHelp} ${alarm.text === ''} ${alarm.helpTakenBy} ${alarm.standby} ${alarm.canClear} ${alarm.shelveKey}`
-      const frame = frames.get(variant) ?? frameOf({ t: 'alarm', alarm })
-      frames.set(variant, frame)
-      connection.sendFrame(frame)
+    fanOut.inOrder(current.alarm.channelNo, connections, (connection) => {
+      const own = board.personalFields(current, connection.personNo)
+      if (own === null) return
+      const variant = `${own.mine} ${own.canManage} ${own.needsHelp} ${own.text === ''} ${own.helpTakenBy} ${own.standby} ${own.canClear} ${own.shelveKey}`
+      const alarm = frames.has(variant) ? null : board.viewFor(current, connection.personNo)
+      if (alarm !== null) frames.set(variant, frameOf({ t: 'alarm', alarm }))
+      const frame = frames.get(variant)
+      if (frame !== undefined) connection.sendFrame(frame)
     })
   }
 }

@@ -33,21 +33,33 @@ export function admitParticipant(
 export const canAnswer = (person: PersonRecord | undefined): boolean =>
   person?.kind === 'person' && person.status === 'active'
 
+/** The members of a channel whom an alarm asks, as a test that does not list them. */
+export function askedMembers(directory: Directory, channelNo: number): Pick<ReadonlySet<number>, 'has'> {
+  const checksRole = coreSupports(directory, 'alarmLifecycle')
+  const members = directory.channelsByNo.get(channelNo)?.members
+  return {
+    has(personNo) {
+      const person = members?.has(personNo) ? directory.peopleByNo.get(personNo) : undefined
+      return (
+        person !== undefined &&
+        canAnswer(person) &&
+        (!checksRole || allowed('frame.acknowledge', person.role))
+      )
+    },
+  }
+}
+
 export const audienceOf = (directory: Directory): Audience => ({
-  members(channelNo) {
-    const checksRole = coreSupports(directory, 'alarmLifecycle')
-    const isAsked = (person: PersonRecord | undefined) =>
-      person !== undefined && canAnswer(person) && (!checksRole || allowed('frame.acknowledge', person.role))
-    return [...(directory.channelsByNo.get(channelNo)?.members.keys() ?? [])]
-      .filter((no) => isAsked(directory.peopleByNo.get(no)))
-      .sort((a, b) => a - b)
-  },
+  members: (channelNo) =>
+    [...(directory.channelsByNo.get(channelNo)?.members.keys() ?? [])]
+      .filter(askedMembers(directory, channelNo).has)
+      .sort((a, b) => a - b),
 })
 
 /** A recipient who has left the channel or is suspended cannot answer, but may still be in the building: a roll call keeps waiting. */
 export const isAwaited = (
   { ack }: Pick<Alarm, 'ack'>,
-  members: ReadonlySet<number>,
+  members: Pick<ReadonlySet<number>, 'has'>,
   personNo: number,
 ): boolean => ack.rollCall === true || members.has(personNo)
 

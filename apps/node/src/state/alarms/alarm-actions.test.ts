@@ -1,10 +1,11 @@
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { anna, any, ben, facility, minute, olga, rollCall } from '../../../test/alarm-machine.ts'
 import { cases } from '../../../test/effort.ts'
 import { seedOr } from '../../../test/seed.ts'
 import { idOf } from '../machine-fixture.ts'
 import { helpId } from './alarm.ts'
+import { AlarmRows } from './alarm-rows.ts'
 import { stateIn040 } from './legacy/rules-0.4.ts'
 
 describe.each(['0.4.0', '0.5.0'])('with a core of %s', (version) => {
@@ -178,4 +179,28 @@ describe.each(['0.4.0', '0.5.0'])('with a core of %s', (version) => {
     })
     fc.assert(property, { seed: seedOr(7), numRuns: cases(25) })
   })
+})
+
+test.each([
+  ['ascending', (all: number[]) => all],
+  ['descending', (all: number[]) => all.toReversed()],
+])('a roll call that is answered in %s order needs a constant number of lookups per answer', (_, inOrder) => {
+  const { machine, send, alarm, answer, rows } = facility()
+  const ids = Array.from({ length: 100 }, (_, i) => idOf('p', 100 + i))
+  const account = { role: 'member', kind: 'person', passwordHash: 'x', mustChange: false }
+  for (const [i, id] of ids.entries())
+    machine.control('person.add', { ...account, id, name: `user${i}`, displayName: `user${i}` })
+  machine.control('channel.addMembers', { id: idOf('c', 1), members: ids, groups: [], byRole: true })
+  const sent = send('Evacuate', { ack: rollCall })
+  const recipients = inOrder([...rows.recipients(alarm(sent).id)])
+  expect(recipients.length).toBeGreaterThan(ids.length)
+  using lookups = vi.spyOn(AlarmRows.prototype, 'hasAcknowledged')
+  using counts = vi.spyOn(AlarmRows.prototype, 'countAcknowledged')
+  for (const personNo of recipients) {
+    expect(alarm(sent).closed).toBeNull()
+    answer(personNo, sent)
+  }
+  expect(alarm(sent).closed).toMatchObject({ reason: 'acknowledged' })
+  expect(lookups.mock.calls.length).toBeLessThan(6 * recipients.length)
+  expect(counts).not.toHaveBeenCalled()
 })

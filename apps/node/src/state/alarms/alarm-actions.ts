@@ -27,7 +27,14 @@ import {
   reopenId,
   revisionId,
 } from './alarm.ts'
-import { audienceOf, isAwaited, recipientsOf } from './alarm-access.ts'
+import { askedMembers, audienceOf, isAwaited, recipientsOf } from './alarm-access.ts'
+
+/**
+ * By alarm ID, the index of the recipient who was last found missing. Every answer looks for a missing recipient, and starting there
+ * keeps the lookups linear in the recipients. The search wraps around, so its result does not depend on this hint.
+ */
+const lastMissing = new Map<string, number>()
+const maxLastMissing = 1000
 
 export abstract class AlarmActions implements Rules {
   protected readonly store: AlarmStore
@@ -267,17 +274,20 @@ export abstract class AlarmActions implements Rules {
 
   #isComplete(alarm: Alarm): boolean {
     const { id, channelNo, help } = alarm
-    // Every answer comes here, and a roll call waits for its recipients whether or not they are still members.
-    const members = new Set(alarm.ack.rollCall ? [] : this.#audience.members(channelNo))
+    if (help.length > 0) return false
+    const members = askedMembers(this.directory, channelNo)
     const recipients = this.store.recipients(id)
-    const expected = alarm.ack.rollCall
-      ? recipients
-      : recipients.filter((no) => isAwaited(alarm, members, no))
-    return (
-      help.length === 0 &&
-      this.store.countAcknowledged(id) >= expected.length &&
-      expected.every((no) => this.store.hasAcknowledged(id, no))
-    )
+    const start = lastMissing.get(id) ?? 0
+    lastMissing.delete(id)
+    for (let i = 0; i < recipients.length; i++) {
+      const index = (start + i) % recipients.length
+      const personNo = recipients[index] as number
+      if (!isAwaited(alarm, members, personNo) || this.store.hasAcknowledged(id, personNo)) continue
+      if (lastMissing.size >= maxLastMissing) lastMissing.clear()
+      lastMissing.set(id, index)
+      return false
+    }
+    return true
   }
 }
 

@@ -58,6 +58,8 @@ export interface BoardAlarm {
   readonly reopensAt: number | undefined
 }
 
+type PersonalFields = Partial<AlarmView> & Pick<AlarmView, 'text' | 'mine' | 'canManage'>
+
 export interface BoardListener {
   /** @param previous undefined: the alarm is new to this node */
   changed(current: BoardAlarm, previous: BoardAlarm | undefined): void
@@ -181,21 +183,31 @@ export class AlarmBoard {
 
   /** Null: the user may not read the alarm's message. */
   viewFor(current: BoardAlarm, personNo: number): AlarmView | null {
+    const personal = this.personalFields(current, personNo)
+    if (personal === null) return null
+    const { alarm, recipients, acknowledged, earlierTexts, files } = current
+    return {
+      ...sharedAlarmView(this.#o.directory, alarm, {
+        recipients: recipients.size,
+        acknowledged: acknowledged.size,
+        text: personal.text,
+        earlierTexts,
+        files,
+        remainingMs: this.remainingMs(alarm),
+      }),
+      ...personal,
+    }
+  }
+
+  /** The fields of `viewFor` that may differ between users. */
+  personalFields(current: BoardAlarm, personNo: number): PersonalFields | null {
     const { directory } = this.#o
     const { alarm, recipients, acknowledged } = current
     const access = accessTo(directory, alarm, personNo, () => recipients.has(personNo))
     if (access === null) return null
-    const text = access === 'asked' && !isWaiting(alarm) ? '' : current.text
-    const counts = { recipients: recipients.size, acknowledged: acknowledged.size }
     const answer = acknowledged.has(personNo) ? 'acknowledged' : 'waiting'
     return {
-      ...sharedAlarmView(directory, alarm, {
-        ...counts,
-        text,
-        earlierTexts: current.earlierTexts,
-        files: current.files,
-        remainingMs: this.remainingMs(alarm),
-      }),
+      text: access === 'asked' && !isWaiting(alarm) ? '' : current.text,
       ...helpFields(directory, alarm, personNo),
       ...routingFields(directory, current.routing, personNo),
       ...clearingFields(directory, current, personNo),

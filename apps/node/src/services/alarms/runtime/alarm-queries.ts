@@ -226,9 +226,9 @@ export class AlarmQueries implements Part, AlarmsApi {
     const person = directory.peopleByNo.get(personNo)
     if (person === undefined) return undefined
     const seq = alarm.revisionSeq ?? alarm.seq
-    const receipts = seq === 0 ? undefined : views.mark(alarm.channelNo, personNo)
-    const { devices, lastSite } = presence.stateOf(person)
     const acknowledged = answer !== undefined
+    const receipts = seq === 0 || acknowledged ? undefined : views.mark(alarm.channelNo, personNo)
+    const { devices, lastSite } = presence.stateOf(person)
     return {
       person: person.name,
       personId: person.id,
