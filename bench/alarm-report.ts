@@ -104,7 +104,7 @@ const data = initHoldfast(workspace.directory('data'))
 fill(data.directory)
 await using node = await startHoldfast(data)
 
-// The node indexes the new messages on the reader thread first.
+// The node indexes the new messages on the search thread first.
 while (((await node.admin.query('messages.search', { text: 'idle' })) as { lag: number }).lag > 0)
   await sleep(1000)
 

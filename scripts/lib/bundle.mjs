@@ -40,6 +40,7 @@ cpSync(join(root, 'apps/node/src/trust/common-passwords.bin'), join(bundle, 'com
 const threads = {
   'writer-thread': 'apps/node/src/log/writer-thread.ts',
   'reader-thread': 'apps/node/src/reader/reader-thread.ts',
+  'search-thread': 'apps/node/src/reader/search-thread.ts',
   'edge-thread': 'apps/node/src/edge/edge-thread.ts',
   'hash-thread': 'apps/node/src/trust/hash-thread.ts',
   'audit-thread': 'apps/node/src/services/audit/audit-thread.ts',

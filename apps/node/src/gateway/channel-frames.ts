@@ -47,7 +47,7 @@ export function tellMembership(
 
 /**
  * The person's own devices are told, and those who wrote what was received or read, who get all marks of a commit as one
- * message. Others ask when they want to know.
+ * message. Others ask when they want to know. The writes are deferred, because an all-staff message moves everybody's marks at once.
  */
 export function tellReceipt(
   { directory, fanOut, replies }: Audience,
@@ -64,5 +64,5 @@ export function tellReceipt(
     read,
   } satisfies ServerFrame)
   for (const connection of fanOut.ofPeople(channelNo, new Set([personNo, ...authors])))
-    if (connection.keepsUp()) replies.push(connection, text)
+    if (connection.keepsUp()) replies.defer(connection, text)
 }

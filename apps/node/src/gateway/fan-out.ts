@@ -1,4 +1,5 @@
 import { limits } from '@holdfast/api/contract/limits'
+import { background } from '../platform/background.ts'
 import type { TimeSlices } from '../platform/time-slices.ts'
 import { mayRead } from '../state/conversation.ts'
 import type { Directory } from '../state/directory.ts'
@@ -217,6 +218,11 @@ export class FanOut {
       for (const connection of group) send(connection)
     })
     this.slices.expedite(ownerOf(channelNo))
+  }
+
+  /** Calls `send` for each connection as background work: at once for a few, and otherwise in turn with everything else. */
+  inBackground(connections: readonly Connection[], send: Sender): void {
+    this.slices.each(background, connections, send)
   }
 
   /** The connections of those of these people who are in the channel. */

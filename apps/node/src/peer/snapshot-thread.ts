@@ -10,7 +10,7 @@ import { closeSync, fdatasyncSync, openSync, readdirSync, readSync, statSync } f
 import { parentPort, workerData } from 'node:worker_threads'
 import { clusterMigrations, openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
-import { lowerPriority } from '../platform/low-priority.ts'
+import { lowerPriority } from '../platform/background.ts'
 import type { SnapshotFacts } from './snapshot-sender.ts'
 
 export type SnapshotTask =
@@ -41,8 +41,6 @@ export type SnapshotTaskResult =
   | { t: 'checked'; facts: DatabaseFacts; problem: string | null }
   | { t: 'failed'; message: string; code: string }
 
-/** Lower priority than the node's own threads, but not the lowest: the longer the copy takes, the more the write-ahead log grows. */
-const niceness = 5
 const readBytes = 1024 * 1024
 const nowhere: DatabaseFacts = { generation: '', revision: 0, index: 0, chain: '' }
 
@@ -178,6 +176,10 @@ export async function performTask(
 }
 
 if (parentPort !== null) {
-  lowerPriority(niceness)
-  await performTask(workerData as SnapshotTask, (result) => parentPort?.postMessage(result))
+  const task = workerData as SnapshotTask
+  lowerPriority(task.task === 'make' ? 'holdingTransaction' : 'background')
+  await performTask(task, (result) => {
+    if (result.t === 'copied') lowerPriority()
+    parentPort?.postMessage(result)
+  })
 }

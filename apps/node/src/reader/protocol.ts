@@ -1,4 +1,4 @@
-/** Questions that the reader thread answers: reads of messages, which may take longer than a point read. */
+/** Questions that the reader and search threads answer: reads of messages, which may take longer than a point read. */
 import type { ThreadSummary } from '@holdfast/api/contract/frames'
 import type { AlarmStatistics, AlarmStatisticsQuestion } from './alarm-statistics.ts'
 
@@ -93,10 +93,13 @@ export interface StatsAnswer {
 export type ReaderCalls = {
   page: { question: PageQuestion; answer: PageAnswer }
   thread: { question: ThreadQuestion; answer: ThreadAnswer }
+  pagerMessages: { question: PagerMessagesQuestion; answer: PagerMessage[] }
+}
+
+export type SearchCalls = {
   /** `ms`: how long it took. */
   search: { question: SearchQuestion; answer: SearchAnswer & { ms: number } }
   mentions: { question: MentionsQuestion; answer: MentionsAnswer }
-  pagerMessages: { question: PagerMessagesQuestion; answer: PagerMessage[] }
   alarmStatistics: {
     question: AlarmStatisticsQuestion
     answer: { statistics: AlarmStatistics | null; ms: number }
@@ -108,6 +111,8 @@ export type ReaderCalls = {
 
 export interface ReaderData {
   databaseFile: string
+}
+export interface SearchData extends ReaderData {
   searchFile: string
 }
 /** Entries were stored or expired; `busy` while the node has more urgent work than indexing. */

@@ -15,7 +15,7 @@ class NoThread extends Reader {
 }
 
 test('regression: who asks for one page does not wait for the thousand of somebody else', async () => {
-  const reader = new NoThread({ databaseFile: '', searchFile: '' }, createLogger({ level: 'silent' }))
+  const reader = new NoThread({ databaseFile: '' }, createLogger({ level: 'silent' }))
   const ask = (who: string) => reader.askFor(who, 'page', { channelNo: 1, channelId: who, from: 1, limit: 1 })
   const flood = Array.from({ length: 1000 }, () => ask('eve'))
   await ask('anna')

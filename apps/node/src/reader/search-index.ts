@@ -11,7 +11,7 @@ import { searchHits } from './search-hits.ts'
 import { type IndexedMessage, messageTerms } from './search-terms.ts'
 
 /**
- * Entries indexed in one transaction, of however many channels; the reader answers questions in between. A transaction writes
+ * Entries indexed in one transaction, of however many channels; the thread answers searches in between. A transaction writes
  * some 80 KB even for one entry.
  */
 const chunkEntries = 500

@@ -86,6 +86,7 @@ export function sharedServices(
   const messaging = messageServices(core, {
     roster,
     budgets,
+    slices,
     home,
     spread,
     audience: (channelNo) => gateway.fanOut.ofChannel(channelNo).size,

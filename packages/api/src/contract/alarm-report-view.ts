@@ -4,7 +4,7 @@ export const alarmReportLimits = {
   defaultDays: 30,
   days: 366,
   sources: 10,
-  /** Limits the time for which 1 report occupies the reader thread. */
+  /** Limits the time for which 1 report occupies the search thread. */
   alarms: 500_000,
 } as const
 

@@ -55,7 +55,7 @@ export const rates = {
     burst: 10_000,
     perSecond: 100,
     unit: 'milliseconds of search time',
-    why: 'A search takes about 10 ms on the reader thread, which all users share.',
+    why: 'A search takes about 10 ms on the search thread, which all users share.',
   },
   storedBytes: {
     of: 'person',

@@ -1,4 +1,4 @@
-/** Searches, exports and verifies the audit log in a thread of its own: each may read all of it. */
+/** Searches, exports and verifies the audit log in a low-priority thread: each may read all of it. */
 
 import { existsSync } from 'node:fs'
 import { workerData } from 'node:worker_threads'
@@ -6,6 +6,7 @@ import type { AuditFilter, AuditQuery, AuditVerdict } from '@holdfast/api/contra
 import { searchText } from '@holdfast/api/contract/name-text'
 import { openDatabase } from '@holdfast/db'
 import type { AuditRow } from '../../data/audit-files/segment-format.ts'
+import { lowerPriority } from '../../platform/background.ts'
 import { answerCalls } from '../../platform/thread-calls.ts'
 import type { LeafRange } from '../../state/audit/merkle.ts'
 import { systemActor } from '../../state/commands.ts'
@@ -54,6 +55,7 @@ function conditions(query: AuditFilter, fromSeq?: number): { where: string; valu
   return { where, values: parts.flatMap((part) => part.values) }
 }
 
+lowerPriority()
 answerCalls<AuditCalls>({
   answers: {
     search: (query) => {

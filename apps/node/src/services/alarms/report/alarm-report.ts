@@ -6,7 +6,7 @@ import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { AlarmStatistics } from '../../../reader/alarm-statistics.ts'
-import type { Reader } from '../../../reader/reader.ts'
+import type { Searcher } from '../../../reader/searcher.ts'
 import { admitReader, firstReadable, mayRead } from '../../../state/conversation.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { demandDevice } from '../../identity/auth/device-policy.ts'
@@ -17,7 +17,7 @@ interface AlarmReportOptions {
   directory: Directory
   clock: Pick<Clock, 'now'>
   standing: Pick<Standing, 'home'>
-  reader: Pick<Reader, 'askFor'>
+  searcher: Pick<Searcher, 'askFor'>
   budgets: Pick<Budgets, 'demand' | 'hold' | 'spend'>
   liveAlarms: Pick<AlarmBoard, 'overlay' | 'update'>
 }
@@ -78,14 +78,14 @@ export class AlarmReportService implements Part, AlarmReportApi {
     boundaries: number[],
     { personId }: Caller,
   ): Promise<AlarmStatistics> {
-    const { reader, budgets, liveAlarms } = this.#o
+    const { searcher, budgets, liveAlarms } = this.#o
     using slot = new DisposableStack()
     slot.defer(budgets.hold('searches', personId))
     liveAlarms.update()
     const queued = [...liveAlarms.overlay.alarms.values()]
     const maxAlarms = alarmReportLimits.alarms
     const question = { firstSeqs, boundaries, queued, maxAlarms }
-    const { statistics, ms } = await reader.askFor(personId, 'alarmStatistics', question)
+    const { statistics, ms } = await searcher.askFor(personId, 'alarmStatistics', question)
     budgets.spend('searching', personId, ms)
     if (statistics !== null) return statistics
     throw new HoldfastError(

@@ -5,8 +5,8 @@ import { readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { workerData } from 'node:worker_threads'
 import { openDatabase } from '@holdfast/db'
+import { lowerPriority } from '../../../platform/background.ts'
 import { syncFolder } from '../../../platform/files.ts'
-import { lowerPriority } from '../../../platform/low-priority.ts'
 import { answerCalls } from '../../../platform/thread-calls.ts'
 import { identityOf } from './age-format.ts'
 import { FileLog } from './file-log.ts'
@@ -22,10 +22,7 @@ import {
 } from './store-protocol.ts'
 import { putWhole } from './whole-files.ts'
 
-/** Messages go before files: a tenth of the processor's time beside a thread that wants all of it. */
-const niceness = 10
-
-lowerPriority(niceness)
+lowerPriority()
 const { databaseFile, folder, uploadFolder, logFolder } = workerData as StoreData
 for (const each of [folder, uploadFolder, logFolder]) mkdirSync(each, { recursive: true, mode: 0o700 })
 const database = openDatabase(databaseFile, { role: 'reader' })

@@ -1,9 +1,10 @@
 /** One run of an import: 1. stage the export · 2. compare it with earlier imports · 3. people · 4. channels · 5. entries · 6. members and receipts. */
 import { join } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Authority } from '../../../data/authority.ts'
+import { background } from '../../../platform/background.ts'
 import { ensureDir } from '../../../platform/files.ts'
+import type { TimeSlices } from '../../../platform/time-slices.ts'
 import { EarlierEntries } from './earlier-entries.ts'
 import { finishChannels, importChannels } from './import-channels.ts'
 import { EntryImport } from './import-entries.ts'
@@ -18,6 +19,7 @@ import type { StageExport } from './staged-export.ts'
 const notesPerPage = 500
 
 export interface JobOptions extends Pick<Authority, 'clock' | 'db' | 'directory' | 'proposer'> {
+  slices: Pick<TimeSlices, 'turn'>
   stageExport: StageExport
   files: ImportFiles
   /** False if a worker process has the service `files`; only one process may write to the file store. */
@@ -68,7 +70,10 @@ export async function runImport(
     ...{ staged, directory, db, baseline, report },
     now: clock.now(),
     writer: view.dryRun ? null : importWriter({ ...options, staged, signal, actor: record.actor }),
-    pause: () => setImmediate(undefined, { signal }),
+    async pause() {
+      await options.slices.turn(background)
+      signal.throwIfAborted()
+    },
     onProgress: (entries) => {
       progress.done = entries
     },

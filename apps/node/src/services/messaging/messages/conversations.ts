@@ -14,8 +14,10 @@ import {
 } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import type { Log, Settle } from '../../../log/log.ts'
+import { background } from '../../../platform/background.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
+import type { TimeSlices } from '../../../platform/time-slices.ts'
 import type { ThreadAnswer } from '../../../reader/protocol.ts'
 import type { Reader } from '../../../reader/reader.ts'
 import {
@@ -129,6 +131,7 @@ export interface PageRange {
 export interface ConversationsOptions {
   log: Log
   reader: Reader
+  slices: Pick<TimeSlices, 'turn'>
   directory: Directory
   db: Database.Database
   views: ChannelViews
@@ -286,19 +289,20 @@ export class Conversations {
     by.ownRead.set(channel.no, Math.max(known, by.ownRead.get(channel.no) ?? 0))
   }
 
+  /** @param owner whose turn the read takes at the reader thread */
   async page(
     personNo: number,
     channelId: string,
     { unreadUrgent, ...range }: PageRange,
+    owner = this.options.directory.peopleByNo.get(personNo)?.id ?? '',
   ): Promise<EntriesPage> {
     const asked = this.joined(channelId, personNo)
     const from = firstReadable(asked, personNo)
     // What is stored while the page is read is not in it: a head that counts it would tell the client that nothing is missing.
     const { head } = asked
-    const { reader, directory, views } = this.options
+    const { reader, views } = this.options
     const read = () => views.mark(asked.no, personNo)?.read ?? 0
-    const who = directory.peopleByNo.get(personNo)?.id ?? ''
-    const { text, newest, more } = await reader.askFor(who, 'page', {
+    const { text, newest, more } = await reader.askFor(owner, 'page', {
       channelNo: asked.no,
       channelId,
       from,
@@ -336,14 +340,18 @@ export class Conversations {
     return { ...answer, head }
   }
 
-  /** A page of what came after the given sequences, channel by channel; those that the person is not in are left out. */
+  /**
+   * A page of the entries after the given sequences, channel by channel; those that the person is not in are left out. It is
+   * background work, because thousands of clients catch up at once after an outage.
+   */
   async *missed(personNo: number, since: Readonly<Record<string, number>>): AsyncGenerator<EntriesPage> {
-    const { channels } = this.options.directory
+    const { directory, slices } = this.options
     for (const [channelId, after] of Object.entries(since)) {
-      const channel = channels.get(channelId)
+      const channel = directory.channels.get(channelId)
       if (!channel || !mayRead(channel, personNo) || channel.head <= after) continue
+      await slices.turn(background)
       try {
-        yield await this.page(personNo, channelId, { after, limit: limits.pageEntries })
+        yield await this.page(personNo, channelId, { after, limit: limits.pageEntries }, background)
       } catch (error) {
         // A person who left one channel while it was being read still gets the others.
         if (!(error instanceof HoldfastError) || error.code !== 'not-member') throw error

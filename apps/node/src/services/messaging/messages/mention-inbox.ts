@@ -6,7 +6,7 @@ import type { MentionView, MessagesMentions } from '@holdfast/api/contract/messa
 import { priorities } from '@holdfast/api/contract/names'
 import { operations } from '@holdfast/api/contract/operations'
 import type { Home } from '../../../data/standing.ts'
-import type { Reader } from '../../../reader/reader.ts'
+import type { Searcher } from '../../../reader/searcher.ts'
 import { firstReadable, mayRead } from '../../../state/conversation.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { Budgets } from '../budgets/budgets.ts'
@@ -14,7 +14,7 @@ import type { ChannelViews } from '../channels/channel-views.ts'
 
 interface MentionInboxOptions {
   directory: Directory
-  reader: Pick<Reader, 'askFor'>
+  searcher: Pick<Searcher, 'askFor'>
   views: ChannelViews
   budgets: Pick<Budgets, 'demand' | 'spend'>
   home: Pick<Home, 'pending'> | null
@@ -32,7 +32,7 @@ export class MentionInbox {
     { id, no }: { id: string; no: number },
     { limit, unread }: MessagesMentions,
   ): Promise<{ mentions: MentionView[]; more: boolean }> {
-    const { directory, reader, views, budgets } = this.#o
+    const { directory, searcher, views, budgets } = this.#o
     const user = { id, groups: directory.groupIdsOf(id) }
     const readOf = (channel: { id: string; no: number }) => {
       const { unreadThreads = [] } = views.channelPreferences(id, channel.id)
@@ -45,7 +45,7 @@ export class MentionInbox {
       after: Math.max(firstReadable(channel, no) - 1, unread ? readOf(channel) : 0),
     }))
     budgets.demand('searching', id, 0)
-    const { entries, more, ms } = await reader.askFor(id, 'mentions', { user, channels, limit })
+    const { entries, more, ms } = await searcher.askFor(id, 'mentions', { user, channels, limit })
     budgets.spend('searching', id, ms)
     const all = await this.#withQueue(entries.map((text) => JSON.parse(text) as Entry))
     const mentions = all.flatMap((entry): MentionView[] => {

@@ -7,13 +7,14 @@ import { MentionInbox } from './mention-inbox.ts'
 import { MessagesService } from './messages.ts'
 import { Searches } from './searches.ts'
 
-interface MessageOptions extends Pick<ConversationsOptions, 'budgets' | 'audience' | 'spread' | 'roster'> {
+interface MessageOptions
+  extends Pick<ConversationsOptions, 'budgets' | 'slices' | 'audience' | 'spread' | 'roster'> {
   home: Home | null
 }
 
 /** Builds what every way of reading and writing messages goes through. */
 export function messageServices(core: Authority, { home, ...options }: MessageOptions) {
-  const { log, reader, directory, db, metrics, clock, proposer, disk } = core
+  const { log, reader, searcher, directory, db, metrics, clock, proposer, disk } = core
   const marks = new MarkCollector(log)
   const views = new ChannelViews(directory, db)
   const conversations = new Conversations({
@@ -30,7 +31,7 @@ export function messageServices(core: Authority, { home, ...options }: MessageOp
     isDisconnected: () => home?.state.isLive === false,
   })
   const { budgets } = options
-  const searches = new Searches(reader, budgets)
+  const searches = new Searches(searcher, budgets)
   const messages = new MessagesService({
     clock,
     directory,
@@ -40,7 +41,7 @@ export function messageServices(core: Authority, { home, ...options }: MessageOp
     db,
     home,
     searches,
-    inbox: new MentionInbox({ directory, reader, views, budgets, home }),
+    inbox: new MentionInbox({ directory, searcher, views, budgets, home }),
   })
   return { marks, views, conversations, messages }
 }

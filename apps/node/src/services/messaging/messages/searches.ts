@@ -1,14 +1,14 @@
 import type { SearchAnswer, SearchQuestion } from '../../../reader/protocol.ts'
-import type { Reader } from '../../../reader/reader.ts'
+import type { Searcher } from '../../../reader/searcher.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 
-/** Looks for words in messages. Each person has a budget of the time that it takes, because all messages are read by one thread. */
+/** Looks for words in messages. Each person has a budget of the time that it takes, because all searches share one thread. */
 export class Searches {
-  readonly #reader: Pick<Reader, 'askFor'>
+  readonly #searcher: Pick<Searcher, 'askFor'>
   readonly #budgets: Pick<Budgets, 'demand' | 'hold' | 'spend'>
 
-  constructor(reader: Pick<Reader, 'askFor'>, budgets: Pick<Budgets, 'demand' | 'hold' | 'spend'>) {
-    this.#reader = reader
+  constructor(searcher: Pick<Searcher, 'askFor'>, budgets: Pick<Budgets, 'demand' | 'hold' | 'spend'>) {
+    this.#searcher = searcher
     this.#budgets = budgets
   }
 
@@ -18,7 +18,7 @@ export class Searches {
     this.#budgets.demand('searching', personId, 0)
     const release = this.#budgets.hold('searches', personId)
     try {
-      const found = await this.#reader.askFor(personId, 'search', question)
+      const found = await this.#searcher.askFor(personId, 'search', question)
       this.#budgets.spend('searching', personId, found.ms)
       return found
     } finally {

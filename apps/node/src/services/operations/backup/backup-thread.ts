@@ -1,6 +1,6 @@
-/** Compresses and encrypts a backup in a thread of its own, with the lowest priority. */
+/** Compresses and encrypts a backup in a thread of its own, at low priority. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { lowerPriority } from '../../../platform/low-priority.ts'
+import { lowerPriority } from '../../../platform/background.ts'
 import { type WriteRequest, type WrittenBackup, writeBackup } from './write-backup.ts'
 
 export type FromBackupThread =
@@ -8,14 +8,12 @@ export type FromBackupThread =
   | { t: 'written'; written: WrittenBackup }
   | { t: 'failed'; message: string; code: string }
 
-/** Nothing waits for it. */
-const niceness = 15
 /** Bytes between two reports. */
 const reportBytes = 8 * 1024 * 1024
 
 if (parentPort !== null) {
   const tell = (message: FromBackupThread): void => parentPort?.postMessage(message)
-  lowerPriority(niceness)
+  lowerPriority()
   let reported = 0
   try {
     const written = await writeBackup(workerData as WriteRequest, (doneBytes) => {

@@ -18,7 +18,7 @@ import { diskEncryption } from '../../../platform/disk-encryption.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
 import { version } from '../../../platform/version.ts'
-import type { Reader } from '../../../reader/reader.ts'
+import type { Searcher } from '../../../reader/searcher.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { sharedAddressOf } from '../../../state/shared-address.ts'
 import { ownSiteName, sharedSiteNames } from '../../../state/site-names.ts'
@@ -44,7 +44,7 @@ export interface OverviewOptions {
   directory: Directory
   db: Authority['db']
   presence: Pick<Presence, 'connectedDevices'>
-  reader: Reader
+  searcher: Searcher
   metrics: Metrics
   alerts: Alerts
   clock: Clock
@@ -110,9 +110,9 @@ export class Overview {
   }
 
   async status(): Promise<StatusView> {
-    const { folder, directory, reader, log, clock, alerts, standing } = this.o
+    const { folder, directory, searcher, log, clock, alerts, standing } = this.o
     const { mode, home } = standing
-    const stats = await reader.ask('stats', null)
+    const stats = await searcher.ask('stats', null)
     const { disk, audit } = this.o.parts.status()
     const wal = await stat(join(folder.path, 'cluster.db-wal')).catch(() => null)
     return {

@@ -1,8 +1,8 @@
 /** Reads one export at low priority. Any message from the main thread cancels it. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { lowerPriority } from '../../../../platform/background.ts'
 import { isDiskFull } from '../../../../platform/disk.ts'
-import { lowerPriority } from '../../../../platform/low-priority.ts'
 import type { StageOptions, StageProgress } from '../staged-export.ts'
 import { readExport } from './read-export.ts'
 
@@ -11,14 +11,13 @@ export type FromImportThread =
   | ({ t: 'progress' } & StageProgress)
   | { t: 'refused'; code: ErrorCode; message: string }
 
-const niceness = 5
 const diskFull = 'The disk of the node is full. Free some space, then start the import again.'
 
 if (parentPort !== null) {
   const tell = (message: FromImportThread): void => parentPort?.postMessage(message)
   const cancel = new AbortController()
   parentPort.once('message', () => cancel.abort()).unref()
-  lowerPriority(niceness)
+  lowerPriority()
   try {
     await readExport({
       ...(workerData as ImportTask),
