@@ -2,7 +2,7 @@ import { deviceRequired, mustChangePassword, proofMs } from '@holdfast/api/contr
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { factorRequired } from '@holdfast/api/contract/factors'
-import { type SessionCutoffs, SessionEndedError } from '@holdfast/api/contract/session-expiry'
+import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
 import type { Home } from '../../../data/standing.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
 import { ReadBarrier } from '../../../log/read-barrier.ts'
@@ -24,6 +24,7 @@ import type { SecurityEvents } from '../../audit/security-events.ts'
 import { demandDevice, lacksDevice, lacksProof } from './device-policy.ts'
 import { type BrowserFailover, invalidFailover } from './failover/browser-failover.ts'
 import type { ProofsHere } from './proofs-here.ts'
+import { addressRefused, unknownSession, unknownToken } from './session-errors.ts'
 import type { SessionUse } from './session-use.ts'
 import type { UntrackedSessions } from './untracked-sessions.ts'
 
@@ -485,18 +486,4 @@ function isAllowedFrom(networks: readonly string[], remote: string): boolean {
   const [known, told = known] = addressesOf(remote)
   const allowed = new Networks(networks)
   return allowed.has(known) && allowed.has(told)
-}
-
-const addressRefused = (remote: string) =>
-  new HoldfastError('forbidden', `This token is not allowed from ${remote}.`)
-
-const unknownToken = () =>
-  new HoldfastError('session-ended', 'This token is invalid: it is revoked, expired or incomplete.')
-
-function unknownSession(restoredAt: number | null, cutoffs: SessionCutoffs): HoldfastError {
-  const restored =
-    restoredAt === null
-      ? ''
-      : ` A backup was restored on ${new Date(restoredAt).toISOString().slice(0, 10)}, which ended all earlier sessions.`
-  return new SessionEndedError(`This session has ended; sign in again.${restored}`, cutoffs)
 }
