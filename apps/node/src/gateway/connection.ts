@@ -131,9 +131,9 @@ export class Connection {
     return !this.lagging && !this.closed
   }
 
-  /** Adds to this turn's array; `flush` sends it. Returns whether it is the first one, so that a flush is due. */
-  push(text: string): boolean {
-    return this.pending.push(text) === 1
+  /** Adds to this turn's array; `flush` sends it. */
+  push(text: string): void {
+    this.pending.push(text)
   }
 
   flush(): void {
