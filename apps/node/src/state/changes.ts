@@ -10,8 +10,14 @@ export const keptBatches = 1_000_000
 /** Old notes are removed after so many batches. */
 const sweepEvery = 4096
 
-/** Checkpoints stay with the nodes that vote, and branches have numbers of their own. */
-const unnoted: ReadonlySet<RecordKind> = new Set(['checkpoint', 'branch'])
+/** Checkpoints stay with the nodes that vote, and branches have numbers of their own. Only live queries need the other kinds. */
+const unnoted: ReadonlySet<RecordKind> = new Set([
+  'checkpoint',
+  'branch',
+  'device_detail',
+  'credential',
+  'file_use',
+])
 
 /** Part of the transaction of a batch, after its last command. */
 export function noteChanges(applying: Applying): void {

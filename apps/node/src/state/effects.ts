@@ -65,6 +65,12 @@ export type RecordKind =
   | 'acknowledgement'
   /** Rows of messages that changed without an entry that says so; the id is `FIRST-LAST`, their keys. */
   | 'messages'
+  /** The connection history or offline alert of a device; the id is its user's. */
+  | 'device_detail'
+  /** The use of a second factor, recovery code or linked identity; the id is its user's. */
+  | 'credential'
+  /** A message has gained or lost files; the id is its key. */
+  | 'file_use'
 
 export interface MovedMark {
   channelNo: number

@@ -1,5 +1,6 @@
 /** The dependencies of the queries that every open chat holds. Thousands of clients subscribe, so topics name records, not kinds. */
 import { proofMs } from '@holdfast/api/contract/access'
+import { knownNames } from '../../state/ca-change.ts'
 import { sessionLife } from '../../state/session-life.ts'
 import type { Call, Declarations } from './declaration.ts'
 import type { Topic } from './topics.ts'
@@ -45,10 +46,35 @@ export const chatQueries = {
       return [sessionLife(directory, session).expiresAt, provenAt + proofMs, caller.factorDue?.until]
     },
   },
+  'setup.state': {
+    on: () => [
+      'setting:facility',
+      'setting:domain',
+      'setting:policy',
+      'setting:cluster.shared-address',
+      'setting:certificate:',
+      'setting:certificate.files',
+    ],
+  },
+  'ca.check': {
+    on: ({ caller, directory, now }) => [
+      'setting:ca',
+      'setting:domain',
+      ...(knownNames(directory, now).isOverlap ? [`session:${caller.sessionId}` as const] : []),
+    ],
+    at: ({ directory }) => [directory.settings.get('ca')?.endsAt],
+  },
+  'factors.mine': { on: ({ caller: { personId } }) => [`person:${personId}`, `credential:${personId}`] },
+  /** Only staff hold it. */
+  'alerts.list': {
+    on: () => ['alert', 'setting:alerts.mutes', 'device', 'person', 'files', 'messages'],
+    at: ({ result }) => result?.alerts.map(({ mutedUntil }) => mutedUntil) ?? [],
+  },
   'notices.list': { on: ({ caller }) => [`notice:${caller.personId}`] },
   'devices.mine': {
     on: ({ caller: { personId }, result = [] }) => [
       `devices:${personId}`,
+      `device_detail:${personId}`,
       ...result.flatMap(({ id }) => [`device:${id}`, `presence:${personId}`] as const),
     ],
   },

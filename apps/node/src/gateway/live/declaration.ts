@@ -22,6 +22,8 @@ export interface Declaration<Input = unknown, Result = unknown> {
   at?(call: Call<Input, Result>): readonly (number | null | undefined)[]
   /** The shortest wait between a change and the next run. */
   delayMs?: number
+  /** The interval at which an edge node's clients fetch it, if the core does not report a topic to edge nodes. */
+  edgeIntervalMs?: number
   /** An edge node answers it from its replica, even while its link is up. */
   isLocal?: true
 }

@@ -58,6 +58,11 @@ export class LiveQueries implements Part {
     this.#all.changed(new Set(topics))
   }
 
+  /** Whether a visible page depends on the topic. A service asks other nodes for changes only then. */
+  isWatched(topic: Topic): boolean {
+    return this.#all.isWatched(topic)
+  }
+
   #presenceChanged(people: readonly string[]): void {
     const { directory, presence } = this.#o
     const topics = new Set<Topic>(['presence', ...people.map((id) => `presence:${id}` as const)])

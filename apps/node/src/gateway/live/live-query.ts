@@ -15,18 +15,20 @@ import type { Gateway } from '../gateway.ts'
 import { chatQueries } from './chat-queries.ts'
 import { consoleQueries } from './console-queries.ts'
 import type { Call, Declaration } from './declaration.ts'
+import { panelQueries } from './panel-queries.ts'
 import { failoverPath, failureOf, type Outcome, type RunOptions, runQuery } from './run-query.ts'
 import type { Run, Subscriber } from './subscriptions.ts'
-import type { Topic } from './topics.ts'
+import { processTopics, type Topic } from './topics.ts'
 
 export const declarations: ReadonlyMap<string, Declaration> = new Map(
-  Object.entries({ ...chatQueries, ...consoleQueries }) as [string, Declaration][],
+  Object.entries({ ...chatQueries, ...panelQueries, ...consoleQueries }) as [string, Declaration][],
 )
 
 /** A query that failed for a temporary reason runs again after this time. */
 const retryMs = 5_000
 /** The core does not tell an edge node of these changes, or they are too frequent to fetch over its link. */
-const unreplicated = /^(audit|alert|checkpoint|entries|files|marks|notice|presence)\b/
+const unreplicated =
+  /^(audit|alert|backup|checkpoint|entries|file_use|files|ldap_sync|marks|notice|presence)\b/
 /** Instead, its clients fetch at this interval. */
 const unreplicatedMs = 30_000
 /** Runs after a change share 1 time slice, so they never outweigh a user's own work. */
@@ -122,9 +124,13 @@ export class LiveQuery implements Subscriber {
     if (declaration === undefined) return null
     const { topics, expiresInMs } = this.#dependencies(declaration, caller, result)
     const visible = topics.filter((topic) => this.#maySee(caller, topic))
-    if (!isEdge) return { topics: visible, expiresInMs, sentBytes }
-    const followed = visible.filter((topic) => !unreplicated.test(topic))
-    const intervalMs = followed.length < visible.length ? unreplicatedMs : Number.POSITIVE_INFINITY
+    const isUnreported = (topic: Topic) =>
+      isEdge ? unreplicated.test(topic) : processTopics.some((each) => each === topic)
+    const followed = visible.filter((topic) => !isUnreported(topic))
+    const intervalMs =
+      followed.length < visible.length
+        ? (declaration.edgeIntervalMs ?? unreplicatedMs)
+        : Number.POSITIVE_INFINITY
     return { topics: [...followed, 'link'], expiresInMs: Math.min(expiresInMs, intervalMs), sentBytes }
   }
 

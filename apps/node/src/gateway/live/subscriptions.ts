@@ -75,6 +75,11 @@ export class Subscriptions {
     return this.#byTopic.size === 0 && this.#running.size === 0
   }
 
+  /** Whether a change of the topic would cause a run. */
+  isWatched(topic: Topic): boolean {
+    return [...(this.#byTopic.get(topic) ?? [])].some(({ subscriber }) => !subscriber.isPaused())
+  }
+
   /** Runs the subscriber now, and after each change. */
   add(subscriber: Subscriber): Subscription {
     const subscription = new Subscription(subscriber)

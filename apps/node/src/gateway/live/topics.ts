@@ -14,8 +14,14 @@ type Kind =
   | 'memberships'
   /** By person ID: one of their devices has changed. */
   | 'devices'
+  /** By person ID: one of their sessions has begun or changed. Only the session's own topic reports its end. */
+  | 'sessions'
   /** By person ID. */
   | 'presence'
+
+/** State in the memory of the process that owns the data folder. Its service reports each change. */
+export const processTopics = ['alert', 'backup', 'ldap_sync'] as const
+type ProcessTopic = (typeof processTopics)[number]
 
 /** A change of any record of a kind, or of 1 record. A setting's prefix stands for all keys that begin with it. */
 export type Topic =
@@ -31,6 +37,7 @@ export type Topic =
   | 'silence'
   /** An edge node's link has gone down or come back. */
   | 'link'
+  | ProcessTopic
 
 const prefixes = Object.keys(settingsByPrefix) as (keyof typeof settingsByPrefix)[]
 
@@ -50,6 +57,7 @@ export function topicsOf(effects: readonly Effect[], directory: Directory): Set<
     // These IDs begin with the person's.
     add(kind, kind === 'set_aside' || kind === 'preference' ? id.split(' ')[0] : id)
     if (kind === 'device') add('devices', directory.devices.get(id)?.personId)
+    if (kind === 'session') add('sessions', directory.sessions.get(id)?.personId)
     if (kind === 'channel') {
       const everyone = () => [...(directory.channels.get(id)?.members.keys() ?? [])].map(personId)
       for (const member of members ?? everyone()) add('memberships', member)

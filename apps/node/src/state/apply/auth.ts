@@ -248,6 +248,7 @@ const recover: Handler<{
 }
 
 export function insertRecoveryCodes(applying: Applying, personId: string, hashes: readonly string[]): void {
+  applying.changed('credential', personId)
   for (const hash of hashes)
     applying.run(
       'INSERT INTO recovery_code (hash, personId, createdAt) VALUES (?, ?, ?)',

@@ -12,7 +12,9 @@ export const recordConnections: Handler<ConnectionsPayload> = (applying, { conne
   const { devices, people } = applying.directory
   for (const { deviceId, startedAt, endedAt, address, node, site, client } of connections) {
     // Its person may have been erased since the observation.
-    if (!devices.has(deviceId)) continue
+    const device = devices.get(deviceId)
+    if (device === undefined) continue
+    applying.changed('device_detail', device.personId)
     applying.run(
       `INSERT INTO device_connection (deviceId, startedAt, endedAt, address, node, site, client)
        VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET endedAt = excluded.endedAt`,

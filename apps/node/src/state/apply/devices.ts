@@ -192,6 +192,7 @@ const setOfflineAlert: Handler<{ id: string; minutes: number | null; previous?: 
     )
   if (minutes === null) applying.run('DELETE FROM offline_alert WHERE deviceId = ?', id)
   else applying.run('INSERT OR REPLACE INTO offline_alert (deviceId, minutes) VALUES (?, ?)', id, minutes)
+  applying.changed('device_detail', device.personId)
   applying.audit(actor, {
     action: 'device.offline-alert-set',
     target: id,

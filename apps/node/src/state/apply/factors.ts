@@ -109,6 +109,7 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
     applying.at,
     p.id,
   )
+  applying.changed('credential', factor.personId)
   dropResetRequest(applying, personOf(applying, actor.id))
   applying.audit(actor, {
     action: 'factor.used',
@@ -232,6 +233,7 @@ const useRecoveryCode: Handler<{ codeHash: string }> = (applying, { codeHash }, 
     actor.id,
   )
   if (used.changes === 0) refuse('wrong-credentials', 'This recovery code is wrong or was already used.')
+  applying.changed('credential', actor.id)
   applying.audit(actor, {
     action: 'factor.recovery-code-used',
     target: actor.id,

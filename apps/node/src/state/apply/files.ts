@@ -93,6 +93,7 @@ export function useFiles(
   const key = messageKey(channel.no, channel.head + 1)
   for (const id of views.flatMap(withPreview))
     applying.run('INSERT OR IGNORE INTO file_use (key, fileId) VALUES (?, ?)', key, id)
+  applying.changed('file_use', String(key))
   return JSON.stringify(views)
 }
 
@@ -106,6 +107,7 @@ export function releaseFiles(applying: Applying, from: number, to: number): void
     from,
     to,
   )
+  if (released.length > 0) applying.changed('file_use', String(from))
   forgetUnused(
     applying,
     released.map(({ fileId }) => fileId),

@@ -128,6 +128,7 @@ const signedIn: Handler<{ personId: string; provider: IdentityProvider; cachedHa
 ) => {
   const sql = 'UPDATE identity SET signedInAt = ?, cachedHash = ? WHERE personId = ? AND provider = ?'
   applying.run(sql, applying.at, p.cachedHash, p.personId, p.provider)
+  applying.changed('credential', p.personId)
 }
 
 /** The directory has rejected the cached password. A new `updatedAt` drops the copies at edge nodes. */

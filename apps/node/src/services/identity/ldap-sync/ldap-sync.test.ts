@@ -45,7 +45,13 @@ async function facility(users: LdapUser[], settings: Partial<LdapConfig> = {}) {
   const startNode = (isLeader: boolean) => {
     const node = { isLeader, alerts: new Alerts(clock) }
     const standing = { leads: () => node.isLeader }
-    const sync = new LdapSync({ ...core, alerts: node.alerts, source: { snapshot }, standing })
+    const sync = new LdapSync({
+      ...core,
+      alerts: node.alerts,
+      source: { snapshot },
+      standing,
+      liveQueries: { changed: () => {} },
+    })
     return Object.assign(node, { sync, alertCodes: () => node.alerts.list().map(({ code }) => code) })
   }
   const config = ldapConfig.parse({

@@ -36,6 +36,7 @@ import { isDue, nextSyncAt, type Schedule, updateAlerts } from './sync-schedule.
 export interface LdapSyncOptions extends ProvisionOptions, Pick<Authority, 'alerts' | 'clock' | 'logger'> {
   source: Pick<LdapSource, 'snapshot'>
   standing: Pick<Standing, 'leads'>
+  liveQueries: { changed(topic: 'ldap_sync'): void }
 }
 
 const maxFailureLength = 2000
@@ -104,9 +105,11 @@ export class LdapSync implements LdapSyncApi {
     while (this.#running !== null) await this.#running
     const result = this.#sync(actor, confirm).finally(() => {
       this.#running = null
+      this.#o.liveQueries.changed('ldap_sync')
       this.#updateAlerts()
     })
     this.#running = result.catch(() => {})
+    this.#o.liveQueries.changed('ldap_sync')
     const report = await result
     this.#unrecordedError = null
     return report

@@ -12,7 +12,7 @@ import { callerActor, systemActor } from '../../../state/commands.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { withSummary } from './alert-relations.ts'
 import { pendingApprovals } from './approvals.ts'
-import { AlertCollector, absenceCodes, type OpenAlert } from './collector.ts'
+import { AlertCollector, absenceCodes, type Collected, type OpenAlert } from './collector.ts'
 import { Delivery, type DeliveryOptions } from './delivery.ts'
 import type { EdgeAlertChanges } from './edge-alerts.ts'
 import { AlertHistory } from './history.ts'
@@ -31,6 +31,7 @@ export interface AlertsOptions extends DeliveryOptions, Pick<Authority, 'db'> {
   edges: Pick<EdgesApi, 'list'>
   edgeAlerts: Pick<EdgeAlertChanges, 'flush'>
   isReachable: (nodeId: string) => boolean
+  liveQueries: { changed(topic: 'alert'): void; isWatched(topic: 'alert'): boolean }
 }
 
 /** The facility's alert inbox, and the job that drives its notification rules. */
@@ -45,6 +46,8 @@ export class AlertsService implements Part {
   readonly #notifiers = new Map<string, { target: string; notifier: RuleNotifier }>()
   #configVersion = 0
   #absenceAlerts = 0
+  /** The last collected alerts, as JSON. */
+  #observed = ''
   readonly jobs = [new Job({ name: 'alert-rules', everyMs: stepMs, run: () => this.#step() })]
 
   constructor(options: AlertsOptions) {
@@ -98,13 +101,21 @@ export class AlertsService implements Part {
 
   async #list(caller: Caller): Promise<AlertList> {
     await this.#collector.refresh()
-    const collected = this.#collector.current()
-    this.#history.observe(collected)
+    const collected = this.#collect()
     return {
       alerts: collected.alerts.map((alert) => ({ ...alert, mutedUntil: this.#mutedUntil(alert) })),
       unknownNodes: collected.unknownNodes,
       approvals: pendingApprovals(this.#o, caller),
     }
+  }
+
+  #collect(): Collected {
+    const collected = this.#collector.current()
+    this.#history.observe(collected)
+    const observed = JSON.stringify(collected)
+    if (observed !== this.#observed) this.#o.liveQueries.changed('alert')
+    this.#observed = observed
+    return collected
   }
 
   #mutedUntil(alert: OpenAlert): number | null {
@@ -115,13 +126,13 @@ export class AlertsService implements Part {
   }
 
   #step(): void {
-    const { directory, standing } = this.#o
+    const { directory, standing, liveQueries } = this.#o
     const { rules } = directory.settings.get('alerts.config')
     const duty: Duty = standing.leads() ? 'all' : standing.readOnly() === null ? 'none' : 'own'
     for (const id of this.#o.edgeAlerts.flush()) this.#collector.invalidate(id)
-    if (duty === 'all') void this.#collector.refresh({ onlyAnnounced: rules.length === 0 })
-    const collected = this.#collector.current()
-    this.#history.observe(collected)
+    if (liveQueries.isWatched('alert')) void this.#collector.refresh()
+    else if (duty === 'all') void this.#collector.refresh({ onlyAnnounced: rules.length === 0 })
+    const collected = this.#collect()
     this.#absenceAlerts = collected.alerts.filter(({ code }) => absenceCodes.has(code)).length
     this.#followConfig(rules)
     this.#delivery.mailer.step(rules, duty)

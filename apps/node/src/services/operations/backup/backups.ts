@@ -71,6 +71,7 @@ export interface BackupsOptions {
   leads: () => boolean
   alerts: Alerts
   incidents: Pick<Incidents, 'report' | 'clear'>
+  liveQueries: { changed(topic: 'backup'): void }
   clock: Clock
   logger: Logger
 }
@@ -116,7 +117,10 @@ export class Backups implements BackupsApi {
       values,
       newest: () => this.backupToCopy(),
       keep: () => this.settings().keep,
-      onChange: () => this.updateAlerts(),
+      onChange: () => {
+        this.updateAlerts()
+        options.liveQueries.changed('backup')
+      },
       clock,
       logger,
     })
@@ -242,9 +246,11 @@ export class Backups implements BackupsApi {
       totalBytes: 0,
     }
     this.running = running
+    this.o.liveQueries.changed('backup')
     this.work = this.make(recipient, { actor, scheduled }).finally(() => {
       this.running = null
       this.work = null
+      this.o.liveQueries.changed('backup')
       if (this.failure !== null) this.job.wake()
     })
     return running

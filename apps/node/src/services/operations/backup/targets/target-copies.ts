@@ -134,6 +134,7 @@ export class TargetCopies implements BackupTargetApi {
       const { target, version, file, key } = due
       const abort = new AbortController()
       this.#running = { file, version, abort }
+      onChange()
       try {
         const warnings = await this.#copy(target, file, AbortSignal.any([stopping, abort.signal]))
         values.note(warningsKey, { version, warnings })
