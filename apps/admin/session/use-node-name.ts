@@ -1,7 +1,9 @@
 'use client'
 
 import { useQuery } from '@tanstack/react-query'
+import { liveQueries, trpc } from '../lib/api.ts'
 import { otherNodes } from '../lib/connection/other-nodes.ts'
+import { polling } from '../lib/connection/polling.ts'
 import { useFailoverNode } from '../lib/failover/use-node-url.ts'
 import { paths } from '../lib/paths.ts'
 
@@ -19,8 +21,9 @@ export function useNodeName(): string | undefined {
     },
     enabled: substitute === null,
     staleTime: Number.POSITIVE_INFINITY,
-    // A shared address or a load balancer can lead to another node at any time.
-    refetchInterval: () => otherNodes().length > 0 && refreshMs,
+    // A shared address or a load balancer can lead to another node at any time. The session then lists different other nodes.
+    meta: { refetchOn: trpc.auth.me.queryKey() },
+    ...polling(() => !liveQueries.isLive && otherNodes().length > 0 && refreshMs),
   })
   if (substitute === null) return data
   return otherNodes().find(({ url }) => url === substitute)?.name ?? new URL(substitute).hostname

@@ -337,6 +337,13 @@ describe('how files look', () => {
     expect(files.filter((file) => twice.test(file.text)).map((file) => file.path)).toEqual([])
   })
 
+  it('only `polling` repeats a query, because the node keeps the others current', () => {
+    const polls = files.filter(
+      ({ path, text }) => path.startsWith('apps/admin/') && text.includes('refetchInterval'),
+    )
+    expect(polls.map((file) => file.path)).toEqual(['apps/admin/lib/connection/polling.ts'])
+  })
+
   it('no comment switches the type checker off', () => {
     const mark = new RegExp(`@ts-(${['ignore', 'nocheck'].join('|')})`)
     expect(files.filter((file) => mark.test(file.text)).map((file) => file.path)).toEqual([])

@@ -3,6 +3,7 @@
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import { chunkErrorText } from '../../lib/chunk-error.ts'
+import { polling } from '../../lib/connection/polling.ts'
 import { responds } from '../../lib/connection/reachability.ts'
 import { OtherNodesLinks } from './other-nodes-links.tsx'
 
@@ -13,7 +14,7 @@ export function ChunkAdvice() {
   const { data: isUp } = useQuery({
     queryKey: ['origin-responds'],
     queryFn: () => responds(fetch),
-    refetchInterval: refreshMs,
+    ...polling(refreshMs),
     gcTime: 0,
   })
   if (isUp === undefined) return chunkErrorText.text

@@ -32,7 +32,10 @@ export interface FormState {
 interface SchemaFormOptions<Values extends FieldValues, Checked> {
   /** Of the contract, so that the node checks by the same bounds and says the same. */
   schema: ZodType<Checked, Values>
-  /** What the fields show at first. Newer values replace them as long as nothing is typed. */
+  /**
+   * What the fields show at first. Newer values replace them as long as nothing is typed.
+   * A record's version belongs here: the query changes while the form is open, and `send` would see the newest one.
+   */
   values: Values
   /** Sends what the schema made of the values. A form that stays open returns what it shows from then on. */
   send: (checked: Checked) => Promise<Values | undefined>

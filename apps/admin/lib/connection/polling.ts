@@ -1,12 +1,17 @@
 import { liveQueries } from '../api.ts'
 
+type Interval = number | false
+
 /**
  * Query options for a measurement, such as a chart, a log or a node's health: nothing reports its changes, so a visible page asks again.
  * The node keeps all other queries current (apps/node/src/gateway/live).
- * @param intervalMs false pauses it
+ * @param intervalMs false pauses it. A function gets the last result.
  */
-export const polling = <Interval>(intervalMs: Interval) =>
-  ({ refetchInterval: intervalMs, refetchOnWindowFocus: true }) as const
+export const polling = <Data = unknown>(intervalMs: Interval | ((data: Data | undefined) => Interval)) => ({
+  refetchInterval: ({ state }: { state: { data: NoInfer<Data> | undefined } }) =>
+    typeof intervalMs === 'function' ? intervalMs(state.data) : intervalMs,
+  refetchOnWindowFocus: intervalMs !== false,
+})
 
 /** For the queries that decide whether the page may connect at all. */
 export const pollingUntilConnected = (intervalMs: number) => ({

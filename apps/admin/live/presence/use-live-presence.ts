@@ -8,8 +8,6 @@ import { useCallback, useMemo, useState } from 'react'
 import { trpc } from '../../lib/api.ts'
 import { mergePresence } from './summary.ts'
 
-const askAgainMs = 5_000
-
 /** Everybody's presence, kept current by the node: first all, then what changed. Null until the first batch. */
 export function useLivePresence() {
   const [people, setPeople] = useState<ReadonlyMap<string, PresenceState> | null>(null)
@@ -23,7 +21,7 @@ export function useLivePresence() {
   const isLive = status === 'pending'
   // At a site whose line is cut nothing is told by itself, and the node still says who is there.
   const asked = useQuery({
-    ...trpc.presence.list.queryOptions(undefined, { refetchInterval: askAgainMs }),
+    ...trpc.presence.list.queryOptions(),
     enabled: !isLive && error !== null,
   })
   const told = useMemo(() => asked.data && mergePresence(new Map(), asked.data), [asked.data])

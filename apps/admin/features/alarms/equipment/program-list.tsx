@@ -13,6 +13,7 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import type { Column } from '../../../components/tables/data-table.tsx'
 import { SearchedTable } from '../../../components/tables/searched-table.tsx'
 import { api, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { useRouter } from '../../../lib/failover/use-router.ts'
 import { formatExactDuration } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
@@ -32,6 +33,7 @@ import { AddressesDialog } from './addresses-dialog.tsx'
 import { ConnectFlow } from './connect/connect-flow.tsx'
 import { isSource } from './source/source.ts'
 
+/** A heartbeat's last beat is a measurement. */
 const heartbeatRefreshMs = 5000
 
 const columns: Column<ProgramView>[] = [
@@ -135,8 +137,7 @@ export function ProgramList() {
   const router = useRouter()
   const programs = useQuery({
     ...trpc.tokens.list.queryOptions(),
-    refetchInterval: ({ state }) =>
-      state.data?.some(({ heartbeat }) => heartbeat) ? heartbeatRefreshMs : false,
+    ...polling<ProgramView[]>((data = []) => data.some(({ heartbeat }) => heartbeat) && heartbeatRefreshMs),
   })
   const [isAdding, setIsAdding] = useState(false)
   const [isAddingWebhook, setIsAddingWebhook] = useState(false)

@@ -3,6 +3,7 @@
 import type { InputsView } from '@holdfast/api/contract/node-config'
 import { useQueries } from '@tanstack/react-query'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { type NodeRow, useNodes } from '../../cluster/node/use-nodes.ts'
 
 /** A site's link may be slow or metered, so it is polled often only during a test. */
@@ -29,7 +30,7 @@ export function useInputs(site?: string): Inputs {
     queries: asked.map((node) =>
       trpc.nodeConfig.inputs.queryOptions(
         { node: node.name },
-        { refetchInterval: isCore(node) || site ? refreshMs.usual : refreshMs.idleSite },
+        polling(isCore(node) || site ? refreshMs.usual : refreshMs.idleSite),
       ),
     ),
   })

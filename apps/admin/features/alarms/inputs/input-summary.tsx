@@ -7,6 +7,7 @@ import { useQuery } from '@tanstack/react-query'
 import { Facts } from '../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { Endpoints } from './input-card.tsx'
@@ -17,7 +18,7 @@ const refreshMs = 3000
 /** Whether this node can receive a device's alarms. The link opens a new tab, so that the surrounding dialog keeps its content. */
 export function InputSummary() {
   const mayChange = useAllowed()('nodeConfig.set')
-  const query = useQuery(trpc.nodeConfig.inputs.queryOptions({}, { refetchInterval: refreshMs }))
+  const query = useQuery(trpc.nodeConfig.inputs.queryOptions({}, polling(refreshMs)))
   const view = query.data
   if (view === undefined) return <FailureAlert error={query.error} />
   const { node } = view

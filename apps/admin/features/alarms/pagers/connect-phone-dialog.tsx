@@ -12,14 +12,12 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
-import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { api, trpc } from '../../../lib/api.ts'
 import { recordBrowserLanguage } from '../../../session/use-account-language.ts'
 import { PagerCoverage } from './pager-coverage.tsx'
 import { PagerStatus } from './pager-status.tsx'
 import css from './pagers.module.css'
 import { SetupSteps } from './setup-steps.tsx'
-
-const refreshMs = 2_000
 
 /** Registers a pager, then shows its credentials once, with the setup steps. */
 export default function ConnectPhoneDialog({ onClose }: { onClose: () => void }) {
@@ -35,7 +33,6 @@ function NameDialog({ onAdded, onClose }: { onAdded: (pager: AddedPager) => void
     send: async (input) => {
       onAdded(await api.pagers.add.mutate(input))
       recordBrowserLanguage()
-      void queryClient.invalidateQueries(trpc.pagers.mine.pathFilter())
     },
   })
   return (
@@ -58,7 +55,7 @@ function NameDialog({ onAdded, onClose }: { onAdded: (pager: AddedPager) => void
 
 function SetupDialog({ added, onClose }: { added: AddedPager; onClose: () => void }) {
   const id = useId()
-  const mine = useQuery(trpc.pagers.mine.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const mine = useQuery(trpc.pagers.mine.queryOptions())
   const pager = mine.data?.find((each) => each.id === added.id) ?? { ...added, isConnected: false }
   const test = useMutation({ mutationFn: () => api.pagers.test.mutate({ id: added.id }) })
   return (

@@ -20,12 +20,10 @@ import css from './pagers.module.css'
 
 const ConnectPhoneDialog = lazy(() => import('./connect-phone-dialog.tsx'))
 
-const refreshMs = 10_000
-
 /** The user's own pagers, with their state. */
 export function PagersCard() {
   const toasts = useToasts()
-  const mine = useQuery(trpc.pagers.mine.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const mine = useQuery(trpc.pagers.mine.queryOptions())
   const [isConnecting, setConnecting] = useState(false)
   const [removing, setRemoving] = useState<PagerView | null>(null)
   const pagers = mine.data ?? []

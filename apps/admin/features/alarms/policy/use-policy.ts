@@ -25,7 +25,6 @@ export async function savePolicy(
   try {
     await api.alarmPolicy.set.mutate({ channel, version, ...lists })
   } finally {
-    if ('ringFirst' in change) void queryClient.invalidateQueries(trpc.duty.pathFilter())
     await queryClient.invalidateQueries(trpc.alarmPolicy.pathFilter())
   }
 }

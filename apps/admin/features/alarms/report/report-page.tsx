@@ -13,6 +13,7 @@ import { TextButton } from '../../../components/chat/text-button.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useSettled } from '../../../components/hooks/use-settled.ts'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { downloadText } from '../../../lib/download.ts'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
@@ -40,7 +41,7 @@ export function ReportPage() {
   const query = useQuery({
     ...trpc.alarms.report.queryOptions(asked),
     placeholderData: keepPreviousData,
-    refetchInterval: ({ state }) => (state.data?.partial ? partialRefreshMs : false),
+    ...polling<{ partial: boolean }>((data) => data?.partial === true && partialRefreshMs),
     gcTime: 0,
   })
   const report = query.isError ? undefined : query.data

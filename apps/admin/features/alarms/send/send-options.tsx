@@ -16,7 +16,6 @@ import { toneOf, urgencyTexts } from './alarm-control.tsx'
 
 const deadlinesMs = [1, 2, 5, 10, 15, 30, 60, 240, 480, 1440].map((minutes) => minutes * 60_000)
 const shownNames = 3
-const pollMs = 10_000
 
 interface SendOptionsProps {
   channel: string
@@ -80,7 +79,6 @@ export function SendOptions({ channel, urgency, onChange, onClear }: SendOptions
 function Unreachable({ channel }: { channel: string }) {
   const { data, isError } = useQuery({
     ...trpc.alarms.unreachable.queryOptions({ channel }),
-    refetchInterval: pollMs,
     gcTime: 0,
   })
   if (isError) return t`Could not check who can be rung.`

@@ -28,7 +28,7 @@ import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { usePaging } from '../../../components/tables/table-pagination.tsx'
-import { queryClient, trpc } from '../../../lib/api.ts'
+import { trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
 import { useAllowed } from '../../../session/use-session.ts'
@@ -106,11 +106,7 @@ export function AuditPage() {
       { enabled: Number.isSafeInteger(selectedSeq), staleTime: Number.POSITIVE_INFINITY },
     ),
   )
-  const verify = useMutation(
-    trpc.audit.verify.mutationOptions({
-      onSettled: () => queryClient.invalidateQueries(trpc.audit.search.pathFilter()),
-    }),
-  )
+  const verify = useMutation(trpc.audit.verify.mutationOptions())
   const change = (part: Partial<AuditFilters>) => {
     setFilters((now) => ({ ...now, ...part }))
     paging.reset()

@@ -33,11 +33,10 @@ import { downloadText } from '../../../lib/download.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 
-const refreshMs = 30_000
 /** Characters of the root that are shown; the whole gets copied. */
 const rootShown = 16
 
-const useCheckpoint = () => useQuery(trpc.audit.checkpoint.queryOptions({}, { refetchInterval: refreshMs }))
+const useCheckpoint = () => useQuery(trpc.audit.checkpoint.queryOptions({}))
 
 /** Shown outside the collapsed section, so that a dispute cannot be missed. */
 export function CheckpointDisputes() {

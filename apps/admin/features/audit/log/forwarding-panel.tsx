@@ -20,20 +20,10 @@ import { translateText } from '../../../lib/text/translate-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { ForwardingDialog } from './forwarding-dialog.tsx'
 
-const pollMs = { open: 2000, closed: 30_000 } as const
-
 /** A failure is shown even while the section is collapsed. */
 export function ForwardingSection() {
   const [isOpen, setIsOpen] = useState(false)
-  const {
-    data: status,
-    error,
-    refetch,
-  } = useQuery(
-    trpc.auditForwarding.status.queryOptions(undefined, {
-      refetchInterval: isOpen ? pollMs.open : pollMs.closed,
-    }),
-  )
+  const { data: status, error, refetch } = useQuery(trpc.auditForwarding.status.queryOptions())
   return (
     <>
       {status?.failure && (
@@ -66,7 +56,6 @@ function ForwardingPanel({ status }: { status: AuditForwardingStatus }) {
   const close = () => setDialog(null)
   const saved = (changed: AuditForwardingStatus) => {
     queryClient.setQueryData(trpc.auditForwarding.status.queryKey(), changed)
-    void queryClient.invalidateQueries(trpc.audit.search.pathFilter())
     if (changed.server === null) test.reset()
     else test.mutate(changed.server)
   }

@@ -9,15 +9,11 @@ import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 
-const refreshMs = 10_000
-
 /** On a node that takes no changes because another copy of it goes on: the two ways out. */
 export function CopyDecision() {
   const mayDecide = useAllowed()('copies.keep')
   const [decision, setDecision] = useState<'keep' | 'renew' | null>(null)
-  const copy = useQuery(
-    trpc.copies.get.queryOptions(undefined, { enabled: mayDecide, refetchInterval: refreshMs }),
-  )
+  const copy = useQuery(trpc.copies.get.queryOptions(undefined, { enabled: mayDecide }))
   if (!mayDecide || copy.data?.held !== true) return null
   const { address } = copy.data
   const onClose = () => {

@@ -1,14 +1,16 @@
 'use client'
 
+import type { ClusterView } from '@holdfast/api/contract/cluster'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useQuery } from '@tanstack/react-query'
 import { usePathname } from 'next/navigation'
-import { lazy, useSyncExternalStore } from 'react'
+import { lazy, useEffect, useSyncExternalStore } from 'react'
 import { OnDemand } from '../../../components/failures/on-demand.tsx'
 import { OtherNodesLinks } from '../../../components/failures/other-nodes-links.tsx'
 import { Notice, NoticeLink } from '../../../components/notice/notice.tsx'
-import { trpc } from '../../../lib/api.ts'
+import { liveQueries, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { reachability, subscribeReachability } from '../../../lib/connection/reachability.ts'
 import { readOnlyReason, subscribeReadOnly } from '../../../lib/connection/read-only.ts'
 import { paths } from '../../../lib/paths.ts'
@@ -17,10 +19,8 @@ import { useAllowed } from '../../../session/use-session.ts'
 
 const CopyDecision = lazy(async () => ({ default: (await import('./copy-decision.tsx')).CopyDecision }))
 
-/** How soon a page without news of its own says that the quorum is lost, or is back. */
-const clusterMs = 5_000
-/** A single node cannot lose a quorum; what else keeps it from changes waits for a person. */
-const singleMs = 15_000
+/** The node announces that it is read-only, so the banner polls only from then on, or without a connection. */
+const refreshMs = 5_000
 
 /** Says on every page that the cluster accepts nothing new, why, and that what there is can be read. */
 export function QuorumBanner() {
@@ -30,9 +30,11 @@ export function QuorumBanner() {
   const status = useQuery(
     trpc.cluster.status.queryOptions(undefined, {
       enabled: mayAsk,
-      refetchInterval: (query) => (query.state.data?.mode === 'cluster' ? clusterMs : singleMs),
+      ...polling<ClusterView>((data) => (data?.writable === false || !liveQueries.isLive) && refreshMs),
     }),
   )
+  const { refetch } = status
+  useEffect(() => (mayAsk ? subscribeReadOnly(() => void refetch()) : undefined), [mayAsk, refetch])
   const { reachable } = useSyncExternalStore(subscribeReachability, reachability, reachability)
   const heard = useSyncExternalStore(subscribeReadOnly, readOnlyReason, () => null)
   // Where the node can be asked its answer decides; a notice may be older. At a site that is cut off it cannot.

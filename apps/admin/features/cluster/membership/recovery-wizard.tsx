@@ -27,6 +27,7 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { api, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { formatNumber } from '../../../lib/format.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
@@ -49,7 +50,7 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
   const [step, setStep] = useState(0)
   const [typed, setTyped] = useState('')
   const place = useQuery(trpc.setup.state.queryOptions())
-  const plan = useQuery(trpc.cluster.recoveryPlan.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const plan = useQuery(trpc.cluster.recoveryPlan.queryOptions(undefined, polling(refreshMs)))
   const recover = useMutation({
     mutationFn: (plan: { confirm: string; index: number }) => restarting(api.cluster.recover.mutate(plan)),
     onSuccess: onRestart,

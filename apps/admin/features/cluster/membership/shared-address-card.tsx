@@ -22,6 +22,7 @@ import { useNow } from '../../../components/hooks/use-now.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 
@@ -37,9 +38,7 @@ const refresh = () =>
 /** @param isSingle a single node has the card only after a restore, to remove the address */
 export function SharedAddressCard({ isSingle = false }: { isSingle?: boolean }) {
   const may = useAllowed()
-  const query = useQuery(
-    trpc.sharedAddress.get.queryOptions(undefined, { refetchInterval: !isSingle && refreshMs }),
-  )
+  const query = useQuery(trpc.sharedAddress.get.queryOptions(undefined, polling(!isSingle && refreshMs)))
   const [dialog, setDialog] = useState<'set' | 'test' | 'clear' | null>(null)
   const [test, setTest] = useState<{ id: string; from: string; at: number } | null>(null)
   const now = useNow()

@@ -7,11 +7,12 @@ import { useCallback, useState } from 'react'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { noteFailure, trpc } from '../../../lib/api.ts'
 import { nodeNow } from '../../../lib/clock.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 
 /** A node that lives tells once a second how the cluster is; after this the page says that it is stale. */
 const staleMs = 5_000
 /** Without the subscription, as at an edge node, the page polls. */
-const polling = { everyMs: 5_000, staleMs: 15_000 }
+const fallback = { everyMs: 5_000, staleMs: 15_000 }
 
 interface ClusterState {
   view: ClusterView | undefined
@@ -27,9 +28,7 @@ export function useCluster(): ClusterState {
   const now = useNow()
   const [live, setLive] = useState<{ view: ClusterView; at: number } | null>(null)
   const isLive = live !== null && now - live.at <= staleMs
-  const query = useQuery(
-    trpc.cluster.status.queryOptions(undefined, { refetchInterval: !isLive && polling.everyMs }),
-  )
+  const query = useQuery(trpc.cluster.status.queryOptions(undefined, polling(!isLive && fallback.everyMs)))
   const take = useCallback((view: ClusterView) => setLive({ view, at: nodeNow() }), [])
   useSubscription(trpc.cluster.live.subscriptionOptions(undefined, { onData: take, onError: noteFailure }))
 
@@ -45,6 +44,6 @@ export function useCluster(): ClusterState {
     isStale:
       lastAt !== null &&
       !isLive &&
-      (query.isError || now - lastAt > (isAskedNewer ? polling.staleMs : staleMs)),
+      (query.isError || now - lastAt > (isAskedNewer ? fallback.staleMs : staleMs)),
   }
 }

@@ -4,6 +4,7 @@ import type { ClusterView } from '@holdfast/api/contract/cluster'
 import type { EdgeView } from '@holdfast/api/contract/edges'
 import { useQuery } from '@tanstack/react-query'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { edgeRow, memberRow, type NodeRow } from './node-rows.ts'
 
 const refreshMs = 5_000
@@ -17,8 +18,8 @@ const nodeRows = (cluster: ClusterView, edges: EdgeView[]): NodeRow[] => [
 
 /** Every node that has joined the facility: the core nodes first. `rows` is undefined until both lists have loaded. */
 export function useNodes(): { rows: NodeRow[] | undefined; error: unknown; retry: () => void } {
-  const cluster = useQuery(trpc.cluster.status.queryOptions(undefined, { refetchInterval: refreshMs }))
-  const edges = useQuery(trpc.edges.list.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const cluster = useQuery(trpc.cluster.status.queryOptions(undefined, polling(refreshMs)))
+  const edges = useQuery(trpc.edges.list.queryOptions(undefined, polling(refreshMs)))
   return {
     rows: cluster.data && edges.data && nodeRows(cluster.data, edges.data),
     error: cluster.error ?? edges.error,

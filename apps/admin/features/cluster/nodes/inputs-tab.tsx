@@ -7,6 +7,7 @@ import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { Link } from '../../../components/link.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { RefusedSenders } from '../../alarms/equipment/senders/refused-senders.tsx'
@@ -19,7 +20,7 @@ const refreshMs = 3000
 /** The ports on which a node receives alarms from devices. */
 export function InputsTab({ node }: { node: string }) {
   const may = useAllowed()
-  const query = useQuery(trpc.nodeConfig.inputs.queryOptions({ node }, { refetchInterval: refreshMs }))
+  const query = useQuery(trpc.nodeConfig.inputs.queryOptions({ node }, polling(refreshMs)))
   const failure = <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
   const view = query.data
   if (view === undefined)

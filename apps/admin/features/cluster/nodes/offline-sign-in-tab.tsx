@@ -11,8 +11,6 @@ import { trpc } from '../../../lib/api.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { roleTitles } from '../../../lib/text/role-titles.ts'
 
-const refreshMs = 15_000
-
 const remedies: Record<OfflineObstacle, string> = {
   'turned-off': t`Offline sign-in is turned off.`,
   'no-password': t`No cached password: sign in at this site with a password.`,
@@ -48,9 +46,7 @@ const columns: Column<OfflineUser>[] = [
 
 /** Who could sign in at an edge node if its link failed now. */
 export function OfflineSignInTab({ node }: { node: string }) {
-  const sites = useQuery(
-    trpc.offlineSignIn.sites.queryOptions({ edge: node }, { refetchInterval: refreshMs }),
-  )
+  const sites = useQuery(trpc.offlineSignIn.sites.queryOptions({ edge: node }))
   const site = sites.data?.[0]
   if (site?.leaseHours === null)
     return (

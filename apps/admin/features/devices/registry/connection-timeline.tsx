@@ -9,7 +9,6 @@ import { trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatDuration } from '../../../lib/format.ts'
 import css from './devices.module.css'
 
-const refetchMs = 5_000
 /** A shorter gap is a reconnection, not an outage. */
 const minGapMs = 1_000
 
@@ -44,9 +43,7 @@ function Connected({ connection, now }: { connection: DeviceConnection; now: num
 
 /** A device's recent connections and the gaps between them, newest first. */
 export function ConnectionTimeline({ id, now }: { id: string; now: number }) {
-  const { data, error, refetch } = useQuery(
-    trpc.devices.connections.queryOptions({ id }, { refetchInterval: refetchMs }),
-  )
+  const { data, error, refetch } = useQuery(trpc.devices.connections.queryOptions({ id }))
   if (data === undefined) return <FailureAlert error={error} onRetry={() => void refetch()} />
   if (data.length === 0) return <p className="hf-subtle">{t`No connections were recorded.`}</p>
   return (

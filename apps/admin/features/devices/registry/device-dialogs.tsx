@@ -26,13 +26,11 @@ import { ApprovalCode } from './approval-code.tsx'
 import { parseTags } from './parse-tags.ts'
 import { platformOf } from './platform-of.ts'
 
-/** Everything that shows devices is asked for again: lists, details, counts. */
+/** Resolves when the pages that show devices have the user's own change. */
 export const refreshDevices = () =>
   Promise.all([
     queryClient.invalidateQueries(trpc.devices.pathFilter()),
     queryClient.invalidateQueries(trpc.people.get.pathFilter()),
-    queryClient.invalidateQueries(trpc.overview.status.pathFilter()),
-    queryClient.invalidateQueries(trpc.audit.search.pathFilter()),
   ])
 
 /** Display names are not unique, so a decision also shows the login name. */
@@ -173,15 +171,23 @@ export function EditDeviceDialog({ device, onClose }: DeviceDialogProps) {
 }
 
 const defaultAlertMinutes = 10
-const alertSchema = z.object({ isOn: z.boolean(), minutes: deviceOfflineAlert.shape.minutes.unwrap() })
+const alertSchema = z.object({
+  isOn: z.boolean(),
+  minutes: deviceOfflineAlert.shape.minutes.unwrap(),
+  previous: z.number().nullable(),
+})
 
 export function OfflineAlertDialog({ device, onClose }: DeviceDialogProps) {
   const toasts = useToasts()
-  const { id, name, offlineAlertMinutes: previous = null } = device
+  const { id, name, offlineAlertMinutes = null } = device
   const form = useSchemaForm({
     schema: alertSchema,
-    values: { isOn: true, minutes: previous ?? defaultAlertMinutes },
-    send: async ({ isOn, minutes }) => {
+    values: {
+      isOn: true,
+      minutes: offlineAlertMinutes ?? defaultAlertMinutes,
+      previous: offlineAlertMinutes,
+    },
+    send: async ({ isOn, minutes, previous }) => {
       await api.devices.setOfflineAlert.mutate({ id, minutes: isOn ? minutes : null, previous })
       onClose()
       toasts.success(isOn ? t`Offline alert set for ${name}` : t`Offline alert turned off for ${name}`)

@@ -45,8 +45,6 @@ import { PendingDevices } from './pending-devices.tsx'
 import { useDeviceActions } from './use-device-actions.tsx'
 import { useMayDecide } from './use-may-decide.ts'
 
-/** A device that somebody just enrolled shows up within this. */
-const refetchMs = 5_000
 const pendingShown = 20
 const views = [
   ['offline', t`Offline`],
@@ -93,22 +91,11 @@ export function DevicesPage() {
   const loadPage = (page: { offset: number; limit: number }) =>
     api.devices.list.query({ ...criteria, ...page })
   const list = useQuery(
-    trpc.devices.list.queryOptions(
-      { ...query, ...criteria },
-      { refetchInterval: refetchMs, placeholderData: keepPreviousData },
-    ),
+    trpc.devices.list.queryOptions({ ...query, ...criteria }, { placeholderData: keepPreviousData }),
   )
-  const pending = useQuery(
-    trpc.devices.list.queryOptions(
-      { status: 'pending', limit: pendingShown },
-      { refetchInterval: refetchMs },
-    ),
-  )
+  const pending = useQuery(trpc.devices.list.queryOptions({ status: 'pending', limit: pendingShown }))
   const detail = useQuery(
-    trpc.devices.get.queryOptions(
-      { id: selectedId ?? '' },
-      { enabled: selectedId !== null, refetchInterval: refetchMs },
-    ),
+    trpc.devices.get.queryOptions({ id: selectedId ?? '' }, { enabled: selectedId !== null }),
   )
   const device = detail.data
   // The QR code on an enrolling browser leads here.

@@ -10,6 +10,7 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { formatBytes, formatNumber, formatPercent } from '../../../lib/format.ts'
 
 const refetchMs = 5000
@@ -74,7 +75,7 @@ const uploadColumns: Column<UploadRow>[] = [
 
 /** What each node has, and what is on its way to it. */
 export function NodesFiles() {
-  const nodes = useQuery(trpc.storedFiles.nodes.queryOptions(undefined, { refetchInterval: refetchMs }))
+  const nodes = useQuery(trpc.storedFiles.nodes.queryOptions(undefined, polling(refetchMs)))
   const uploads = nodes.data?.flatMap(({ node, state }) =>
     (state?.uploads ?? []).map((upload) => ({ ...upload, node })),
   )

@@ -34,8 +34,6 @@ import { UsageTable } from './usage-table.tsx'
 
 const tabs = { files: t`Files`, channels: t`Channels`, people: t`People`, nodes: t`Nodes` }
 type TabKey = keyof typeof tabs
-/** A file that was just held back shows up within this. */
-const heldRefetchMs = 5000
 
 /** What the files of messages take, whose they are, and on which nodes they lie. */
 export function StoredFilesPage() {
@@ -49,7 +47,6 @@ export function StoredFilesPage() {
   const held = useQuery(
     trpc.storedFiles.held.queryOptions(undefined, {
       enabled: may('storedFiles.held'),
-      refetchInterval: heldRefetchMs,
     }),
   )
   const file = detail.data

@@ -9,7 +9,7 @@ import { PasswordField } from '../../../components/forms/password-field.tsx'
 import { SchemaForm } from '../../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
-import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { api, trpc } from '../../../lib/api.ts'
 import { useSession } from '../../../session/use-session.ts'
 import { isRepeated, NewPasswordFields, newPassword, noPassword } from '../sign-in/new-password-fields.tsx'
 
@@ -33,8 +33,6 @@ export function ChangePasswordForm() {
     },
     send: async ({ current, password }) => {
       await api.auth.changePassword.mutate({ ...(hasPassword && { current }), next: password })
-      void queryClient.invalidateQueries(trpc.auth.sessions.pathFilter())
-      void queryClient.invalidateQueries(trpc.factors.pathFilter())
       toasts.success(
         t`Password changed`,
         t`Your other sessions have ended. Your second factors and recovery codes remain valid: if someone else knew the old password, check your factors and create new recovery codes.`,

@@ -12,18 +12,17 @@ import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { DirectoryForm } from './directory-form.tsx'
-import { refreshSync } from './refresh.ts'
 import { SyncCard } from './sync-card.tsx'
 
 function store(settings: LdapSettings): void {
   queryClient.setQueryData(trpc.ldap.get.queryKey(), settings)
-  void refreshSync()
 }
 
 export function DirectoryPage() {
   const mayChange = useAllowed()('ldap.set')
   const { data: settings, error, refetch } = useQuery(trpc.ldap.get.queryOptions())
-  const [isRemoving, setIsRemoving] = useState(false)
+  // The dialog keeps the version that it was opened with, so that the node detects a concurrent edit.
+  const [removing, setRemoving] = useState<{ version: number } | null>(null)
   // Removal replaces the form, with its edits and its test result.
   const [removals, setRemovals] = useState(0)
   const isOn = settings !== undefined && settings.config !== null
@@ -35,7 +34,7 @@ export function DirectoryPage() {
         status={settings && <StatusLabel status="active">{isOn ? t`On` : t`Off`}</StatusLabel>}
         actions={
           isOn && mayChange ? (
-            <Button variant="secondary" isDanger onClick={() => setIsRemoving(true)}>
+            <Button variant="secondary" isDanger onClick={() => setRemoving({ version: settings.version })}>
               {t`Remove directory…`}
             </Button>
           ) : undefined
@@ -69,13 +68,13 @@ export function DirectoryPage() {
           )}
         </Stack>
       </PageSection>
-      {isRemoving && settings && (
+      {removing && (
         <RemoveDialog
           run={async () => {
-            store(await api.ldap.remove.mutate({ version: settings.version }))
+            store(await api.ldap.remove.mutate(removing))
             setRemovals(removals + 1)
           }}
-          onClose={() => setIsRemoving(false)}
+          onClose={() => setRemoving(null)}
         />
       )}
     </>

@@ -15,11 +15,8 @@ import { formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { LinkAllDialog } from '../people/identities/link-all-dialog.tsx'
-import { refreshSync } from './refresh.ts'
 import { holdText, ResultDialog, ReviewDialog } from './sync-dialogs.tsx'
 import { countsText } from './sync-report.tsx'
-
-const pollMs = 5000
 
 const factsOf = ({ accounts, last, nextAt, isRunning }: LdapSyncStatus) => [
   { term: t`Active accounts`, value: formatNumber(accounts) },
@@ -35,7 +32,7 @@ const factsOf = ({ accounts, last, nextAt, isRunning }: LdapSyncStatus) => [
 export function SyncCard() {
   const mayRun = useAllowed()('ldapSync.run')
   const toasts = useToasts()
-  const query = useQuery(trpc.ldapSync.status.queryOptions(undefined, { refetchInterval: pollMs }))
+  const query = useQuery(trpc.ldapSync.status.queryOptions())
   const status = query.data
   const [dialog, setDialog] = useState<'review' | 'link' | LdapSyncReport | null>(null)
   const close = () => setDialog(null)
@@ -48,7 +45,6 @@ export function SyncCard() {
   const run = useMutation({
     mutationFn: () => api.ldapSync.run.mutate({}),
     onSuccess: show,
-    onSettled: refreshSync,
   })
   const isRunErrorShown = run.error !== null && failureOf(run.error).text === status?.failure?.message
   return (

@@ -17,7 +17,6 @@ import { Dialog } from '../../../components/dialogs/dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { api } from '../../../lib/api.ts'
 import { formatList, formatNumber } from '../../../lib/format.ts'
-import { refreshSync } from './refresh.ts'
 import { SyncReport } from './sync-report.tsx'
 
 const suspensionText = ({ suspensions, accounts }: LdapSyncHold): string =>
@@ -115,7 +114,6 @@ export function ReviewDialog({ onApplied, onClose }: ReviewDialogProps) {
   const run = useMutation({
     mutationFn: (shown: LdapSyncPreview) => api.ldapSync.run.mutate({ confirm: shown.hold?.confirmation }),
     onSuccess: (report) => (report.outcome === 'applied' ? onApplied(report) : preview.refetch()),
-    onSettled: () => void refreshSync(),
   })
   const shown = preview.data
   const hold = shown?.hold ?? null

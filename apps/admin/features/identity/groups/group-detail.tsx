@@ -16,7 +16,6 @@ import type { Column } from '../../../components/tables/data-table.tsx'
 import { SearchedTable } from '../../../components/tables/searched-table.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { paths } from '../../../lib/paths.ts'
-import { refreshPeople } from '../../../live/people/refresh.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { TargetHistory } from '../../audit/log/target-history.tsx'
 import { GroupAddMembers, GroupEdit } from './group-dialogs.tsx'
@@ -136,7 +135,6 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
             await api.groups.remove.mutate({ id: group.id })
             toasts.success(t`${{ name: group.name }} removed`)
             onRemoved()
-            void refreshPeople()
           }}
           onClose={() => setDialog(null)}
         >
@@ -155,7 +153,6 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
           confirm={t`Remove`}
           run={async () => {
             await api.groups.removeMembers.mutate({ id: group.id, members: [leaving.id], omitMembers: true })
-            void refreshPeople()
           }}
           onClose={() => setLeaving(null)}
         >

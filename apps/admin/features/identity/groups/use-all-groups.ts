@@ -1,5 +1,6 @@
 'use client'
 
+import { limits } from '@holdfast/api/contract/limits'
 import { useQuery } from '@tanstack/react-query'
 import { allRows } from '../../../components/tables/all-rows.ts'
 import { api, trpc } from '../../../lib/api.ts'
@@ -14,6 +15,7 @@ export function useAllGroups() {
         (page) => api.groups.list.query(page),
         (group) => group.id,
       ),
+    meta: { refetchOn: trpc.groups.list.queryKey({ limit: limits.listRows }) },
     enabled: useAllowed()('groups.list'),
   })
 }

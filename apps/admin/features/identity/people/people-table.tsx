@@ -22,7 +22,6 @@ import { sourceText } from '../identities/providers.ts'
 import { usePeopleBulk } from './use-people-bulk.tsx'
 import type { OfferedAction } from './use-person-actions.tsx'
 
-const refetchMs = 15_000
 const statuses = [
   ['active', t`Active`],
   ['suspended', t`Suspended`],
@@ -153,10 +152,7 @@ export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow
   const loadPage: LoadPage<PersonView> = (page) => api.people.list.query({ ...wanted, ...page })
   const bulkActions = usePeopleBulk()
   const list = useQuery(
-    trpc.people.list.queryOptions(
-      { ...query, ...wanted },
-      { refetchInterval: refetchMs, placeholderData: keepPreviousData },
-    ),
+    trpc.people.list.queryOptions({ ...query, ...wanted }, { placeholderData: keepPreviousData }),
   )
   return (
     <DataTable

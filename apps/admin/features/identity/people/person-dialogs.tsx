@@ -13,7 +13,6 @@ import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
 import { roleTitles } from '../../../lib/text/role-titles.ts'
-import { refreshPeople } from '../../../live/people/refresh.ts'
 import { useSession } from '../../../session/use-session.ts'
 import { RoleField } from '../pickers/role-field.tsx'
 import { PasswordChoiceField } from './password-choice-field.tsx'
@@ -29,7 +28,6 @@ function useDone() {
   const toasts = useToasts()
   return (title: string) => {
     toasts.success(title)
-    void refreshPeople()
   }
 }
 

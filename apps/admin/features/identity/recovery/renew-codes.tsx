@@ -13,7 +13,6 @@ import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api, trpc } from '../../../lib/api.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
-import { refreshFactors } from '../factors/refresh.ts'
 import { useOwnProviders } from '../identities/providers.ts'
 import { KitSheet } from './kit-sheet.tsx'
 import type { RecoveryKit } from './kit-text.ts'
@@ -40,7 +39,6 @@ export function RenewCodes() {
     refusals: { 'wrong-credentials': ['password', t`The password is incorrect.`] },
     send: async (checked) => {
       const { recoveryCodes } = await api.auth.renewRecoveryCodes.mutate(hasPassword ? checked : {})
-      void refreshFactors()
       const { facility, nodeName = '', caFingerprint = '' } = state.data ?? {}
       setKit({
         facility: facility ?? '',

@@ -34,5 +34,4 @@ export async function markDiskKeysSaved(keys: readonly DiskKey[]): Promise<void>
   if (keys.length === 0) return
   await api.security.markDiskKeysSaved.mutate({ keys: keys.map(({ nodeId, keyId }) => ({ nodeId, keyId })) })
   void queryClient.invalidateQueries(trpc.security.pathFilter())
-  void queryClient.invalidateQueries(trpc.alerts.list.pathFilter())
 }

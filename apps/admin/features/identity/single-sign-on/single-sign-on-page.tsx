@@ -27,13 +27,13 @@ import { ProviderForm } from './provider-form.tsx'
 
 function store(status: OidcStatus): void {
   queryClient.setQueryData(trpc.oidc.get.queryKey(), status)
-  void queryClient.invalidateQueries(trpc.oidc.offer.pathFilter())
 }
 
 export function SingleSignOnPage() {
   const mayChange = useAllowed()('oidc.set')
   const { data: status, error, refetch } = useQuery(trpc.oidc.get.queryOptions())
-  const [isRemoving, setIsRemoving] = useState(false)
+  // The dialog keeps the version that it was opened with, so that the node detects a concurrent edit.
+  const [removing, setRemoving] = useState<{ version: number } | null>(null)
   // Removal replaces the form, with its edits and its test result.
   const [removals, setRemovals] = useState(0)
   const isOn = status !== undefined && status.config !== null
@@ -45,7 +45,7 @@ export function SingleSignOnPage() {
         status={status && <StatusLabel status="active">{isOn ? t`On` : t`Off`}</StatusLabel>}
         actions={
           isOn && mayChange ? (
-            <Button variant="secondary" isDanger onClick={() => setIsRemoving(true)}>
+            <Button variant="secondary" isDanger onClick={() => setRemoving({ version: status.version })}>
               {t`Remove provider…`}
             </Button>
           ) : undefined
@@ -81,16 +81,16 @@ export function SingleSignOnPage() {
           )}
         </Stack>
       </PageSection>
-      {isRemoving && status && (
+      {removing && (
         <ConfirmDialog
           title={t`Remove the identity provider?`}
           confirm={t`Remove provider`}
           isDanger
           run={async () => {
-            store(await api.oidc.remove.mutate({ version: status.version }))
+            store(await api.oidc.remove.mutate(removing))
             setRemovals(removals + 1)
           }}
-          onClose={() => setIsRemoving(false)}
+          onClose={() => setRemoving(null)}
         >
           {t`People who depend on single sign-on can no longer sign in. The settings, mappings and client secret are deleted. Accounts, links and active sessions remain.`}
         </ConfirmDialog>

@@ -19,8 +19,6 @@ import { MembersTab } from './members-tab.tsx'
 
 const titles = { about: t`About`, members: t`Members`, files: t`Files` }
 const tabs = ['about', 'members', 'files'] as const
-/** Another manager's changes of membership cause no frame. */
-const refetchMs = 15_000
 
 /** `?panel=channel&tab=NAME`: the details of the open conversation. */
 export function ChannelPanel({ channel }: { channel: ChannelState | undefined }) {
@@ -52,9 +50,7 @@ function Details({ channel }: { channel: ChannelState }) {
   const may = useAllowed()
   const wanted = usePageQuery().get('tab')
   const tab = tabs.find((each) => each === wanted) ?? 'about'
-  const query = useQuery(
-    trpc.channels.get.queryOptions(detailInput(channel.id), { staleTime: 0, refetchInterval: refetchMs }),
-  )
+  const query = useQuery(trpc.channels.get.queryOptions(detailInput(channel.id), { staleTime: 0 }))
   const detail = query.data && { ...query.data, topic: channel.topic, archived: channel.archived }
   const mayManage =
     detail !== undefined &&

@@ -26,21 +26,15 @@ const FileViewer = lazy(async () => ({
   default: (await import('../../files/attachments/file-viewer.tsx')).FileViewer,
 }))
 
-/** While the list is behind the channel, it reloads at this interval instead of after every entry. */
-const refetchMs = 2000
-
-export function FilesTab({ channel: { id, head, floor } }: { channel: ChannelState }) {
+export function FilesTab({ channel: { id, floor } }: { channel: ChannelState }) {
   const authorOf = useAuthorOf()
   const [viewed, setViewed] = useState<FileView | null>(null)
   const query = useInfiniteQuery({
     queryKey: [...trpc.files.list.queryKey({ channel: id }), 'pages', floor],
-    queryFn: async ({ pageParam: before, signal }) => ({
-      ...(await api.files.list.query({ channel: id, before }, { signal })),
-      head,
-    }),
+    queryFn: ({ pageParam: before, signal }) => api.files.list.query({ channel: id, before }, { signal }),
+    meta: { refetchOn: trpc.files.list.queryKey({ channel: id }) },
     initialPageParam: undefined as number | undefined,
     getNextPageParam: ({ files, more }) => (more ? files.at(-1)?.seq : undefined),
-    refetchInterval: ({ state }) => state.error === null && state.data?.pages[0]?.head !== head && refetchMs,
     gcTime: 0,
   })
   const files = query.data?.pages.flatMap((page) => page.files) ?? []

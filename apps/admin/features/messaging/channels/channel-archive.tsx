@@ -8,7 +8,6 @@ import { useQuery } from '@tanstack/react-query'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, trpc } from '../../../lib/api.ts'
-import { refreshChannels } from './refresh.ts'
 
 export const archiveEffects = t`Open alarms are cancelled permanently. Equipment, programs and escalations cannot post in an archived channel.`
 
@@ -29,7 +28,6 @@ export function ChannelArchive({ channel, onClose }: { channel: ChannelView; onC
       run={async () => {
         await api.channels.setArchived.mutate({ id: channel.id, archived: true })
         toasts.success(t`${{ channel: channel.title }} archived`)
-        void refreshChannels()
       }}
       onClose={onClose}
     >

@@ -7,7 +7,6 @@ import { useId, useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
-import { refreshChannels } from './refresh.ts'
 
 export const DefaultLabel = ({ channel }: { channel: ChannelView }) =>
   channel.isDefault && (
@@ -28,7 +27,6 @@ export function ChannelDefault({ channel, onClose }: { channel: ChannelView; onC
       run={async () => {
         await api.channels.setDefault.mutate({ id: channel.id, isDefault, addEveryone })
         toasts.success(isDefault ? t`New people join ${name}` : t`New people no longer join ${name}`)
-        void refreshChannels()
       }}
       onClose={onClose}
     >

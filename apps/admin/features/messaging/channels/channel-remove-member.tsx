@@ -5,7 +5,6 @@ import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
 import { isPaged } from '../../../live/channels/member-pages.ts'
-import { refreshChannels } from './refresh.ts'
 
 /** A person or a group that is about to be removed. */
 export interface Removal {
@@ -42,7 +41,6 @@ export function ChannelRemoveMember({
         title: t`${name} is still a member`,
         text: t`The group ${group} is in this channel.`,
       })
-    void refreshChannels()
   }
   return (
     <ConfirmDialog

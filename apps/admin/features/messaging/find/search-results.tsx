@@ -7,6 +7,7 @@ import { PaperclipIcon } from '@patternfly/react-icons/dist/esm/icons/paperclip-
 import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query'
 import { showMessage } from '../../../components/chat/panel-address.ts'
 import { api, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatDate, formatTime } from '../../../lib/format.ts'
 import { usePageQuery } from '../../../lib/navigation/page-query.ts'
@@ -41,8 +42,9 @@ export function SearchResults({ query }: { query: string }) {
       more && offset + pageHits < maxHits ? offset + pageHits : null,
     placeholderData: keepPreviousData,
     staleTime: 0,
-    refetchInterval: ({ state }) =>
-      state.data?.pages.length === 1 && state.data.pages[0]?.lag !== 0 && lagRetryMs,
+    ...polling<{ pages: { lag: number }[] }>(
+      (data) => data?.pages.length === 1 && data.pages[0]?.lag !== 0 && lagRetryMs,
+    ),
   })
   // A new message shifts the pages, so a hit can be on 2 of them.
   const hits = [...new Map(data?.pages.flatMap((page) => page.hits).map((hit) => [keyOf(hit), hit])).values()]

@@ -32,6 +32,7 @@ export function useDestinations(): Destination[] {
   const { data: listed } = useQuery({
     queryKey: [...trpc.channels.list.queryKey(), 'destinations'],
     queryFn: ({ signal }) => loadChannels(signal),
+    meta: { refetchOn: trpc.channels.list.queryKey({ offset: 0, limit: limits.listRows }) },
     staleTime: 0,
   })
   return useMemo(() => {

@@ -9,6 +9,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { formatBytes, formatDateTime } from '../../../lib/format.ts'
 import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
 import { ExportUpload } from './export-upload.tsx'
@@ -31,14 +32,12 @@ const columns: Column<ImportView>[] = [
 export function ImportPage() {
   const [selectedId, select] = useSelectedId()
   const [isUploading, setIsUploading] = useState(false)
-  const list = useQuery(
-    trpc.imports.list.queryOptions(undefined, { refetchInterval: ({ state }) => pollMsOf(state.data) }),
-  )
+  const list = useQuery(trpc.imports.list.queryOptions(undefined, polling(pollMsOf)))
   const id = selectedId ?? (list.data?.find(({ state }) => isImportRunning(state)) ?? list.data?.[0])?.id
   const shown = useQuery(
     trpc.imports.status.queryOptions(
       { id: id ?? '' },
-      { enabled: id !== undefined, refetchInterval: ({ state }) => pollMsOf([state.data]) },
+      { enabled: id !== undefined, ...polling<ImportView>((view) => pollMsOf([view])) },
     ),
   )
   const uploaded = (view: ImportView) => {

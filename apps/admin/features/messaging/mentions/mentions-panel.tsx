@@ -6,7 +6,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { showMessage } from '../../../components/chat/panel-address.ts'
 import { SidePanel } from '../../../components/chat/side-panel.tsx'
-import { api } from '../../../lib/api.ts'
+import { api, trpc } from '../../../lib/api.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import type { LiveState } from '../../../live/live-state.ts'
@@ -17,10 +17,8 @@ import { useUnreadMentions } from './seen-mentions.ts'
 
 const pageMentions = 50
 const shownCharacters = 400
-/** Catches edits and deletions of mentions that are already read. */
-const refetchMs = 30_000
 
-/** Changes when a mention arrives or goes, or something is queued at this site. */
+/** Changes when a mention arrives or goes, or something is queued at this site. An edge node reports these only at an interval. */
 const revisionOf = ({ channels, waiting }: LiveState): string =>
   [...channels.values()]
     .map(({ id, mentions = [] }) => `${mentions.at(-1)}.${mentions.length}.${waiting.get(id)?.length}`)
@@ -32,8 +30,8 @@ export function MentionsPanel() {
   const { data, isError } = useQuery({
     queryKey: ['mentions', limit, useLive(revisionOf)],
     queryFn: ({ signal }) => api.messages.mentions.query({ limit }, { signal }),
+    meta: { refetchOn: trpc.messages.mentions.queryKey({ limit }) },
     placeholderData: keepPreviousData,
-    refetchInterval: refetchMs,
     gcTime: 0,
   })
   const absent = isError

@@ -9,7 +9,7 @@ import { useInfiniteQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import css from '../../../components/chat/messages.module.css'
 import { Popup } from '../../../components/chat/popup.tsx'
-import { api } from '../../../lib/api.ts'
+import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatNumber } from '../../../lib/format.ts'
 import {
@@ -64,6 +64,7 @@ function PagedNames({
     queryKey: ['receipts', channel, seq, state],
     queryFn: ({ pageParam: offset }) =>
       api.messages.receipts.query({ channel, seq, state, offset, limit: pageRows }),
+    meta: { refetchOn: trpc.messages.receipts.queryKey({ channel, seq, state, offset: 0, limit: pageRows }) },
     initialPageParam: 0,
     getNextPageParam: ({ total }, _pages, offset) => (offset + pageRows < total ? offset + pageRows : null),
     gcTime: 0,

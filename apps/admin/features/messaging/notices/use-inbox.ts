@@ -44,10 +44,7 @@ export function useInbox() {
       .then(() => queryClient.invalidateQueries(trpc.notices.list.pathFilter()))
       .catch(() => {})
   }
-  const show = () => {
-    setIsOpen(true)
-    if (isStaff) void inbox.refetch()
-  }
+  const show = () => setIsOpen(true)
   const open = (path: string) => {
     close()
     confirmLeave(() => router.push(path))

@@ -9,6 +9,7 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 
 /** Peers announce themselves every few seconds; looking more often shows nothing new. */
 const refreshMs = 5_000
@@ -70,7 +71,7 @@ const columns: Column<PeerView>[] = [
 
 /** Nodes that this one has heard of, with how and when. */
 export function PeersTable() {
-  const peers = useQuery(trpc.discovery.peers.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const peers = useQuery(trpc.discovery.peers.queryOptions(undefined, polling(refreshMs)))
   return (
     <DataTable
       label={t`Discovered nodes`}

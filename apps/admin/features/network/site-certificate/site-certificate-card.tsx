@@ -29,8 +29,6 @@ import { type DialogProps, refreshCertificate } from './fields.tsx'
 import { ImportDialog } from './import-dialog.tsx'
 import { RequestDialog } from './request-dialog.tsx'
 
-const refetchMs = { pending: 1000, idle: 30_000 }
-
 const dialogs = {
   import: ImportDialog,
   request: RequestDialog,
@@ -46,16 +44,7 @@ export function SiteCertificateCard() {
     error,
     refetch,
     isPlaceholderData,
-  } = useQuery(
-    trpc.certificate.status.queryOptions(
-      { edge },
-      {
-        placeholderData: keepPreviousData,
-        refetchInterval: ({ state }) =>
-          state.data?.acme?.isOrdering || state.data?.isDeliveryPending ? refetchMs.pending : refetchMs.idle,
-      },
-    ),
-  )
+  } = useQuery(trpc.certificate.status.queryOptions({ edge }, { placeholderData: keepPreviousData }))
   return (
     <Card className="hf-form-card">
       <CardTitle component="h2">{t`Site certificate`}</CardTitle>

@@ -2,12 +2,13 @@
 
 import { useQuery } from '@tanstack/react-query'
 import { queryClient, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 
 const refreshMs = 3_000
 
 /** The nodes as they are now, and the picture behind them, which is loaded once. */
 export function useTopology() {
-  const topology = useQuery(trpc.topology.get.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const topology = useQuery(trpc.topology.get.queryOptions(undefined, polling(refreshMs)))
   const version = topology.data?.drawing.picture?.version
   const picture = useQuery(
     trpc.topology.picture.queryOptions(

@@ -8,12 +8,9 @@ import { trpc } from '../../../lib/api.ts'
 import { formatDate } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 
-/** A new CA is an affair of weeks. */
-const lookMs = 10 * 60_000
-
 /** Asks a person whose browser has not shown yet that it trusts the new CA to add it in time. */
 export function NewCaBanner() {
-  const { data } = useQuery(trpc.ca.check.queryOptions(undefined, { refetchInterval: lookMs }))
+  const { data } = useQuery(trpc.ca.check.queryOptions())
   const node = useQuery(trpc.setup.state.queryOptions(undefined, { enabled: Boolean(data) }))
   if (!data || node.isPending || node.data?.isSiteName) return null
   return (

@@ -16,7 +16,7 @@ import { formatDateTime, formatDuration } from '../../../lib/format.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
 import { approvalLink, manualSectionOf, remedyOf } from './remedy.ts'
-import { foregroundMs, refreshAlerts, useAlerts } from './use-alerts.ts'
+import { refreshAlerts, useAlerts } from './use-alerts.ts'
 
 const muteChoices = [
   { title: t`Mute for 1 hour`, minutes: 60 },
@@ -71,8 +71,8 @@ const resolvedColumns: Column<ResolvedAlert>[] = [
 export function InboxTab() {
   const may = useAllowed()
   const toasts = useToasts()
-  const list = useAlerts({ refetchInterval: foregroundMs })
-  const resolved = useQuery(trpc.alerts.resolved.queryOptions(undefined, { refetchInterval: foregroundMs }))
+  const list = useAlerts()
+  const resolved = useQuery(trpc.alerts.resolved.queryOptions())
   const mute = useMutation({
     mutationFn: ({ node, code, minutes }: NodeAlert & { minutes: number }) =>
       api.alerts.mute.mutate({ node, code, minutes }),

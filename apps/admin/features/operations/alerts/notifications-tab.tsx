@@ -15,12 +15,13 @@ import { formatExactDuration } from '../../../lib/format.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 import { RelayDialog } from './relay-dialog.tsx'
 import { levelChoices, RuleDialog } from './rule-dialog.tsx'
-import { foregroundMs, refreshAlerts, useAlerts } from './use-alerts.ts'
+import { refreshAlerts, useAlerts } from './use-alerts.ts'
 
 type OpenDialog =
   | { kind: 'rule'; rule: AlertRuleView | null }
-  | { kind: 'remove-rule'; rule: AlertRuleView }
-  | { kind: 'relay' | 'remove-relay' }
+  | { kind: 'remove-rule'; rule: AlertRuleView; version: number }
+  | { kind: 'relay' }
+  | { kind: 'remove-relay'; version: number }
 
 function targetText({ target }: AlertRuleView): string {
   if (target.kind === 'mail') return target.to.join(', ')
@@ -30,7 +31,7 @@ function targetText({ target }: AlertRuleView): string {
 export function NotificationsTab() {
   const toasts = useToasts()
   const { data: config, error, refetch } = useQuery(trpc.alerts.config.queryOptions())
-  const open = useAlerts({ refetchInterval: foregroundMs }).data?.alerts
+  const open = useAlerts().data?.alerts
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
   const close = () => {
     setDialog(null)
@@ -103,7 +104,10 @@ export function NotificationsTab() {
         actions={(rule) => [
           { title: t`Send test`, onClick: () => test.mutate(rule) },
           { title: t`Edit`, onClick: () => setDialog({ kind: 'rule', rule }) },
-          { title: t`Remove`, onClick: () => setDialog({ kind: 'remove-rule', rule }) },
+          {
+            title: t`Remove`,
+            onClick: () => setDialog({ kind: 'remove-rule', rule, version: config?.version ?? 0 }),
+          },
         ]}
       />
       {config !== undefined && (
@@ -121,7 +125,7 @@ export function NotificationsTab() {
             {relay !== null && (
               <Button
                 variant="link"
-                onClick={() => setDialog({ kind: 'remove-relay' })}
+                onClick={() => setDialog({ kind: 'remove-relay', version: config.version })}
               >{t`Remove mail relay`}</Button>
             )}
           </Flex>
@@ -131,7 +135,7 @@ export function NotificationsTab() {
             <ConfirmDialog
               title={t`Remove this rule?`}
               confirm={t`Remove`}
-              run={() => api.alerts.removeRule.mutate({ version: config.version, id: dialog.rule.id })}
+              run={() => api.alerts.removeRule.mutate({ version: dialog.version, id: dialog.rule.id })}
               onClose={close}
             >
               {dialog.rule.name}: {targetText(dialog.rule)}
@@ -141,7 +145,7 @@ export function NotificationsTab() {
             <ConfirmDialog
               title={t`Remove the mail relay?`}
               confirm={t`Remove`}
-              run={() => api.alerts.setRelay.mutate({ version: config.version, relay: null })}
+              run={() => api.alerts.setRelay.mutate({ version: dialog.version, relay: null })}
               onClose={close}
             >
               {t`Its settings and password are deleted.`}

@@ -6,6 +6,7 @@ import { Alert, Card, CardBody, CardTitle, Skeleton, Stack, StackItem } from '@p
 import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { BackupFiles } from './backup-files.tsx'
 import { DrillAlert } from './drill-alert.tsx'
@@ -14,16 +15,16 @@ import { RecoveryKeyCard } from './recovery-key-card.tsx'
 import { ScheduleForm } from './schedule-form.tsx'
 import { TargetCard } from './target-card.tsx'
 
-const refreshMs = 5_000
-const workingMs = 500
+const progressMs = 500
 
 /** The backup key, the schedule, the target, and the backups of the node that serves this page. */
 export function BackupsTab() {
   const may = useAllowed()
   const status = useQuery(
-    trpc.backups.status.queryOptions(undefined, {
-      refetchInterval: ({ state }) => (state.data?.running == null ? refreshMs : workingMs),
-    }),
+    trpc.backups.status.queryOptions(
+      undefined,
+      polling<{ running: unknown }>((data) => data?.running != null && progressMs),
+    ),
   )
   const view = status.data
   if (view === undefined)

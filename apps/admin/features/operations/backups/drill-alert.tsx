@@ -6,11 +6,10 @@ import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { useAllowed } from '../../../session/use-session.ts'
-import { refreshAlerts } from '../alerts/use-alerts.ts'
 
 async function endDrill(): Promise<void> {
   await api.backups.endDrill.mutate()
-  await Promise.all([queryClient.invalidateQueries(trpc.backups.status.pathFilter()), refreshAlerts()])
+  await queryClient.invalidateQueries(trpc.backups.status.pathFilter())
 }
 
 export function DrillAlert() {

@@ -102,6 +102,9 @@ function NewKeySheet({
   onDone: () => void
 }) {
   const [isKept, setIsKept] = useState(false)
+  // This key must not silently replace one that someone else has set meanwhile.
+  const [opened] = useState(settings)
+  const { version } = settings.recipient === opened.recipient ? settings : opened
   const state = useQuery(trpc.setup.state.queryOptions())
   const facility = state.data?.facility ?? ''
   const set = useMutation(
@@ -149,9 +152,7 @@ function NewKeySheet({
       <FailureAlert error={set.error} />
       <Flex gap={{ default: 'gapSm' }}>
         <BusyButton
-          onClick={() =>
-            set.mutate({ version: settings.version, recipient: made.recipient, signingKey: made.signingKey })
-          }
+          onClick={() => set.mutate({ version, recipient: made.recipient, signingKey: made.signingKey })}
           isDisabled={!isKept}
           isBusy={set.isPending}
         >

@@ -24,12 +24,11 @@ import { useAllowed } from '../../../session/use-session.ts'
 import { SshKey } from './ssh-key.tsx'
 import { TargetDialog } from './target-dialog.tsx'
 
-const refreshMs = 5_000
 const refresh = () => queryClient.invalidateQueries(trpc.backupTarget.status.pathFilter())
 
 /** The server or node that receives a copy of each backup. */
 export function TargetCard({ isPaused }: { isPaused: boolean }) {
-  const status = useQuery(trpc.backupTarget.status.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const status = useQuery(trpc.backupTarget.status.queryOptions())
   return (
     <Card className="hf-form-card">
       <CardTitle component="h2">

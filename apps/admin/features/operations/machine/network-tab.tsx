@@ -15,6 +15,7 @@ import { useState } from 'react'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { api, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { CardDialog } from './card-dialog.tsx'
@@ -35,7 +36,7 @@ const backupCandidates = (view: NetworkView, { mac: primary }: CardView) =>
 /** The network cards of a node's machine. */
 export function NetworkTab({ node }: { node: string }) {
   const may = useAllowed()
-  const network = useQuery(trpc.machine.network.queryOptions({ node }, { refetchInterval: refetchMs }))
+  const network = useQuery(trpc.machine.network.queryOptions({ node }, polling(refetchMs)))
   /** The view is kept from when the dialog opened, so that the node detects a concurrent edit. */
   const [editing, setEditing] = useState<{ card: CardView; from: NetworkView } | null>(null)
   const [own, setOwn] = useState<OwnChange | null>(null)

@@ -15,6 +15,7 @@ import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { listText } from './list-text.ts'
@@ -33,7 +34,7 @@ function statusOf({ status, servers, current }: TimeServersView) {
 
 /** The time servers of a node's machine, and their status. */
 export function TimeTab({ node }: { node: string }) {
-  const time = useQuery(trpc.machine.timeServers.queryOptions({ node }, { refetchInterval: refetchMs }))
+  const time = useQuery(trpc.machine.timeServers.queryOptions({ node }, polling(refetchMs)))
   const view = time.data
   if (view === undefined)
     return time.error ? (

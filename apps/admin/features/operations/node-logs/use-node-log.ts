@@ -3,6 +3,7 @@
 import { type LogFilter, readNodeLog } from '@holdfast/api/client/node-logs'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { api } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 
 const pollMs = 2000
 
@@ -20,8 +21,7 @@ export function useNodeLog(filter: LogFilter, count: number, isLive: boolean) {
       if (page.isFull) return await readNodeLog(api, filter, count)
       return { lines: [...shown.lines, ...page.lines].slice(-count), newer: page.newer }
     },
-    refetchInterval: isLive && pollMs,
-    refetchOnWindowFocus: isLive,
+    ...polling(isLive && pollMs),
     placeholderData: keepPreviousData,
     gcTime: 0,
   })

@@ -7,6 +7,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { RestartButton } from '../../cluster/node/restart-button.tsx'
@@ -21,7 +22,7 @@ const refreshMs = 5000
 
 export function SettingsTab({ node }: { node: string }) {
   const mayChange = useAllowed()('nodeConfig.set')
-  const config = useQuery(trpc.nodeConfig.get.queryOptions({ node }, { refetchInterval: refreshMs }))
+  const config = useQuery(trpc.nodeConfig.get.queryOptions({ node }, polling(refreshMs)))
   const [search, setSearch] = useState('')
   const [isChangedOnly, setChangedOnly] = useState(false)
   const [showsExpert, setShowsExpert] = useState(false)

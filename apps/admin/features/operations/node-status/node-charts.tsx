@@ -16,6 +16,7 @@ import { useState } from 'react'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { LiveChart, type LiveChartProps } from '../../../components/live-chart.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { formatBytes, formatMs, formatNumber, formatPercent, formatRate } from '../../../lib/format.ts'
 
 const ranges: Record<ChartRange, { title: string; refreshMs: number }> = {
@@ -84,7 +85,7 @@ const chartsOf = ({ series }: ChartsView): Omit<LiveChartProps, 'times'>[] => [
 export function NodeCharts({ node }: { node: string }) {
   const [range, setRange] = useState<ChartRange>('live')
   const { data, error, refetch } = useQuery(
-    trpc.nodeStatus.charts.queryOptions({ node, range }, { refetchInterval: ranges[range].refreshMs }),
+    trpc.nodeStatus.charts.queryOptions({ node, range }, polling(ranges[range].refreshMs)),
   )
   const times = data?.series.rssBytes.map((_, index) => data.from + index * data.stepMs) ?? []
   return (

@@ -10,6 +10,7 @@ import { HelpLink } from '../../../components/page/help-link.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { jobTable } from '../../../lib/help.ts'
 import { jobTitle } from './job-titles.ts'
 import css from './node-jobs.module.css'
@@ -19,7 +20,7 @@ const refreshMs = 15_000
 
 /** Shows the failing jobs, and the others on request. */
 export function NodeJobs({ node }: { node: string }) {
-  const query = useQuery(trpc.nodeJobs.list.queryOptions({ node }, { refetchInterval: refreshMs }))
+  const query = useQuery(trpc.nodeJobs.list.queryOptions({ node }, polling(refreshMs)))
   const [isExpanded, setExpanded] = useState(false)
   if (query.isError) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
   if (query.data === undefined) return <Skeleton screenreaderText={t`Loading the jobs`} />

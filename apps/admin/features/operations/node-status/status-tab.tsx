@@ -6,6 +6,7 @@ import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { NodeCharts } from './node-charts.tsx'
 import { DiskHealthFacts, DiskUse } from './node-disk.tsx'
 import { NodeFacts, TechnicalFacts } from './node-facts.tsx'
@@ -14,7 +15,7 @@ import { NodeJobs } from './node-jobs.tsx'
 const refreshMs = 5000
 
 export function StatusTab({ node }: { node: string }) {
-  const query = useQuery(trpc.nodeStatus.get.queryOptions({ node }, { refetchInterval: refreshMs }))
+  const query = useQuery(trpc.nodeStatus.get.queryOptions({ node }, polling(refreshMs)))
   const view = query.data
   const failure = <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
   if (view === undefined)

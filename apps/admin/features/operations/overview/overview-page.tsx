@@ -9,6 +9,7 @@ import { useNow } from '../../../components/hooks/use-now.ts'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { formatDuration } from '../../../lib/format.ts'
 import { useNodes } from '../../cluster/node/use-nodes.ts'
 import { boardTiles } from './board.ts'
@@ -20,7 +21,6 @@ import { OverviewTiles } from './overview-tiles.tsx'
 import { useOverview } from './use-overview.ts'
 import { verdictOf } from './verdict.ts'
 
-const refreshMs = 10_000
 const alarmRefreshMs = 5000
 const severity = { alert: 0, warning: 1, info: 2 }
 
@@ -30,10 +30,10 @@ export function OverviewPage() {
   const { status, samples, lastAt, isStale, isResuming } = overview
   const now = useNow()
   const nodes = useNodes()
-  const backups = useQuery(trpc.backups.status.queryOptions(undefined, { refetchInterval: refreshMs }))
-  const listed = useQuery(trpc.alerts.list.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const backups = useQuery(trpc.backups.status.queryOptions())
+  const listed = useQuery(trpc.alerts.list.queryOptions())
   const health = useQuery(
-    trpc.alarms.health.queryOptions(undefined, { refetchInterval: alarmRefreshMs, gcTime: 0 }),
+    trpc.alarms.health.queryOptions(undefined, { ...polling(alarmRefreshMs), gcTime: 0 }),
   )
   const overdue = health.data?.overdue
   const isLoading =

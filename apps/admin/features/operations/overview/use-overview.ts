@@ -6,6 +6,7 @@ import { useSubscription } from '@trpc/tanstack-react-query'
 import { useCallback, useState } from 'react'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { noteFailure, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 
 /** Counts, disk and hashes change slowly; they are loaded again this often. */
 const statusRefreshMs = 10_000
@@ -51,7 +52,7 @@ export function freshnessOf(lastAt: number | null, openedAt: number, now: number
 export function useOverview(): OverviewState {
   const now = useNow()
   const [openedAt] = useState(now)
-  const query = useQuery(trpc.overview.status.queryOptions(undefined, { refetchInterval: statusRefreshMs }))
+  const query = useQuery(trpc.overview.status.queryOptions(undefined, polling(statusRefreshMs)))
   const [live, setLive] = useState<Live>({ samples: [], alerts: null })
   const take = useCallback(
     ({ alerts, ...sample }: LiveSample & { alerts: Alert[] }) =>

@@ -10,6 +10,7 @@ import { Facts } from '../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 
@@ -24,7 +25,7 @@ const servers: Record<TimeView['timeServer'], string> = {
 export function ClockCard() {
   const may = useAllowed()
   const toasts = useToasts()
-  const time = useQuery({ ...trpc.time.read.queryOptions(), refetchInterval: refetchMs })
+  const time = useQuery({ ...trpc.time.read.queryOptions(), ...polling(refetchMs) })
   const change = useMutation({
     mutationFn: (how: { by: 'set' | 'confirm'; at: number }) => api.time[how.by].mutate({ at: how.at }),
     onSuccess: (view) => {

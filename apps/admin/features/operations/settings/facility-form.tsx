@@ -32,7 +32,6 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
     send: async (changed) => {
       const saved = await api.settings.update.mutate(changed)
       queryClient.setQueryData(trpc.settings.get.queryKey(), saved)
-      void queryClient.invalidateQueries(trpc.setup.state.pathFilter())
       toasts.success(t`Facility policy saved`, t`It now applies on every node.`)
       return saved
     },

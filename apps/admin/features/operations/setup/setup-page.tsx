@@ -11,6 +11,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useNarrow } from '../../../components/hooks/use-narrow.ts'
 import { EntryFrame } from '../../../components/page/entry-frame.tsx'
 import { queryClient, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { paths } from '../../../lib/paths.ts'
 import type { RecoveryKit } from '../../identity/recovery/kit-text.ts'
@@ -77,9 +78,10 @@ const stateRefreshMs = 3_000
 export function SetupPage() {
   const router = useRouter()
   const state = useQuery(
-    trpc.setup.state.queryOptions(undefined, {
-      refetchInterval: (query) => (query.state.data?.setUp === true ? false : stateRefreshMs),
-    }),
+    trpc.setup.state.queryOptions(
+      undefined,
+      polling<{ setUp: boolean }>((data) => !data?.setUp && stateRefreshMs),
+    ),
   )
   const [draft, setDraft] = useState<Draft>(emptyDraft)
   const [isFinished, setIsFinished] = useState(false)

@@ -5,6 +5,7 @@ import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Spinner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { api } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { NewCertificateNote } from './new-certificate-note.tsx'
 
 const lookEveryMs = 1_000
@@ -14,7 +15,7 @@ export function SetupRestoring({ code, onBack }: { code: string; onBack: () => v
   const { data } = useQuery({
     queryKey: ['restore-progress'],
     queryFn: () => api.restore.progress.mutate({ code }),
-    refetchInterval: lookEveryMs,
+    ...polling(lookEveryMs),
     retry: false,
     gcTime: 0,
   })

@@ -11,6 +11,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { SiteBundleUpload } from './site-bundle-upload.tsx'
 import { SiteUpdateStatus } from './site-update-status.tsx'
@@ -26,7 +27,7 @@ const canCancel = ({ update }: SiteView) => update !== null && cancellableStates
 /** The versions of the edge nodes and relays, and their updates from the core. */
 export function SiteUpdates() {
   const mayUpdate = useAllowed()('siteUpdates.install')
-  const list = useQuery(trpc.siteUpdates.list.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const list = useQuery(trpc.siteUpdates.list.queryOptions(undefined, polling(refreshMs)))
   const [question, setQuestion] = useState<{ step: Step; sites: SiteView[] } | null>(null)
   if (list.data === undefined) return <FailureAlert error={list.error} onRetry={() => void list.refetch()} />
   const { bundle, sites } = list.data

@@ -9,6 +9,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { polling } from '../../../lib/connection/polling.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { SiteUpdates } from './site-updates.tsx'
 import { UpdateInstaller } from './update-installer.tsx'
@@ -56,7 +57,7 @@ const byOthers: Record<UpdateStatusView['kind'], { title: string; body: string }
 /** Which version runs, the results of earlier updates, and installing the next one. */
 export function UpdatesTab() {
   const may = useAllowed()
-  const status = useQuery(trpc.updates.status.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const status = useQuery(trpc.updates.status.queryOptions(undefined, polling(refreshMs)))
   if (status.data === undefined)
     return status.error ? (
       <FailureAlert error={status.error} onRetry={() => void status.refetch()} />

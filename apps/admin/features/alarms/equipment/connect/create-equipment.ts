@@ -4,7 +4,6 @@ import type { InputKey, InputsView } from '@holdfast/api/contract/node-config'
 import { hookAddress, type NewToken, type ProgramView } from '@holdfast/api/contract/tokens'
 import { api } from '../../../../lib/api.ts'
 import { failureOf } from '../../../../lib/errors.ts'
-import { refreshTokens } from '../../../messaging/tokens/refresh.ts'
 import { refreshNodeConfig } from '../../../operations/node-settings/change-setting.ts'
 import { endpointOf } from '../../inputs/input-text.ts'
 import { splitAddresses } from '../addresses.ts'
@@ -91,7 +90,6 @@ export async function createEquipment({ protocol, site }: Route, details: Detail
     await api.equipment.setRules.mutate({ source: program.id, presets: [preset] }).catch((error) => {
       presetError = error
     })
-  void refreshTokens()
   const query = rings && !hasRule ? `?ack=${formatDeadline(withinMs)}` : ''
   return {
     program,

@@ -21,7 +21,6 @@ import type { Protocol } from './route.ts'
 
 /** Covers a test that was sent just before this step, and clock differences between nodes. */
 const lookBackMs = 60_000
-const alertRefreshMs = 3000
 
 const advice: Partial<Record<DropReason, string>> = {
   severity: t`The connection works. Test messages are often only informational: trigger a warning or an error.`,
@@ -43,7 +42,7 @@ export function TestRefusals({ protocol, views, program, isNew }: TestRefusalsPr
   const mayAllow = useAllowed()('tokens.setNetworks') && hasEditableAddresses(program)
   const [since] = useState(() => nodeNow() - lookBackMs)
   const programs = useQuery(trpc.tokens.list.queryOptions()).data ?? []
-  const listed = useQuery(trpc.alerts.list.queryOptions(undefined, { refetchInterval: alertRefreshMs }))
+  const listed = useQuery(trpc.alerts.list.queryOptions())
   const { networks, name } = programs.find(({ id }) => id === program.id) ?? program
   const allow = useMutation({
     mutationFn: (address: string) =>

@@ -10,11 +10,11 @@ import { useId, useState } from 'react'
 import { Dialog, OnceDialog } from '../../../../components/dialogs/dialog.tsx'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../../lib/api.ts'
+import { polling } from '../../../../lib/connection/polling.ts'
 import { failureOf } from '../../../../lib/errors.ts'
 import { useRouter } from '../../../../lib/failover/use-router.ts'
 import { paths } from '../../../../lib/paths.ts'
 import { HeartbeatCommand } from '../../../messaging/tokens/heartbeat.tsx'
-import { refreshTokens } from '../../../messaging/tokens/refresh.ts'
 import { useInputs } from '../use-inputs.ts'
 import { type Arrival, arrivalOf, reachOf } from './arrival.ts'
 import css from './connect.module.css'
@@ -63,7 +63,7 @@ export function TestStep({ route: { protocol, site }, program, created, onClose 
   const router = useRouter()
   const inputs = useInputs(site)
   const delivery = useQuery(
-    trpc.alarms.delivery.queryOptions({ program: program.id }, { refetchInterval: refreshMs, gcTime: 0 }),
+    trpc.alarms.delivery.queryOptions({ program: program.id }, { ...polling(refreshMs), gcTime: 0 }),
   )
   const [baseline, setBaseline] = useState<ChannelDelivery[] | null>(created ? [] : null)
   if (baseline === null && delivery.data) setBaseline(delivery.data)
@@ -73,7 +73,6 @@ export function TestStep({ route: { protocol, site }, program, created, onClose 
   const [title, text] = statusOf(arrival, rings, protocol === 'webhook')
   const name = program.displayName
   const close = () => {
-    void refreshTokens()
     onClose()
     if (created) router.push(paths.equipment(program.id))
   }

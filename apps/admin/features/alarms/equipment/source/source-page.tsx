@@ -10,6 +10,7 @@ import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { Link } from '../../../../components/link.tsx'
 import { PageHeader } from '../../../../components/page/page-header.tsx'
 import { trpc } from '../../../../lib/api.ts'
+import { polling } from '../../../../lib/connection/polling.ts'
 import { sourceRulesHelp } from '../../../../lib/help.ts'
 import { paths } from '../../../../lib/paths.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
@@ -38,7 +39,7 @@ export function SourcePage({ id }: { id: string }) {
   const inputs = useQuery({
     ...trpc.equipment.inputs.queryOptions({ source: id }),
     enabled: may('equipment.inputs') && rules.data !== undefined,
-    refetchInterval: inputsRefreshMs,
+    ...polling(inputsRefreshMs),
     gcTime: 0,
   })
   const view = rules.data

@@ -15,9 +15,6 @@ import { ListedAlarm } from '../listed-alarm.tsx'
 import css from './board.module.css'
 import { Board } from './board.tsx'
 
-/** Receipts and reachability cause no frames, so the list is polled: every 2 s, and every 10 s with 2,000 recipients. */
-const pollMs = (recipients: number) => Math.max(2_000, recipients * 5)
-
 const columns: CsvColumns<AlarmRecipient> = {
   person: (row) => row.person,
   displayName: (row) => row.displayName,
@@ -45,11 +42,10 @@ function Recipients({ target }: { target: AlarmRef }) {
   const alarm = useAlarms(() => store?.of(target))
   const { data, error, refetch } = useQuery({
     ...trpc.alarms.recipients.queryOptions(target),
-    refetchInterval: ({ state }) => pollMs(state.data?.recipients.length ?? 0),
     gcTime: 0,
   })
   useEffect(() => data && store?.lookUp(data.alarm), [store, data])
-  // biome-ignore lint/correctness/useExhaustiveDependencies: these changes must not wait for the next poll
+  // biome-ignore lint/correctness/useExhaustiveDependencies: at an edge node, these changes must not wait for the next fetch
   useEffect(() => void refetch(), [refetch, alarm?.helpRequests, alarm?.revision, alarm?.closed?.reason])
   const isForEveryone = (alarm ?? data?.alarm)?.ack.from === 'all'
   const loadAll = async () => {

@@ -4,6 +4,7 @@ import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import { useNow } from '../../../../components/hooks/use-now.ts'
 import { trpc } from '../../../../lib/api.ts'
+import { polling } from '../../../../lib/connection/polling.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
 import { useTopology } from '../../../network/topology/use-topology.ts'
 import { waitingNodes } from '../../membership/join/waiting-nodes.ts'
@@ -11,7 +12,7 @@ import { useCluster } from '../../membership/use-cluster.ts'
 import { facilityNodes } from './facility-nodes.ts'
 import { facilityVerdict } from './facility-verdict.ts'
 
-const refetchInterval = 3_000
+const refreshMs = 3_000
 
 /** The live data of the Nodes page. Only the cluster status is required, so a failed query cannot block a recovery. */
 export function useFacility() {
@@ -21,11 +22,13 @@ export function useFacility() {
   const { topology, picture } = useTopology()
   const isCluster = cluster?.mode === 'cluster'
   const mayAdd = isCluster && cluster.writable && may('cluster.add') && may('discovery.peers')
-  const edges = useQuery(trpc.edges.list.queryOptions(undefined, { refetchInterval }))
+  const edges = useQuery(trpc.edges.list.queryOptions(undefined, polling(refreshMs)))
   const shared = useQuery(
-    trpc.sharedAddress.get.queryOptions(undefined, { refetchInterval, enabled: isCluster }),
+    trpc.sharedAddress.get.queryOptions(undefined, { ...polling(refreshMs), enabled: isCluster }),
   )
-  const peers = useQuery(trpc.discovery.peers.queryOptions(undefined, { refetchInterval, enabled: mayAdd }))
+  const peers = useQuery(
+    trpc.discovery.peers.queryOptions(undefined, { ...polling(refreshMs), enabled: mayAdd }),
+  )
   const nodes = (
     cluster === undefined
       ? []

@@ -11,7 +11,6 @@ import { useToasts } from '../../../../components/notice/toasts.tsx'
 import type { Column } from '../../../../components/tables/data-table.tsx'
 import { SearchedTable } from '../../../../components/tables/searched-table.tsx'
 import { api } from '../../../../lib/api.ts'
-import { refreshPeople } from '../../../../live/people/refresh.ts'
 import { ProviderChoice } from './provider-choice.tsx'
 import { KeepDevices, revocationSummary, revokedText } from './revocation.tsx'
 
@@ -78,7 +77,6 @@ export function LinkAllDialog({ providers, onClose }: LinkAllDialogProps) {
       if (refused.length === 0) onClose()
       else await preview.refetch()
     },
-    onSettled: () => void refreshPeople(),
   })
   const refused = link.data?.refused ?? preview.data?.refused ?? []
   const columns: Column<Match>[] = [

@@ -10,7 +10,6 @@ import { ActionDialog } from '../../../../components/dialogs/action-dialog.tsx'
 import { ConfirmDialog } from '../../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../../components/notice/toasts.tsx'
 import { api } from '../../../../lib/api.ts'
-import { refreshPeople } from '../../../../live/people/refresh.ts'
 import { useLinkableProviders } from '../../identities/providers.ts'
 import type { PersonDialogProps } from '../person-dialogs.tsx'
 import { ProviderChoice } from './provider-choice.tsx'
@@ -38,7 +37,6 @@ export function LinkDialog({ person, onClose }: PersonDialogProps) {
     onSuccess: ({ linked }) => {
       if (linked.length === 0) return
       toasts.success(t`${{ name: person.displayName }} linked`, revocationSummary(linked))
-      void refreshPeople()
       onClose()
     },
   })
@@ -124,7 +122,6 @@ export function UnlinkDialog({ person, onClose }: PersonDialogProps) {
       run={async () => {
         const result = await api.identities.unlink.mutate({ personId: person.id, provider, keepDevices })
         toasts.success(t`${name} unlinked`, revocationSummary([result]))
-        void refreshPeople()
       }}
       onClose={onClose}
     >

@@ -24,7 +24,6 @@ import { downloadText } from '../../../../lib/download.ts'
 import { failureOf } from '../../../../lib/errors.ts'
 import { formatBytes } from '../../../../lib/format.ts'
 import { translateText } from '../../../../lib/text/translate-text.ts'
-import { refreshPeople } from '../../../../live/people/refresh.ts'
 import { ImportMapping } from './import-mapping.tsx'
 import { csvType, ImportOutcome, type Outcome } from './import-outcome.tsx'
 import { type Check, ImportPreview, ImportSummary } from './import-preview.tsx'
@@ -67,7 +66,6 @@ export function PersonImport({ onClose }: { onClose: () => void }) {
       // First: a password that only this page knows would be lost with it.
       if (hasMade) downloadText('holdfast-passwords.csv', passwordSheet(people), csvType)
       const { added, refused } = await importPeople(api, people, setDone, isUnanswered)
-      void refreshPeople()
       return {
         added,
         refused: [...invalid, ...refused].toSorted((a, b) => a.line - b.line),
