@@ -1,6 +1,6 @@
 /** Subscribes to each query that a component shows, and puts the node's changes into the cache. */
 import type { Listener, LiveQueries } from '@holdfast/api/client/live-queries'
-import type { Query, QueryCache, QueryKey } from '@tanstack/react-query'
+import { type Query, type QueryCache, type QueryKey, replaceEqualDeep } from '@tanstack/react-query'
 
 interface LiveMeta extends Pick<Listener, 'delayMs' | 'isBackground'>, Record<string, unknown> {
   /** For a query that is not 1 call, such as a paged list: the key of the call whose changes make it load again. */
@@ -13,10 +13,10 @@ declare module '@tanstack/react-query' {
   }
 }
 
-/** The call behind one of tRPC's keys. */
-function callOf([path, details]: QueryKey): { path: string; input: unknown } | null {
+/** The call behind one of tRPC's keys. A longer key belongs to a query with a result of its own shape. */
+function callOf([path, details, ...more]: QueryKey): { path: string; input: unknown } | null {
   const { type, input } = (details ?? {}) as { type?: string; input?: unknown }
-  return Array.isArray(path) && type === 'query' ? { path: path.join('.'), input } : null
+  return Array.isArray(path) && type === 'query' && more.length === 0 ? { path: path.join('.'), input } : null
 }
 
 /** Such a query needs no refetch when another component begins to show it. */
@@ -34,9 +34,11 @@ function subscribe(query: Query, live: LiveQueries): (() => void) | null {
   let previous: unknown
   const onData = (data: unknown) => {
     const isFetching = query.state.fetchStatus !== 'idle'
-    if (refetchOn === undefined) query.setData(data, { manual: false })
-    else if (data !== previous && !(previous === undefined && isFetching)) refetch()
-    previous = data
+    if (refetchOn === undefined) return void query.setData(data, { manual: false })
+    // The refetch may repeat this very call, and a result over HTTP is a new object each time.
+    const current = replaceEqualDeep(previous, data)
+    if (current !== previous && !(previous === undefined && isFetching)) refetch()
+    previous = current
   }
   return live.subscribe(call.path, call.input, { onData, onError: refetch, delayMs, isBackground })
 }

@@ -5,6 +5,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import type { ResultFrame } from '@holdfast/api/contract/frames'
 import { queryLimits } from '@holdfast/api/contract/limits'
 import { allowed, answeredAtEdge } from '@holdfast/api/contract/policy'
+import { appRouter } from '@holdfast/api/router'
 import type { Clock } from '../../platform/clock.ts'
 import type { TimeSlices } from '../../platform/time-slices.ts'
 import type { Budgets } from '../../services/messaging/budgets/budgets.ts'
@@ -67,7 +68,9 @@ export class LiveQuery implements Subscriber {
     const { path } = frame
     const declaration = declarations.get(path)
     const [area = ''] = path.split('.')
-    const isHere = declaration?.isLocal || (!options.isEdge && !options.elsewhere.has(area))
+    // A worker process lacks the areas of the services that it does not run.
+    const isMissing = area in appRouter._def.record && !(area in options.services)
+    const isHere = !isMissing && (declaration?.isLocal || (!options.isEdge && !options.elsewhere.has(area)))
     this.connection = connection
     this.path = path
     this.input = frame.input
