@@ -39,7 +39,7 @@ test('the table names only probes and streams that exist', () => {
 })
 
 test('the sweep has valid arguments for every query', () => {
-  const candidates = [{ channel: newId('c'), seq: 1, seqs: [1], id: newId('p') }]
+  const candidates = [{ channel: newId('c'), seq: 1, seqs: [1], id: newId('p'), people: [newId('p')] }]
   expect(
     queries.filter((query) => !notSwept.includes(query) && inputsOf(query, candidates).length === 0),
   ).toEqual([])

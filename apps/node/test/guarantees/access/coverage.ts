@@ -41,6 +41,7 @@ export const actions: Coverage = {
     'frame.auth': 'previews',
     'frame.sync': 'sync',
     'frame.history': 'history',
+    'frame.query': 'queryFrame',
   },
   withoutContent: {
     'returns the position or state of a write': words(`
@@ -51,7 +52,10 @@ export const actions: Coverage = {
     'is empty while the node can write; the isolation test checks its readers': words('alarms.unstored'),
     'returns receipts, presence or reachability': words(`
       alarms.health alarms.delivery messages.receipts messages.receiptCounts
-      messages.marks alarms.unreachable presence.list presence.live presence.here frame.presence frame.watch frame.typing frame.ping`),
+      messages.marks alarms.unreachable presence.list presence.live presence.here presence.states
+      frame.presence frame.watch frame.typing frame.ping`),
+    'ends or pauses subscriptions': words('frame.unsubscribe frame.visibility'),
+    'returns the caller’s own duty roles': words('duty.mine'),
     'returns the settings and members of channels and groups': words(`
       channels.list channels.listAll channels.get channels.create channels.direct channels.directGroup channels.setDefault
       channels.update channels.archive channels.unarchive channels.addMembers channels.removeMembers channels.setMemberRole
@@ -68,7 +72,7 @@ export const actions: Coverage = {
     'returns accounts, devices or tokens': words(`
       people.list people.names people.get people.add people.update people.setRole people.setPassword people.resetFactors people.confirm
       people.suspend people.resume people.erase people.unlock people.endSessions people.addMany people.checkMany people.importCsv
-      profiles.list profiles.update profiles.clear profiles.picture notices.list notices.seen tokens.list tokens.create
+      profiles.list profiles.get profiles.update profiles.clear profiles.picture notices.list notices.seen tokens.list tokens.create
       tokens.rotate tokens.setPushCa tokens.setAlarmRule tokens.setHeartbeat tokens.setNetworks tokens.setSnmpUser tokens.revoke devices.challenge devices.enrol
       devices.mine devices.list devices.get devices.connections devices.setOfflineAlert devices.approve devices.revoke
       devices.update pagers.add pagers.mine pagers.test pagers.enableOfflineAlert pagers.remove`),
@@ -116,6 +120,7 @@ export const serverFrames: Record<ServerFrame['t'], string | null> = {
   alarm: 'live',
   unstored: 'live',
   channel: 'live',
+  result: 'subscription',
   hello: null,
   ack: null,
   synced: null,

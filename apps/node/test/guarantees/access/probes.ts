@@ -80,7 +80,7 @@ async function frames(reader: Reader, requests: Record<string, unknown>[]): Prom
   const client = await connect(reader)
   for (const frame of requests) {
     if (client.closedWith !== null) break
-    const id = nextId()
+    const id = frame.id ?? nextId()
     const answered = new Promise<void>((resolve) => {
       const look = () => {
         if (
@@ -154,6 +154,16 @@ export const probes = {
         channelIds(r).map((channel) => ({ t: 'history', channel, limit: pageLimit })),
       ),
     expects: (r) => texts(history(r, 'socket')),
+  },
+  /** An edge node, and the core for a large result, answer only that the client must use HTTP. */
+  queryFrame: {
+    uses: 'token',
+    read: (r) =>
+      frames(
+        r,
+        channelIds(r).map((channel, id) => ({ t: 'query', id, path: 'messages.page', input: { channel } })),
+      ),
+    expects: (r) => (r.place.name === 'core' ? texts(history(r).filter(r.isRecent)) : []),
   },
   sync: {
     uses: 'token',

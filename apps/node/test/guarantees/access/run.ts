@@ -18,8 +18,8 @@ import { sweep } from './sweep.ts'
 
 const plan = { rounds: 12, changesPerRound: 5, writesPerRound: 3, dutyChangesPerRound: 2, outageEvery: 4 }
 /** A connected edge node forwards API calls to the core, so those are probed there only in rounds with an outage. */
-const { history, sync, previews, download, pagerPoll } = probes
-const edgeProbes = { history, sync, previews, download, pagerPoll }
+const { history, queryFrame, sync, previews, download, pagerPoll } = probes
+const edgeProbes = { history, queryFrame, sync, previews, download, pagerPoll }
 const changes = { ...membershipOperations, ...accountOperations }
 export const operationNames = [
   ...Object.keys({ ...changes, ...dutyOperations, ...messageOperations }),

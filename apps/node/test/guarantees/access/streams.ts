@@ -1,6 +1,6 @@
 /**
- * The read paths that push: chat connections, pager streams and the outgoing webhook. A delivery may still be in flight when
- * access ends, so a stream may show any marker that its credential could read at some time since the stream was opened.
+ * The read paths that push: chat connections, their subscriptions, pager streams and the outgoing webhook. A delivery may still be
+ * in flight when access ends, so a stream may show any marker that its credential could read at some time since it was opened.
  */
 import { Phone } from '../../pager-client.ts'
 import type { Facility } from './facility.ts'
@@ -18,8 +18,9 @@ import {
 } from './model.ts'
 import { connect, isStoredAt } from './probes.ts'
 import { currentMarker, observe, type Place, settles } from './reader.ts'
+import { subscribe } from './subscriptions.ts'
 
-export const streamNames = ['live', 'pagerStream', 'webhook'] as const
+export const streamNames = ['live', 'subscription', 'pagerStream', 'webhook'] as const
 type StreamName = (typeof streamNames)[number]
 
 interface Source {
@@ -58,13 +59,14 @@ export class Streams {
         (credential.kind !== 'receiver' || place.name === 'core') &&
         !this.#all.some((each) => each.place === place && each.credential === credential && !each.isRetired),
     )
-    const opened = missing.map(async ({ place, credential }): Promise<Stream> => {
+    const opened = missing.map(async ({ place, credential }): Promise<Stream[]> => {
       const { role } = get(model.accounts, credential.account)
       const allowed = new Set(readableMarkers(model, credential.id))
       const isRetired = !isUsable(model, credential.id)
-      return { ...(await this.#source(place, credential)), place, credential, role, allowed, isRetired }
+      const sources = await this.#sources(place, credential)
+      return sources.map((source) => ({ ...source, place, credential, role, allowed, isRetired }))
     })
-    this.#all.push(...(await Promise.all(opened)))
+    this.#all.push(...(await Promise.all(opened)).flat())
   }
 
   /** Call after each change of the model. @param site the edge node's model during an outage */
@@ -103,7 +105,8 @@ export class Streams {
     site: Model | null,
   ): boolean {
     const { model } = this.#f
-    if (isRetired || message.markers.length > 1) return false
+    // guarantees/live checks that subscriptions are complete.
+    if (isRetired || name === 'subscription' || message.markers.length > 1) return false
     if (site && place.name === 'edge') {
       // A new member fetches the messages of the outage instead.
       const before = site.channels.get(message.channel)
@@ -122,30 +125,33 @@ export class Streams {
     )
   }
 
-  async #source(place: Place, credential: Credential): Promise<Source> {
+  async #sources(place: Place, credential: Credential): Promise<Source[]> {
     const facility = this.#f
     if (credential.kind === 'receiver') {
       const from = facility.forwarded.length
-      return { name: 'webhook', text: () => facility.forwarded.slice(from).join(), isClosed: () => false }
+      return [{ name: 'webhook', text: () => facility.forwarded.slice(from).join(), isClosed: () => false }]
     }
     if (credential.kind === 'pager') {
       const phone = new Phone(place.node, get(facility.pagers, credential.id))
       const log = await (this.#all.length % 2 === 0 ? phone.stream() : phone.socket()).catch(() => null)
-      return {
-        name: 'pagerStream',
-        text: () => JSON.stringify(log?.events ?? []),
-        isClosed: () => log?.isClosed ?? true,
-      }
+      return [
+        {
+          name: 'pagerStream',
+          text: () => JSON.stringify(log?.events ?? []),
+          isClosed: () => log?.isClosed ?? true,
+        },
+      ]
     }
     const client = await connect({ facility, credential, place })
     if (client.closedWith === null) {
       client.send({ t: 'sync', since: {} })
       await client.ping().catch(() => null)
     }
-    return {
-      name: 'live',
-      text: () => JSON.stringify(client.frames),
-      isClosed: () => client.closedWith !== null,
-    }
+    const results = subscribe(facility, client)
+    const isClosed = () => client.closedWith !== null
+    return [
+      { name: 'live', text: () => JSON.stringify(client.frames.filter(({ t }) => t !== 'result')), isClosed },
+      { name: 'subscription', text: results, isClosed },
+    ]
   }
 }

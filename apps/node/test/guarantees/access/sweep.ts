@@ -2,7 +2,7 @@
 import { appRouter } from '@holdfast/api/router/router'
 import type * as z from 'zod'
 import { notSwept, sweptRoutes } from './coverage.ts'
-import { deviceChannel, programs } from './facility.ts'
+import { deviceChannel, programs, staff } from './facility.ts'
 import { searchWord } from './message-operations.ts'
 import type { Model } from './model.ts'
 import { call, type Probe, request } from './probes.ts'
@@ -52,8 +52,10 @@ export const sweep: Probe = {
       return [
         {
           channel,
+          authorsOf: channel,
           seq: message.seq,
           seqs: [message.seq],
+          people: [facility.id(staff.owner)],
           id: message.file ?? (message.alarm ? facility.id(message.sender) : channel),
         },
       ]
