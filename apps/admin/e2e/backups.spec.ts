@@ -6,6 +6,7 @@ import { serverUser, startSshd } from '../../node/test/file-servers.ts'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
+import { recordSent } from './queries.ts'
 
 /** What the owner does whose machine is lost: a new one, the backup, the key. */
 async function restoreOnNewNode(page: Page, { backup, key }: { backup: string; key: string }) {
@@ -58,13 +59,12 @@ test('a backup key is created in the browser, and backups are encrypted with it'
 }) => {
   await using node = await startNode()
   await signIn(context, node)
+  // The secret must be in nothing that the page sends.
+  const sent = recordSent(page)
   await page.goto(`${node.url}/backup`)
   await expect(page.getByText('Backups are not set up')).toBeVisible()
   await expect(page.getByRole('button', { name: 'Back up now' })).toHaveCount(0)
 
-  // Whatever the page sends is looked at: the secret must not be in it.
-  const sent: string[] = []
-  page.on('request', (request) => sent.push(`${request.url()} ${request.postData() ?? ''}`))
   await page.getByRole('button', { name: 'Create backup key' }).click()
   const secret = page.getByText(/^AGE-SECRET-KEY-1/).first()
   await expect(secret).toBeVisible()

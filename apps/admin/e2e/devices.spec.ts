@@ -4,6 +4,7 @@ import { approveDevice, showPending } from './approve-device.ts'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
+import { queryOverHttp } from './queries.ts'
 import { addChannel, addTalker, chooseAccountItem, openChannel, write } from './talk.ts'
 
 let made = 0
@@ -136,6 +137,7 @@ test('where only approved devices may talk, an enrolled browser proves its key t
   await using node = await startNode()
   const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
+  await queryOverHttp(ana.page, 'messages.search')
   await openChannel(ana.page, node, channel)
   await write(ana.page, channel.name, 'The quicksilver barometer fell.')
   const search = async (word: string) => {

@@ -7,6 +7,7 @@ import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { formCluster } from './form-cluster.ts'
 import { clusterAddress, startNode, type TestNode } from './node.ts'
+import { nextResult, queryOverHttp } from './queries.ts'
 import { addChannel, chooseAccountItem, message, openChannel, write } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 
@@ -116,7 +117,6 @@ test('a chat continues at another node, returns, and warns when no node is left'
   // Without a service worker, lazy code is lost with the page's node.
   const ownerContext = await contexts.openCold()
   await signIn(ownerContext, first)
-  const admin = await ownerContext.newPage()
 
   await test.step('the Nodes page warns about the shared address', async () => {
     const data = {
@@ -127,19 +127,20 @@ test('a chat continues at another node, returns, and warns when no node is left'
       problems: ['No holder.'],
       tests: [],
     }
-    await admin.route('**/trpc/sharedAddress.get*', (route) => route.fulfill({ json: { result: { data } } }))
-    const issued = admin.waitForResponse(
-      (answer) => answer.url().endsWith('auth.failover') && answer.ok(),
-      slow,
-    )
-    await admin.goto(`${first.url}/nodes?view=availability`)
-    await issued
-    await expect(admin.getByRole('heading', { name: 'Problems with the shared address' })).toBeVisible(slow)
-    await admin.getByRole('button', { name: 'Change…', exact: true }).click()
-    await expect(admin.getByRole('dialog')).toContainText('their alarms are lost')
-    await admin.getByRole('button', { name: 'Cancel' }).click()
-    await admin.unrouteAll()
+    // A route of its WebSocket would last as long as the page.
+    await using tab = await ownerContext.newPage()
+    await queryOverHttp(tab, 'sharedAddress.get')
+    await tab.route('**/trpc/sharedAddress.get*', (route) => route.fulfill({ json: { result: { data } } }))
+    await tab.goto(`${first.url}/nodes?view=availability`)
+    await expect(tab.getByRole('heading', { name: 'Problems with the shared address' })).toBeVisible(slow)
+    await tab.getByRole('button', { name: 'Change…', exact: true }).click()
+    await expect(tab.getByRole('dialog')).toContainText('their alarms are lost')
   })
+
+  const admin = await ownerContext.newPage()
+  const issued = nextResult(admin, 'auth.failover')
+  await admin.goto(`${first.url}/nodes?view=availability`)
+  await issued
 
   await test.step('a killed node, and a reload while it is down', async () => {
     first.signal('SIGKILL')

@@ -23,12 +23,14 @@ export class Guard {
 
   /** The context needs the init script `reportViolations`. */
   watch(context: BrowserContext): void {
-    context.on('request', (request) => {
+    const check = (request: { url(): string }) => {
       const { protocol, hostname, href } = new URL(request.url())
       if (protocol === 'data:' || protocol === 'blob:') return
       if (!this.#domains.some((domain) => `.${hostname}`.endsWith(`.${domain}`)))
         this.faults.push(`request to ${href}`)
-    })
+    }
+    context.on('request', check)
+    context.on('page', (page) => page.on('websocket', check))
     context.on('console', (message) => {
       if (message.text().includes('Content Security Policy')) this.faults.push(message.text())
     })

@@ -1,6 +1,7 @@
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
+import { queryOverHttp } from './queries.ts'
 
 test('the status board shows a missing backup, a stopped node and an overdue alarm', {
   tag: '@cold',
@@ -63,6 +64,7 @@ test('a node that is away names the others, which have the same page @full', { t
 }) => {
   await using node = await startNode()
   await signIn(context, node)
+  await queryOverHttp(page, 'auth.me')
   await page.route('**/trpc/auth.me', async (route) => {
     const answer = await route.fetch().catch(() => null)
     if (answer === null) return await route.abort()

@@ -2,6 +2,7 @@ import type { APIResponse } from '@playwright/test'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { startNode } from './node.ts'
+import { queryOverHttp } from './queries.ts'
 import { addTalker } from './talk.ts'
 
 test('who comes and goes is seen live, can be found and counted', async ({
@@ -54,6 +55,7 @@ test('regression: the list of people shows who comes and goes at once, not when 
   const bo = await addTalker(contexts, node, `Bo Presence ${process.pid}`)
   await signIn(context, node)
   let asked: Promise<APIResponse> | undefined
+  await queryOverHttp(page, 'people.list')
   await page.route('**/trpc/people.list*', async (route) => {
     asked ??= route.fetch()
     await route.fulfill({ response: await asked })

@@ -7,6 +7,7 @@ import type { Contexts } from './contexts.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { formCluster } from './form-cluster.ts'
 import { startNode } from './node.ts'
+import { nextResult } from './queries.ts'
 import { addChannel, message, openChannel } from './talk.ts'
 
 const name = 'chat.site.test'
@@ -110,7 +111,7 @@ test('a managed browser fails over to another node’s site name', { tag: '@full
   await page.goto(`${url}/login`)
   await page.getByLabel('Login name').fill(ana.name)
   await page.getByLabel('Password', { exact: true }).fill(ana.password)
-  const issued = page.waitForResponse('**/trpc/auth.failover')
+  const issued = nextResult(page, 'auth.failover')
   await press(page, 'Sign in')
   await issued
   await openChannel(page, { ...first, url }, quay)

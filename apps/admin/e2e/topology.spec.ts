@@ -1,6 +1,7 @@
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { nodeName, startNode } from './node.ts'
+import { queryOverHttp } from './queries.ts'
 
 const plan =
   '<svg xmlns="http://www.w3.org/2000/svg" width="1200" height="800"><rect width="1200" height="800" fill="white"/><path d="M60 60H700V480H60Z" stroke="black" fill="none"/></svg>'
@@ -11,6 +12,7 @@ test('an operator puts the nodes into place on a plan, by the keyboard alone', {
 }) => {
   await using node = await startNode()
   await signIn(context, node)
+  await queryOverHttp(page, 'topology.get')
   // A node on loopback is in no network that could get a name.
   await page.route('**/trpc/topology.get*', async (route) => {
     const response = await route.fetch()
