@@ -92,4 +92,9 @@ export const clockFields: ReadonlySet<string> = new Set([
 ])
 
 /** No operation changes these, so only their first results and reconnections are compared. */
-export const unchanged: string[] = []
+export const unchanged = [
+  'copies.get',
+  'messages.setAside',
+  'messages.undeliveredOfPrograms',
+  'storedFiles.held',
+]

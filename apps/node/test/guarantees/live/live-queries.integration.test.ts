@@ -15,7 +15,7 @@ import { membershipOperations } from '../access/membership-operations.ts'
 import { messageOperations, sendToAll } from '../access/message-operations.ts'
 import { get } from '../access/model.ts'
 import { type Case, casesOf, type Subjects, unchanged } from './cases.ts'
-import { operations, type Scene } from './operations.ts'
+import { finalOperations, type Operations, operations, type Scene } from './operations.ts'
 import { type Difference, Page } from './page.ts'
 
 /** A hang guard, shorter than any interval at which a query runs without a change. */
@@ -30,11 +30,11 @@ const ofModel = {
   ...messageOperations,
   sendToAll,
 }
-const allOperations: typeof operations = {
+const randomOperations: Operations = {
   ...Object.fromEntries(Object.entries(ofModel).map(([name, run]) => [name, ({ f }: Scene) => run(f)])),
   ...operations,
 }
-const names = Object.keys(allOperations)
+const names = Object.keys(randomOperations)
 
 async function createSubjects(f: Facility): Promise<Subjects> {
   await renewCredentials(f)
@@ -106,13 +106,14 @@ test('what a client holds equals a fresh fetch', { timeout: 600_000 * Math.max(1
   await expectCurrent(pages, history)
   expect(get(pages, staff.owner).malformed).toEqual([])
 
-  for (const name of f.random.deal(names).take(cases(names.length, 10))) {
+  const drawn = f.random.deal(names).take(cases(names.length, 10))
+  for (const name of [...drawn, ...Object.keys(finalOperations)]) {
     const [user, page] = f.random.pick([...pages])
     const state = f.random.pick(['visible', 'hidden', 'disconnected', 'hidden and disconnected'])
     history.push(`${name} (${user} is ${state})`)
     page.live.setHidden(state.includes('hidden'))
     if (state.includes('disconnected')) page.disconnect()
-    await allOperations[name]?.({ f, pages, ...subjects })
+    await (randomOperations[name] ?? finalOperations[name])?.({ f, pages, ...subjects })
     if (state.includes('disconnected')) page.connect()
     page.live.setHidden(false)
     await renewCredentials(f)

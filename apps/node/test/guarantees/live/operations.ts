@@ -1,6 +1,10 @@
 /** Changes to the state that the access model leaves alone. */
+
+import { newCodeSecret } from '@holdfast/api/contract/factors'
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
+import { codeOf } from '../../../src/services/identity/factors/factors-fixture.ts'
 import { upload } from '../../file-client.ts'
+import { freePort } from '../../free-ports.ts'
 import { eventually, testPassword } from '../../harness.ts'
 import { Phone } from '../../pager-client.ts'
 import { deviceChannel, type Facility, programs, staff } from '../access/facility.ts'
@@ -17,7 +21,9 @@ export interface Scene extends Subjects {
 const owner = ({ f }: Scene) => f.as(staff.owner)
 const guards = ({ f }: Scene) => f.id(deviceChannel)
 
-export const operations: Record<string, (scene: Scene) => Promise<unknown>> = {
+export type Operations = Record<string, (scene: Scene) => Promise<unknown>>
+
+export const operations: Operations = {
   renamePerson: (s) => owner(s).people.update.mutate({ id: s.f.id('ada'), displayName: s.f.newMarker() }),
   renameOwner: (s) =>
     owner(s).people.update.mutate({ id: s.f.id(staff.owner), displayName: s.f.newMarker() }),
@@ -61,8 +67,32 @@ export const operations: Record<string, (scene: Scene) => Promise<unknown>> = {
   },
 
   async updateSettings(s) {
-    const { version } = await owner(s).settings.get.query()
-    await owner(s).settings.update.mutate({ version, facility: s.f.newMarker() })
+    const { version, memberChannels } = await owner(s).settings.get.query()
+    await owner(s).settings.update.mutate({
+      version,
+      facility: s.f.newMarker(),
+      memberChannels: !memberChannels,
+    })
+  },
+
+  updateNodeSettings: async (s) => {
+    const { discovery } = await owner(s).settings.node.query()
+    await owner(s).settings.updateNode.mutate({ discovery: { ...discovery, enabled: false, interfaces: [] } })
+  },
+
+  async addFactor({ f }) {
+    const secret = newCodeSecret()
+    const code = codeOf(secret, Math.floor(Date.now() / 30_000))
+    await f.as(staff.helpdesk).factors.addCode.mutate({ name: f.newMarker(), secret, code })
+  },
+
+  /** Nothing listens on the port. */
+  async forwardAudit(s) {
+    const { version } = await owner(s).auditForwarding.status.query()
+    await owner(s).auditForwarding.set.mutate({
+      version,
+      server: { host: '127.0.0.1', port: await freePort() },
+    })
   },
 
   async renameProvider(s) {
@@ -127,5 +157,31 @@ export const operations: Record<string, (scene: Scene) => Promise<unknown>> = {
       await f.core.login(name, 'a wrong password').catch(() => {})
       return (await f.as(staff.owner).people.get.query({ id })).lockedUntil !== null
     })
+  },
+}
+
+/** These run last, because other operations would fail after them. */
+export const finalOperations: Operations = {
+  removeEdge: (s) => owner(s).edges.remove.mutate({ id: s.f.edge.id }),
+  replaceCa: (s) => owner(s).ca.replace.mutate({ domain: 'harbour.internal' }),
+
+  /** Nothing listens on the port. */
+  async connectDirectory(s) {
+    const attributes = {
+      idAttribute: 'entryUUID',
+      nameAttribute: 'uid',
+      displayNameAttribute: 'cn',
+      memberAttribute: 'member',
+    }
+    const config = {
+      ...attributes,
+      kind: 'openldap' as const,
+      urls: [`ldaps://127.0.0.1:${await freePort()}`],
+      bindDn: 'cn=holdfast,dc=example',
+      userBase: 'dc=example',
+      userFilter: '(objectClass=person)',
+      groupFilter: '(objectClass=groupOfNames)',
+    }
+    await owner(s).ldap.set.mutate({ version: 0, config, bindPassword: testPassword })
   },
 }

@@ -25,7 +25,7 @@ export class Page {
   readonly token: string
   readonly role: Role
   readonly cases: Case[]
-  /** The procedures whose result has changed without a request. */
+  /** The procedures whose result has changed. */
   readonly updated = new Set<string>()
   readonly live: LiveQueries
   readonly #node: TestNode
