@@ -123,6 +123,10 @@ export class Browser implements FrameListener, Disposable {
     this.queries.setHidden(isHidden)
   }
 
+  async renewFailover(): Promise<void> {
+    await this.queries.query('auth.failover', { thumbprint: 'a'.repeat(43) })
+  }
+
   toggleAway(): void {
     this.#isAway = !this.#isAway
     this.send({ t: 'presence', state: this.#isAway ? 'away' : 'online' })

@@ -9,7 +9,6 @@ const hourMs = 3_600_000
 const backupLeadMs = 1_000
 
 const renewFailoverMs = 600_000
-const renewFailover = { thumbprint: 'a'.repeat(43) }
 
 interface Options {
   population: Population
@@ -72,7 +71,7 @@ export async function runBusyHour({
   repeat(
     startAt,
     () => renewFailoverMs / browsers.length,
-    (_at, _own, n) => browsers[n % browsers.length]!.queries.query('auth.failover', renewFailover),
+    async (_at, _own, n) => browsers[n % browsers.length]!.renewFailover(),
   )
 
   const teams = channels.filter(({ kind }) => kind === 'team')

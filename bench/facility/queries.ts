@@ -9,12 +9,19 @@ import { PeopleStore } from '../../apps/admin/live/people/people-store.ts'
 import { chatTraffic } from '../../apps/node/test/chat-traffic.ts'
 import { BenchError } from '../lib/bench-error.ts'
 import type { Ledger } from './ledger.ts'
-import type { Transport } from './transport.ts'
+import type { Request, Transport } from './transport.ts'
 
 /** As in use-receipt-counts.ts. */
 const receiptsDelayMs = 30_000
 
 type Socket = Parameters<LiveQueries['attach']>[0]
+
+function requestOf(procedure: string, input: unknown): Request {
+  const [path, json] = [`/trpc/${procedure}`, JSON.stringify(input)]
+  if (procedure === 'auth.failover')
+    return { method: 'POST', path, headers: { 'content-type': 'application/json' }, body: json }
+  return { path: input === undefined ? path : `${path}?input=${encodeURIComponent(json)}` }
+}
 
 export class Queries {
   readonly #live: LiveQueries
@@ -27,8 +34,7 @@ export class Queries {
     this.#ledger = ledger
     this.#live = new LiveQueries({
       fetch: async (path, input) => {
-        const query = input === undefined ? '' : `?input=${encodeURIComponent(JSON.stringify(input))}`
-        const { body } = await transport.fetch({ path: `/trpc/${path}${query}` })
+        const { body } = await transport.fetch(requestOf(path, input))
         ledger.count(`${path} over HTTP`, body.length)
         return (JSON.parse(String(body)) as { result: { data: unknown } }).result.data
       },
@@ -71,7 +77,7 @@ export class Queries {
     const inputs: Record<string, object> = { 'presence.states': { people: peers }, 'silences.list': {} }
     const subscribed = chatTraffic.page.filter((path) => path !== 'profiles.get')
     for (const path of subscribed) this.subscribe(path, inputs[path])
-    return Promise.all([...subscribed, ...chatTraffic.loaded].map((path) => this.query(path, inputs[path])))
+    return Promise.all(subscribed.map((path) => this.query(path, inputs[path])))
   }
 
   /**

@@ -1,12 +1,12 @@
 /** The queries of a member's chat. The `facility` benchmark simulates them, and a browser test compares them with a real tab's. */
 export const chatTraffic = {
-  /** Asked once, after the page has loaded. */
-  loaded: ['setup.state', 'ca.check'],
   /** Asked after each connect. */
   connected: ['alarms.list'],
   /** Subscribed while the page is open. */
   page: [
     'auth.me',
+    'setup.state',
+    'ca.check',
     'devices.mine',
     'notices.list',
     'messages.setAside',

@@ -85,8 +85,8 @@ export const chatQueries = {
   'profiles.get': {
     on: (call) => [
       ...(call.input.authorsOf === undefined ? [] : entriesOf(call, call.input.authorsOf)),
-      ...[...(call.input.ids ?? []), ...(call.result ?? []).map(({ id }) => id)].flatMap(
-        (id) => [`person:${id}`, `profile:${id}`, `picture:${id}`] as const,
+      ...[...(call.input.ids ?? []), ...(call.result ?? []).map(({ id }) => id)].map(
+        (id) => `profile:${id}` as const,
       ),
     ],
     at: ({ result = [] }) => result.map(({ profile }) => profile?.status?.until),

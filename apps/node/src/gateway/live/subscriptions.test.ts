@@ -44,7 +44,7 @@ test('constant changes are coalesced, more so for a large result, and the last o
     change('audit')
   }
   await pass(10_000)
-  expect([small.runs.length, large.runs.length]).toEqual([22, 4])
+  expect([small.runs.length, large.runs.length]).toEqual([22, 3])
   for (const { runs } of [small, large]) expect(runs.at(-1)).toBeGreaterThan(10_000)
 })
 

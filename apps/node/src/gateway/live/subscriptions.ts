@@ -16,7 +16,7 @@ export const pacing = {
   gapMs: 500,
   /** A large result extends that time, to stay below this rate. */
   bytesPerSecond: 8 * 1024,
-  maxGapMs: 5_000,
+  maxGapMs: 10_000,
   /** The time between the subscriptions of 1 change. */
   stepMs: 2,
   /** The same if the client then fetches the result over HTTP, which may need a TLS handshake. */
@@ -45,9 +45,15 @@ export interface Subscriber {
   fetches: boolean
 }
 
+/** Subscriptions refer to this instead of the topic, so that thousands of them share 1 string. */
+interface Dependents {
+  topic: Topic
+  subscriptions: Set<Subscription>
+}
+
 export class Subscription {
   readonly subscriber: Subscriber
-  topics: readonly Topic[] = []
+  dependsOn: readonly Dependents[] = []
   /** The changes since the current run began; null between runs. */
   missed: ReadonlySet<Topic>[] | null = null
   state: 'current' | 'paused' | 'queued' | 'ended' = 'queued'
@@ -62,7 +68,7 @@ export class Subscription {
 
 export class Subscriptions {
   readonly #clock: Pick<Clock, 'monotonic'>
-  readonly #byTopic = new Map<Topic, Set<Subscription>>()
+  readonly #byTopic = new Map<Topic, Dependents>()
   readonly #running = new Set<Subscription>()
   /** The next free time for a subscription whose result has expired. */
   #expiredSlotAt = 0
@@ -77,7 +83,9 @@ export class Subscriptions {
 
   /** Whether a change of the topic would cause a run. */
   isWatched(topic: Topic): boolean {
-    return [...(this.#byTopic.get(topic) ?? [])].some(({ subscriber }) => !subscriber.isPaused())
+    return [...(this.#byTopic.get(topic)?.subscriptions ?? [])].some(
+      ({ subscriber }) => !subscriber.isPaused(),
+    )
   }
 
   /** Runs the subscriber now, and after each change. */
@@ -101,7 +109,7 @@ export class Subscriptions {
     for (const { missed } of this.#running) missed?.push(topics)
     for (const topic of topics) {
       let waitMs = 0
-      for (const subscription of this.#byTopic.get(topic) ?? [])
+      for (const subscription of this.#byTopic.get(topic)?.subscriptions ?? [])
         if (this.#mark(subscription, waitMs)) waitMs += stepOf(subscription)
     }
   }
@@ -158,17 +166,16 @@ export class Subscriptions {
   }
 
   #depend(subscription: Subscription, topics: readonly Topic[]): void {
-    for (const topic of subscription.topics) {
-      const dependents = this.#byTopic.get(topic)
-      dependents?.delete(subscription)
-      if (dependents?.size === 0) this.#byTopic.delete(topic)
-    }
-    subscription.topics = topics
-    for (const topic of topics) {
-      const dependents = this.#byTopic.get(topic)
-      if (dependents === undefined) this.#byTopic.set(topic, new Set([subscription]))
-      else dependents.add(subscription)
-    }
+    const previous = subscription.dependsOn
+    if (previous.length === topics.length && previous.every(({ topic }, i) => topic === topics[i])) return
+    for (const { topic, subscriptions } of previous)
+      if (subscriptions.delete(subscription) && subscriptions.size === 0) this.#byTopic.delete(topic)
+    subscription.dependsOn = topics.map((topic) => {
+      const dependents = this.#byTopic.get(topic) ?? { topic, subscriptions: new Set() }
+      dependents.subscriptions.add(subscription)
+      this.#byTopic.set(topic, dependents)
+      return dependents
+    })
   }
 }
 

@@ -56,6 +56,8 @@ export function topicsOf(effects: readonly Effect[], directory: Directory): Set<
   const changed = (kind: Exclude<RecordKind, 'setting'>, id: string, members?: readonly string[]) => {
     // These IDs begin with the person's.
     add(kind, kind === 'set_aside' || kind === 'preference' ? id.split(' ')[0] : id)
+    // 1 topic per shown person is enough for a chat.
+    if (kind === 'person' || kind === 'picture') add('profile', id)
     if (kind === 'device') add('devices', directory.devices.get(id)?.personId)
     if (kind === 'session') add('sessions', directory.sessions.get(id)?.personId)
     if (kind === 'channel') {
