@@ -17,11 +17,11 @@ test('the range grows in slices, drops distant rows, and settles at the margins'
   expect(nextRange(rows, range, visible)).toBe(range)
 })
 
-test('scrolling keeps the rows ahead, and drops those behind in slices', () => {
+test('scrolling changes nothing until a slice is missing ahead, and then drops rows behind', () => {
   const [range, visible] = [
     { from: 60, to: 120 },
     { from: 100, to: 110 },
   ]
-  expect(nextRange(rows, range, visible, 'up')).toEqual({ from: 60, to: 114 })
-  expect(nextRange(rows, range, visible, 'down')).toEqual({ from: 68, to: 122 })
+  expect(nextRange(rows, range, visible, 'up')).toBe(range)
+  expect(nextRange(rows, range, visible, 'down')).toEqual({ from: 68, to: 124 })
 })

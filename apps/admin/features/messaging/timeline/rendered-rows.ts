@@ -2,8 +2,8 @@
 
 /** Rows kept rendered on each side of a resting viewport. */
 export const marginRows = 50
-/** The margins while scrolling, when each frame paints all rendered rows. */
-const scrollingRows = { ahead: 12, behind: 4 }
+/** The margins while scrolling, which are smaller because each change paints all rendered rows again. */
+const scrollingRows = { ahead: 14, behind: 4 }
 const sliceRows = 4
 
 /** Inclusive sequences. `to` is infinite while the range includes new messages. */
@@ -39,7 +39,10 @@ export function rangeAround(rows: Rows, seq: number): RowRange {
   return rangeOf(rows, index - rows.screenful, index + rows.screenful)
 }
 
-/** Moves a range 1 step towards the margins. A side that the viewport has nearly reached grows by a screenful. */
+/**
+ * Moves a range 1 step towards the margins. At rest, a side that the viewport has nearly reached grows by a screenful.
+ * While scrolling, the range stays until a whole slice is missing ahead, so that most frames change nothing.
+ */
 export function nextRange(
   rows: Rows,
   range: RowRange,
@@ -47,16 +50,13 @@ export function nextRange(
   direction?: 'up' | 'down',
 ): RowRange {
   const [top, bottom] = [rowIndex(rows, visible.from), rowIndex(rows, visible.to)]
+  const [above, below] = [top - rowIndex(rows, range.from), rowIndex(rows, range.to) - bottom]
+  if (direction && (direction === 'up' ? above : below) > scrollingRows.ahead - sliceRows) return range
   const stepped = (margin: number, side: typeof direction) => {
-    const grown = margin + (margin < 2 ? rows.screenful : sliceRows)
-    if (direction === undefined) return Math.min(marginRows, grown)
-    if (direction !== side) return Math.max(scrollingRows.behind, margin - 2 * sliceRows)
-    return Math.max(margin, Math.min(scrollingRows.ahead, grown))
+    if (direction === side) return scrollingRows.ahead
+    if (direction) return Math.max(scrollingRows.behind, margin - 2 * sliceRows)
+    return Math.min(marginRows, margin + (margin < 2 ? rows.screenful : sliceRows))
   }
-  const next = rangeOf(
-    rows,
-    top - stepped(top - rowIndex(rows, range.from), 'up'),
-    bottom + stepped(rowIndex(rows, range.to) - bottom, 'down'),
-  )
+  const next = rangeOf(rows, top - stepped(above, 'up'), bottom + stepped(below, 'down'))
   return next.from === range.from && next.to === range.to ? range : next
 }

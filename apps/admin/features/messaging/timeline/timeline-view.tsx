@@ -164,7 +164,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
 
   const activate = useCallback((seq: number) => setActive(seq), [])
   const all = useMemo<MessageActions>(() => ({ ...actions, activate }), [actions, activate])
-  // While scrolling, the last rendered row changes with every frame, and each would mount a toolbar.
+  // While scrolling, the last rendered row keeps changing, and each would mount a toolbar.
   const tabStop =
     active !== null && rendered.has(active)
       ? active
