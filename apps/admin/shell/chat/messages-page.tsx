@@ -111,12 +111,15 @@ function Chat() {
     },
     [id, seq],
   )
-  const enter = (next: string) => {
-    setEntered(next)
-    open(next)
-    // An open conversation is not mounted again, so its autofocus does not apply.
-    if (next === id) conversation.current?.querySelector('textarea')?.focus()
-  }
+  const enter = useCallback(
+    (next: string) => {
+      setEntered(next)
+      open(next)
+      // An open conversation is not mounted again, so its autofocus does not apply.
+      if (next === id) conversation.current?.querySelector('textarea')?.focus()
+    },
+    [id],
+  )
 
   return (
     <>

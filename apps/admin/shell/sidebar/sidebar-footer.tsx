@@ -2,7 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { InboxIcon } from '@patternfly/react-icons/dist/esm/icons/inbox-icon'
 import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachometer-alt-icon'
-import { lazy } from 'react'
+import { lazy, memo } from 'react'
 import { createPortal } from 'react-dom'
 import { IconButton } from '../../components/chat/icon-button.tsx'
 import { Menu } from '../../components/chat/menu.tsx'
@@ -22,7 +22,7 @@ const InboxDrawer = lazy(async () => ({
 }))
 
 /** The switch to the console for staff, the account menu and the inbox of account notices. */
-export function SidebarFooter() {
+export const SidebarFooter = memo(function SidebarFooter() {
   const router = useRouter()
   const isStaff = useAllowed()('overview.status')
   return (
@@ -38,7 +38,7 @@ export function SidebarFooter() {
       </div>
     </div>
   )
-}
+})
 
 export function AccountMenu() {
   const { personId, name: login, displayName: name } = useSession()

@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
+import { memo } from 'react'
 import { SidebarLink } from '../../components/chat/sidebar-link.tsx'
 import { useIsPhone } from '../../components/hooks/use-media.ts'
 import { DutyLink } from '../../features/alarms/duty/entry-points.tsx'
@@ -27,7 +28,7 @@ interface SidebarProps {
   onEnter: (channel: string) => void
 }
 
-export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps) {
+export const Sidebar = memo(function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps) {
   const router = useRouter()
   const isPhone = useIsPhone()
   const may = useAllowed()
@@ -65,4 +66,4 @@ export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps
       {!isPhone && <SidebarFooter />}
     </div>
   )
-}
+})

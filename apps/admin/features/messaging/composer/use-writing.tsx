@@ -51,7 +51,6 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
   const place = thread?.place ?? id
   const messaging = useMessaging()
   const toasts = useToasts()
-  const authorOf = useAuthorOf()
   const [draft, setDraft] = useState(messaging.draft(place))
   const [mode, setMode] = useState<ComposerMode>({ kind: 'new' })
   /** The text of an edit; the draft waits meanwhile. */
@@ -66,13 +65,17 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
     messaging.keepDraft(place, next)
   }
   const urgency = draft.urgency ?? { priority: 'normal' }
+  // A name that arrives must not change the actions, because every message would render again.
+  const authorOf = useAuthorOf()
+  const latestAuthorOf = useRef(authorOf)
+  latestAuthorOf.current = authorOf
   const actions = useMemo(
     () => ({
       reply: (entry: AnyMessage) =>
         setMode({
           kind: 'reply',
           message: refOf(entry),
-          author: authorOf(entry.from).displayName,
+          author: latestAuthorOf.current(entry.from).displayName,
           text: entry.body,
           data: entry.data,
         }),
@@ -89,7 +92,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
       open: setOpened,
       jump,
     }),
-    [authorOf, jump],
+    [jump],
   )
   const attached = useUploads(messaging.uploads, place)
   const attach = (files: File[]) => {

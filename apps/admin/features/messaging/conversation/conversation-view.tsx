@@ -2,7 +2,7 @@
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
-import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
+import { memo, useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react'
 import css from '../../../components/chat/messages.module.css'
 import { openPanel } from '../../../components/chat/panel-address.ts'
 import { Tag } from '../../../components/chat/tag.tsx'
@@ -44,7 +44,7 @@ interface ConversationViewProps {
 }
 
 /** One channel: what was said, and where to write. */
-export function ConversationView(props: ConversationViewProps) {
+export const ConversationView = memo(function ConversationView(props: ConversationViewProps) {
   const { channel, jumpTo, onJump, onBack } = props
   const { id } = channel
   const messaging = useMessaging()
@@ -99,9 +99,10 @@ export function ConversationView(props: ConversationViewProps) {
       setFailure(error)
     }
   }, [messaging, id, jumpTo])
+  // Before the paint, so that stored messages appear in the same frame as the header.
   // A window that was dropped, because retention overtook it, is loaded again as well.
   // biome-ignore lint/correctness/useExhaustiveDependencies: see above
-  useEffect(() => void load(), [load, isLoaded, isStored])
+  useLayoutEffect(() => void load(), [load, isLoaded, isStored])
 
   // People who come back to the page find a line above what arrived meanwhile.
   const wasWatched = useRef(isWatched)
@@ -262,4 +263,4 @@ export function ConversationView(props: ConversationViewProps) {
       {composer}
     </>
   )
-}
+})

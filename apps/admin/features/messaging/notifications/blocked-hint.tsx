@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { BellSlashIcon } from '@patternfly/react-icons/dist/esm/icons/bell-slash-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
+import { memo } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { Notice, NoticeButton } from '../../../components/notice/notice.tsx'
 import { requestPermission, turn, useIsOn, usePermission } from './browser-settings.ts'
@@ -14,9 +15,9 @@ import { useIsSoundBlocked } from './use-sound-blocked.ts'
 const soundDelayMs = 5_000
 
 /** Says that the browser blocks notifications or sound, until the user dismisses it in this browser. */
-export function BlockedHint({ isNotice = false }: { isNotice?: boolean }) {
+export const BlockedHint = memo(function BlockedHint({ isNotice = false }: { isNotice?: boolean }) {
   return useIsOn('hint') ? <Hint isNotice={isNotice} /> : null
-}
+})
 
 function Hint({ isNotice }: { isNotice: boolean }) {
   const permission = usePermission()

@@ -5,6 +5,8 @@ import { nextRange, type Rows, rangeAround, rowIndex } from './rendered-rows.ts'
 import type { View } from './use-anchored-scroll.ts'
 
 const typicalRowPx = 50
+/** The header and the composer take at least this much of the window's height. */
+const surroundingsPx = 120
 /** This many rows before an end of the loaded window, the next page is fetched. */
 const fetchRows = 30
 
@@ -39,7 +41,9 @@ export function useRenderedRows({
   onOlder,
   onNewer,
 }: RenderedRowsOptions) {
-  const [screenful] = useState(() => Math.ceil(window.innerHeight / typicalRowPx))
+  const [screenful] = useState(() =>
+    Math.max(1, Math.ceil((window.innerHeight - surroundingsPx) / typicalRowPx)),
+  )
   const rows = useMemo(
     (): Rows => ({
       sequences: conversation.entries.filter(hasRow).map(({ seq }) => seq),
