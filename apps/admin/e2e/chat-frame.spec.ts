@@ -146,6 +146,24 @@ test('members never see the console’s navigation, and staff switch without rec
   expect(connections).toBe(1)
 })
 
+test('a conversation stays at its end when the window becomes narrow', async ({ contexts, node }) => {
+  const person = await addPerson(node)
+  const channel = await addChannel(node, { members: [person.id] })
+  const context = await contexts.openCold()
+  await signIn(context, node, person)
+  const text = 'The pump is running at the expected pressure. '.repeat(20)
+  for (let n = 0; n < 10; n++)
+    await mutate(context.request, node, 'messages.post', { channel: channel.id, text: `${n}: ${text}` })
+  await mutate(context.request, node, 'messages.post', { channel: channel.id, text: 'Moored.' })
+  const page = await context.newPage()
+  await page.setViewportSize({ width: 1280, height: 720 })
+  await page.goto(`${node.url}/messages?id=${channel.id}`)
+  await expect(message(page, 'Moored.')).toBeInViewport()
+  await page.setViewportSize({ width: 390, height: 780 })
+  await expect(page.getByRole('button', { name: 'Add a file or alarm' })).toBeVisible()
+  await expect(message(page, 'Moored.')).toBeInViewport()
+})
+
 test('the first load of a conversation stays small', async ({ contexts, node }) => {
   const person = await addPerson(node)
   const channel = await addChannel(node, { members: [person.id] })

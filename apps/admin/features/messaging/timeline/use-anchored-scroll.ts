@@ -100,6 +100,7 @@ export function useAnchoredScroll(options: AnchoredScrollOptions): AnchoredScrol
   const seeksHead = useRef(false)
   const hasBegun = useRef(false)
   const anchor = useRef<Anchor | null>(null)
+  const widthPx = useRef(0)
   const latest = useRef(options)
   latest.current = options
 
@@ -109,6 +110,7 @@ export function useAnchoredScroll(options: AnchoredScrollOptions): AnchoredScrol
     if (box === null) return
     if (box.clientHeight === 0)
       return latest.current.onView({ shown: [], first: null, isAtEnd: follows.current, isHidden: true })
+    widthPx.current = box.clientWidth
     const below = box.scrollHeight - box.scrollTop - box.clientHeight
     follows.current = latest.current.isAtHead && below < endPx
     const seen = look(box)
@@ -169,7 +171,11 @@ export function useAnchoredScroll(options: AnchoredScrollOptions): AnchoredScrol
   return {
     scroller,
     spacer,
-    onScroll: useCallback(() => note(true), [note]),
+    // A resize can cause a scroll event before the observer runs. Rows that wrap again must not count as scrolling away.
+    onScroll: useCallback(
+      () => (scroller.current?.clientWidth === widthPx.current ? note(true) : settle()),
+      [note, settle],
+    ),
     toEnd: useCallback(() => {
       seeksHead.current = true
       settle()
