@@ -75,6 +75,7 @@ export const chatQueries = {
     on: ({ caller: { personId }, result = [] }) => [
       `devices:${personId}`,
       `device_detail:${personId}`,
+      `person:${personId}`,
       ...result.flatMap(({ id }) => [`device:${id}`, `presence:${personId}`] as const),
     ],
   },
