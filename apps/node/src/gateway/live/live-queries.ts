@@ -14,7 +14,7 @@ export interface LiveQueriesOptions extends Omit<LiveQueryOptions, 'services' | 
   gateway: Pick<Gateway, 'replies' | 'pace' | 'onDrop'>
   parts: Pick<Parts, 'api' | 'elsewhere'>
   standing: Pick<Standing, 'home'>
-  presence: Pick<Presence, 'onChange' | 'reachOf'>
+  presence: Pick<Presence, 'onChange' | 'onEachChange' | 'reachOf'>
 }
 
 /** Answers queries on the client protocol, and keeps the subscribed ones current. See DESIGN.md. */
@@ -34,6 +34,7 @@ export class LiveQueries implements Part {
   readonly #open = new Map<Connection, Map<number, Subscription>>()
   /** Whether each member of a duty role's channel could be rung at the last change of their presence. */
   readonly #reach = new Map<string, unknown>()
+  #hasReachChanged = false
 
   constructor(options: LiveQueriesOptions) {
     const { parts, standing } = options
@@ -46,6 +47,7 @@ export class LiveQueries implements Part {
     gateway.onDrop((connection) => {
       for (const id of this.#open.get(connection)?.keys() ?? []) this.#end(connection, id)
     })
+    presence.onEachChange = (personId) => this.#noteReach(personId)
     presence.onChange((people) => this.#presenceChanged(people.map(({ person }) => person)))
   }
 
@@ -63,14 +65,19 @@ export class LiveQueries implements Part {
     return this.#all.isWatched(topic)
   }
 
-  #presenceChanged(people: readonly string[]): void {
+  /** A query may run during a short disconnection, so comparing only at each batch of presence would leave its result wrong. */
+  #noteReach(personId: string): void {
     const { directory, presence } = this.#o
+    if (!isInDutyChannel(directory, personId)) return void this.#reach.delete(personId)
+    const reach = presence.reachOf(personId)
+    if (reach !== this.#reach.get(personId)) this.#hasReachChanged = true
+    this.#reach.set(personId, reach)
+  }
+
+  #presenceChanged(people: readonly string[]): void {
     const topics = new Set<Topic>(['presence', ...people.map((id) => `presence:${id}` as const)])
-    for (const id of people.filter((each) => isInDutyChannel(directory, each))) {
-      const reach = presence.reachOf(id)
-      if (reach !== this.#reach.get(id)) topics.add('duty')
-      this.#reach.set(id, reach)
-    }
+    if (this.#hasReachChanged) topics.add('duty')
+    this.#hasReachChanged = false
     this.#all.changed(topics)
   }
 

@@ -76,6 +76,8 @@ export class Presence {
    */
   private readonly edges = new Map<string, ((payload: PresenceMessage) => void) | null>()
   private isIsolated = false
+  /** Hears at once of each change of a person's connections, also of one that is undone before `onChange` reports. */
+  onEachChange: (personId: string) => void = () => {}
   private changes = 0
   private teller: NodeJS.Timeout | null = null
   readonly jobs = [new Job({ name: 'last-seen', everyMs: storeMs, run: () => this.store() })]
@@ -303,6 +305,7 @@ export class Presence {
     this.changes += 1
     this.changedPeople.add(personId)
     this.observer?.changed(personId)
+    this.onEachChange(personId)
     this.teller ??= setTimeout(() => this.tell(), tellMs)
   }
 
