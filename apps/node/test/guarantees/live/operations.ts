@@ -27,7 +27,7 @@ export const operations: Operations = {
   renamePerson: (s) => owner(s).people.update.mutate({ id: s.f.id('ada'), displayName: s.f.newMarker() }),
   renameOwner: (s) =>
     owner(s).people.update.mutate({ id: s.f.id(staff.owner), displayName: s.f.newMarker() }),
-  renameGroup: (s) => owner(s).groups.update.mutate({ id: s.f.id('night'), name: s.f.newMarker() }),
+  describeGroup: (s) => owner(s).groups.update.mutate({ id: s.f.id('night'), description: s.f.newMarker() }),
   renameDevice: (s) => owner(s).devices.update.mutate({ id: s.device, name: s.f.newMarker() }),
   setTopic: (s) => owner(s).channels.setTopic.mutate({ id: guards(s), topic: s.f.newMarker() }),
   setStatus: (s) =>
