@@ -111,6 +111,7 @@ export class Directory {
   private readonly unnormalised = new Set<PersonRecord>()
   private readonly peopleBySubject = new Map<string, PersonRecord>()
   private readonly channelsOfPerson = new Map<number, Set<ChannelRecord>>()
+  private readonly departed = new Set<number>()
   private readonly db: Database.Database
 
   constructor(db: Database.Database) {
@@ -172,6 +173,13 @@ export class Directory {
       this.edges.delete(id)
       if (row) this.putEdge(row)
     }
+  }
+
+  /** The numbers of the people who have left a channel since the last call, without an effect that names them. */
+  takeDeparted(): number[] {
+    const people = [...this.departed]
+    this.departed.clear()
+    return people
   }
 
   /** Channels that the person is a member of. */
@@ -287,7 +295,9 @@ export class Directory {
       // After a restore, an edge node may already have another channel under this number.
       if (this.channelsByNo.get(old.no) === old) this.channelsByNo.delete(old.no)
     }
-    if (row) this.memberJournal.restart(this.putChannel(row).members)
+    const members = row && this.putChannel(row).members
+    if (members) this.memberJournal.restart(members)
+    for (const personNo of old?.members.keys() ?? []) if (!members?.has(personNo)) this.departed.add(personNo)
   }
 
   private refreshMember(channel: ChannelRecord, personId: string): void {

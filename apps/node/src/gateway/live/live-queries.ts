@@ -52,7 +52,9 @@ export class LiveQueries implements Part {
   }
 
   eachCommit({ effects }: Commit): void {
-    if (!this.#all.isEmpty) this.#all.changed(topicsOf(effects, this.#o.directory))
+    const { directory } = this.#o
+    const departed = directory.takeDeparted()
+    if (!this.#all.isEmpty) this.#all.changed(topicsOf(effects, directory, departed))
   }
 
   /** Reports a change that is not in the log. */

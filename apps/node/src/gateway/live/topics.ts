@@ -41,7 +41,12 @@ export type Topic =
 
 const prefixes = Object.keys(settingsByPrefix) as (keyof typeof settingsByPrefix)[]
 
-export function topicsOf(effects: readonly Effect[], directory: Directory): Set<Topic> {
+/** @param departed people who have left a channel, and whom its members therefore no longer include */
+export function topicsOf(
+  effects: readonly Effect[],
+  directory: Directory,
+  departed: readonly number[],
+): Set<Topic> {
   const topics = new Set<Topic>()
   const add = (kind: Kind, id: string | undefined) => {
     topics.add(kind)
@@ -99,6 +104,7 @@ export function topicsOf(effects: readonly Effect[], directory: Directory): Set<
       default:
         topics.add(effect.e)
     }
+  for (const no of departed) add('memberships', personId(no))
   return topics
 }
 
