@@ -54,6 +54,7 @@ export const chatQueries = {
       'setting:cluster.shared-address',
       'setting:certificate:',
       'setting:certificate.files',
+      'certificates',
     ],
   },
   'ca.check': {

@@ -81,7 +81,10 @@ export const consoleQueries = {
     at: ({ result }) => [result?.former?.endsAt],
   },
   // The expiry of a certificate raises an alert.
-  'certificate.status': { ...on('audit', 'alert', 'setting', 'edge', 'node'), edgeIntervalMs: 5_000 },
+  'certificate.status': {
+    ...on('audit', 'alert', 'certificates', 'setting', 'edge', 'node'),
+    edgeIntervalMs: 5_000,
+  },
   'edges.former': on('audit', 'former_edge'),
   'copies.get': on('alert'),
 

@@ -28,6 +28,10 @@ export class LiveQueries implements Part {
       if (!hidden) for (const each of this.#open.get(connection)?.values() ?? []) this.#all.resume(each)
     },
   }
+  readonly hears = {
+    certificates: () => this.changed('certificates'),
+    siteCertificate: () => this.changed('certificates'),
+  }
   readonly #o: LiveQueriesOptions & LiveQueryOptions
   readonly #all: Subscriptions
   /** Subscriptions and unanswered queries, by their ID. */

@@ -37,6 +37,8 @@ export type Topic =
   | 'silence'
   /** An edge node's link has gone down or come back. */
   | 'link'
+  /** The node has begun to use another CA or certificate, which happens after the commit. */
+  | 'certificates'
   | ProcessTopic
 
 const prefixes = Object.keys(settingsByPrefix) as (keyof typeof settingsByPrefix)[]
