@@ -155,7 +155,7 @@ export const probes = {
       ),
     expects: (r) => texts(history(r, 'socket')),
   },
-  /** An edge node, and the core for a large result, answer only that the client must use HTTP. */
+  /** An edge node, and the core for a large result, answer only that the client must use HTTP. Programs are refused. */
   queryFrame: {
     uses: 'token',
     read: (r) =>
@@ -163,7 +163,7 @@ export const probes = {
         r,
         channelIds(r).map((channel, id) => ({ t: 'query', id, path: 'messages.page', input: { channel } })),
       ),
-    expects: (r) => (r.place.name === 'core' ? texts(history(r).filter(r.isRecent)) : []),
+    expects: (r) => (r.place.name === 'core' && isPerson(r) ? texts(history(r).filter(r.isRecent)) : []),
   },
   sync: {
     uses: 'token',

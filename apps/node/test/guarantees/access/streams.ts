@@ -147,7 +147,7 @@ export class Streams {
       client.send({ t: 'sync', since: {} })
       await client.ping().catch(() => null)
     }
-    const results = subscribe(facility, client)
+    const results = credential.kind === 'session' ? subscribe(facility, client) : () => ''
     const isClosed = () => client.closedWith !== null
     return [
       { name: 'live', text: () => JSON.stringify(client.frames.filter(({ t }) => t !== 'result')), isClosed },
