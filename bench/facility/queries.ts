@@ -11,7 +11,7 @@ import { BenchError } from '../lib/bench-error.ts'
 import type { Ledger } from './ledger.ts'
 import type { Request, Transport } from './transport.ts'
 
-/** As in use-receipt-counts.ts. */
+/** As in use-members.ts and use-receipt-counts.ts. */
 const receiptsDelayMs = 30_000
 
 type Socket = Parameters<LiveQueries['attach']>[0]
@@ -87,7 +87,12 @@ export class Queries {
   open(id: string, rollCall?: number): Promise<unknown> {
     const members = { id, maxMembers: limits.listRows }
     for (const end of this.#leave) end()
-    this.#leave = [this.subscribe('channels.get', members), this.#people.followAuthors(id)]
+    const marks = { channel: id, maxMembers: limits.listRows }
+    this.#leave = [
+      this.subscribe('channels.membership', members),
+      this.subscribe('messages.marks', marks, undefined, receiptsDelayMs),
+      this.#people.followAuthors(id),
+    ]
     if (rollCall !== undefined)
       this.#leave.push(
         this.subscribe(
@@ -97,7 +102,11 @@ export class Queries {
           receiptsDelayMs,
         ),
       )
-    return Promise.all([this.query('channels.get', members), this.query('profiles.get', { authorsOf: id })])
+    return Promise.all([
+      this.query('channels.membership', members),
+      this.query('messages.marks', marks),
+      this.query('profiles.get', { authorsOf: id }),
+    ])
   }
 
   setHidden(isHidden: boolean): void {

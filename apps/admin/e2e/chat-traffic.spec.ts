@@ -84,7 +84,7 @@ test('the chat starts with 1 round trip, makes no calls while idle, and is told 
 
   await page
     .getByRole('navigation', { name: 'Channels' })
-    .getByRole('button', { name: /^Ben Osei/ })
+    .getByRole('button', { name: /^(offline|online) Ben Osei/ })
     .click()
   await expect.poll(() => pathsOf(tapped.sent)).toEqual([...chatTraffic.conversation])
   expect(calls).toHaveLength(2)

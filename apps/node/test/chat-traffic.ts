@@ -18,5 +18,5 @@ export const chatTraffic = {
     'profiles.get',
   ],
   /** Subscribed while a conversation is open. */
-  conversation: ['channels.get', 'profiles.get'],
+  conversation: ['channels.membership', 'messages.marks', 'profiles.get'],
 } as const

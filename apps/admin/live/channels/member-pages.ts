@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { limits } from '@holdfast/api/contract/limits'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useSettled } from '../../components/hooks/use-settled.ts'
@@ -9,12 +9,12 @@ import { trpc } from '../../lib/api.ts'
 export const detailInput = (id: string) => ({ id, maxMembers: limits.listRows })
 
 /** Whether `members` has only the user and the managers. */
-export const isPaged = ({ members, memberCount }: ChannelDetail): boolean =>
+export const isPaged = ({ members, memberCount }: ChannelMembership): boolean =>
   memberCount > limits.listRows && members.length < memberCount
 
 /** Loads nothing for a channel whose members are all in its details. */
 export function useMemberPage(
-  channel: ChannelDetail,
+  channel: ChannelMembership,
   text: string,
   { offset, limit }: { offset: number; limit: number },
 ) {

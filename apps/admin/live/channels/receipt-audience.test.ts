@@ -8,10 +8,10 @@ import type { Messaging } from '../messaging.ts'
 import { MessagingContext } from '../use-messaging.tsx'
 import { detailInput } from './member-pages.ts'
 import { countsOf, type MemberMark, type Receipts, receipts, receiptText } from './receipts.ts'
-import { useMembers } from './use-members.ts'
+import { marksInput, useMarks } from './use-members.ts'
 
 const textOf = (lists: Receipts) => receiptText(countsOf(lists))
-const Receipt = () => textOf(receipts(useMembers('c').marks as MemberMark[], { seq: 1, from: 'me', at: 100 }))
+const Receipt = () => textOf(receipts(useMarks('c') as MemberMark[], { seq: 1, from: 'me', at: 100 }))
 
 test('regression: receipts count neither programs nor later joiners', () => {
   const client = new QueryClient()
@@ -21,7 +21,11 @@ test('regression: receipts count neither programs nor later joiners', () => {
     { id: 'boiler', isProgram: true },
     { id: 'newcomer', joinedAt: 101, read: 1 },
   ].map((member) => ({ joinedAt: 1, delivered: 0, read: 0, ...member }))
-  client.setQueryData(trpc.channels.get.queryKey(detailInput('c')), { members } as ChannelDetail)
+  client.setQueryData(trpc.channels.membership.queryKey(detailInput('c')), { members } as ChannelDetail)
+  client.setQueryData(
+    trpc.messages.marks.queryKey(marksInput('c')),
+    members.map((each) => ({ ...each, person: each.id, name: '' })),
+  )
   const value = { state: { marks: new Map() } } as unknown as Messaging
   const receipt = createElement(MessagingContext, { value }, createElement(Receipt))
   expect(renderToString(createElement(QueryClientProvider, { client }, receipt))).toBe('Read by 1 of 2')

@@ -1,32 +1,55 @@
 'use client'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
+import { limits } from '@holdfast/api/contract/limits'
 import { useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
-import { trpc } from '../../lib/api.ts'
+import { api, trpc } from '../../lib/api.ts'
+import { failureOf } from '../../lib/errors.ts'
 import { useLive } from '../use-messaging.tsx'
 import { detailInput, isPaged } from './member-pages.ts'
 import type { ChannelMarks, MemberMark } from './receipts.ts'
 
-/** A channel's members with how far each has received and read. */
+/** The receipts of the user's own messages arrive as frames. Those of others' urgent messages can wait. */
+const marksDelayMs = 30_000
+
+async function loadMembership(input: ReturnType<typeof detailInput>): Promise<ChannelMembership> {
+  try {
+    return await api.channels.membership.query(input)
+  } catch (error) {
+    if (failureOf(error).code !== 'not-found') throw error
+    // The node, or an edge node's core, may be older than 0.5.0.
+    return api.channels.get.query(input)
+  }
+}
+
+/** A channel's details and members. */
 export function useMembers(channel: string) {
-  const query = useQuery(trpc.channels.get.queryOptions(detailInput(channel)))
+  const input = detailInput(channel)
+  const queryKey = trpc.channels.membership.queryKey(input)
+  const { data, error, refetch } = useQuery({ queryKey, queryFn: () => loadMembership(input) })
+  return { detail: data, error, refetch }
+}
+
+export const marksInput = (channel: string) => ({ channel, maxMembers: limits.listRows })
+
+/** How far each member of a channel has received and read. */
+export function useMarks(channel: string): ChannelMarks {
+  const { detail } = useMembers(channel)
+  const query = trpc.messages.marks.queryOptions(marksInput(channel), { meta: { delayMs: marksDelayMs } })
+  const stored = useQuery(query).data
   const live = useLive((state) => state.marks.get(channel))
-  const members = query.data?.members
-  const marks = useMemo(
-    (): MemberMark[] =>
-      (members ?? [])
-        .filter(({ isProgram }) => !isProgram)
-        .map((member) => {
-          const mark = live?.get(member.id)
-          return {
-            person: member.id,
-            name: member.displayName,
-            joinedAt: member.joinedAt,
-            delivered: Math.max(member.delivered, mark?.delivered ?? 0),
-            read: Math.max(member.read, mark?.read ?? 0),
-          }
-        }),
-    [members, live],
-  )
-  const source: ChannelMarks = query.data && isPaged(query.data) ? 'paged' : marks
-  return { detail: query.data, error: query.error, marks: source }
+  const members = stored && detail?.members
+  const marks = useMemo((): MemberMark[] => {
+    const byPerson = new Map(stored?.map((mark) => [mark.person, mark]))
+    return (members ?? [])
+      .filter(({ isProgram }) => !isProgram)
+      .map(({ id, displayName, joinedAt }) => ({
+        person: id,
+        name: displayName,
+        joinedAt,
+        delivered: Math.max(byPerson.get(id)?.delivered ?? 0, live?.get(id)?.delivered ?? 0),
+        read: Math.max(byPerson.get(id)?.read ?? 0, live?.get(id)?.read ?? 0),
+      }))
+  }, [members, stored, live])
+  return detail && isPaged(detail) ? 'paged' : marks
 }

@@ -9,6 +9,4 @@ export const refreshPeople = () =>
     queryClient.invalidateQueries(trpc.groups.pathFilter()),
     queryClient.invalidateQueries(trpc.channels.pathFilter()),
     queryClient.invalidateQueries(trpc.devices.pathFilter()),
-    queryClient.invalidateQueries(trpc.overview.status.pathFilter()),
-    queryClient.invalidateQueries(trpc.audit.search.pathFilter()),
   ])

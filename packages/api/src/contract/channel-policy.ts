@@ -5,6 +5,7 @@ export const channelPolicy = {
   'channels.list': { who: talkers, result: 'shows' },
   'channels.listAll': { who: ['owner', 'security', 'operator'], result: 'shows' },
   'channels.get': { who: talkers, result: 'shows' },
+  'channels.membership': { who: talkers, result: 'shows' },
   'channels.members': { who: talkers, result: 'shows' },
   'channels.create': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
   'channels.direct': { who: talkers, result: 'talks' },

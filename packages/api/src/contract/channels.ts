@@ -146,6 +146,11 @@ export interface ChannelDetail extends ChannelView {
   mayArchive?: true
 }
 
+/** A channel's details without the fields that every message changes. */
+export interface ChannelMembership extends Omit<ChannelDetail, 'head' | 'floor' | 'lastAt' | 'members'> {
+  members: Omit<ChannelMember, 'delivered' | 'read'>[]
+}
+
 export interface ChannelsApi {
   /** Channels the caller is in, and open ones. */
   list(query: ListQuery, caller: Caller): Promise<Page<ChannelView>>

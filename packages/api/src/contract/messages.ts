@@ -96,6 +96,12 @@ export type MessagesMentions = z.infer<typeof messagesMentions>
 
 export const channelInput = z.object({ channel: reference })
 
+export const marksQuery = channelInput.extend({
+  /** If the channel has more members, the list is empty. */
+  maxMembers: z.int().min(1).optional(),
+})
+export type MarksQuery = z.infer<typeof marksQuery>
+
 export const messageSent = z.object({ channel: idSchema, id: clientIdSchema })
 
 export const messagePost = z.strictObject({
@@ -238,7 +244,7 @@ export interface MessagesApi {
   /** The caller's stored message with this client ID; null: there is none. */
   sent(value: z.infer<typeof messageSent>, caller: Caller): Promise<{ seq: number; at: number } | null>
   marks(
-    value: { channel: string },
+    value: MarksQuery,
     caller: Caller,
   ): Promise<{ person: string; name: string; delivered: number; read: number }[]>
   receipts(query: ReceiptsQuery, caller: Caller): Promise<Page<MemberReceipt>>

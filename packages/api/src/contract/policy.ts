@@ -365,6 +365,7 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'presence.states',
   'channels.list',
   'channels.get',
+  'channels.membership',
   'channels.members',
   'channels.mayCreate',
   'channels.direct',

@@ -1,5 +1,6 @@
 import { idInput, listQuery } from '../contract/calls.ts'
 import {
+  type ChannelMembership,
   channelArchived,
   channelCreate,
   channelCreateOwn,
@@ -22,6 +23,11 @@ export const channels = router({
     .input(channelsQuery)
     .query(({ ctx, input }) => ctx.services.channels.listAll(input, ctx.caller)),
   get: procedure.input(channelGet).query(({ ctx, input }) => ctx.services.channels.get(input, ctx.caller)),
+  /** As `get`, without the newest entry and the receipts, so that the result rarely changes. */
+  membership: procedure.input(channelGet).query(async ({ ctx, input }): Promise<ChannelMembership> => {
+    const { head, floor, lastAt, members, ...channel } = await ctx.services.channels.get(input, ctx.caller)
+    return { ...channel, members: members.map(({ delivered, read, ...member }) => member) }
+  }),
   /** A page of the members, ordered by display name. */
   members: procedure
     .input(channelMembersQuery)

@@ -1,7 +1,7 @@
 'use client'
 /** The controls that start maintenance, for a channel's managers. */
 import { stateOfView } from '@holdfast/api/contract/alarm-state'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 import { WrenchIcon } from '@patternfly/react-icons/dist/esm/icons/wrench-icon'
 import { lazy } from 'react'
@@ -28,7 +28,7 @@ function useProgram(id: string | undefined) {
   return sender?.kind === 'person' ? undefined : sender
 }
 
-export const ChannelMaintenanceItem = ({ detail }: { detail: ChannelDetail }) =>
+export const ChannelMaintenanceItem = ({ detail }: { detail: ChannelMembership }) =>
   useManagesAlarms(detail) && <Item channel={detail.id} />
 
 export function MessageMaintenanceItem({ entry: { channel, from, data } }: { entry: AnyMessage }) {

@@ -1,6 +1,6 @@
 'use client'
 /** The parts of this folder that are in the chat's first load. */
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-icon'
 import { lazy } from 'react'
@@ -13,7 +13,7 @@ import { useTemplates } from './use-templates.ts'
 const SettingsDialog = lazy(async () => ({ default: (await import('./settings-dialog.tsx')).SettingsDialog }))
 const RaiseDialog = lazy(async () => ({ default: (await import('./raise-dialog.tsx')).RaiseDialog }))
 
-export function useManagesAlarms(detail: ChannelDetail | undefined): boolean {
+export function useManagesAlarms(detail: ChannelMembership | undefined): boolean {
   const { personId } = useSession()
   const may = useAllowed()
   const self = detail?.members.find(({ id }) => id === personId)
@@ -21,7 +21,7 @@ export function useManagesAlarms(detail: ChannelDetail | undefined): boolean {
   return self.role === 'manager' || may('channels.listAll')
 }
 
-export function AlarmSettingsItem({ detail }: { detail: ChannelDetail }) {
+export function AlarmSettingsItem({ detail }: { detail: ChannelMembership }) {
   if (!useManagesAlarms(detail)) return null
   return (
     <MenuItem

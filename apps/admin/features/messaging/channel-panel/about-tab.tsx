@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { plural, t } from '@lingui/core/macro'
 import { ArchiveIcon } from '@patternfly/react-icons/dist/esm/icons/archive-icon'
 import { PencilAltIcon } from '@patternfly/react-icons/dist/esm/icons/pencil-alt-icon'
@@ -25,7 +25,7 @@ const ArchiveDialog = lazy(async () => ({
 }))
 
 interface AboutProps {
-  detail: ChannelDetail
+  detail: ChannelMembership
   mayManage: boolean
 }
 

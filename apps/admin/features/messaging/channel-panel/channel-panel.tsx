@@ -1,15 +1,13 @@
 'use client'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
-import { useQuery } from '@tanstack/react-query'
 import { type KeyboardEvent, useId } from 'react'
 import { SidePanel } from '../../../components/chat/side-panel.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
-import { trpc } from '../../../lib/api.ts'
 import { formatNumber } from '../../../lib/format.ts'
 import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
-import { detailInput } from '../../../live/channels/member-pages.ts'
+import { useMembers } from '../../../live/channels/use-members.ts'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
 import { roleIn } from '../channels/member-roles.ts'
 import { AboutTab } from './about-tab.tsx'
@@ -50,8 +48,8 @@ function Details({ channel }: { channel: ChannelState }) {
   const may = useAllowed()
   const wanted = usePageQuery().get('tab')
   const tab = tabs.find((each) => each === wanted) ?? 'about'
-  const query = useQuery(trpc.channels.get.queryOptions(detailInput(channel.id), { staleTime: 0 }))
-  const detail = query.data && { ...query.data, topic: channel.topic, archived: channel.archived }
+  const query = useMembers(channel.id)
+  const detail = query.detail && { ...query.detail, topic: channel.topic, archived: channel.archived }
   const mayManage =
     detail !== undefined &&
     detail.kind !== 'direct' &&
@@ -79,7 +77,7 @@ function Details({ channel }: { channel: ChannelState }) {
         {tab === 'files' ? (
           <FilesTab channel={channel} />
         ) : detail === undefined ? (
-          query.isError ? (
+          query.error !== null ? (
             <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
           ) : (
             <p className={css.note}>{t`Loading…`}</p>

@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { api } from '../../../lib/api.ts'
@@ -7,7 +7,7 @@ import { useSession } from '../../../session/use-session.ts'
 import { refreshChannels } from '../channels/refresh.ts'
 
 interface LeaveProps {
-  detail: ChannelDetail
+  detail: ChannelMembership
   onLeft: () => void
   onClose: () => void
 }

@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 import { SignOutAltIcon } from '@patternfly/react-icons/dist/esm/icons/sign-out-alt-icon'
 import { lazy } from 'react'
@@ -9,11 +9,11 @@ import { useSession } from '../../../session/use-session.ts'
 
 const LeaveDialog = lazy(async () => ({ default: (await import('./leave-dialog.tsx')).LeaveDialog }))
 
-export const askToLeave = (detail: ChannelDetail, onLeft: () => void): void =>
+export const askToLeave = (detail: ChannelMembership, onLeft: () => void): void =>
   showDialog((close) => <LeaveDialog detail={detail} onLeft={onLeft} onClose={close} />)
 
 /** Leaves a channel. Not offered in a direct conversation, or to a member through a group. */
-export function LeaveItem({ detail, onLeft }: { detail: ChannelDetail; onLeft: () => void }) {
+export function LeaveItem({ detail, onLeft }: { detail: ChannelMembership; onLeft: () => void }) {
   const { personId } = useSession()
   const self = detail.members.find(({ id }) => id === personId)
   if (detail.kind === 'direct' || self === undefined || self.via !== null) return null

@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 import { EllipsisVIcon } from '@patternfly/react-icons/dist/esm/icons/ellipsis-v-icon'
 import { UserMinusIcon } from '@patternfly/react-icons/dist/esm/icons/user-minus-icon'
@@ -20,10 +20,10 @@ const RemoveDialog = lazy(async () => ({
   default: (await import('../channels/channel-remove-member.tsx')).ChannelRemoveMember,
 }))
 
-export const askToRemove = (channel: ChannelDetail, removal: Removal): void =>
+export const askToRemove = (channel: ChannelMembership, removal: Removal): void =>
   showDialog((close) => <RemoveDialog channel={channel} removal={removal} onClose={close} />)
 
-export function MemberMenu({ detail, member }: { detail: ChannelDetail; member: Member }) {
+export function MemberMenu({ detail, member }: { detail: ChannelMembership; member: Member }) {
   const { id, displayName: name } = member
   const toasts = useToasts()
   const isSelf = useSession().personId === id

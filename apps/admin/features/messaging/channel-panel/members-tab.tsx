@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { foldText } from '@holdfast/api/contract/name-match'
 import { plural, t } from '@lingui/core/macro'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
@@ -31,7 +31,7 @@ const searchFrom = 12
 const maxShown = 200
 
 interface MembersProps {
-  detail: ChannelDetail
+  detail: ChannelMembership
   mayManage: boolean
 }
 

@@ -11,7 +11,7 @@ export function TopicDialog({
   channel: { id, topic },
   onClose,
 }: {
-  channel: ChannelFacts
+  channel: Omit<ChannelFacts, 'head' | 'floor'>
   onClose: () => void
 }) {
   const form = useSchemaForm({

@@ -1,6 +1,6 @@
 'use client'
 
-import { type ChannelDetail, channelMembers } from '@holdfast/api/contract/channels'
+import { type ChannelMembership, channelMembers } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
@@ -16,7 +16,7 @@ import { refreshChannels } from './refresh.ts'
 const schema = channelMembers.extend({ members: pickedPeople })
 
 /** Adds people by name and groups as a whole. */
-export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail; onClose: () => void }) {
+export function ChannelAddMembers({ channel, onClose }: { channel: ChannelMembership; onClose: () => void }) {
   const { personId } = useSession()
   const isManager = roleIn(channel, personId) === 'manager'
   const isLarge = isPaged(channel)

@@ -12,7 +12,13 @@ import { api, trpc } from '../../../lib/api.ts'
 export const archiveEffects = t`Open alarms are cancelled permanently. Equipment, programs and escalations cannot post in an archived channel.`
 
 /** Asks before a channel becomes read-only; the way back asks nothing. */
-export function ChannelArchive({ channel, onClose }: { channel: ChannelView; onClose: () => void }) {
+export function ChannelArchive({
+  channel,
+  onClose,
+}: {
+  channel: Omit<ChannelView, 'head' | 'floor' | 'lastAt'>
+  onClose: () => void
+}) {
   const toasts = useToasts()
   const alarms = useQuery(
     trpc.alarms.list.queryOptions(

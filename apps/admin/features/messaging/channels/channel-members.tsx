@@ -1,6 +1,6 @@
 'use client'
 
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { memberRoles } from '@holdfast/api/contract/names'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -31,7 +31,7 @@ import { MemberTable } from './member-table.tsx'
 import { refreshChannels } from './refresh.ts'
 
 /** Who is in a channel and as what, with what may be changed there. */
-export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
+export function ChannelMembers({ channel }: { channel: ChannelMembership }) {
   const toasts = useToasts()
   const [isAdding, setIsAdding] = useState(false)
   const [removing, setRemoving] = useState<Removal | null>(null)

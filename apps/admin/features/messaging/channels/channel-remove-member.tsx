@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
@@ -15,7 +15,7 @@ export interface Removal {
 }
 
 interface RemoveProps {
-  channel: ChannelDetail
+  channel: ChannelMembership
   removal: Removal
   onClose: () => void
 }

@@ -1,7 +1,7 @@
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 
-export type Member = ChannelDetail['members'][number]
+export type Member = ChannelMembership['members'][number]
 
 export const roleWords: Record<Member['role'], string> = {
   member: t`Member`,
@@ -9,5 +9,5 @@ export const roleWords: Record<Member['role'], string> = {
   manager: t`Manager`,
 }
 
-export const roleIn = ({ members }: ChannelDetail, personId: string): Member['role'] | undefined =>
+export const roleIn = ({ members }: ChannelMembership, personId: string): Member['role'] | undefined =>
   members.find(({ id }) => id === personId)?.role

@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { t } from '@lingui/core/macro'
 import { SearchInput } from '@patternfly/react-core'
 import { useState } from 'react'
@@ -12,7 +12,7 @@ import type { Member } from './member-roles.ts'
 const pageRows = 20
 
 /** The node searches and pages the members of a large channel, and the browser those of a small one. */
-export function MemberTable({ channel, columns }: { channel: ChannelDetail; columns: Column<Member>[] }) {
+export function MemberTable({ channel, columns }: { channel: ChannelMembership; columns: Column<Member>[] }) {
   const [text, setText] = useState('')
   const paging = usePaging(pageRows)
   const page = useMemberPage(channel, text, paging)

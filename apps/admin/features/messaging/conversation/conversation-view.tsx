@@ -12,7 +12,7 @@ import { failureOf } from '../../../lib/errors.ts'
 import { ChannelMark, channelTitle, kindTexts, stateWords } from '../../../live/channels/channel-looks.tsx'
 import { hasRow } from '../../../live/channels/conversation.ts'
 import { unreadLineOf } from '../../../live/channels/preferences.ts'
-import { useMembers } from '../../../live/channels/use-members.ts'
+import { useMarks, useMembers } from '../../../live/channels/use-members.ts'
 import { useUnreadMark } from '../../../live/channels/use-preferences.ts'
 import { lastRead, noneWaiting } from '../../../live/live-state.ts'
 import { noSends } from '../../../live/outbox/sends.ts'
@@ -55,7 +55,8 @@ export const ConversationView = memo(function ConversationView(props: Conversati
   const waiting = useLive((state) => state.waiting.get(id) ?? noneWaiting)
   const presence = usePresence(channel.peer?.id)
   const authorOf = useAuthorOf()
-  const { detail, marks } = useMembers(id)
+  const { detail } = useMembers(id)
+  const marks = useMarks(id)
   const isSuspended = usePerson(channel.peer?.id)?.status === 'suspended'
   useAuthors(id)
   const [failure, setFailure] = useState<unknown>(null)

@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { InfoCircleIcon } from '@patternfly/react-icons/dist/esm/icons/info-circle-icon'
@@ -13,7 +13,7 @@ import { ChannelPreferenceItems } from '../preferences/menu-items.tsx'
 interface ChannelMenuProps {
   channel: ChannelState
   /** Undefined until it is loaded. */
-  detail: ChannelDetail | undefined
+  detail: ChannelMembership | undefined
   onLeft: () => void
 }
 

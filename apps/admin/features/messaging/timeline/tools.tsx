@@ -1,6 +1,6 @@
 'use client'
 /** The buttons of a conversation, in their order: those at each message, and those above it for the whole channel. */
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { EllipsisVIcon } from '@patternfly/react-icons/dist/esm/icons/ellipsis-v-icon'
@@ -67,7 +67,7 @@ export function MessageTools(props: MessageMenuProps & { active: boolean }) {
 interface ChannelToolsProps {
   channel: ChannelState
   /** Undefined until it is loaded. */
-  detail: ChannelDetail | undefined
+  detail: ChannelMembership | undefined
   onJump: (seq: number) => void
   onLeft: () => void
 }

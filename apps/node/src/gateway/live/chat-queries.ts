@@ -26,6 +26,22 @@ export function entriesOf(call: Call, reference: string): Topic[] {
   return [`memberships:${call.caller.personId}`, `channel:${id}`, `entries:${id}`]
 }
 
+function membershipOf(call: Call, reference: string): Topic[] {
+  const { directory, caller } = call
+  const id = channelId(call, reference)
+  const membership = directory.channels.get(id)?.members.get(directory.people.get(caller.personId)?.no ?? 0)
+  return [
+    `memberships:${caller.personId}`,
+    `channel:${id}`,
+    'person',
+    'group',
+    'setting:defaultChannels',
+    'setting:program.channels.',
+    // These decide whether a manager may archive the channel.
+    ...(membership?.role === 'manager' ? (['alarm', 'setting'] as const) : []),
+  ]
+}
+
 export const chatQueries = {
   'auth.me': {
     on: ({ caller: { sessionId, personId } }) => [
@@ -96,20 +112,20 @@ export const chatQueries = {
   },
   'people.names': { on: () => ['person'] },
   'channels.mayCreate': { on: () => ['setting:policy'] },
-  'channels.get': {
+  'channels.membership': { on: (call) => membershipOf(call, call.input.id) },
+  'messages.marks': {
     on: (call) => {
-      const id = channelId(call, call.input.id)
-      const { members, memberCount = 0 } = call.result ?? {}
-      // A large channel lists only the caller and its managers, whatever the others read.
-      const isPartial = members !== undefined && members.length < memberCount
-      return [
-        ...entriesOf(call, id),
-        'person',
-        'group',
-        'setting:defaultChannels',
-        ...(isPartial ? members.map((each) => `marks:${id} ${each.id}` as const) : [`marks:${id}` as const]),
-      ]
+      const id = channelId(call, call.input.channel)
+      // A large channel's list is empty, whatever its members read.
+      return [...membershipOf(call, id), ...(call.result?.length === 0 ? [] : [`marks:${id}` as const])]
     },
+  },
+  'channels.get': {
+    on: (call) => [
+      ...membershipOf(call, call.input.id),
+      `entries:${call.input.id}`,
+      `marks:${call.input.id}`,
+    ],
   },
   'messages.receiptCounts': {
     on: (call) => [...entriesOf(call, call.input.channel), `marks:${channelId(call, call.input.channel)}`],

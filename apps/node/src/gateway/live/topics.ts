@@ -8,7 +8,7 @@ type Kind =
   | Exclude<RecordKind, 'setting'>
   /** By channel ID. */
   | 'entries'
-  /** By channel ID, and by channel ID and person ID with a space between. */
+  /** By channel ID. */
   | 'marks'
   /** By person ID: one of their channels has changed, or they have joined or left one. */
   | 'memberships'
@@ -85,10 +85,7 @@ export function topicsOf(
         add('entries', channelId(effect.channelNo))
         break
       case 'marks':
-        for (const { channelNo, personNo } of effect.marks) {
-          add('marks', channelId(channelNo))
-          add('marks', `${channelId(channelNo)} ${personId(personNo)}`)
-        }
+        for (const { channelNo } of effect.marks) add('marks', channelId(channelNo))
         break
       case 'pending':
         queued(effect)

@@ -59,7 +59,7 @@ export const actions: Coverage = {
     'returns the settings and members of channels and groups': words(`
       channels.list channels.listAll channels.get channels.create channels.direct channels.directGroup channels.setDefault
       channels.update channels.archive channels.unarchive channels.addMembers channels.removeMembers channels.setMemberRole
-      channels.members channels.mayCreate channels.createOwn channels.setTopic channels.setArchived
+      channels.members channels.membership channels.mayCreate channels.createOwn channels.setTopic channels.setArchived
       channels.join channels.leave alarmPolicy.get alarmPolicy.set alarmPolicy.templates groups.list groups.create groups.update
       groups.remove groups.addMembers groups.removeMembers`),
     'signs in, or manages sign-in methods': words(`

@@ -39,6 +39,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
       list: [{}],
       listAll: [{}],
       get: [{ id: f.id('cases') }, { id: channel, maxMembers: 2 }],
+      membership: [{ id: f.id('cases') }, { id: channel, maxMembers: 2 }],
       members: [{ id: channel }],
       mayCreate: none,
     },
@@ -57,6 +58,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
     messages: {
       mentions: [{ limit: 5 }],
       receipts: [{ channel, seq }],
+      marks: [{ channel }, { channel, maxMembers: 2 }],
       receiptCounts: [{ channel, seqs: [seq] }],
       setAside: none,
       undeliveredOfPrograms: [{}],

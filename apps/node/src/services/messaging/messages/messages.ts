@@ -5,6 +5,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type {
   ExportView,
+  MarksQuery,
   MessagePin,
   MessagePost,
   MessageSettle,
@@ -183,11 +184,12 @@ export class MessagesService {
   }
 
   async marks(
-    { channel: reference }: { channel: string },
+    { channel: reference, maxMembers = Infinity }: MarksQuery,
     caller: Caller,
   ): Promise<{ person: string; name: string; delivered: number; read: number }[]> {
     const { directory, views, conversations } = this.options
     const channel = conversations.joined(this.channelId(reference), this.personNo(caller))
+    if (channel.members.size > maxMembers) return []
     const members = directory.orderedMembers(channel).flatMap((no) => directory.peopleByNo.get(no) ?? [])
     return views.receipts(channel.no, members)
   }
