@@ -3,7 +3,7 @@ import { approveDevice } from './approve-device.ts'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
-import { chooseAccountItem } from './talk.ts'
+import { addChannel, chooseAccountItem } from './talk.ts'
 
 test('a sign-in from another browser is told, until it was read', async ({
   contexts,
@@ -34,6 +34,23 @@ test('where only approved devices are admitted, another browser can enrol itself
   await using node = await startNode()
   await signIn(context, node)
   await page.goto(`${node.url}/messages`)
+  await test.step('a refused browser keeps its console current, and reconnects when the policy ends', async () => {
+    const refusal = page.getByText('This facility allows only approved devices').first()
+    await expect(page.getByRole('navigation', { name: 'Channels' })).toBeVisible()
+    await asOwner(node, (call) => call('settings.update', { version: 1, deviceRequired: true }))
+    await expect(refusal).toBeVisible()
+    const people = await context.newPage()
+    await people.goto(`${node.url}/people`)
+    await expect(people.getByRole('row')).toHaveCount(2)
+    await addPerson(node)
+    await expect(people.getByRole('row')).toHaveCount(3)
+    await people.close()
+    await asOwner(node, (call) => call('settings.update', { version: 2, deviceRequired: false }))
+    await expect(refusal).toBeHidden()
+    await expect(page.getByRole('navigation', { name: 'Channels' })).toContainText(
+      (await addChannel(node, { members: [] })).name,
+    )
+  })
   await chooseAccountItem(page, 'This browser')
   await page.getByRole('textbox', { name: 'Name of this browser' }).fill('Desk of the owner')
   await page.getByRole('button', { name: 'Enrol this browser' }).click()
@@ -44,7 +61,7 @@ test('where only approved devices are admitted, another browser can enrol itself
   await approveDevice(page, 'Desk of the owner')
   await expect(page.getByText('Desk of the owner approved')).toBeVisible()
   const helper = await addPerson(node, { role: 'helpdesk' })
-  await asOwner(node, (call) => call('settings.update', { version: 1, deviceRequired: true }))
+  await asOwner(node, (call) => call('settings.update', { version: 3, deviceRequired: true }))
 
   const other = await contexts.open()
   await signIn(other, node, helper)

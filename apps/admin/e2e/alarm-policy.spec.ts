@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test'
-import { asOwner } from './calls.ts'
+import { asOwner, mutate } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { addChannel, addTalker, endAlarms, message, openChannel } from './talk.ts'
 
@@ -22,6 +22,15 @@ test('a manager sets escalation steps and a template, and a member raises the al
   )
   const { page } = ana
   const dialog = page.getByRole('dialog')
+  const ack = { withinMs: 600_000, from: 'all', rollCall: true }
+  const flood = { name: 'Flood', text: 'Leave the basement.', priority: 'urgent', ack }
+  /** As another manager does meanwhile. */
+  const setTemplates = async (templates: object[]) => {
+    const input = encodeURIComponent(JSON.stringify({ channel: channel.id }))
+    const policy = await page.request.get(`${node.url}/trpc/alarmPolicy.get?input=${input}`)
+    const { version } = (await policy.json()).result.data
+    await mutate(page.request, node, 'alarmPolicy.set', { channel: channel.id, version, templates })
+  }
   await openChannel(page, node, channel)
   await page.getByRole('button', { name: 'Channel menu' }).click()
   await page.getByRole('menuitem', { name: 'Alarm settings' }).click()
@@ -52,9 +61,12 @@ test('a manager sets escalation steps and a template, and a member raises the al
   await test.step('the roll call preset', async () => {
     await button(page, 'Add template').click()
     await button(page, 'Use preset: Evacuation roll call').click()
+    await setTemplates([flood])
+    await expect(page.getByRole('button', { name: 'Raise alarm', includeHidden: true })).toHaveCount(1)
     await expectAccessible(page)
     await button(page, 'Save').click()
     await expect(button(page, 'Edit Evacuation roll call')).toBeVisible()
+    await expect(button(page, 'Edit Flood')).toBeVisible()
     await expectAccessible(page)
     await button(page, 'Remove Step 1').click()
     await button(page, 'Remove').click()
@@ -77,13 +89,15 @@ test('a manager sets escalation steps and a template, and a member raises the al
       '2',
       /^Roll call: everyone must answer within 10.min/,
     ])
+    await setTemplates([{ ...flood, name: 'Evacuation roll call', text: 'Evacuate now by the south gate.' }])
+    await expect(page.getByRole('dialog')).toContainText('by the south gate')
     await expect(button(page, 'Raise alarm')).toBeEnabled()
     await expectAccessible(page)
     await button(page, 'Raise alarm').evaluate((element: HTMLElement) => {
       element.click()
       element.click()
     })
-    await expect(message(ana.page, 'Evacuate now')).toHaveCount(1)
+    await expect(message(ana.page, 'Evacuate now by the south gate')).toHaveCount(1)
     await expect(message(ana.page, 'Evacuate now').getByRole('button', { name: 'I am safe' })).toBeVisible()
     await expect(message(page, 'Evacuate now')).toHaveCount(1)
     await page.getByRole('button', { name: 'Channel menu' }).click()

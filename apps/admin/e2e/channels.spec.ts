@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test'
-import { addPerson, mutate, signIn } from './calls.ts'
+import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { addTalker } from './talk.ts'
 
@@ -34,8 +34,11 @@ test('a channel is made with people, gets a topic and a retention, is archived a
 
   await detail.getByRole('button', { name: 'Edit…' }).click()
   await page.getByRole('textbox', { name: 'Topic' }).fill('Orders of the day')
+  const id = new URL(page.url()).searchParams.get('id')
+  await asOwner(node, (call) => call('channels.update', { id, retentionDays: 400 }))
   await page.getByRole('button', { name: 'Save' }).click()
   await expect(detail).toContainText('Orders of the day')
+  await expect(detail).toContainText('400 days')
 
   await detail.getByRole('button', { name: `Remove Petra ${process.pid}` }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click()

@@ -1,5 +1,5 @@
 'use client'
-import { type ReactNode, useContext, useEffect, useState } from 'react'
+import { type ReactNode, useContext, useEffect, useReducer, useState } from 'react'
 import { useUnloadWarning } from '../components/dialogs/unsaved-changes.ts'
 import { useIsAway } from '../components/hooks/use-is-away.ts'
 import { AlarmStore } from '../features/alarms/store/alarm-store.ts'
@@ -50,11 +50,17 @@ export function MessagingProvider({ children }: { children: ReactNode }) {
   // Until a second factor is added the node refuses the connection, and a client does not try again.
   const isRefused = useSession().factorDue?.isOver === true
   const [stores, setStores] = useState<Stores | null>(null)
+  const [attempt, reconnect] = useReducer((count: number) => count + 1, 0)
   // Before the first render, whose queries then leave together on the connection.
   useState(() => isRefused || liveQueries.expectConnection(connectWaitMs))
   return (
     <MessagingContext value={stores?.messaging ?? null}>
-      {!isRefused && (may('frame.sync') ? <Connection onChange={setStores} /> : <QueryConnection />)}
+      {!isRefused &&
+        (may('frame.sync') ? (
+          <Connection key={attempt} onChange={setStores} onAdmitted={reconnect} />
+        ) : (
+          <QueryConnection key={attempt} onAdmitted={reconnect} />
+        ))}
       <UrgentContext value={stores?.urgent ?? null}>
         <AlarmsContext value={stores?.alarms ?? null}>{children}</AlarmsContext>
       </UrgentContext>
@@ -64,7 +70,13 @@ export function MessagingProvider({ children }: { children: ReactNode }) {
 }
 
 /** Made again when this browser becomes an approved device or ceases to be one. */
-function Connection({ onChange }: { onChange: (stores: Stores | null) => void }) {
+function Connection({
+  onChange,
+  onAdmitted,
+}: {
+  onChange: (stores: Stores | null) => void
+  onAdmitted: () => void
+}) {
   const { personId } = useSession()
   const key = useApprovedKey()
   const isAway = useIsAway()
@@ -86,7 +98,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
   const stored = useStored(personId, key)
   useEffect(() => {
     if (key === undefined || stored === null) return
-    const { client, nodes, end } = createPageClient({ key, failover: () => failover.current })
+    const { client, nodes, end } = createPageClient({ key, failover: () => failover.current, onAdmitted })
     const made = new Messaging(client, {
       unsent: new Unsent(personId, sessionStorage, stored.outbox),
       uploads,
@@ -138,7 +150,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       made.stop()
       onChange(null)
     }
-  }, [key, personId, stored, uploads, failover, onChange])
+  }, [key, personId, stored, uploads, failover, onChange, onAdmitted])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
   useAttendance(
     useLiveOr(false, (state) => state.link.state === 'stopped'),

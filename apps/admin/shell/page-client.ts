@@ -1,4 +1,5 @@
 /** The page's one connection to the node, for messages and for queries. */
+
 import { Client, type ClientOptions } from '@holdfast/api/client'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { NodeList } from '@holdfast/api/client/node-list'
@@ -10,6 +11,7 @@ import type { Failover } from '../lib/failover/failover.ts'
 import { realmFor } from '../lib/failover/realms.ts'
 import { setUnthrottledTimer } from '../lib/unthrottled-timer.ts'
 import packageJson from '../package.json' with { type: 'json' }
+import { pollWhileRefused } from './refused-connection.ts'
 import type { Dialled } from './use-chat-failover.ts'
 
 /** Somebody looks at the page and waits: a browser tries more often than a machine does. */
@@ -24,10 +26,17 @@ export const connectWaitMs = 3_000
 interface Options extends Pick<ClientOptions, 'queriesOnly'> {
   key: DeviceKey | null
   failover: () => Failover | null
+  /** The node has refused this client, and would now accept a new one. */
+  onAdmitted: () => void
 }
 
 /** The client connects at its `start`. `end` does not close it. */
-export function createPageClient({ key, failover, ...options }: Options): Dialled & { end(): void } {
+export function createPageClient({
+  key,
+  failover,
+  onAdmitted,
+  ...options
+}: Options): Dialled & { end(): void } {
   const nodes = new NodeList([window.location.origin], { backoff })
   let isOnDuty = false
   const client = new Client({
@@ -60,6 +69,7 @@ export function createPageClient({ key, failover, ...options }: Options): Dialle
   const endings = [
     () => document.removeEventListener('visibilitychange', onVisibility),
     liveQueries.attach(client),
+    pollWhileRefused(client, onAdmitted),
     client.on('result', ({ at = Number.NaN }) => {
       setNodeTime(at)
       markReachable()

@@ -7,7 +7,7 @@ import { useAttendance } from './use-attendance.ts'
 import { type Dialled, useChatFailover } from './use-chat-failover.ts'
 
 /** The connection of a role that does not chat, which carries only its queries. */
-export function QueryConnection() {
+export function QueryConnection({ onAdmitted }: { onAdmitted: () => void }) {
   const key = useApprovedKey()
   const isAway = useIsAway()
   const [dialled, setDialled] = useState<Dialled | null>(null)
@@ -18,6 +18,7 @@ export function QueryConnection() {
     const { client, nodes, end } = createPageClient({
       key,
       failover: () => failover.current,
+      onAdmitted,
       queriesOnly: true,
     })
     const off = client.on('state', ({ state }) => setIsRefused(state === 'stopped'))
@@ -28,7 +29,7 @@ export function QueryConnection() {
       end()
       client.close()
     }
-  }, [key, failover])
+  }, [key, failover, onAdmitted])
   useEffect(() => dialled?.client.setPresence(isAway ? 'away' : 'online'), [dialled, isAway])
   useAttendance(isRefused, isAway)
   return null

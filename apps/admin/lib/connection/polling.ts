@@ -13,7 +13,7 @@ export const polling = <Data = unknown>(intervalMs: Interval | ((data: Data | un
   refetchOnWindowFocus: intervalMs !== false,
 })
 
-/** For the queries that decide whether the page may connect at all. */
+/** For a query that the page also needs while it has no connection. */
 export const pollingUntilConnected = (intervalMs: number) => ({
   refetchInterval: () => !liveQueries.isLive && intervalMs,
 })

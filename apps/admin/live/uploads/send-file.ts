@@ -3,6 +3,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { kindOfFile } from '@holdfast/api/contract/file-types'
 import { t } from '@lingui/core/macro'
 import { api, noteFailure } from '../../lib/api.ts'
+import { markUnreachable, responds } from '../../lib/connection/reachability.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { nodeAccess } from '../../lib/failover/current-node.ts'
 import type { SendFile } from './file-upload.ts'
@@ -10,18 +11,31 @@ import type { SendFile } from './file-upload.ts'
 /** Larger photos than any camera makes are not looked into. */
 const photoBytesMax = 256 * 1024 ** 2
 
-/**
- * Uploads a file to the current node: 1 a photo goes without the place where it was taken, unless that is kept ·
- * 2 a large picture gets a small one, which is uploaded first · 3 then the file.
- */
-export const sendFile: SendFile = async (original, { name, type, signal, ...options }) => {
-  // Loaded with the first file, so that the page does not carry it.
-  const [{ upload }, { provingKey }, { previewOf }, { uploadStack }] = await Promise.all([
+/** Loaded with the first file, so that the page does not carry it. */
+const loadUploader = () =>
+  Promise.all([
     import('@holdfast/api/client/upload'),
     import('../../lib/auth/browser-proof.ts'),
     import('../../lib/pictures/pictures.ts'),
     import('../../lib/failover/upload-stack.ts'),
   ])
+
+const notResponding = (cause: unknown) =>
+  new Error(t`The node is not responding. The upload resumes when it is back.`, { cause })
+
+/** The network may have returned during the first attempt. Otherwise the node's recovery restarts the upload. */
+async function loadAgain(cause: unknown): ReturnType<typeof loadUploader> {
+  if (await responds()) return loadUploader()
+  markUnreachable()
+  throw notResponding(cause)
+}
+
+/**
+ * Uploads a file to the current node: 1 a photo goes without the place where it was taken, unless that is kept ·
+ * 2 a large picture gets a small one, which is uploaded first · 3 then the file.
+ */
+export const sendFile: SendFile = async (original, { name, type, signal, ...options }) => {
+  const [{ upload }, { provingKey }, { previewOf }, { uploadStack }] = await loadUploader().catch(loadAgain)
   const placeless = await withoutPlace(original, type)
   const content = placeless === null || options.keepsPlace ? original : placeless
   const small = await previewOf(content, type)
@@ -45,8 +59,7 @@ export const sendFile: SendFile = async (original, { name, type, signal, ...opti
       onBreak: options.onBreak,
     })
   } catch (error) {
-    if (error instanceof UnreachableError)
-      throw new Error(t`The node is not responding. The upload resumes when it is back.`, { cause: error })
+    if (error instanceof UnreachableError) throw notResponding(error)
     noteFailure(error)
     throw new Error(failureOf(error).text, { cause: error })
   }

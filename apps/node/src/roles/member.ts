@@ -10,6 +10,7 @@ import { LeftOut } from '../cluster/raft-safety/left-out.ts'
 import { services } from '../config/config.ts'
 import { makeAuthority } from '../data/authority.ts'
 import type { Membership } from '../data/membership.ts'
+import { peerWatchPart } from '../gateway/live/peer-watch.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
 import { HeartbeatAlarms } from '../services/alarms/heartbeats/heartbeat-alarms.ts'
@@ -151,6 +152,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     edges,
     topology,
     new LeftOut(core),
+    peerWatchPart(shared, (id) => cluster.log.reports.alive(id)),
     new MemberPart({
       core,
       cluster,

@@ -104,6 +104,7 @@ export interface AuthApi {
   signedInAt(caller: Caller): number | null
   /** Identity providers that the caller's account is linked to; empty for a local account. */
   providers(caller: Caller): IdentityProvider[]
+  needsDevice(caller: Caller): boolean
   languages(caller: Caller): AccountLanguages
   setLanguage(value: LanguageInput, caller: Caller): Promise<void>
   changePassword(value: ChangePasswordInput, caller: Caller): Promise<void>

@@ -44,6 +44,8 @@ export const auth = router({
     answeredBy: ctx.services.memberName?.() ?? null,
     storeUntil: ctx.services.auth.storeUntil(ctx.caller),
     signedInAt: ctx.services.auth.signedInAt(ctx.caller),
+    /** The client protocol admits this user only with the proof of an approved device. */
+    needsDevice: ctx.services.auth.needsDevice(ctx.caller),
     providers: ctx.services.auth.providers(ctx.caller),
     ...ctx.services.auth.languages(ctx.caller),
   })),

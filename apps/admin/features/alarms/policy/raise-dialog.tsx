@@ -19,15 +19,17 @@ const armMs = 500
 
 export function RaiseDialog({ onClose }: { onClose: () => void }) {
   const templates = useTemplates()
-  const [chosen, setChosen] = useState<AlarmTemplateView | null>(null)
-  if (chosen !== null) return <Confirmation template={chosen} onClose={onClose} />
+  const [choice, setChoice] = useState<Pick<AlarmTemplateView, 'channel' | 'name'> | null>(null)
+  const chosen = templates.find(({ channel, name }) => channel === choice?.channel && name === choice.name)
+  // A changed text arms the button anew, and a removed template leads back to the list.
+  if (chosen !== undefined) return <Confirmation key={chosen.text} template={chosen} onClose={onClose} />
   return (
     <ListDialog title={t`Raise alarm`} variant="small" onClose={onClose}>
       <p className={css.help}>{t`Choose an alarm. You confirm it in the next step.`}</p>
       <ul className={css.rows}>
         {templates.map((template) => (
           <li key={`${template.channel} ${template.name}`}>
-            <button type="button" className={css.choice} onClick={() => setChosen(template)}>
+            <button type="button" className={css.choice} onClick={() => setChoice(template)}>
               <strong dir="auto">{template.name}</strong> <small dir="auto">#{template.channelName}</small>
             </button>
           </li>

@@ -11,7 +11,7 @@ import { NumberField } from '../../../components/forms/number-field.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { minuteMs, minutesAsMs } from './minutes.ts'
-import { savePolicy } from './use-policy.ts'
+import { rebased, savePolicy } from './use-policy.ts'
 
 const fields = z.object({
   text: alarmTemplate.shape.text,
@@ -51,7 +51,10 @@ export function TemplateDialog(props: { policy: AlarmPolicyView; index: number; 
     send: async ({ deadline, from, ...rest }) => {
       const terms = from === 'rollCall' ? ({ from: 'all', rollCall: true } as const) : { from }
       const template = { ...rest, ack: { withinMs: deadline, ...terms } }
-      await savePolicy(policy, { templates: policy.templates.toSpliced(index, 1, template) })
+      const isEdited = ({ name }: { name: string }) => name === saved?.name
+      const current = rebased(policy, ({ templates }) => templates.find(isEdited))
+      const place = saved ? current.templates.findIndex(isEdited) : current.templates.length
+      await savePolicy(current, { templates: current.templates.toSpliced(place, 1, template) })
       onClose()
       return undefined
     },

@@ -1,5 +1,5 @@
 import type { DeviceKey } from '@holdfast/api/client/device-key'
-import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { api, liveQueries, queryClient, trpc } from '../../../lib/api.ts'
 import { otherNodes } from '../../../lib/connection/other-nodes.ts'
 import { loadFailover } from '../../../lib/failover/current-node.ts'
 import type { Unstored, UnstoredSources } from './unstored-alarms.ts'
@@ -15,8 +15,9 @@ export const unstoredSources = (
   hearsAll: async () => (await api.auth.me.query()).others.every(({ isHeard }) => isHeard),
   askIsolated: async () => {
     if (otherNodes().length === 0) return []
-    // The shell updates `otherNodes` from this query, but does not repeat it in a hidden tab.
-    void queryClient.prefetchQuery(trpc.auth.me.queryOptions(undefined, { staleTime: membersFreshMs }))
+    // The shell updates `otherNodes` from this query. A node before 0.5.0 does not report its changes, and a hidden tab does not poll.
+    if (!liveQueries.isLive)
+      void queryClient.prefetchQuery(trpc.auth.me.queryOptions(undefined, { staleTime: membersFreshMs }))
     const names = otherNodes().flatMap(({ name, isHeard }) => (isHeard ? [] : [name]))
     return (await loadFailover())?.queryAt<Unstored>(names, 'alarms.unstored', deviceKey) ?? []
   },

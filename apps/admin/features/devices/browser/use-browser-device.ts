@@ -2,15 +2,11 @@
 import { useQuery } from '@tanstack/react-query'
 import { trpc } from '../../../lib/api.ts'
 import { browserKeyOptions } from '../../../lib/auth/call-proof.ts'
-import { pollingUntilConnected } from '../../../lib/connection/polling.ts'
-
-/** A browser that waits for its approval may have no connection. */
-const approvalCheckMs = 5_000
 
 /** This browser's key and the node's record of it. */
 export function useBrowserDevice() {
   const key = useQuery(browserKeyOptions)
-  const mine = useQuery(trpc.devices.mine.queryOptions(undefined, pollingUntilConnected(approvalCheckMs)))
+  const mine = useQuery(trpc.devices.mine.queryOptions())
   const device = mine.data?.find((each) => each.thumbprint === key.data?.thumbprint)
   return { key, mine, device, isLoaded: key.data !== undefined && mine.data !== undefined }
 }

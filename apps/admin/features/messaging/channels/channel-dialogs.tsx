@@ -92,12 +92,17 @@ export function ChannelCreate({ onCreated, onClose }: ChannelCreateProps) {
 export function ChannelEdit({ channel, onClose }: { channel: ChannelView; onClose: () => void }) {
   const toasts = useToasts()
   const { id, name, topic, retentionDays, fileRetentionDays } = channel
+  const opened = { id, name: name ?? '', topic, retentionDays, fileRetentionDays }
   const form = useSchemaForm({
     schema: channelUpdate.required(),
-    values: { id, name: name ?? '', topic, retentionDays, fileRetentionDays },
+    values: opened,
     refusals: { 'name-taken': 'name' },
-    send: async (changed) => {
-      const saved = await api.channels.update.mutate(changed)
+    send: async (values) => {
+      // Somebody else may have changed the other fields meanwhile.
+      const changed = Object.entries(values).filter(
+        ([field, value]) => value !== opened[field as keyof typeof opened],
+      )
+      const saved = await api.channels.update.mutate({ id, ...Object.fromEntries(changed) })
       toasts.success(t`${{ name: saved.title }} saved`)
       onClose()
       await refreshChannels()

@@ -27,6 +27,7 @@ const titles: Record<string, string> = {
   'certificate-renewal': t`Certificate renewal`,
   charts: t`Saving charts`,
   'client-timeouts': t`Client timeouts`,
+  'peer-watch': t`Silent members`,
   clock: t`Clock check`,
   'clone-detection': t`Clone detection`,
   'closed-links': t`Recording closed links`,

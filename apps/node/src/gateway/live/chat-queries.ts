@@ -54,6 +54,7 @@ export const chatQueries = {
       'setting:cluster.shared-address',
       'group',
       'node',
+      'peers',
     ],
     at: ({ caller, directory }) => {
       const session = directory.sessions.get(caller.sessionId)

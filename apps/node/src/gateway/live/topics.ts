@@ -37,6 +37,8 @@ export type Topic =
   | 'silence'
   /** An edge node's link has gone down or come back. */
   | 'link'
+  /** A cluster member has fallen silent, or is heard again. */
+  | 'peers'
   /** The node has begun to use another CA or certificate, which happens after the commit. */
   | 'certificates'
   | ProcessTopic

@@ -65,3 +65,10 @@ test.each([
   scope.add(channel.id)
   expect(core.reachOf(personId, channel)).toBe(kind)
 })
+
+test('a page whose connection is refused is online, but cannot be rung', async () => {
+  using machine = new TestMachine().setUp().populate()
+  const presence = presenceOn(machine)
+  await presence.attend({ personId, deviceId: null }, { away: false }, new AbortController().signal).next()
+  expect([presence.of(personId), presence.reachOf(personId)]).toEqual(['online', null])
+})

@@ -13,7 +13,7 @@ import {
   presenceOf,
 } from './attendance.ts'
 import { livePresence } from './live-presence.ts'
-import { attendPage, type PageCaller } from './page-attendance.ts'
+import { attendPage, type PageCaller, pageClient } from './page-attendance.ts'
 import {
   inParts,
   type PeerDevice,
@@ -209,6 +209,8 @@ export class Presence {
   /** How a message in a channel can ring a person now, at any node; null: not at all. @param mustSound a terminal does not count */
   reachOf(personId: string, channel?: ChannelRecord, mustSound = false): 'pager' | 'chat' | null {
     const connections = this.reportedOf(personId).filter((connection) => {
+      // A page without a connection cannot ring.
+      if (connection.client === pageClient) return false
       if (connection.isolated || (mustSound && connection.client.startsWith('holdfast-cli/'))) return false
       const edge = this.edgeOf(connection)
       if (edge === undefined || channel === undefined || isServedAt(this.directory, edge, channel))

@@ -29,6 +29,7 @@ import { addressKey } from '../../../trust/rate-limit.ts'
 import { newRecoveryCodes } from '../../../trust/recovery-codes.ts'
 import { activePerson, directoryPerson } from './active-person.ts'
 import { isWrong } from './attempts.ts'
+import { lacksProof } from './device-policy.ts'
 import { type LdapMatch, LdapMethod, type LdapMethodOptions } from './methods/ldap.ts'
 import { PasskeyMethod, type PasskeyOptions } from './methods/passkey.ts'
 import { PasswordMethod, type PasswordOptions } from './methods/password.ts'
@@ -228,6 +229,10 @@ export class AuthService implements AuthApi {
 
   storeUntil(caller: Caller): number | null {
     return this.lifecycle.storeUntil(caller)
+  }
+
+  needsDevice({ personId }: Caller): boolean {
+    return lacksProof(this.o.directory, { personId, deviceId: null })
   }
 
   providers({ personId }: Caller): IdentityProvider[] {
