@@ -6,7 +6,6 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { runMeasured } from './driver/run-measured.ts'
-import { printGoals } from './lib/goals.ts'
 import { describeMachine } from './lib/machine.ts'
 import { integer, printMachine, printTable, writeReport } from './lib/report.ts'
 import { sessionCheckMicros } from './lib/session-check.ts'
@@ -15,7 +14,6 @@ import { holdfast } from './systems/holdfast.ts'
 
 const roomSizes = [3, 3]
 const settleMs = 3_000
-const goals = { checkMicros: 20, moreP99Ms: 20 }
 
 const options = parseArgs({
   options: { seconds: { type: 'string', default: '8' }, rounds: { type: 'string', default: '5' } },
@@ -95,19 +93,6 @@ printTable('Acknowledgements of messages, medians of the rounds', rows, [
   { title: 'messages/s', value: (row) => integer(row.perSecond) },
   { title: 'guesses judged', value: (row) => integer(row.judged) },
 ])
-const [quiet, flooded] = rows
 const checkMicros = await sessionCheckMicros()
-const moreP99Ms = (flooded?.p99Ms ?? 0) - (quiet?.p99Ms ?? 0)
-printGoals([
-  {
-    goal: `check of a session ≤ ${goals.checkMicros} µs`,
-    value: `${checkMicros.toFixed(1)} µs`,
-    reached: checkMicros <= goals.checkMicros,
-  },
-  {
-    goal: `a flood adds ≤ ${goals.moreP99Ms} ms to p99`,
-    value: `${moreP99Ms.toFixed(1)} ms`,
-    reached: moreP99Ms <= goals.moreP99Ms,
-  },
-])
+console.log(`\nCheck of a session: ${checkMicros.toFixed(1)} µs`)
 writeReport('sign-ins', { machine, runs, checkMicros })

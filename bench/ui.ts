@@ -85,7 +85,7 @@ const goals = [
   goal('largest paint', median('largestPaintMs'), 1500, 'ms'),
   goal('largest paint against the floor', 100 * ofFloor, 150, '%'),
   goal('largest paint on a second visit', median('secondPaintMs'), 1000, 'ms'),
-  goal('channel switch', median('switchMs'), 200, 'ms'),
+  goal('channel switch', median('switchMs'), 150, 'ms'),
   goal('input response', median('inputMs'), 200, 'ms'),
   goal('frame interval while scrolling (p95)', median('frameP95Ms'), 33, 'ms'),
   ...Object.entries(tables).map(([name, ms]) => goal(`${name} table`, ms, 1000, 'ms')),

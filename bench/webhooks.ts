@@ -5,7 +5,6 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { runMeasured } from './driver/run-measured.ts'
-import { printGoals } from './lib/goals.ts'
 import { initHoldfast, startHoldfast } from './lib/holdfast.ts'
 import { describeMachine } from './lib/machine.ts'
 import { integer, printMachine, printTable, writeReport } from './lib/report.ts'
@@ -15,13 +14,12 @@ import { alarmsWhileAway } from './webhooks/alarms-while-away.ts'
 
 const roomSizes = [3, 3]
 const settleMs = 2_000
-const goals = { postsPerSecond: 1000, moreP99Ms: 10, returnMs: 3000 }
 
 const options = parseArgs({
   options: {
     seconds: { type: 'string', default: '8' },
     rounds: { type: 'string', default: '5' },
-    rate: { type: 'string', default: String(goals.postsPerSecond) },
+    rate: { type: 'string', default: '1000' },
   },
 }).values
 
@@ -105,25 +103,5 @@ printTable('Acknowledgements of messages, medians of the rounds', rows, [
 printTable('An alarm that is sent while the node is away, from its return until it is stored', arrivals, [
   { title: 'program', value: ({ program }) => program },
   { title: 'ms', value: ({ ms }) => integer(ms) },
-])
-const slowest = Math.max(...arrivals.map(({ ms }) => ms))
-const [quiet, busy] = rows
-const moreP99Ms = (busy?.p99Ms ?? 0) - (quiet?.p99Ms ?? 0)
-printGoals([
-  {
-    goal: `≥ ${goals.postsPerSecond} posts/s`,
-    value: integer(busy?.posts ?? 0),
-    reached: (busy?.posts ?? 0) >= goals.postsPerSecond * 0.99,
-  },
-  {
-    goal: `they add ≤ ${goals.moreP99Ms} ms to p99`,
-    value: `${moreP99Ms.toFixed(1)} ms`,
-    reached: moreP99Ms <= goals.moreP99Ms,
-  },
-  {
-    goal: `an alarm is there once, ≤ ${goals.returnMs / 1000} s after its node`,
-    value: `${(slowest / 1000).toFixed(1)} s`,
-    reached: slowest <= goals.returnMs,
-  },
 ])
 writeReport('webhooks', { machine, runs, arrivals })

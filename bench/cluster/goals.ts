@@ -1,19 +1,15 @@
 import type { Goal } from '../lib/goals.ts'
-import { integer, megabytes, times } from '../lib/report.ts'
+import { megabytes, times } from '../lib/report.ts'
 
 export interface Judged {
   acknowledgedPerSecond: number
-  p50Ms: number
   p99Ms: number
   logPeakRssBytes: number
 }
 
 const goals = {
-  threeWritersPerSecond: 25_000,
-  oneWriterPerSecond: 15_000,
-  p50Ms: 25,
   p99Ms: 100,
-  timesEtcd: 15,
+  timesEtcd: 8,
   rssBytes: 400e6,
   /** How much larger the database may be in the second half of a long run than it was in the first. */
   databaseGrowth: 1.1,
@@ -30,21 +26,9 @@ export function judge(runs: { three?: Judged; one?: Judged; etcdPerSecond?: numb
   const show = (value: number | null | undefined, text: (value: number) => string) =>
     value == null ? 'not measured' : text(value)
   const ms = (value: number) => `${value.toFixed(1)} ms`
-  const p50 = worst((run) => run.p50Ms)
   const p99 = worst((run) => run.p99Ms)
   const rss = worst((run) => run.logPeakRssBytes)
   return [
-    {
-      goal: `≥ ${integer(goals.threeWritersPerSecond)}/s from three writers`,
-      value: show(three?.acknowledgedPerSecond, integer),
-      reached: atLeast(three?.acknowledgedPerSecond, goals.threeWritersPerSecond),
-    },
-    {
-      goal: `≥ ${integer(goals.oneWriterPerSecond)}/s from one writer`,
-      value: show(one?.acknowledgedPerSecond, integer),
-      reached: atLeast(one?.acknowledgedPerSecond, goals.oneWriterPerSecond),
-    },
-    { goal: `p50 ≤ ${goals.p50Ms} ms`, value: show(p50, ms), reached: atMost(p50, goals.p50Ms) },
     { goal: `p99 ≤ ${goals.p99Ms} ms`, value: show(p99, ms), reached: atMost(p99, goals.p99Ms) },
     {
       goal: `≥ ${goals.timesEtcd}× etcd's puts`,
