@@ -1,4 +1,4 @@
-import { asOwner, signIn } from './calls.ts'
+import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { addChannel, endAlarms } from './talk.ts'
 
@@ -132,14 +132,15 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
   await expect(preview).toContainText('3 outcomes change.')
   await press('Remove')
   await expect(page.getByText('This source has no rules of its own.')).toBeVisible()
+  await endAlarms(node)
 })
 
 test('an owner exports a channel as a table', async ({ page, context, node }) => {
-  await asOwner(node, async (call) => {
-    const { id } = await call<{ id: string }>('channels.create', { name: 'to-export', kind: 'group' })
-    await call('messages.post', { channel: id, text: 'Gate 4 is open' })
-  })
-  await signIn(context, node)
+  // The shared owner has other tests' urgent messages, whose banners would move the rows below the pointer.
+  await signIn(context, node, await addPerson(node, { role: 'owner' }))
+  const channel = { name: 'to-export', kind: 'group' }
+  const { id } = await mutate<{ id: string }>(context.request, node, 'channels.create', channel)
+  await mutate(context.request, node, 'messages.post', { channel: id, text: 'Gate 4 is open' })
   await page.goto(`${node.url}/channels`)
   await page
     .getByRole('grid', { name: 'Channels' })

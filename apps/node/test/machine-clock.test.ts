@@ -20,6 +20,8 @@ const readers: Record<string, string> = {
   'roles/shared-services.ts': 'hands it on to budgets, and to the gateway that tells clients of it',
   'services/identity/auth/sign-in-services.ts': 'proofs of keys are fresh by what clients hear of it',
   'gateway/access-part.ts': 'tells clients of it',
+  'gateway/live/live-query.ts': 'tells clients of it',
+  'gateway/live/live-queries.ts': 'durations',
   'cluster/join/join.ts': 'a node that has no state yet',
   'services/network/enrolment/join-edge.ts': 'a node that has no state yet',
   'services/operations/machine/machine-part.ts': 'shows it beside the time servers',

@@ -17,6 +17,7 @@ const unnoted: ReadonlySet<RecordKind> = new Set([
   'device_detail',
   'credential',
   'file_use',
+  'notice',
 ])
 
 /** Part of the transaction of a batch, after its last command. */

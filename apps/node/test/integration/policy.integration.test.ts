@@ -69,6 +69,9 @@ const wellFormed: Record<ClientFrameType, Record<string, unknown>> = {
   history: { id: 'x', channel: someChannel },
   presence: { state: 'online' },
   watch: { presence: false },
+  query: { id: 1, path: 'auth.me' },
+  unsubscribe: { id: 1 },
+  visibility: { hidden: true },
   typing: { channel: someChannel },
   ping: { id: 'x' },
 }
