@@ -135,9 +135,9 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
   await endAlarms(node)
 })
 
-test('an owner exports a channel as a table', async ({ page, context, node }) => {
+test('a security officer exports a channel as a table', async ({ page, context, node }) => {
   // The shared owner has other tests' urgent messages, whose banners would move the rows below the pointer.
-  await signIn(context, node, await addPerson(node, { role: 'owner' }))
+  await signIn(context, node, await addPerson(node, { role: 'security' }))
   const channel = { name: 'to-export', kind: 'group' }
   const { id } = await mutate<{ id: string }>(context.request, node, 'channels.create', channel)
   await mutate(context.request, node, 'messages.post', { channel: id, text: 'Gate 4 is open' })
