@@ -11,7 +11,7 @@ import { replaceEqualDeep } from '@tanstack/react-query'
 
 /** A smaller subscription takes further people. */
 const openBatchMax = 16
-/** The oldest subscription gives way. Its people stay known, and the next lookup subscribes to them again. */
+/** Beyond this number, the oldest subscription ends. Its people stay known, and the next lookup subscribes to them again. */
 const batchesMax = 32
 
 type Subscribe = (query: ProfilesGet, onData: (people: NamedProfile[]) => void) => () => void

@@ -21,7 +21,7 @@ export function RaiseDialog({ onClose }: { onClose: () => void }) {
   const templates = useTemplates()
   const [choice, setChoice] = useState<Pick<AlarmTemplateView, 'channel' | 'name'> | null>(null)
   const chosen = templates.find(({ channel, name }) => channel === choice?.channel && name === choice.name)
-  // A changed text arms the button anew, and a removed template leads back to the list.
+  // A changed text restarts the delay before the button works, and a removed template returns to the list.
   if (chosen !== undefined) return <Confirmation key={chosen.text} template={chosen} onClose={onClose} />
   return (
     <ListDialog title={t`Raise alarm`} variant="small" onClose={onClose}>

@@ -83,7 +83,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
   )
 }
 
-/** These are computed from the time of the query, such as the last sign of life of an online user or the start of a current period. */
+/** These are computed from the time of the query, such as the last-seen time of an online user or the start of a current period. */
 export const clockFields: ReadonlySet<string> = new Set([
   'now',
   'lastSeenAt',
