@@ -57,7 +57,7 @@ export interface DpopProof {
   /** JWK thumbprint of the key (RFC 7638), base64url SHA-256. */
   thumbprint: string
   publicJwk: PublicJwk
-  /** When it was made, ms since 1970. */
+  /** The start of the second in which it was made, in ms since 1970. */
   at: number
 }
 

@@ -85,6 +85,25 @@ test.each([
   await expect(enter()).rejects.toMatchObject({ code: expect.stringMatching(/session-ended|device-revoked/) })
 })
 
+test('a proof at an edge node counts from the second in which its account was changed', async () => {
+  using machine = new TestMachine().setUp().populate()
+  machine.control('device.approve', { id: device, certificate })
+  const clock = new TestClock()
+  const logger = createLogger({ level: 'silent' })
+  const guard = new SessionGuard({
+    directory: machine.machine.directory,
+    dpop: new SlowVerifier(clock, () => null),
+    security: new SecurityEvents({ proposer: new Proposer(directLog(machine)), logger, clock }),
+    clock: new FacilityTime({ clock, logger }),
+  })
+  const showAfterChange = (updatedAt: number) => {
+    machine.machine.directory.people.get(anna)!.updatedAt = updatedAt
+    return guard.deviceAtEdge({ proof: 'made in second 0', nonce: 'nonce', isOfEntry: true })
+  }
+  expect(await showAfterChange(999)).toMatchObject({ id: device })
+  await expect(showAfterChange(1000)).rejects.toMatchObject({ code: 'session-ended' })
+})
+
 /** Whether somebody who is admitted now could do all that they could when their connection was opened, and is nobody else. */
 const isAsFree = (now: Caller | null, then: Caller): boolean =>
   now !== null &&

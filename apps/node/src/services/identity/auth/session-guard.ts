@@ -28,6 +28,9 @@ import { addressRefused, unknownSession, unknownToken } from './session-errors.t
 import type { SessionUse } from './session-use.ts'
 import type { UntrackedSessions } from './untracked-sessions.ts'
 
+/** The resolution of a proof's time. */
+const proofResolutionMs = 1000
+
 export interface HttpCredentials {
   token: string
   /** The browser's cookie brought it; the HTTP edge has checked the page's origin. */
@@ -211,7 +214,7 @@ export class SessionGuard {
       throw new HoldfastError('device-revoked', 'This device is not approved.')
     const person = this.directory.people.get(device.personId)
     // Somebody who was suspended or got another password since has to show again who they are.
-    if (person?.status !== 'active' || person.updatedAt > at)
+    if (person?.status !== 'active' || person.updatedAt >= at + proofResolutionMs)
       throw new HoldfastError('session-ended', 'This account has changed; sign in again.')
     return device
   }
