@@ -40,6 +40,8 @@ export interface OpenOptions {
   synchronous?: 'FULL' | 'NORMAL'
   /** Of a writer, instead of `databaseLimits.checkpointPages`. */
   checkpointPages?: number
+  /** Instead of the role's cache size in `databaseLimits`. */
+  cacheBytes?: number
 }
 
 /**
@@ -85,7 +87,7 @@ function configure(db: Database.Database, options: OpenOptions, writes: boolean)
   // Sorting spills to memory: message text must not reach files in the system's temporary folder.
   db.pragma('temp_store = MEMORY')
   db.pragma(`mmap_size = ${databaseLimits.mmapBytes}`)
-  const cacheBytes = writes ? databaseLimits.writerCacheBytes : databaseLimits.readerCacheBytes
+  const { cacheBytes = writes ? databaseLimits.writerCacheBytes : databaseLimits.readerCacheBytes } = options
   // A negative cache size is in KB.
   db.pragma(`cache_size = ${-(cacheBytes / 1024)}`)
 }

@@ -1,7 +1,7 @@
 /** Maintains the search index, and answers searches and other scans, at low priority. */
 import { rmSync } from 'node:fs'
 import { workerData } from 'node:worker_threads'
-import { openDatabase } from '@holdfast/db'
+import { databaseLimits, openDatabase } from '@holdfast/db'
 import { lowerPriority } from '../platform/background.ts'
 import { answerCalls } from '../platform/thread-calls.ts'
 import { alarmStatistics } from './alarm-statistics.ts'
@@ -33,7 +33,8 @@ let paused = false
 let changed: Set<number> | null = null
 
 function openIndex(): SearchIndex {
-  const db = openDatabase(searchFile, { role: 'writer', synchronous: 'NORMAL', checkpointPages })
+  const cacheBytes = databaseLimits.readerCacheBytes
+  const db = openDatabase(searchFile, { role: 'writer', synchronous: 'NORMAL', checkpointPages, cacheBytes })
   const opened = new SearchIndex(cluster, db)
   try {
     opened.open()

@@ -7,7 +7,7 @@
  */
 
 import { createHash } from 'node:crypto'
-import type { Row } from '@holdfast/db'
+import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 
 /** The branch of a facility from before branches had names. */
@@ -22,7 +22,7 @@ type Branch = Row<'branch', 'no' | 'id' | 'entries'>
 const none: Branch = { no: 0, id: firstBranch, entries: 0 }
 
 const newest = (db: Database.Database): Branch =>
-  (db.prepare('SELECT no, id, entries FROM branch ORDER BY no DESC LIMIT 1').get() as Branch | undefined) ??
+  (prepared(db, 'SELECT no, id, entries FROM branch ORDER BY no DESC LIMIT 1').get() as Branch | undefined) ??
   none
 
 const byNumber = (db: Database.Database, no: number): Branch | undefined =>

@@ -11,23 +11,31 @@ export interface Fingerprint {
   hex: string
 }
 
+const maxParsed = 64
+
+/** Remembers results by PEM text: requests and periodic jobs ask about the same few certificates, which are slow to parse. */
+function cachedByPem(read: (certificate: X509Certificate) => string): (pem: string) => string {
+  const results = new Map<string, string>()
+  return (pem) => {
+    const result = results.get(pem) ?? read(new X509Certificate(pem))
+    if (results.size >= maxParsed) results.clear()
+    results.set(pem, result)
+    return result
+  }
+}
+
+const fingerprintOf = cachedByPem(({ fingerprint256 }) => fingerprint256)
+const keyHashOf = cachedByPem(({ publicKey }) => publicKeyHash(publicKey))
+
 /** SHA-256 of the certificate's DER bytes; the identity of a node. */
 export function fingerprint(certificatePem: string): Fingerprint {
-  const colons = new X509Certificate(certificatePem).fingerprint256
+  const colons = fingerprintOf(certificatePem)
   return { colons, hex: colons.replaceAll(':', '').toLowerCase() }
 }
 
-/** By PEM text: periodic jobs ask for the same few certificates, which are slow to parse. */
-const keyHashes = new Map<string, string>()
-const maxKeyHashes = 64
-
 /** SHA-256 of the certificate's public key (SPKI, DER), hex: the same for every certificate of one key. */
 export function keyHash(certificate: X509Certificate | string): string {
-  if (typeof certificate !== 'string') return publicKeyHash(certificate.publicKey)
-  const hash = keyHashes.get(certificate) ?? keyHash(new X509Certificate(certificate))
-  if (keyHashes.size >= maxKeyHashes) keyHashes.clear()
-  keyHashes.set(certificate, hash)
-  return hash
+  return typeof certificate === 'string' ? keyHashOf(certificate) : publicKeyHash(certificate.publicKey)
 }
 
 /** The same of a key by itself. */

@@ -115,7 +115,7 @@ export const open = guarded
 export const procedure = guarded.use(({ ctx, next }) => {
   if (ctx.caller === null)
     throw toTrpcError(ctx.refusal ?? new HoldfastError('unauthenticated', 'Sign in first.'))
-  return next({ ctx: { ...ctx, caller: ctx.caller } })
+  return next({ ctx: { caller: ctx.caller } })
 })
 
 export type { Action }

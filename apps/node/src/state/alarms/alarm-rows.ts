@@ -100,7 +100,7 @@ export class AlarmRows implements AlarmSource {
 
   /** The closed alarms in one of the 2 states that outlast the closing, oldest first; by default of all channels. */
   inState(state: 'taken' | 'cleared', channelNo?: number): Alarm[] {
-    const where = 'state = ? AND +closeReason IS NOT NULL'
+    const where = 'state = +? AND +closeReason IS NOT NULL'
     return channelNo === undefined
       ? this.#select(`${where} ORDER BY +at, +seq`, state)
       : this.#select(`${where} AND channelNo = +? ORDER BY +seq`, state, channelNo)
@@ -112,7 +112,7 @@ export class AlarmRows implements AlarmSource {
   }
 
   openIn(channelNo: number): Alarm[] {
-    return this.#select('closeReason IS NULL AND channelNo = ? ORDER BY +seq', channelNo)
+    return this.#select('closeReason IS NULL AND channelNo = +? ORDER BY +seq', channelNo)
   }
 
   openOf(channelNo: number, senderNo: number): Alarm[] {

@@ -69,8 +69,13 @@ export class ProfilesService implements ProfilesApi {
   get({ ids = [], authorsOf }: ProfilesGet, caller: Caller): NamedProfile[] {
     if (authorsOf !== undefined) demandDevice(this.#o.directory, caller)
     const authors = authorsOf === undefined ? [] : this.#authors(authorsOf, caller)
-    return personNames(this.#o.directory, [...new Set([...ids, ...authors])].sort()).map((name) => {
-      const { picture, status } = this.of(name.id)
+    const names = personNames(this.#o.directory, [...new Set([...ids, ...authors])].sort())
+    const rows = prepared(this.#o.db, `${selectRows} WHERE id IN (SELECT value FROM json_each(?))`).all(
+      JSON.stringify(names.map(({ id }) => id)),
+    ) as Row[]
+    const profiles = new Map(rows.map((row) => [row.person, this.#view(row)]))
+    return names.map((name) => {
+      const { picture = null, status = null } = profiles.get(name.id) ?? {}
       return picture === null && status === null ? name : { ...name, profile: { picture, status } }
     })
   }

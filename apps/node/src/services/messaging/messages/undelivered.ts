@@ -11,7 +11,7 @@ import type {
 import { priorities } from '@holdfast/api/contract/names'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
 import { allowed } from '@holdfast/api/contract/policy'
-import type { Row as TableRow } from '@holdfast/db'
+import { prepared, type Row as TableRow } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Proposer } from '../../../log/proposer.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
@@ -228,7 +228,7 @@ export class Undelivered {
 
   #rows(where: string, ...args: unknown[]): Row[] {
     const sql = `SELECT *, clientId AS id FROM set_aside WHERE ${where} ORDER BY at, rowid LIMIT +?`
-    return this.#o.db.prepare<unknown[], Row>(sql).all(...args, limits.listRows)
+    return prepared(this.#o.db, sql).all(...args, limits.listRows) as Row[]
   }
 
   #person(id: string): PersonRecord {
