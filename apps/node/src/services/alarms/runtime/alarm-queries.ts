@@ -21,7 +21,7 @@ import {
   shelvingFields,
 } from '../../../state/alarms/alarm-view.ts'
 import { admit, firstReadable } from '../../../state/conversation.ts'
-import type { ChannelRecord } from '../../../state/directory.ts'
+import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../../messaging/channels/channel-views.ts'
@@ -35,7 +35,7 @@ interface AlarmQueriesOptions extends ReopenOptions {
   db: Database.Database
   clock: Pick<Clock, 'now' | 'monotonic'>
   unstored: Pick<UnstoredAlarms, 'readableBy'>
-  views: Pick<ChannelViews, 'mark'>
+  views: Pick<ChannelViews, 'receipts'>
   presence: Pick<Presence, 'reachOf' | 'stateOf'>
   liveAlarms: Pick<AlarmBoard, 'open' | 'overlay' | 'update' | 'remainingMs'>
 }
@@ -101,7 +101,7 @@ export class AlarmQueries implements Part, AlarmsApi {
   }
 
   async recipients(target: AlarmTarget, caller: Caller) {
-    const { directory, presence } = this.#o
+    const { directory, presence, views } = this.#o
     const personNo = this.#personNo(caller)
     const channel = this.#joined(target.channel, personNo)
     this.#o.liveAlarms.update()
@@ -124,10 +124,14 @@ export class AlarmQueries implements Part, AlarmsApi {
     for (const { taken } of takers)
       if (taken !== null && !asked.has(taken.personNo) && !answers.has(taken.personNo))
         answers.set(taken.personNo, { ...taken, site: null })
-    const recipients = [...new Set([...asked, ...answers.keys()])]
-      .flatMap((no): AlarmRecipient[] => {
-        const recipient = this.#recipient(alarm, no, answers.get(no))
-        if (recipient === undefined) return []
+    const people = [...new Set([...asked, ...answers.keys()])].flatMap(
+      (no) => directory.peopleByNo.get(no) ?? [],
+    )
+    const receipts = views.receipts(channel.no, people)
+    const recipients = people
+      .flatMap((person, index): AlarmRecipient[] => {
+        const { no } = person
+        const recipient = this.#recipient(alarm, person, answers.get(no), receipts[index])
         const reachable = presence.reachOf(recipient.personId, channel)
         const row = { ...recipient, reachable, ...helpFields(directory, alarm, no) }
         if (!asked.has(no)) return [{ ...row, viaEscalation: true }]
@@ -219,23 +223,20 @@ export class AlarmQueries implements Part, AlarmsApi {
   /** An acknowledgement implies both receipts, which a pager does not send. */
   #recipient(
     alarm: Alarm,
-    personNo: number,
+    person: PersonRecord,
     answer: { at: number; site: string | null } | undefined,
-  ): Omit<AlarmRecipient, 'reachable'> | undefined {
-    const { directory, views, presence } = this.#o
-    const person = directory.peopleByNo.get(personNo)
-    if (person === undefined) return undefined
+    { delivered = 0, read = 0 }: { delivered?: number; read?: number } = {},
+  ): Omit<AlarmRecipient, 'reachable'> {
     const seq = alarm.revisionSeq ?? alarm.seq
     const acknowledged = answer !== undefined
-    const receipts = seq === 0 || acknowledged ? undefined : views.mark(alarm.channelNo, personNo)
-    const { devices, lastSite } = presence.stateOf(person)
+    const { devices, lastSite } = this.#o.presence.stateOf(person)
     return {
       person: person.name,
       personId: person.id,
       displayName: person.displayName,
       site: answer?.site ?? devices[0]?.site ?? lastSite ?? null,
-      received: acknowledged || (receipts?.delivered ?? -1) >= seq,
-      read: acknowledged || (receipts?.read ?? -1) >= seq,
+      received: acknowledged || (seq > 0 && delivered >= seq),
+      read: acknowledged || (seq > 0 && read >= seq),
       acknowledged,
       acknowledgedAt: answer?.at ?? null,
     }

@@ -190,7 +190,8 @@ export class MessagesService {
     const { directory, views, conversations } = this.options
     const channel = conversations.joined(this.channelId(reference), this.personNo(caller))
     if (channel.members.size > maxMembers) return []
-    const members = directory.orderedMembers(channel).flatMap((no) => directory.peopleByNo.get(no) ?? [])
+    const numbers = [...channel.members.keys()].sort((a, b) => a - b)
+    const members = numbers.flatMap((no) => directory.peopleByNo.get(no) ?? [])
     return views.receipts(channel.no, members)
   }
 
