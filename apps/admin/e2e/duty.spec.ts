@@ -48,6 +48,8 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
     await press(dialog, 'Create')
     await press(ana, 'Add shift')
     await press(dialog, 'Add Ana Keller')
+    // Another manager's change while the dialog is open is no conflict.
+    await mutate(ana.request, pier, 'duty.update', { role: 'Electrician', timeZone: 'Europe/Oslo' })
     await press(dialog, 'Save')
     await expect(ana.getByText('You are on duty')).toBeVisible()
     await ana.getByRole('region', { name: 'Calendar' }).getByRole('listitem').last().click()

@@ -9,7 +9,7 @@ import { holderNames, personName } from '../../duty/duty-text.ts'
 import { reloadDuty } from '../../duty/use-duty-roles.ts'
 import { dateTitle, zonedDateTime } from '../../duty/zoned-time.ts'
 import { addOverride, confirmRemoval, editShift } from './actions.tsx'
-import { type Shift, saveShifts, shiftTitle } from './shifts.ts'
+import { changeShift, type Shift, shiftTitle } from './shifts.ts'
 
 interface ListProps {
   calendar: DutyCalendar
@@ -33,10 +33,7 @@ export function Shifts({ calendar, canEdit }: ListProps) {
       <ul>
         {[...shifts.entries()].map(([index, shift]) => {
           const name = shiftTitle(shift)
-          const remove = () =>
-            confirmRemoval(t`Remove this shift?`, name, () =>
-              saveShifts(calendar, shifts.toSpliced(index, 1)),
-            )
+          const remove = () => confirmRemoval(t`Remove this shift?`, name, () => changeShift(calendar, index))
           return (
             <li key={index} className={css.row}>
               <div>

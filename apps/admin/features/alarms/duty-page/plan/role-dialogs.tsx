@@ -60,19 +60,15 @@ export function CreateDialog({ onClose }: { onClose: () => void }) {
   )
 }
 
-export function EditDialog({
-  calendar: { role, version },
-  onClose,
-}: {
-  calendar: DutyCalendar
-  onClose: () => void
-}) {
+export function EditDialog({ calendar: { role }, onClose }: { calendar: DutyCalendar; onClose: () => void }) {
   const form = useSchemaForm({
     schema: editSchema,
     values: { name: role.name, timeZone: role.timeZone },
     refusals: { 'name-taken': 'name' },
-    send: async (change) => {
-      await api.duty.update.mutate({ role: role.id, version, ...change }).finally(reloadDuty)
+    send: async ({ name, timeZone }) => {
+      // Sending only the edited fields keeps other people's changes.
+      const change = { ...(name !== role.name && { name }), ...(timeZone !== role.timeZone && { timeZone }) }
+      await api.duty.update.mutate({ role: role.id, ...change }).finally(reloadDuty)
       onClose()
       return undefined
     },

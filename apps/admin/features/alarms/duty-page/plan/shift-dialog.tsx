@@ -10,7 +10,7 @@ import { nodeNow } from '../../../../lib/clock.ts'
 import css from '../../duty/duty.module.css'
 import { addDays, dateTitle, localDate } from '../../duty/zoned-time.ts'
 import { PeopleField, peopleSchema, TimeField } from './fields.tsx'
-import { dayOptions, saveShifts } from './shifts.ts'
+import { changeShift, dayOptions } from './shifts.ts'
 
 const isDate = (text: string): boolean => z.iso.date().safeParse(text).success
 
@@ -55,10 +55,10 @@ export function ShiftDialog({
       ...rotation,
     },
     send: async ({ everyDays, startsOn, ...shift }) => {
-      await saveShifts(
-        calendar,
-        shifts.toSpliced(index, 1, { ...shift, ...(everyDays > 0 && { rotation: { everyDays, startsOn } }) }),
-      )
+      await changeShift(calendar, index, {
+        ...shift,
+        ...(everyDays > 0 && { rotation: { everyDays, startsOn } }),
+      })
       onClose()
       return undefined
     },

@@ -18,8 +18,25 @@ export function shiftTitle({ days, from, to }: Shift): string {
   return `${titles.length === weekdays.length ? t`Every day` : titles.join(', ')} · ${to > from ? hours : t`${hours} (next day)`}`
 }
 
-/** Fails with `conflict` if the role has changed since the calendar was loaded. */
-export async function saveShifts({ role, version }: DutyCalendar, changed: Shift[]): Promise<void> {
-  const shifts = changed.map((shift) => ({ ...shift, people: shift.people.map(({ id }) => id) }))
-  await api.duty.update.mutate({ role: role.id, version, shifts }).finally(reloadDuty)
+/**
+ * Replaces or removes the shift at `index`, or adds one behind the last. It changes the newest plan, so it fails with `conflict` only if
+ * someone else has changed the same shift.
+ */
+export async function changeShift(
+  opened: DutyCalendar,
+  index: number,
+  ...replacement: Shift[]
+): Promise<void> {
+  const role = opened.role.id
+  const newest = await api.duty.calendar.query({ role, days: 1 })
+  const edited = JSON.stringify(opened.shifts[index])
+  const place =
+    index < opened.shifts.length
+      ? newest.shifts.findIndex((shift) => JSON.stringify(shift) === edited)
+      : newest.shifts.length
+  const [{ version, shifts: before }, at] = place < 0 ? [opened, index] : [newest, place]
+  const shifts = before
+    .toSpliced(at, 1, ...replacement)
+    .map((shift) => ({ ...shift, people: shift.people.map(({ id }) => id) }))
+  await api.duty.update.mutate({ role, version, shifts }).finally(reloadDuty)
 }
