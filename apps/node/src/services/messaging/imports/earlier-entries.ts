@@ -68,6 +68,8 @@ export class EarlierEntries implements Disposable {
     // SQLite's defensive mode refuses to turn the journal off.
     this.#index.unsafeMode()
     this.#index.exec(`PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; ${schema}`)
+    // Locking the file for each lookup takes longer than the lookup.
+    this.#index.pragma('locking_mode = EXCLUSIVE')
     this.#sql = statementsOf(state, this.#index)
   }
 

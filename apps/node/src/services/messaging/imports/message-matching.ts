@@ -41,8 +41,8 @@ export class MessageMatching {
   }
 
   #pair(first: StagedMessage, { sender, channelNos, bodyOf, mayDiffer }: MatchContext): void {
-    if (sender === undefined) return
     const earlier = this.#earlier
+    if (sender === undefined || earlier.newestAt.size === 0) return
     const atTime = earlier.messagesAt(first.at, sender)
     if (atTime.length === 0 && earlier.find(sender, first.key) === undefined) return
     const messages = this.#staged.simultaneous(first)
