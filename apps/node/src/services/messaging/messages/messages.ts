@@ -190,8 +190,7 @@ export class MessagesService {
     const { directory, views, conversations } = this.options
     const channel = conversations.joined(this.channelId(reference), this.personNo(caller))
     if (channel.members.size > maxMembers) return []
-    const numbers = [...channel.members.keys()].sort((a, b) => a - b)
-    const members = numbers.flatMap((no) => directory.peopleByNo.get(no) ?? [])
+    const members = directory.orderedMembers(channel).flatMap((no) => directory.peopleByNo.get(no) ?? [])
     return views.receipts(channel.no, members)
   }
 
