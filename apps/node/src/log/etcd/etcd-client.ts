@@ -12,6 +12,8 @@ import { etcdSchema } from './etcd-schema.ts'
 
 /** Deadlines, ms. */
 const callMs = 5000
+/** Raft abandons a transfer that takes longer than an election timeout, and etcd then never answers. Nor does it if a third member wins. */
+const handOver = { attempts: 3, attemptMs: 2_500 }
 /** A watch's stream, and every call, notices within their sum that etcd does not answer any more. */
 const keepaliveMs = 5000
 const keepaliveTimeoutMs = 3000
@@ -290,10 +292,14 @@ export class EtcdClient {
    * @throws EtcdError when the other one does not take it
    */
   async moveLeader(id: string): Promise<void> {
-    try {
-      await this.call('Maintenance', 'MoveLeader', { targetID: id })
-    } catch (error) {
-      if (!(error instanceof EtcdError && error.notLeader)) throw error
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return void (await this.call('Maintenance', 'MoveLeader', { targetID: id }, handOver.attemptMs))
+      } catch (error) {
+        if (!(error instanceof EtcdError)) throw error
+        if (error.notLeader) return
+        if (!error.unanswered || attempt === handOver.attempts) throw error
+      }
     }
   }
 

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { TestCluster, type TestEtcdNode, until } from './etcd-fixture.ts'
 import { joiningInMs } from './etcd-log.ts'
@@ -34,6 +35,18 @@ describe('a cluster that stays intact', () => {
     const [target] = (await follower?.log.client.members()) ?? []
     await expect(follower?.log.client.moveLeader(target?.id ?? '')).resolves.toBeUndefined()
     expect(leader?.log.leads).toBe(true)
+  })
+
+  test('regression: the leader hands over to a member that stalls for longer than an election timeout', async () => {
+    const leader = cluster.nodes.find(({ log }) => log.leads)!
+    const target = cluster.nodes.find((node) => node !== leader)!
+    const { memberId } = await target.log.client.status()
+    process.kill(target.log.etcdPid!, 'SIGSTOP')
+    const resumed = sleep(2_000).then(() => process.kill(target.log.etcdPid!, 'SIGCONT'))
+    await leader.send('missed-by-the-target')
+    await Promise.all([leader.log.client.moveLeader(memberId), resumed])
+    await until('another member leads', () => !leader.log.leads && cluster.nodes.some(({ log }) => log.leads))
+    await cluster.settled()
   })
 
   test('the end of any etcd loses nothing and doubles nothing', async () => {
