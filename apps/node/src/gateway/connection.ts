@@ -4,6 +4,7 @@ import { codeForFirstRelease } from '@holdfast/api/contract/old-clients'
 import type { Role } from '@holdfast/api/contract/policy'
 import type { WebSocket } from 'ws'
 import { takeUpTo } from '../platform/socket-payload.ts'
+import type { SoundProbe } from './sound-probe.ts'
 import type { WriteOrder } from './write-order.ts'
 
 export interface SocketMeta {
@@ -62,6 +63,8 @@ export class Connection {
   /** On which branch of the past the client keeps its places. */
   branch = ''
   away = false
+  /** Only of a client that reports whether it can sound. */
+  probe: SoundProbe | null = null
   /** Its page is not on the screen. */
   isHidden = false
   /** The page's session cookie has authenticated it. */
@@ -104,6 +107,10 @@ export class Connection {
 
   get remote(): string {
     return this.meta.remote
+  }
+
+  get silent(): SoundProbe['silent'] {
+    return this.probe?.silent
   }
 
   send(frame: ServerFrame): void {

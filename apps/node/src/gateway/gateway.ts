@@ -242,6 +242,7 @@ export class Gateway implements Part {
     this.fanOut.add(connection)
     this.options.presence.connected(connection)
     connection.send(frame)
+    connection.probe?.ask(this.options.clock.monotonic())
     this.pace.joined(connection)
     const { readOnly } = this
     if (readOnly !== null) connection.send({ t: 'notice', level: 'alert', code: 'quorum', message: readOnly })
@@ -278,6 +279,7 @@ export class Gateway implements Part {
     if (connection === undefined || connection.closed) return
     connection.lastHeardAt = this.options.clock.monotonic()
     connection.pinged = false
+    connection.probe?.heard(connection.lastHeardAt)
     const why = this.options.closed()
     if (why !== null) {
       this.shutOut(connection, why)
@@ -370,6 +372,7 @@ export class Gateway implements Part {
         connection.pinged = true
         connection.socket.ping()
       }
+      if (!connection.closed && connection.probe?.check(now)) this.options.presence.changed(connection)
       if (connection.lagging && connection.socket.bufferedAmount < limits.connectionQueueBytes / 4) {
         connection.lagging = false
         connection.send({

@@ -1,3 +1,4 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Part } from '../data/part.ts'
 import type { Presence } from '../services/devices/presence/presence.ts'
 import type { Frames } from './frames.ts'
@@ -7,6 +8,11 @@ const presenceFrames = (presence: Presence): Frames => ({
   presence: (connection, { state }) => {
     connection.away = state === 'away'
     presence.changed(connection)
+  },
+  sound: (connection, { state }) => {
+    if (connection.probe === null)
+      throw new HoldfastError('bad-request', 'Send sound frames only after an auth frame with probes: true.')
+    if (connection.probe.answered(state)) presence.changed(connection)
   },
   watch: (connection, frame) => {
     connection.watchesPresence = frame.presence
@@ -24,6 +30,7 @@ export const presencePart = ({ presence }: { presence: Presence }): Part => ({
   api: { presence },
   frames: presenceFrames(presence),
   jobs: presence.jobs,
+  start: () => presence.start(),
   stop: () => presence.stop(),
   status: () => ({ peopleOnline: presence.onlineCount }),
 })

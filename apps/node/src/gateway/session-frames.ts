@@ -12,6 +12,7 @@ import { type Connection, textFrame } from './connection.ts'
 import { asRefusal, type FrameOf, type Frames, listens, takesPart } from './frames.ts'
 import type { Gateway } from './gateway.ts'
 import { knowsPreferences, preferencesFrame } from './preference-frames.ts'
+import { SoundProbe } from './sound-probe.ts'
 import { WriteOrder } from './write-order.ts'
 
 /** In a cluster, each idle browser asks for one every 2 s. */
@@ -77,6 +78,7 @@ export class SessionFrames {
       connection.hasCookie = frame.token === undefined
       connection.client = frame.client ?? connection.meta.userAgent
       if (frame.ordered) connection.order = new WriteOrder()
+      if (frame.probes) connection.probe = new SoundProbe(() => connection.send({ t: 'probe' }))
       connection.watchesMembers = frame.memberChanges ?? true
       connection.kinds = knownKinds(frame.kinds)
       connection.role = caller.role

@@ -200,7 +200,7 @@ export const alertCodes = [
   {
     codes: ['duty-unreachable:ROLE', 'duty-unreachable:ROLE:PERSON_ID'],
     cause:
-      'A person who is on duty now or within 1 hour has no connected pager or chat. Each current holder has their own alert, and only that rings.',
+      'A person who is on duty now or within 1 hour has no pager or chat that can sound. Each current holder has their own alert, and only that rings.',
     action: 'Call the person, or [let someone else take the role](../using/duty.md).',
   },
   {

@@ -68,6 +68,7 @@ const wellFormed: Record<ClientFrameType, Record<string, unknown>> = {
   mark: { channel: someChannel, read: 1 },
   history: { id: 'x', channel: someChannel },
   presence: { state: 'online' },
+  sound: { state: 'ready' },
   watch: { presence: false },
   query: { id: 1, path: 'auth.me' },
   unsubscribe: { id: 1 },

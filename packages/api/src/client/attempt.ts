@@ -34,6 +34,8 @@ export interface Credentials {
   previews?: boolean
   /** `false` asks for no `channel` frame when another member joins or leaves. */
   memberChanges?: boolean
+  /** The application answers each `probe` event with a `sound` frame, and is reachable only while it can sound. */
+  probes?: boolean
   openSocket?: OpenSocket
 }
 
@@ -178,15 +180,16 @@ export class Attempt {
       ordered: true,
       kinds: [...operationKinds],
     }
-    const token = typeof source === 'function' ? await source(this.#o.url) : source
+    const token = typeof source === 'function' ? await source(url) : source
     if (token !== undefined) frame.token = token
     if (program !== undefined) frame.client = program
-    if (this.#o.credentials.previews) frame.previews = true
-    if (this.#o.credentials.memberChanges === false) frame.memberChanges = false
+    if (credentials.previews) frame.previews = true
+    if (credentials.probes) frame.probes = true
+    if (credentials.memberChanges === false) frame.memberChanges = false
     const branch = this.#o.branch()
     if (branch !== null) frame.branch = branch
     if (deviceKey) {
-      const htu = clientProofTarget(this.#o.url)
+      const htu = clientProofTarget(url)
       frame.proof = await deviceKey.proof({
         htm: 'GET',
         htu,

@@ -100,6 +100,8 @@ export interface ClientEvents {
   alarm: Extract<ServerFrame, { t: 'alarm' }>
   /** The equipment alarms that wait in a spool. The node sends the list again after each connect, unless it is empty. */
   unstored: Extract<ServerFrame, { t: 'unstored' }>
+  /** With the option `probes`: answer it with a `sound` frame. */
+  probe: Extract<ServerFrame, { t: 'probe' }>
   typing: Extract<ServerFrame, { t: 'typing' }>
   /** The answer to a `query` frame; `client/live-queries` handles it. */
   result: Extract<ServerFrame, { t: 'result' }>

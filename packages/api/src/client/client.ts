@@ -64,9 +64,7 @@ export class Client {
 
   constructor(options: ClientOptions) {
     this.#options = options
-    const outbox = new Outbox(
-      options.outboxEntries === undefined ? {} : { maxEntries: options.outboxEntries },
-    )
+    const outbox = new Outbox({ maxEntries: options.outboxEntries })
     const isOpen = () => this.#authenticated
     const write = (frame: ClientFrame) => this.#connection.write(frame)
     const marks = new Marks({ isOpen, write })
@@ -350,6 +348,7 @@ export class Client {
       case 'alarm':
       case 'marks':
       case 'preferences':
+      case 'probe':
       case 'profile':
       case 'result':
       case 'typing':

@@ -21,6 +21,7 @@ const types: Record<ServerFrame['t'], true> = {
   notice: true,
   error: true,
   pong: true,
+  probe: true,
   result: true,
   alarm: true,
   unstored: true,

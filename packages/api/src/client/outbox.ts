@@ -61,7 +61,7 @@ export class Outbox {
   #progressAt = 0
   #waiters: (() => void)[] = []
 
-  constructor(options: { maxInFlight?: number; maxEntries?: number; maxBytes?: number } = {}) {
+  constructor(options: { maxInFlight?: number; maxEntries?: number | undefined; maxBytes?: number } = {}) {
     this.#maxInFlight = options.maxInFlight ?? limits.inflightSends
     this.#maxEntries = options.maxEntries ?? clientBounds.outboxEntries
     this.#maxBytes = options.maxBytes ?? clientBounds.outboxBytes

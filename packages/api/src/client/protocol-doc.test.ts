@@ -54,6 +54,7 @@ test('every example of a node is one that the SDK takes, and every server frame 
     'pong',
     'preferences',
     'presence',
+    'probe',
     'profile',
     'ready',
     'result',

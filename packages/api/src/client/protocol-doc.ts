@@ -26,6 +26,7 @@ const meanings: {
     client: 'Client name and version.',
     branch: 'Timeline of the client’s stored positions, from `ready`; see [timelines](#timelines-branches).',
     memberChanges: 'With `false`, the node can omit the `channel` frame when another member joins or leaves.',
+    probes: 'The client answers `probe` with [`sound`](#sound), and is reachable only while it can sound.',
     previews: 'Asks for each channel’s last message (`last`) in `ready`.',
     ordered: 'Stops later writes from overtaking a write that failed temporarily; see [order](#order).',
     kinds:
@@ -156,6 +157,10 @@ const meanings: {
     delayMs: 'The shortest wait between a change and its result.',
   },
   unsubscribe: { id: 'The ID of the `query`.' },
+  sound: {
+    state:
+      '`ready`: the client can sound an alarm now. `blocked`: it cannot play sound. `frozen`: it is about to stop running.',
+  },
   visibility: { hidden: 'While `true`, the node holds back changed results and sends no `typing`.' },
   typing: { channel: 'Channel ID.' },
   ping: { id: 'Echoed in the `pong`.' },

@@ -1,6 +1,8 @@
 /** An alarm is a message that asks for acknowledgement. No schemas here, so that any client can load this file. */
+
 import type { FileView } from './files.ts'
 import type { Priority } from './names.ts'
+import type { UnreachableReason } from './reach.ts'
 
 export interface AckRequest {
   /** The deadline, counted from the arrival of the message. */
@@ -129,6 +131,8 @@ export interface AlarmRecipient {
   acknowledgedAt: number | null
   /** The device that can ring now; a pager takes precedence. */
   reachable: 'pager' | 'chat' | null
+  /** Why `reachable` is null. Absent for a person who has left, and before version 0.5. */
+  unreachableReason?: UnreachableReason
   /** The person has answered "I need help". */
   needsHelp?: true
   /** Display name of the person who acknowledged the escalation of that request. */

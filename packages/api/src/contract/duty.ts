@@ -106,7 +106,7 @@ export interface DutyPeriod {
 export type DutyWarning =
   /** The first gap of the plan within the notice period. `until` null: no later shift has a holder. */
   | { kind: 'gap'; from: number; until: number | null }
-  /** The person has no connected pager or chat. `from` null: they are on duty now. */
+  /** The person has no pager or chat that can sound. `from` null: they are on duty now. */
   | { kind: 'unreachable'; person: DutyPerson; from: number | null }
   /** The node doubts its clock, so alarms ignore the plan and ring the whole channel. */
   | { kind: 'clock' }

@@ -38,6 +38,8 @@ export const clientFrames = {
     previews: z.boolean().optional(),
     /** `false` asks for no `channel` frame when another member joins or leaves. */
     memberChanges: z.boolean().optional(),
+    /** The client answers `probe` with `sound`. It is reachable only while its latest answer is `ready`. */
+    probes: z.boolean().optional(),
     /** No write is to be stored before an earlier one that was refused for now. */
     ordered: z.boolean().optional(),
     kinds: kindsSchema.optional(),
@@ -77,6 +79,7 @@ export const clientFrames = {
     unreadUrgent: z.boolean().optional(),
   }),
   presence: z.object({ t: z.literal('presence'), state: z.enum(['online', 'away']) }),
+  sound: z.object({ t: z.literal('sound'), state: z.enum(['ready', 'blocked', 'frozen']) }),
   watch: z.object({ t: z.literal('watch'), presence: z.boolean(), devices: z.boolean().optional() }),
   query: z.object({
     t: z.literal('query'),
@@ -343,4 +346,6 @@ export type ServerFrame =
       /** After so many milliseconds it is worth trying again, or the node goes on by itself. */
       retryAfterMs?: number
     }
+  /** Asks for a `sound` frame; only if `auth` had `probes`. */
+  | { t: 'probe' }
   | { t: 'pong'; id?: number | string }

@@ -306,6 +306,7 @@ export const policy = {
   'frame.mark': { who: talkers, result: 'talks' },
   'frame.history': { who: talkers, result: 'talks' },
   'frame.presence': { who: 'session', result: 'own' },
+  'frame.sound': { who: 'session', result: 'own' },
   'frame.watch': { who: talkers, result: 'shows' },
   // The query's own row applies as well.
   'frame.query': { who: 'session', result: 'shows' },

@@ -175,6 +175,8 @@ export interface Recipient {
   acknowledgedAt: Date | null
   /** The device that can ring now. */
   reachable: 'pager' | 'chat' | null
+  /** Why `reachable` is null, such as `not-connected` or `sound-blocked`. */
+  unreachableReason?: string
   /** The person has answered "I need help". */
   needsHelp?: true
   /** The alarm does not ring the person now, because others are on duty or because of maintenance. */

@@ -81,7 +81,7 @@ export function UnreachablePeople({ health: { unreachable, silentChannels } }: {
       <CardTitle component="h2">{t`People who cannot be rung`}</CardTitle>
       <CardBody>
         <p className="hf-subtle">
-          {t`Ringing needs an open chat or a connected pager.`}{' '}
+          {t`Ringing needs a connected pager, or an open chat that can play sound.`}{' '}
           <HelpLink section={pagerHelp}>{t`Set up a pager`}</HelpLink>
         </p>
         <Rows label={t`Channels`} total={silentChannels.total}>

@@ -31,7 +31,7 @@ function warningText(warning: DutyWarning, role: Zoned): string {
     }
     case 'unreachable': {
       const from = warning.from === null ? '' : ` from ${wallTime(warning.from, role)}`
-      return `${warning.person.name} is on duty${from}, but has no connected pager or chat`
+      return `${warning.person.name} is on duty${from}, but has no pager or chat that can sound`
     }
     case 'clock':
       return 'the node\'s clock may be wrong, so alarms ignore the plan; check it with "holdfast time"'

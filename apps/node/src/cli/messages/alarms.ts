@@ -164,13 +164,17 @@ async function listRecipients(typed: TypedAlarm, flags: AcksFlags): Promise<void
         title: 'acknowledged',
         value: (row) => (row.acknowledgedAt === null ? 'no' : dateTime(row.acknowledgedAt)),
       },
-      { title: 'reachable', value: (row) => row.reachable ?? 'no' },
+      { title: 'reachable', value: reachText },
       ...(recipients.some(remark) ? [{ title: 'note', value: remark }] : []),
     ],
   })
 }
 
 const rank = ({ needsHelp, acknowledged }: AlarmRecipient): number => (needsHelp ? 0 : acknowledged ? 2 : 1)
+
+function reachText({ reachable, unreachableReason = 'not-connected' }: AlarmRecipient): string {
+  return reachable ?? (unreachableReason === 'not-connected' ? 'no' : `no (${unreachableReason})`)
+}
 
 function remark({ needsHelp, viaEscalation, hasLeft, silenced, standby }: AlarmRecipient): string | null {
   if (needsHelp) return 'NEEDS HELP'
@@ -260,6 +264,6 @@ export async function tellOfUnreachable(api: Api, query: UnreachableQuery): Prom
     ...(total > people.length ? [`${total - people.length} more`] : []),
   ]
   note(
-    `holdfast: ${total} of ${count(recipients, 'recipient')} cannot be rung now (no connected pager or chat): ${names.join(', ')}`,
+    `holdfast: ${total} of ${count(recipients, 'recipient')} cannot be rung now (no pager or chat that can sound): ${names.join(', ')}`,
   )
 }

@@ -53,7 +53,7 @@ export const actions: Coverage = {
     'returns receipts, presence or reachability': words(`
       alarms.health alarms.delivery messages.receipts messages.receiptCounts
       messages.marks alarms.unreachable presence.list presence.live presence.here presence.states
-      frame.presence frame.watch frame.typing frame.ping`),
+      frame.presence frame.sound frame.watch frame.typing frame.ping`),
     'ends or pauses subscriptions': words('frame.unsubscribe frame.visibility'),
     'returns the caller’s own duty roles': words('duty.mine'),
     'returns the settings and members of channels and groups': words(`
@@ -135,6 +135,7 @@ export const serverFrames: Record<ServerFrame['t'], string | null> = {
   notice: null,
   error: null,
   pong: null,
+  probe: null,
 }
 
 export const sweptRoutes = words(

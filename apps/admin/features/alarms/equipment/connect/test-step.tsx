@@ -165,7 +165,7 @@ function Reach({ channel, site }: { channel: ChannelDelivery; site: string }) {
         />
       )}
       <Alert variant={isWarning ? 'warning' : 'success'} isInline isPlain component="p" title={text}>
-        {isWarning && <p>{t`Ringing needs an open chat or a connected pager.`}</p>}
+        {isWarning && <p>{t`Ringing needs a connected pager, or an open chat that can play sound.`}</p>}
         <a href={paths.channels(id)} target="_blank" rel="noreferrer">{t`Manage members in a new tab`}</a>
       </Alert>
     </>

@@ -134,8 +134,10 @@ function Group({ status, title, people }: { status: Status; title: string; peopl
   )
 }
 
-function reachText({ silenced, standby, reachable }: AlarmRecipient): string {
+function reachText({ silenced, standby, reachable, unreachableReason }: AlarmRecipient): string {
   if (silenced) return t`Muted or quiet hours`
+  if (unreachableReason === 'sound-blocked') return t`Cannot be rung: sound is blocked`
+  if (unreachableReason === 'not-responding') return t`Cannot be rung: tab is not responding`
   if (reachable === null) return t`Cannot be rung`
   if (standby) return t`On standby`
   return reachable === 'pager' ? t`Phone connected` : t`Chat open`

@@ -66,13 +66,13 @@ function* findings(
       yield {
         level: 'warning',
         code: `duty-unreachable:${handle}:${person.id}`,
-        message: `${person.displayName} holds the duty role "${name}" now, and has no connected pager or chat.`,
+        message: `${person.displayName} holds the duty role "${name}" now, and has no pager or chat that can sound.`,
       }
   const names = unreachable.map(({ person }) => person.displayName).join(', ')
   if (names !== '')
     yield {
       level: 'warning',
       code: `duty-unreachable:${handle}`,
-      message: `These current or next holders of the duty role "${name}" have no connected pager or chat: ${names}.`,
+      message: `These current or next holders of the duty role "${name}" have no pager or chat that can sound: ${names}.`,
     }
 }

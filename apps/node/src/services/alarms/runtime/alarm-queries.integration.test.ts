@@ -183,3 +183,33 @@ test('a site has the alarms of its channels, and queues acknowledgements during 
   await byAnna.client.ping()
   expect(byAnna.client.all('pending').filter(({ kind }) => kind !== 'text')).toEqual([])
 })
+
+test('a tab is reachable only while it says that it can sound, and the sender sees why it cannot', async () => {
+  const { node } = shared
+  const anna = await node.newPerson()
+  const channel = await node.newChannel([anna])
+  const { api } = node.owner
+  const { seq } = await api.messages.post.mutate({ channel, text: 'Pump', ack: all })
+  const reach = async () => {
+    const [row] = (await api.alarms.recipients.query({ channel, seq })).recipients
+    return [row.reachable, row.unreachableReason]
+  }
+  expect(await reach()).toEqual([null, 'not-connected'])
+  const tab = await node.raw()
+  tab.send({ t: 'auth', token: anna.token, probes: true })
+  await tab.next('probe')
+  expect(await reach()).toEqual([null, 'not-responding'])
+  const after = async (state) => {
+    tab.send({ t: 'sound', state }, { t: 'ping', id: state })
+    await tab.next('pong', ({ id }) => id === state)
+    return await reach()
+  }
+  expect(await after('blocked')).toEqual([null, 'sound-blocked'])
+  expect((await api.alarms.unreachable.query({ channel })).total).toBe(1)
+  expect(await after('ready')).toEqual(['chat', undefined])
+  expect(await after('frozen')).toEqual([null, 'not-responding'])
+  const program = await node.connect(anna)
+  expect(await reach()).toEqual(['chat', undefined])
+  program.send({ t: 'sound', state: 'ready' })
+  expect(await program.next('error')).toMatchObject({ code: 'bad-request' })
+})

@@ -36,7 +36,7 @@ interface AlarmQueriesOptions extends ReopenOptions {
   clock: Pick<Clock, 'now' | 'monotonic'>
   unstored: Pick<UnstoredAlarms, 'readableBy'>
   views: Pick<ChannelViews, 'receipts'>
-  presence: Pick<Presence, 'reachOf' | 'stateOf'>
+  presence: Pick<Presence, 'reachOf' | 'unreachableReason' | 'stateOf'>
   liveAlarms: Pick<AlarmBoard, 'open' | 'overlay' | 'update' | 'remainingMs'>
 }
 
@@ -135,8 +135,13 @@ export class AlarmQueries implements Part, AlarmsApi {
         const reachable = presence.reachOf(recipient.personId, channel)
         const row = { ...recipient, reachable, ...helpFields(directory, alarm, no) }
         if (!asked.has(no)) return [{ ...row, viaEscalation: true }]
-        if (members.has(no)) return [rings(this.#routingOf(alarm), no) ? row : { ...row, standby: true }]
-        return [{ ...row, reachable: null, ...(!isAwaited(alarm, members, no) && { hasLeft: true }) }]
+        if (!members.has(no))
+          return [{ ...row, reachable: null, ...(!isAwaited(alarm, members, no) && { hasLeft: true }) }]
+        const unreachableReason = reachable === null && presence.unreachableReason(person.id, channel)
+        const isStandby = !rings(this.#routingOf(alarm), no)
+        return [
+          { ...row, ...(unreachableReason && { unreachableReason }), ...(isStandby && { standby: true }) },
+        ]
       })
       .sort((a, b) => (a.person < b.person ? -1 : 1))
     return { alarm: this.#view(alarm, personNo), recipients }

@@ -106,8 +106,9 @@ async function runtime() {
         timeZone: 'UTC',
         ringFirst: true,
       }),
-    connect(personNo) {
+    connect(personNo, silent = undefined) {
       const connection = {
+        silent,
         personId: idOf('p', personNo),
         deviceId: null,
         client: '',
@@ -215,6 +216,32 @@ test('an alarm waits 30 s from the disconnection of its holder', async () => {
   await after(10 * second)
   disconnect()
   expect(await around(30 * second, onDuty)).toEqual([[anna], null])
+})
+
+test('a later alarm waits only for the rest of those 30 s', async () => {
+  const { addRole, perform, connect, send, after, around } = await runtime()
+  addRole()
+  perform(anna, { t: 'takeDuty', role })
+  const disconnect = connect(anna)
+  await after(hour)
+  disconnect()
+  await after(20 * second)
+  send(hour)
+  expect(await around(10 * second, onDuty)).toEqual([[anna], null])
+  send(hour, { alarmKey: 'gas' })
+  expect((await after(0)).map(({ routing }) => routing.onDuty)).toEqual([null, null])
+})
+
+test('a holder whose sound is blocked counts as disconnected, and a restarted node waits anew', async () => {
+  const { addRole, perform, connect, send, after, around, crash } = await runtime()
+  addRole()
+  perform(anna, { t: 'takeDuty', role })
+  await after(hour)
+  await crash()
+  await after(10 * second)
+  connect(anna, 'sound-blocked')
+  send(hour)
+  expect(await around(20 * second, onDuty)).toEqual([[anna], null])
 })
 
 test('a taken alarm rings again after its time to clear', async () => {

@@ -11,6 +11,8 @@ export interface Attendance {
   readonly away: boolean
   /** A pager is online as a device, but does not make its owner online. */
   readonly pager?: true | undefined
+  /** Why it cannot sound an alarm now. */
+  readonly silent?: PeerDevice['silent']
   /** By the monotonic clock, ms. */
   readonly openedAt: number
   readonly meta?: { readonly remote: string }

@@ -9,7 +9,7 @@ export const pageClient = 'holdfast-browser'
 
 export type PageCaller = Pick<Caller, 'personId' | 'deviceId'> & Partial<Pick<Caller, 'remote'>>
 
-/** Counts an open page as a connection until the signal aborts. */
+/** Counts an open page as present until the signal aborts. It has no connection, so no alarm reaches it. */
 export async function* attendPage(
   presence: Record<'connected' | 'disconnected', (page: Attendance) => void>,
   { caller, away, clock }: { caller: PageCaller; away: boolean; clock: Clock },
@@ -19,7 +19,15 @@ export async function* attendPage(
   const { personId, deviceId, remote = '' } = caller
   const openedAt = clock.monotonic()
   const client = deviceId === null ? pageClient : `${pageClient}/${version}`
-  const page = { personId, deviceId, client, away, openedAt, meta: { remote } }
+  const page = {
+    personId,
+    deviceId,
+    client,
+    away,
+    openedAt,
+    meta: { remote },
+    silent: 'not-connected',
+  } as const
   presence.connected(page)
   try {
     yield 'here'

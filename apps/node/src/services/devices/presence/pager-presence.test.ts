@@ -4,7 +4,7 @@ import { systemClock } from '../../../platform/clock.ts'
 import type { EdgeRecord } from '../../../state/directory.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { Presence } from './presence.ts'
-import type { PresenceMessage } from './presence-peers.ts'
+import type { PresenceMessage, PresencePeers } from './presence-peers.ts'
 
 const [personId, deviceId] = [idOf('p', 2), idOf('d', 1)]
 const chat = { personId, deviceId: null, client: 'chat', away: false, openedAt: 0 }
@@ -66,9 +66,36 @@ test.each([
   expect(core.reachOf(personId, channel)).toBe(kind)
 })
 
-test('a page whose connection is refused is online, but cannot be rung', async () => {
+test.each([null, deviceId])(
+  'a page whose connection is refused is online, but cannot be rung (device %s)',
+  async (id) => {
+    using machine = new TestMachine().setUp().populate()
+    const presence = presenceOn(machine)
+    await presence.attend({ personId, deviceId: id }, { away: false }, new AbortController().signal).next()
+    expect([presence.of(personId), presence.reachOf(personId)]).toEqual(['online', null])
+  },
+)
+
+test("a member's full state includes the pagers at its edge nodes, and their blocked tabs", () => {
   using machine = new TestMachine().setUp().populate()
-  const presence = presenceOn(machine)
-  await presence.attend({ personId, deviceId: null }, { away: false }, new AbortController().signal).next()
-  expect([presence.of(personId), presence.reachOf(personId)]).toEqual(['online', null])
+  const [member, other] = [presenceOn(machine), presenceOn(machine)]
+  machine.machine.directory.edges.set('e_1', { id: 'e_1' } as EdgeRecord)
+  let resend = (_nodeId: string) => {}
+  const peers: PresencePeers = {
+    ...{ send() {}, on() {}, onGone() {} },
+    sendTo: (_to, _kind, payload) => other.heard('n_1', payload as PresenceMessage),
+    onStale: (listener) => {
+      resend = listener
+    },
+  }
+  member.join(peers, { nodeName: 'node1' })
+  member.follow('e_1', () => {})
+  const device = { id: null, client: '', away: false, since: 0 }
+  const people: PresenceMessage['people'] = [
+    { id: personId, seen: null, devices: [{ ...device, pager: true }] },
+    { id: idOf('p', 1), seen: 1, devices: [{ ...device, silent: 'sound-blocked' }] },
+  ]
+  member.heard('e_1', { people, whole: { round: 1, part: 0, last: true } })
+  resend('n_2')
+  expect([other.reachOf(personId), other.unreachableReason(idOf('p', 1))]).toEqual(['pager', 'sound-blocked'])
 })

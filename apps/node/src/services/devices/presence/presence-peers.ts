@@ -1,4 +1,5 @@
 /** What the nodes of a cluster tell each other about who is connected to them. */
+import { unreachableReasons } from '@holdfast/api/contract/reach'
 import * as z from 'zod'
 
 /** The other nodes, as far as presence needs them; the links between nodes (peer/peer-links.ts) are this. */
@@ -30,6 +31,8 @@ const deviceSchema = z.object({
   pager: z.literal(true).optional(),
   /** Its node cannot write, so new alarms do not reach it. */
   isolated: z.literal(true).optional(),
+  /** Why the client cannot sound an alarm. A node before 0.5.0 neither reports nor forwards this. */
+  silent: z.enum(unreachableReasons).optional().catch('not-responding'),
   /** Milliseconds since 1970. */
   since: z.number(),
   /** IP address of an enrolled device. Never sent to edge nodes. */

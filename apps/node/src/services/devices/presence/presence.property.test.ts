@@ -145,7 +145,8 @@ class SimulatedNode {
   toggle(which: number): void {
     const connection = this.connections[which % (this.connections.length || 1)]
     if (connection === undefined) return
-    connection.away = !connection.away
+    if (which < 5) connection.away = !connection.away
+    else Object.assign(connection, { silent: connection.silent ? undefined : 'sound-blocked' })
     this.presence.changed(connection)
   }
 
@@ -193,6 +194,10 @@ const op = fc.oneof(
       person: fc.nat(3),
       device: fc.nat(5),
     }),
+  },
+  {
+    weight: 2,
+    arbitrary: fc.record({ t: fc.constant('isolate' as const), at: fc.nat(2), is: fc.boolean() }),
   },
   {
     weight: 4,
@@ -246,6 +251,7 @@ describe('presence of a cluster', () => {
           if (each.t === 'connect') network.nodes[each.at]?.connect(each.person, each.device)
           else if (each.t === 'disconnect') network.nodes[each.at]?.disconnect(each.which)
           else if (each.t === 'toggle') network.nodes[each.at]?.toggle(each.which)
+          else if (each.t === 'isolate') network.nodes[each.at]?.presence.setIsolated(each.is)
           else if (each.t === 'seen') network.nodes[each.at]?.presence.seen(personId(each.person), null)
           else if (each.t === 'link' && each.up) network.connect(each.from, each.to)
           else if (each.t === 'link') network.cut(each.from, each.to)
@@ -254,7 +260,16 @@ describe('presence of a cluster', () => {
           else if (each.t === 'deliver') network.deliver(each.from, each.to, each.count)
           else vi.advanceTimersByTime(each.ms)
         }
+        for (const node of network.nodes) node.presence.setIsolated(false)
         network.settle()
+        const connections = network.nodes.flatMap((node) => node.connections)
+        for (let person = 0; person < personCount; person++) {
+          const own = connections.filter((each) => each.personId === personId(person))
+          const reason =
+            own.length === 0 ? 'not-connected' : own.every((each) => each.silent) ? 'sound-blocked' : null
+          for (const { presence } of network.nodes)
+            expect(presence.unreachableReason(personId(person))).toBe(reason)
+        }
         vi.advanceTimersByTime(60_000)
         network.settle()
         const [first, second, third] = network.nodes

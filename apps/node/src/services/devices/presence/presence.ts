@@ -1,10 +1,10 @@
 import type { PresenceState } from '@holdfast/api/contract/frames'
+import type { Reach, UnreachableReason } from '@holdfast/api/contract/reach'
 import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { commandTypes, type SeenCommand } from '../../../state/commands.ts'
 import type { ChannelRecord, Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
-import { forwardsPages, isServedAt } from '../../../state/edge-scope.ts'
 import {
   type Attendance,
   type ConnectionObserver,
@@ -12,8 +12,9 @@ import {
   originOf,
   presenceOf,
 } from './attendance.ts'
+import { ConnectionViews, edgeOf, type ReportedConnection } from './connection-views.ts'
 import { livePresence } from './live-presence.ts'
-import { attendPage, type PageCaller, pageClient } from './page-attendance.ts'
+import { attendPage, type PageCaller } from './page-attendance.ts'
 import {
   inParts,
   type PeerDevice,
@@ -23,7 +24,8 @@ import {
   presenceKind,
   wholeOf,
 } from './presence-peers.ts'
-import { type RemoteDevice, RemotePresence } from './remote-presence.ts'
+import { commonObstacle, obstacleOf, ReachLosses } from './reach.ts'
+import { RemotePresence } from './remote-presence.ts'
 
 /** Changes gather for so long before they are told. */
 const tellMs = 1000
@@ -52,7 +54,8 @@ export class Presence {
   private readonly directory: Directory
   private readonly log: Log
   private readonly clock: Clock
-  private readonly site: string
+  private readonly views: ConnectionViews
+  private readonly losses: ReachLosses
   private readonly storedSite: PresenceOptions['lastSite']
   /** Each person's last site: read once from the database, then updated as connections end. */
   private readonly lastSites = new Map<string, string>()
@@ -86,7 +89,8 @@ export class Presence {
     this.directory = options.directory
     this.log = options.log
     this.clock = options.clock
-    this.site = options.site
+    this.views = new ConnectionViews(options.directory, options.site)
+    this.losses = new ReachLosses(options.clock)
     this.storedSite = options.lastSite
     this.remote = new RemotePresence({
       clock: this.clock,
@@ -97,7 +101,7 @@ export class Presence {
       onSeen: (personId, at) => {
         if (at > (this.lastSeen.get(personId) ?? 0)) this.lastSeen.set(personId, at)
       },
-      onEnded: (personId, device, at) => this.ended(personId, this.observed(device), at),
+      onEnded: (personId, device, at) => this.ended(personId, this.views.observed(device), at),
     })
   }
 
@@ -137,6 +141,10 @@ export class Presence {
     this.remote.gone(edgeId)
   }
 
+  start(): void {
+    this.losses.start()
+  }
+
   stop(): void {
     if (this.teller) clearTimeout(this.teller)
     this.remote.stop()
@@ -165,7 +173,7 @@ export class Presence {
     const here = this.here.get(connection.personId)
     if (here === undefined) return
     if (here.delete(connection))
-      this.ended(connection.personId, this.observed(this.reported(connection)), this.clock.now())
+      this.ended(connection.personId, this.views.observed(this.reported(connection)), this.clock.now())
     if (here.size === 0) this.here.delete(connection.personId)
     this.changed(connection)
   }
@@ -206,24 +214,40 @@ export class Presence {
     return presenceOf(this.everywhere(personId).filter((each) => each.deviceId === id))
   }
 
-  /** How a message in a channel can ring a person now, at any node; null: not at all. @param mustSound a terminal does not count */
-  reachOf(personId: string, channel?: ChannelRecord, mustSound = false): 'pager' | 'chat' | null {
-    const connections = this.reportedOf(personId).filter((connection) => {
-      // A page without a connection cannot ring.
-      if (connection.client === pageClient) return false
-      if (connection.isolated || (mustSound && connection.client.startsWith('holdfast-cli/'))) return false
-      const edge = this.edgeOf(connection)
-      if (edge === undefined || channel === undefined || isServedAt(this.directory, edge, channel))
-        return true
-      return connection.pager && forwardsPages(this.directory, edge)
-    })
+  /**
+   * The device that can sound an alarm of the channel now, at any node; null: the person is unreachable.
+   * @param mustSound a terminal does not count
+   */
+  reachOf(personId: string, channel?: ChannelRecord, mustSound = false): Reach | null {
+    const connections = this.sounding(personId, channel).filter(
+      ({ client }) => !mustSound || !client.startsWith('holdfast-cli/'),
+    )
     if (connections.length === 0) return null
     return connections.some(({ pager }) => pager) ? 'pager' : 'chat'
   }
 
+  /** Why `reachOf` is null; null if the person is reachable. */
+  unreachableReason(personId: string, channel?: ChannelRecord): UnreachableReason | null {
+    return commonObstacle(this.reportedOf(personId).map((each) => obstacleOf(this.directory, each, channel)))
+  }
+
+  /** How long an unreachable person has been so, at most since this node started. */
+  unreachableForMs(personId: string): number {
+    return this.losses.msSinceLoss(personId)
+  }
+
+  /** A connection to another node or site may exist for this long before this node hears of it. */
+  get lagMs(): number {
+    return this.others === null && this.edges.size === 0 ? 0 : 3 * tellMs
+  }
+
+  private sounding(personId: string, channel?: ChannelRecord): ReportedConnection[] {
+    return this.reportedOf(personId).filter((each) => obstacleOf(this.directory, each, channel) === null)
+  }
+
   /** The edge nodes that a device is connected to. */
   edgesOf({ id, personId }: { id: string; personId: string }): EdgeRecord[] {
-    return this.reportedOf(personId).flatMap((each) => (each.id === id && this.edgeOf(each)) || [])
+    return this.reportedOf(personId).flatMap((each) => (each.id === id && edgeOf(this.directory, each)) || [])
   }
 
   personSeenAt(person: PersonRecord): number | null {
@@ -258,7 +282,7 @@ export class Presence {
   /** A person's connections to all nodes, the oldest first. */
   connectionsOf(personId: string): ObservedConnection[] {
     return this.reportedOf(personId)
-      .map((device) => this.observed(device))
+      .map((device) => this.views.observed(device))
       .sort((a, b) => a.since - b.since)
   }
 
@@ -291,7 +315,7 @@ export class Presence {
     return attendPage(this, { caller, away, clock: this.clock }, signal)
   }
 
-  private reportedOf(personId: string): (PeerDevice | RemoteDevice)[] {
+  private reportedOf(personId: string): ReportedConnection[] {
     const here = [...(this.here.get(personId) ?? [])].map((connection) => this.reported(connection))
     return [...here, ...this.remote.devicesOf(personId)]
   }
@@ -305,6 +329,7 @@ export class Presence {
 
   private due(personId: string): void {
     this.changes += 1
+    this.losses.update(personId, this.sounding(personId).length)
     this.changedPeople.add(personId)
     this.observer?.changed(personId)
     this.onEachChange(personId)
@@ -313,11 +338,11 @@ export class Presence {
 
   stateOf(person: PersonRecord): PresenceState {
     const devices = [...(this.here.get(person.id) ?? [])].map((connection) => {
-      const shown = this.shown(this.reported(connection))
+      const shown = this.views.shown(this.reported(connection))
       return this.others === null ? shown : { ...shown, node: this.others.nodeName }
     })
     for (const device of this.remote.devicesOf(person.id))
-      devices.push({ ...this.shown(device), node: this.nameOf(device.nodeId) })
+      devices.push({ ...this.views.shown(device), node: this.views.nodeName(device.nodeId) })
     return this.stateWith(person, devices)
   }
 
@@ -348,50 +373,10 @@ export class Presence {
       client: connection.client.slice(0, clientLength),
       away: connection.away,
       ...(connection.pager && { pager: true }),
+      ...(connection.silent && { silent: connection.silent }),
       ...(this.isIsolated && { isolated: true }),
       since: this.sinceOf(connection),
       ...originOf(connection, this.directory),
-    }
-  }
-
-  private observed(connection: PeerDevice | RemoteDevice): ObservedConnection {
-    const { id, since, address = '', client } = connection
-    const node =
-      this.edgeOf(connection) ?? ('nodeId' in connection ? this.directory.nodes.get(connection.nodeId) : null)
-    return { deviceId: id, since, address, client, node: node?.name ?? null, site: this.siteOf(connection) }
-  }
-
-  /** The link identifies an edge node, so it cannot report a connection in another's name. */
-  private edgeOf(connection: PeerDevice | RemoteDevice): EdgeRecord | undefined {
-    const { edges } = this.directory
-    const sender = 'nodeId' in connection ? edges.get(connection.nodeId) : undefined
-    return sender ?? (connection.edge === undefined ? undefined : edges.get(connection.edge))
-  }
-
-  /** The site assigned to the device; without one, the site of the node that it is connected to. */
-  private siteOf(connection: PeerDevice | RemoteDevice): string {
-    const assigned = connection.id === null ? undefined : this.directory.devices.get(connection.id)?.site
-    if (assigned && assigned !== this.site) return assigned
-    const edge = this.edgeOf(connection)
-    return edge === undefined || edge.isGateway ? this.site : edge.name
-  }
-
-  private nameOf(nodeId: string): string {
-    const { nodes, edges } = this.directory
-    return nodes.get(nodeId)?.name ?? edges.get(nodeId)?.name ?? nodeId
-  }
-
-  /** A connection as it is shown; the device's own record says more than the client. */
-  private shown(connection: PeerDevice | RemoteDevice): PresenceState['devices'][number] {
-    const { id, client, away, since } = connection
-    const device = id === null ? undefined : this.directory.devices.get(id)
-    return {
-      id,
-      name: device?.name ?? client,
-      platform: device?.platform ?? '',
-      state: away ? 'away' : 'online',
-      site: this.siteOf(connection),
-      since,
     }
   }
 
@@ -431,7 +416,7 @@ export class Presence {
     const { others } = this
     if (others === null) return
     this.round += 1
-    const people = new Set([...this.here.keys(), ...this.lastSeen.keys()])
+    const people = new Set([...this.connectedPeople(), ...this.lastSeen.keys()])
     for (const message of wholeOf(
       [...people].map((personId) => this.own(personId)),
       this.round,

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Clock } from '../../../platform/clock.ts'
 import {
   type PeerDevice,
@@ -197,7 +198,7 @@ function sameDevices(known: readonly PeerDevice[], told: readonly PeerDevice[]):
     known.length === told.length &&
     known.every((device, i) => {
       const other = told[i] as PeerDevice
-      return sameConnection(device, other) && device.away === other.away
+      return sameConnection(device, other) && isDeepStrictEqual({ ...device, since: other.since }, other)
     })
   )
 }

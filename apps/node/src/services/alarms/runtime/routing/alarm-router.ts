@@ -12,7 +12,7 @@ import type { Roster } from '../../duty/roster.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
 import { hasBeenHeard, remainingRingMs } from './hearing.ts'
 
-/** A holder whose Wi-Fi drops for a moment must not wake the whole channel. */
+/** A holder whose Wi-Fi drops for a moment must not wake the whole channel. The wait counts from the disconnection. */
 const reconnectMs = 30_000
 
 /** The recipients whom an open alarm rings now. */
@@ -49,7 +49,7 @@ export function routingFields(
 
 export interface AlarmRouterOptions {
   directory: Directory
-  presence: Pick<Presence, 'reachOf' | 'version'>
+  presence: Pick<Presence, 'reachOf' | 'unreachableForMs' | 'lagMs' | 'version'>
   clock: Clock
   roster: Roster
   ages: AlarmAges
@@ -159,12 +159,20 @@ export class AlarmRouter {
     const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
     const routing = { onDuty, silencedUntil }
     const served = directory.channels.get(channelId)
-    if (holders.some((no) => presence.reachOf(directory.peopleByNo.get(no)?.id ?? '', served) !== null))
+    const holderIds = holders.map((no) => directory.peopleByNo.get(no)?.id ?? '')
+    if (holderIds.some((id) => presence.reachOf(id, served) !== null))
       return same !== undefined && same.unreachableSince === undefined ? same : routing
     // The holder may be on the other side of the outage.
     if (previous === undefined && alarm.seq === 0 && home?.state.isLive === false) return everyone
-    if (same?.unreachableSince === undefined) return { ...routing, unreachableSince: clock.monotonic() }
-    return clock.monotonic() - same.unreachableSince < reconnectMs ? same : everyone
+    // The holder may just have connected to another node, so a new alarm always waits for that report.
+    const waitedMs = Math.min(
+      reconnectMs - presence.lagMs,
+      ...holderIds.map((id) => presence.unreachableForMs(id)),
+    )
+    const now = clock.monotonic()
+    if (same?.unreachableSince !== undefined)
+      return now - same.unreachableSince < reconnectMs ? same : everyone
+    return waitedMs < reconnectMs ? { ...routing, unreachableSince: now - waitedMs } : everyone
   }
 
   #silencedUntil({ alarm }: Routed, channelId: string): number | null {
