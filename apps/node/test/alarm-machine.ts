@@ -31,13 +31,15 @@ export function facility(version = '0.5.0') {
       conversations: { sentBefore: () => null },
     })
   let now = minute
-  const perform = (personNo, { channelNo = 1, writtenAt, seen, ...frame }) => {
+  /** @param queued is called first, with the operation as a site would queue it */
+  const perform = (personNo, { channelNo = 1, writtenAt, seen, ...frame }, queued) => {
     const ref = { channel: idOf('c', channelNo), from: idOf('p', personNo), id: `op${++now}` }
     const operation = {
       ...operationOf({ ...frame, channel: ref.channel, id: ref.id }, channelNo, personNo),
       writtenAt,
       seen,
     }
+    queued?.({ ...operation, at: now })
     const [{ value, refused }] = machine.apply([JSON.parse(operationText(operation))], now).outcomes
     return { ref, operation, channelNo, at: now, seq: value?.seq, code: refused?.[0] }
   }

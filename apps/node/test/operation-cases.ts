@@ -16,7 +16,7 @@ const constrained: Record<string, fc.Arbitrary<unknown>> = {
   shown: fc.stringMatching(/^[!-~]{1,20}$/),
   emoji: fc.constantFrom('👍', '🚒'),
   body: fc.string({ unit: 'grapheme', maxLength: 40 }).map((text) => `**>5 mg** @bo ${text}`),
-  ...{ role: reference, holder: reference, source: reference, silence: reference },
+  ...{ role: reference, holder: reference, person: reference, source: reference, silence: reference },
   forMs: fc.integer({ min: 3_600_000, max: 86_400_000 }),
   reason: fc.constantFrom('Seal change', ' Prüfung >5 bar '),
   members: fc.constant([['host-1', 'since']]),

@@ -413,6 +413,9 @@ export interface Tables {
     state: string | null
     fault: string | null
     earlier: string | null
+    handedBack: string | null
+    escalatedEarly: string | null
+    seenSafe: string | null
   }
   alarm_recipients: {
     id: string

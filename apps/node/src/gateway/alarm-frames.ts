@@ -34,7 +34,7 @@ export class AlarmFrames implements BoardListener {
       this.#send(current, this.#o.fanOut.ofChannel(channelNo))
       return
     }
-    const [now, before] = [helpTakers(current), helpTakers(previous)]
+    const [now, before] = [helpers(current), helpers(previous)]
     const people = new Set([...now.keys(), ...before.keys()].filter((no) => now.get(no) !== before.get(no)))
     if (current.recipients !== previous.recipients)
       for (const personNo of current.recipients) if (!previous.recipients.has(personNo)) people.add(personNo)
@@ -85,7 +85,7 @@ export class AlarmFrames implements BoardListener {
     fanOut.inOrder(current.alarm.channelNo, connections, (connection) => {
       const own = board.personalFields(current, connection.personNo)
       if (own === null) return
-      const variant = `${own.mine} ${own.canManage} ${own.needsHelp} ${own.text === ''} ${own.helpTakenBy} ${own.standby} ${own.canClear} ${own.shelveKey}`
+      const variant = `${own.mine} ${own.canManage} ${own.needsHelp} ${own.text === ''} ${own.helpTakenBy} ${own.standby} ${own.canClear} ${own.shelveKey} ${own.seenSafeBy} ${own.actions}`
       const alarm = frames.has(variant) ? null : board.viewFor(current, connection.personNo)
       if (alarm !== null) frames.set(variant, frameOf({ t: 'alarm', alarm }))
       const frame = frames.get(variant)
@@ -96,15 +96,20 @@ export class AlarmFrames implements BoardListener {
 
 const frameOf = (frame: AlarmFrame): Buffer => textFrame(JSON.stringify(frame))
 
-/** By the person who needs help; null: nobody has taken the request. */
-const helpTakers = ({ alarm }: BoardAlarm): Map<number, number | null> =>
-  new Map(alarm.help.map(({ personNo, takenBy }) => [personNo, takenBy ?? null]))
+/** By recipient: the person who has taken their request for help, or who has marked them as safe. */
+const helpers = ({ alarm }: BoardAlarm): Map<number, string> =>
+  new Map([
+    ...alarm.help.map(({ personNo, takenBy }) => [personNo, `help ${takenBy}`] as const),
+    ...alarm.seenSafe.map(({ personNo, by }) => [personNo, `safe ${by}`] as const),
+  ])
 
 /** A change of this value goes to every member of the channel. */
 const publicState = ({ alarm, text, earlierTexts, files, routing }: BoardAlarm): string =>
   JSON.stringify([
     alarm.seq,
     alarm.step,
+    alarm.escalatedEarly?.step,
+    alarm.handedBack?.id,
     alarm.taken?.personNo,
     alarm.closed?.reason,
     alarm.revision,

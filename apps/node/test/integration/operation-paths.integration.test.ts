@@ -49,21 +49,21 @@ async function prepare(cases: OperationCase[]): Promise<Script> {
   const duty = {
     role: role.id,
     holder: ann.id,
+    person: bo.id,
     source: program.id,
     silence: `${channel}.${cases.findLastIndex(({ t }) => t === 'silence')}`,
   }
   const steps: Script['steps'] = []
   for (const [n, each] of cases.entries()) {
     const author = each.t === 'acknowledge' ? bo : ann
-    const fields = isAlarmOperation(each.t)
-      ? { ack: { withinMs: 3_600_000, from: each.answer ? 'all' : 'any' } }
-      : {}
+    const terms = each.person ? { from: 'all', rollCall: true } : { from: each.answer ? 'all' : 'any' }
+    const fields = isAlarmOperation(each.t) ? { ack: { withinMs: 3_600_000, ...terms } } : {}
     const queued = { from: author.id, id: `${channel}.target${n}` }
     let seq = 0
     if (each.queued)
       steps.push({ by: author, frame: { t: 'send', channel, id: queued.id, body: 'target', ...fields } })
     else if (each.seq || each.reply || each.saved) ({ seq } = await post(author, `target${n}`, fields))
-    if (each.t === 'clearAlarm')
+    if (each.t === 'clearAlarm' || each.t === 'handBackAlarm')
       steps.push({
         by: bo,
         frame: { t: 'acknowledge', channel, id: `${channel}.take${n}`, seq, ...(each.queued && { queued }) },

@@ -111,6 +111,19 @@ const meanings: {
   remind: onAlarm,
   cancelAlarm: onAlarm,
   clearAlarm: onAlarm,
+  handBackAlarm: { ...onAlarm, shown: 'The alarm’s `revision` that the user saw.' },
+  escalateAlarm: {
+    ...onAlarm,
+    step: 'The alarm’s `step` that the user saw. If a later one is due already, nothing changes. Absent: its current step.',
+  },
+  markSafe: {
+    ...onAlarm,
+    person: 'ID of a recipient of the roll call.',
+    shown:
+      'The roll call’s `revision` that the user saw. If it has asked again since, the error is `conflict`.',
+    endsHelp: 'Also ends the person’s request for help. Without it, such a request gives `conflict`.',
+    remove: '`true` undoes the mark.',
+  },
   reopenAlarm: onAlarm,
   takeDuty: { ...onRole, forMs: 'Duration. Absent: until the next planned handover, if there is one.' },
   releaseDuty: { ...onRole, holder: 'For a manager: ID of the person who took the role.' },

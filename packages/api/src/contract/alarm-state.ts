@@ -43,6 +43,42 @@ export const stateOfView = ({
 /** A report of a source that repeats rings again this long after the acknowledgement, unless its rule has another time. */
 export const defaultRingAgainMs = 3_600_000
 
+/**
+ * An action on an alarm, and its operation:
+ * - `acknowledge`, and `help` for an answer that requests help or withdraws the request: `acknowledge`
+ * - `handBack`: `handBackAlarm`
+ * - `escalate`: `escalateAlarm`
+ * - `shelve`: `silence`, with `shelveKey`
+ * - `clear`: `clearAlarm`
+ * - `markSafe`, `remind`: the operations with these names
+ * - `cancel`: `cancelAlarm`
+ */
+export type AlarmAction =
+  | 'acknowledge'
+  | 'help'
+  | 'handBack'
+  | 'escalate'
+  | 'shelve'
+  | 'clear'
+  | 'markSafe'
+  | 'remind'
+  | 'cancel'
+
+/** The actions of a view, also of one from a node before 0.5.0. */
+export function actionsOfView(view: AlarmView): AlarmAction[] {
+  if (view.actions !== undefined) return view.actions
+  const { mine, closed, ack, revision, canClear, canManage, clearedAt } = view
+  const isAnswerable = closed === null || (closed.reason === 'acknowledged' && clearedAt === undefined)
+  const offers: Partial<Record<AlarmAction, boolean | undefined>> = {
+    acknowledge: mine === 'waiting' && isUnacknowledged(stateOfView(view)),
+    help: mine !== null && isAnswerable && ack.from === 'all' && revision !== undefined,
+    clear: canClear,
+    remind: canManage && closed === null,
+    cancel: canManage && closed === null,
+  }
+  return (Object.keys(offers) as AlarmAction[]).filter((action) => offers[action])
+}
+
 export interface AlarmActor {
   /** The person's ID. */
   person: string
@@ -62,6 +98,14 @@ export interface AlarmView extends AlarmRef {
   /** Earlier texts that nobody has acknowledged, newest first. Show them with `text`: an acknowledgement covers them. */
   earlierTexts?: string[]
   state: AlarmState
+  /** The actions that the user may take now. Absent from a node before 0.5.0, so read it with `actionsOfView`. */
+  actions?: AlarmAction[]
+  /** The current revision asks again because this person handed the alarm back. It is also `reopened`. */
+  handedBackBy?: AlarmActor
+  /** The person who last escalated the alarm before a step was due. */
+  escalatedBy?: AlarmActor
+  /** Display name of the roll call's leader who has marked the user as safe. */
+  seenSafeBy?: string
   /** It lists the events of a maintenance silence. Its state is `cleared`, so it rings once and does not escalate. */
   summary?: true
   /** The `key` of the `silence` operation that shelves it; absent if the user may not shelve it. */
@@ -137,6 +181,8 @@ export interface AlarmRecipient {
   needsHelp?: true
   /** Display name of the person who acknowledged the escalation of that request. */
   helpTakenBy?: string
+  /** Display name of the roll call's leader who has answered for the person. The person counts as `acknowledged`. */
+  seenSafeBy?: string
   /** Only from a node before 0.5.0: a muted channel or quiet hours silence this alarm, so `reachable` is null. */
   silenced?: true
   /** The alarm does not ring the person now, because others are on duty or because of maintenance. */

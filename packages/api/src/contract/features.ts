@@ -92,6 +92,8 @@ export const features = {
   /** The audit log records only the scheme and host of an outgoing webhook. */
   urlRedaction: '0.4.0',
 
+  /** Handing back an alarm, escalating it early, and "seen safe" in a roll call. */
+  alarmActions: '0.5.0',
   /** The 4 alarm states, shelving, and the rules of sources. */
   alarmStates: '0.5.0',
   /** A node with the join key gets an invitation without an owner. */

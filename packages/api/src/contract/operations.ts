@@ -303,6 +303,42 @@ export const operations = {
     feature: 'dutyRoles',
     describe: (_, target) => `cleared the alarm of ${target}`,
   },
+  handBackAlarm: {
+    ...onAlarm,
+    schema: z.object({ t: z.literal('handBackAlarm'), ...onMessage, shown: clientIdSchema.optional() }),
+    kind: 'handback',
+    feature: 'alarmActions',
+    describe: (_, target) => `handed back the alarm of ${target}`,
+  },
+  escalateAlarm: {
+    ...onAlarm,
+    schema: z.object({
+      t: z.literal('escalateAlarm'),
+      ...onMessage,
+      /** The alarm's `step` that the user saw. Absent: its current step. */
+      step: z.int().min(0).max(255).optional(),
+    }),
+    kind: 'escalation',
+    feature: 'alarmActions',
+    describe: (_, target) => `escalated the alarm of ${target}`,
+  },
+  /** A roll call's leader answers for a person. */
+  markSafe: {
+    ...onAlarm,
+    schema: z.object({
+      t: z.literal('markSafe'),
+      ...onMessage,
+      person: idSchema,
+      shown: clientIdSchema.optional(),
+      /** The leader knows of the person's request for help, and ends it. */
+      endsHelp: z.literal(true).optional(),
+      remove: z.boolean().optional(),
+    }),
+    kind: 'sighting',
+    feature: 'alarmActions',
+    describe: ({ remove }, target) =>
+      `${remove === true ? 'no longer marked' : 'marked'} a person as safe in the roll call of ${target}`,
+  },
   /** A node accepts it only from its alarm program. It is an operation so that a site can queue it. */
   reopenAlarm: {
     ...onAlarm,

@@ -463,6 +463,8 @@ export const programActions: Readonly<Record<Ability, ReadonlySet<string>>> = {
     'frame.remind',
     'frame.cancelAlarm',
     'frame.clearAlarm',
+    'frame.escalateAlarm',
+    'frame.markSafe',
     'frame.reopenAlarm',
     'frame.silence',
     'frame.endSilence',

@@ -29,6 +29,9 @@ export const operationKinds = [
   'reopening',
   'duty',
   'silence',
+  'handback',
+  'escalation',
+  'sighting',
 ] as const
 export type OperationKind = (typeof operationKinds)[number]
 

@@ -1,14 +1,14 @@
 'use client'
 import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import type { ComponentProps, ReactNode } from 'react'
+import type { Alarm } from '../store/alarm.ts'
+import { AlarmActions } from './alarm-actions.tsx'
 import { AlarmState } from './alarm-state.tsx'
 import css from './alarms.module.css'
-import { AnswerButtons } from './answer-buttons.tsx'
-import { ClearButton } from './clear-button.tsx'
 import { EarlierTexts, SummaryTitle } from './earlier-texts.tsx'
-import { ShelveButton } from './shelve-button.tsx'
 
-interface AlarmCardProps extends ComponentProps<typeof AnswerButtons> {
+interface AlarmCardProps extends ComponentProps<typeof AlarmActions> {
+  alarm: Alarm
   /** The alarm's text, unless it stands directly above the card. */
   text: ReactNode
   /** The sender and channel, outside a conversation. */
@@ -36,9 +36,7 @@ export function AlarmCard({ text, origin, children, ...props }: AlarmCardProps) 
         <AlarmState alarm={alarm} origin={origin} />
       </div>
       <div className={css.buttons}>
-        <AnswerButtons {...props} />
-        {alarm.canClear && alarm.closed !== null && <ClearButton {...props} />}
-        {(isListed || state !== 'ended') && <ShelveButton alarm={alarm} tabIndex={props.tabIndex} />}
+        <AlarmActions {...props} />
         {children}
       </div>
     </div>

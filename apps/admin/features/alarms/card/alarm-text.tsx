@@ -1,12 +1,12 @@
 'use client'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
 import { EntryText } from '../../../live/use-server-text.ts'
-import type { Alarm } from '../store/alarm.ts'
 import css from './alarms.module.css'
 import { Attachments } from './attachments.tsx'
 
 /** The whole text, and its files. Each line has its own direction. */
-export const AlarmText = ({ alarm }: { alarm: Alarm }) => (
+export const AlarmText = ({ alarm }: { alarm: AlarmView }) => (
   <>
     <p className={css.text} dir="auto">
       {alarm.text ? (

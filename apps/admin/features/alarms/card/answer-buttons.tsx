@@ -1,24 +1,18 @@
 'use client'
+import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
 import { useContext } from 'react'
-import {
-  type Alarm,
-  type Answer,
-  contentKey,
-  isRollCall,
-  isWaiting,
-  possibleAnswers,
-} from '../store/alarm.ts'
-import { AlarmsContext } from '../store/use-alarms.ts'
+import { type Answer, contentKey, isRollCall, possibleAnswers } from '../store/alarm.ts'
+import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
 import { GuardedButton } from './guarded-button.tsx'
 
-export function answerLabel(alarm: Alarm, answer: Answer): string {
+export function answerLabel(alarm: AlarmView, answer: Answer): string {
   if (answer === 'safe') return isRollCall(alarm) ? t`I am safe` : t`I no longer need help`
   return answer === 'help' ? t`I need help` : t`Acknowledge`
 }
 
 interface AnswerButtonsProps {
-  alarm: Alarm
+  alarm: AlarmView
   tabIndex?: number | undefined
   /** The alarm's index in a list whose rows can move. */
   position?: number | undefined
@@ -27,12 +21,15 @@ interface AnswerButtonsProps {
 /** The caller must show the alarm's whole text. New content gets new buttons, so neither a held finger nor the focus carries over. */
 export function AnswerButtons({ alarm, ...props }: AnswerButtonsProps) {
   const store = useContext(AlarmsContext)
-  const answers = possibleAnswers(alarm)
+  const unsent = useAlarms(() => store?.answers.unsent.get(alarmId(alarm))?.answer ?? null)
+  const answers = possibleAnswers({ unsent, ...alarm })
   return answers.map((answer) => (
     <GuardedButton
       {...props}
       key={`${answer} ${answers.length} ${contentKey(alarm)}`}
-      data-kind={answer === 'help' ? 'help' : isWaiting(alarm) ? 'primary' : undefined}
+      data-kind={
+        answer === 'help' ? 'help' : answer === 'acknowledge' || answers.length > 1 ? 'primary' : undefined
+      }
       onClick={({ currentTarget }) => {
         // The button is about to disappear.
         currentTarget.parentElement?.closest<HTMLElement>('[tabindex]')?.focus({ preventScroll: true })

@@ -1,7 +1,7 @@
 'use client'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { lazy, Suspense } from 'react'
-import type { Alarm } from '../store/alarm.ts'
 
 /** The console's pages load the file components only for an alarm that has files. Without a connection, the names remain. */
 const AlarmFiles = lazy(() =>
@@ -11,11 +11,11 @@ const AlarmFiles = lazy(() =>
   ),
 )
 
-const Names = ({ files }: { files: readonly NonNullable<Alarm['files']>[number][] }) => (
+const Names = ({ files }: { files: readonly NonNullable<AlarmView['files']>[number][] }) => (
   <p dir="auto">📎 {fileNames(files)}</p>
 )
 
-export function Attachments({ alarm: { files } }: { alarm: Alarm }) {
+export function Attachments({ alarm: { files } }: { alarm: AlarmView }) {
   if (files === undefined) return null
   return (
     <Suspense fallback={<Names files={files} />}>

@@ -1,4 +1,5 @@
 'use client'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
 import { lineSchema } from '@holdfast/api/contract/names'
 import { t } from '@lingui/core/macro'
@@ -9,7 +10,6 @@ import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { formatDuration } from '../../../lib/format.ts'
 import { usePerform } from '../../../live/use-operation.ts'
-import type { Alarm } from '../store/alarm.ts'
 import { AlarmText } from './alarm-text.tsx'
 import css from './lists.module.css'
 
@@ -22,7 +22,7 @@ const schema = z.object({
 })
 
 interface ShelveDialogProps {
-  alarm: Alarm
+  alarm: AlarmView
   shelveKey: string
   onClose: () => void
 }

@@ -9,7 +9,6 @@ import { AlarmText } from '../card/alarm-text.tsx'
 import css from '../card/lists.module.css'
 import { AlarmMaintenanceButton } from '../maintenance/entry-points.tsx'
 import type { Alarm } from '../store/alarm.ts'
-import { ManageButtons } from './manage-buttons.tsx'
 
 /** An alarm outside its conversation. */
 export function ListedAlarm({
@@ -33,9 +32,14 @@ export function ListedAlarm({
     </button>
   )
   return (
-    <AlarmCard alarm={alarm} position={position} text={<AlarmText alarm={alarm} />} origin={origin}>
+    <AlarmCard
+      alarm={alarm}
+      position={position}
+      variant="full"
+      text={<AlarmText alarm={alarm} />}
+      origin={origin}
+    >
       {children}
-      <ManageButtons alarm={alarm} />
       <AlarmMaintenanceButton alarm={alarm} />
     </AlarmCard>
   )

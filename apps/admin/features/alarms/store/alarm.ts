@@ -1,10 +1,11 @@
-import { type AlarmView, isUnacknowledged, stateOfView } from '@holdfast/api/contract/alarm-state'
+import {
+  type AlarmView,
+  actionsOfView,
+  isUnacknowledged,
+  stateOfView,
+} from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
-import { nodeNow } from '../../../lib/clock.ts'
-
-/** A request for help reopens an alarm that everyone has answered. The button is offered for this long. */
-const reopenMs = 3_600_000
 
 export type Answer = 'acknowledge' | 'safe' | 'help'
 
@@ -42,19 +43,17 @@ export const isRollCall = (alarm: AlarmView): boolean => acceptsHelp(alarm) && a
 export const isRevised = ({ id, revision = id }: AlarmView): boolean => revision !== id
 
 /** Identifies the content that an answer covers. A new reading keeps the revision, but a text that arrives late is new content. */
-export const contentKey = ({ key, revision, text }: Alarm): string =>
-  revision === undefined ? `${key} ${text}` : `${key} ${revision} ${text !== ''}`
+export const contentKey = ({ from, id, revision, text }: AlarmView): string =>
+  revision === undefined ? `${from} ${id} ${text}` : `${from} ${id} ${revision} ${text !== ''}`
 
 /** The answers that the user can give now, including a change of an earlier answer. */
-export function possibleAnswers(alarm: Alarm): Answer[] {
-  if (!acceptsHelp(alarm)) return isWaiting(alarm) ? ['acknowledge'] : []
-  const { mine, closed, clearedAt } = alarm
-  const hasEnded =
-    closed !== null &&
-    (closed.reason !== 'acknowledged' || clearedAt !== undefined || nodeNow() - closed.at > reopenMs)
-  if (mine === null || hasEnded) return isWaiting(alarm) ? ['acknowledge'] : []
-  if (isWaiting(alarm)) return [isRollCall(alarm) ? 'safe' : 'acknowledge', 'help']
-  const needsHelp = alarm.unsent === null ? alarm.needsHelp : alarm.unsent === 'help'
+export function possibleAnswers(alarm: AlarmView & Partial<Pick<Alarm, 'unsent'>>): Answer[] {
+  const { unsent = null } = alarm
+  const actions = actionsOfView(alarm)
+  const isAsked = actions.includes('acknowledge') && unsent === null
+  if (!actions.includes('help')) return isAsked ? ['acknowledge'] : []
+  if (isAsked) return [isRollCall(alarm) ? 'safe' : 'acknowledge', 'help']
+  const needsHelp = unsent === null ? alarm.needsHelp : unsent === 'help'
   return [needsHelp ? 'safe' : 'help']
 }
 

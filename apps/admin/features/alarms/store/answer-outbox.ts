@@ -3,8 +3,8 @@ import { type Client, ConnectionStoppedError } from '@holdfast/api/client'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import { targetFields } from '@holdfast/api/client/queued'
-import { alarmId } from '@holdfast/api/contract/alarm-state'
-import type { Alarm, AlarmMessage, Answer } from './alarm.ts'
+import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
+import type { AlarmMessage, Answer } from './alarm.ts'
 
 export interface UnsentAnswer {
   /** The operation's client ID, which grows with time. */
@@ -50,7 +50,7 @@ export class AnswerOutbox {
   }
 
   /** @param displayed the alarm as it is on the screen, which may be older than the store's */
-  send(displayed: Alarm, answer: Answer): void {
+  send(displayed: AlarmView, answer: Answer): void {
     const { channel, from, id, seq, revision: shown } = displayed
     const unsent = { id: this.#nextId(), alarm: { channel, from, id, seq }, answer, shown }
     if (this.#given.size >= givenMax) this.#given.clear()

@@ -31,6 +31,22 @@ export const dutyActions: Record<string, ActionWords> = {
     title: t`Alarm reopened`,
     meaning: t`The alarm was taken but not cleared, so it rang again.`,
   },
+  'alarm.handed-back': {
+    title: t`Alarm handed back`,
+    meaning: t`A taken alarm rang again for the other recipients.`,
+  },
+  'alarm.escalation-requested': {
+    title: t`Alarm escalated early`,
+    meaning: t`The step in the details became due at once.`,
+  },
+  'alarm.seen-safe': {
+    title: t`Person seen safe`,
+    meaning: t`The leader of a roll call answered for the person in the details.`,
+  },
+  'alarm.seen-safe-undone': {
+    title: t`“Seen safe” undone`,
+    meaning: t`The person in the details is missing or needs help again.`,
+  },
   'channel.alarm-rules-changed': {
     title: t`Alarm settings changed`,
     meaning: t`The details show the duty roles that ring first, the escalation repeats and the time to clear an alarm.`,

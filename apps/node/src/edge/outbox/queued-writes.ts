@@ -5,6 +5,7 @@ import type { Settle } from '../../log/log.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
+import { isAlarmResponse } from '../../state/alarms/alarm-access.ts'
 import type { Stored } from '../../state/apply/entries.ts'
 import type { Effect, PendingEffect } from '../../state/effects.ts'
 import {
@@ -121,7 +122,8 @@ export class QueuedWrites {
     // It may refer to a queued alarm or edit of any author.
     const mayDepend =
       entry.queued !== undefined ||
-      ['acknowledge', 'clearAlarm', 'endSilence', 'releaseDuty'].includes(entry.name)
+      isAlarmResponse(entry.name) ||
+      ['endSilence', 'releaseDuty'].includes(entry.name)
     for (const [no, channels] of this.#counts)
       if (channels.has(channelNo) && (mayDepend || (!this.#muted.has(no) && this.#hasQuota(no)))) return true
     return false

@@ -11,12 +11,19 @@ import type { Operation } from '../operations/codec.ts'
 import { type Alarm, type AlarmSource, type Audience, isAnswerable, senderIdOf } from './alarm.ts'
 import type { AlarmRows } from './alarm-rows.ts'
 
+/** Every recipient may perform some of these, so they also apply to an alarm that precedes the user's history. */
+const responses: ReadonlySet<OperationName> = new Set([
+  'acknowledge',
+  'clearAlarm',
+  'handBackAlarm',
+  'escalateAlarm',
+  'markSafe',
+])
+
+export const isAlarmResponse = (name: OperationName): boolean => responses.has(name)
+
 export const isAlarmOperation = (name: OperationName): boolean =>
-  name === 'acknowledge' ||
-  name === 'remind' ||
-  name === 'cancelAlarm' ||
-  name === 'clearAlarm' ||
-  name === 'reopenAlarm'
+  responses.has(name) || name === 'remind' || name === 'cancelAlarm' || name === 'reopenAlarm'
 
 /** Checks an operation's channel permission. The alarm program reopens alarms without being a member, which a site could not arrange. */
 export function admitParticipant(
@@ -120,6 +127,10 @@ export function admitAlarmOperation(
     )
   }
   if (name === 'reopenAlarm') return
+  if (name === 'handBackAlarm' || name === 'escalateAlarm' || name === 'markSafe') {
+    admitIntervention(name, alarm, by)
+    return
+  }
   if (name !== 'remind' && isHeartbeatAlarm(by.directory, alarm) && alarm.senderNo !== by.person.no)
     throw new HoldfastError(
       'conflict',
@@ -141,6 +152,24 @@ export function admitAlarmOperation(
     )
   if (name === 'remind' && alarm.closed !== null && alarm.reminderId !== clientId)
     throw new HoldfastError('conflict', 'This alarm is closed, so no reminder was sent.')
+}
+
+function admitIntervention(
+  name: 'handBackAlarm' | 'escalateAlarm' | 'markSafe',
+  alarm: Alarm,
+  by: Participant,
+): void {
+  if (name === 'markSafe' && !alarm.ack.rollCall)
+    throw new HoldfastError('bad-request', 'Only a roll call can mark a person as safe.')
+  if (name === 'handBackAlarm' && alarm.ack.from === 'all')
+    throw new HoldfastError('bad-request', 'An alarm for everyone cannot be handed back.')
+  if (alarm.escalatedHelp !== null)
+    throw new HoldfastError('bad-request', 'A request for help can only be acknowledged.')
+  if (canManageAlarm(alarm, by) || (alarm.ack.from === 'any' && canAnswer(by.person))) return
+  throw new HoldfastError(
+    'forbidden',
+    'Only its sender or a manager of the channel may do that with this alarm.',
+  )
 }
 
 /** A request for help that would reach nobody must not look accepted. */

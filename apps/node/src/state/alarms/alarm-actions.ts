@@ -16,6 +16,7 @@ import {
   type AlarmStore,
   type Answer,
   type Audience,
+  dueStepOf,
   helpId,
   isAnswerable,
   isClearable,
@@ -53,8 +54,14 @@ export abstract class AlarmActions implements Rules {
   /** The `state` to store with a changed alarm. */
   protected abstract stateFor(alarm: Alarm): Alarm['state']
 
-  protected update(alarm: Alarm, event: AlarmEvent): void {
-    this.store.update({ ...alarm, state: this.stateFor(alarm) }, event)
+  protected update(alarm: Alarm, event: AlarmEvent, personNo?: number): void {
+    this.store.update({ ...alarm, state: this.stateFor(alarm) }, event, personNo)
+  }
+
+  /** Whether a revision gets a new deadline. A running one is never postponed, but people who answered before it passed get their time again. */
+  protected restartsDeadline(alarm: Alarm, at: number): boolean {
+    const hasPassed = dueStepOf(alarm) > 0 || at - (alarm.reportedAt ?? alarm.at) > alarm.ack.withinMs
+    return alarm.closed !== null || (alarm.taken !== null && hasPassed)
   }
 
   acknowledge(id: string, acknowledgement: Acknowledgement, { answer, isOutdated }: Reply = {}): boolean {
@@ -67,7 +74,7 @@ export abstract class AlarmActions implements Rules {
     const answered = { ...alarm, help, closed: reopens ? null : alarm.closed }
     if (help !== alarm.help) this.update(answered, answer === 'help' ? 'help' : 'safe')
     if (isOutdated) return help !== alarm.help
-    this.#answer(answered, acknowledgement, true)
+    this.answer(answered, acknowledgement, true)
     if (alarm.escalates !== null) this.#takeOriginal(alarm, acknowledgement)
     return true
   }
@@ -140,19 +147,19 @@ export abstract class AlarmActions implements Rules {
     const revised: Alarm = {
       ...alarm,
       earlier: alarm.taken === null ? alarm.earlier : [],
+      ...{ handedBack: null, seenSafe: [] },
       ...{ ...changes, revision: clientId, revisionSeq: position, textSeq },
       ...{ taken: null, closed: null, isEscalationTaken: false },
       firstTakenAt: alarm.firstTakenAt ?? alarm.taken?.at ?? null,
       help: alarm.help.map(({ takenBy: _, ...request }) => request),
     }
-    // A running deadline is never postponed. People who answered before it passed get their time again.
-    const hasPassed = alarm.step > 0 || at - (alarm.reportedAt ?? alarm.at) > alarm.ack.withinMs
-    const restarts = alarm.closed !== null || (alarm.taken !== null && hasPassed)
     this.store.removeAcknowledgements(alarm.id)
     this.addRecipients(alarm)
     this.update(
-      restarts ? { ...revised, timer: revisionId(revised), step: 0 } : revised,
-      isReopened(revised) ? 'reopened' : 'revised',
+      this.restartsDeadline(alarm, at)
+        ? { ...revised, timer: revisionId(revised), step: 0, escalatedEarly: null }
+        : revised,
+      revised.handedBack ? 'handed-back' : isReopened(revised) ? 'reopened' : 'revised',
     )
     this.#reconcile(alarm.id, at, null)
   }
@@ -176,7 +183,7 @@ export abstract class AlarmActions implements Rules {
     return !ack.rollCall || this.directory.peopleByNo.get(senderNo)?.kind === 'person'
   }
 
-  #answer(alarm: Alarm, acknowledgement: Acknowledgement, isRecipient: boolean): void {
+  protected answer(alarm: Alarm, acknowledgement: Acknowledgement, isRecipient: boolean): void {
     const store = this.store
     const { id, ack } = alarm
     const { personNo, at } = acknowledgement
@@ -212,7 +219,7 @@ export abstract class AlarmActions implements Rules {
       const isRecipient =
         !taken.ack.rollCall && recipientsOf(this.store, this.directory, taken).includes(personNo)
       this.update(taken, 'changed')
-      this.#answer(taken, acknowledgement, isRecipient)
+      this.answer(taken, acknowledgement, isRecipient)
     }
   }
 

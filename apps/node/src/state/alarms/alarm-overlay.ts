@@ -15,8 +15,8 @@ export class AlarmOverlay implements AlarmStore {
   readonly alarms = new Map<string, Alarm>()
   /** The acknowledgements that were added here, by alarm ID and person number. */
   readonly added = new Map<string, Map<number, Acknowledgement>>()
-  /** IDs of the alarms whose stored acknowledgements no longer count. */
-  protected readonly revised = new Set<string>()
+  /** By alarm ID: the people whose stored acknowledgements no longer count. */
+  readonly #removed = new Map<string, Set<number> | 'all'>()
   readonly #recipients = new Map<string, readonly number[]>()
   /** IDs by origin, key, digest and original, so that replaying a long queue takes linear time. */
   readonly #index = new Map<string, Set<string>>()
@@ -78,13 +78,20 @@ export class AlarmOverlay implements AlarmStore {
     return this.#recipients.get(id) ?? this.#base.recipients(id)
   }
 
+  acknowledgements(id: string): Acknowledgement[] {
+    const queued = this.added.get(id)?.values() ?? []
+    const stored = this.#base.acknowledgements(id).filter(({ personNo }) => !this.#isRemoved(id, personNo))
+    return [...new Map([...queued, ...stored].map((each) => [each.personNo, each])).values()]
+  }
+
   hasAcknowledged(id: string, personNo: number): boolean {
     if (this.added.get(id)?.has(personNo)) return true
-    return !this.revised.has(id) && this.#base.hasAcknowledged(id, personNo)
+    return !this.#isRemoved(id, personNo) && this.#base.hasAcknowledged(id, personNo)
   }
 
   countAcknowledged(id: string): number {
-    return (this.added.get(id)?.size ?? 0) + (this.revised.has(id) ? 0 : this.#base.countAcknowledged(id))
+    if (this.#removed.has(id)) return this.acknowledgements(id).length
+    return (this.added.get(id)?.size ?? 0) + this.#base.countAcknowledged(id)
   }
 
   create(alarm: Alarm, recipients: readonly number[]): void {
@@ -111,9 +118,16 @@ export class AlarmOverlay implements AlarmStore {
     this.added.set(id, added.set(acknowledgement.personNo, acknowledgement))
   }
 
-  removeAcknowledgements(id: string): void {
-    this.added.delete(id)
-    this.revised.add(id)
+  removeAcknowledgements(id: string, personNo?: number): void {
+    const removed = this.#removed.get(id) ?? new Set<number>()
+    if (personNo === undefined) this.added.delete(id)
+    else this.added.get(id)?.delete(personNo)
+    this.#removed.set(id, personNo === undefined || removed === 'all' ? 'all' : removed.add(personNo))
+  }
+
+  #isRemoved(id: string, personNo: number): boolean {
+    const removed = this.#removed.get(id)
+    return removed === 'all' || removed?.has(personNo) === true
   }
 
   /** Stored alarms keep their order; those opened here follow. */

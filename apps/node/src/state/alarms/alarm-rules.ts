@@ -17,7 +17,6 @@ import {
   timerOf,
 } from './alarm.ts'
 import { audienceOf } from './alarm-access.ts'
-import { AlarmActions } from './alarm-actions.ts'
 import {
   alarmLimits,
   isWaiting,
@@ -29,6 +28,7 @@ import {
 } from './alarm-states.ts'
 import { Rules030 } from './legacy/rules-0.3.ts'
 import { Rules040 } from './legacy/rules-0.4.ts'
+import { OperatorActions } from './operator-actions.ts'
 
 /** The rules that every core node knows. */
 export function rulesFor(store: AlarmStore, directory: Directory): Rules {
@@ -43,7 +43,7 @@ interface Match {
   action: ReportAction | 'note'
 }
 
-class AlarmRules extends AlarmActions {
+class AlarmRules extends OperatorActions {
   joinData(message: AlarmMessage): ReturnType<Rules['joinData']> {
     if (message.allClear) return this.#leavesActive(message) ? { stillActive: true } : undefined
     const match = this.#match(message)
@@ -99,6 +99,12 @@ class AlarmRules extends AlarmActions {
     return ends && this.#end(alarm)
   }
 
+  /** People whose answers no longer count get the whole time again. A flapping panel cannot postpone a roll call that nobody answers. */
+  protected override restartsDeadline(alarm: Alarm, at: number): boolean {
+    const isNewRound = alarm.ack.rollCall === true && (alarm.taken !== null || hasPaused(alarm, at))
+    return isNewRound || super.restartsDeadline(alarm, at)
+  }
+
   protected stateFor(alarm: Alarm): AlarmState {
     const { channelsByNo, settings } = this.directory
     const stored = alarm.state === null && this.store.get(alarm.id)
@@ -112,8 +118,7 @@ class AlarmRules extends AlarmActions {
     const rollCall =
       ack?.rollCall && !isFromPerson && !isSilenced && this.store.openCollector(message, 'roll-call')
     if (rollCall) {
-      const isOver =
-        rollCall.clearedAt !== null || at - (rollCall.reportedAt ?? 0) > alarmLimits.rollCallPauseMs
+      const isOver = rollCall.clearedAt !== null || hasPaused(rollCall, at)
       return { alarm: rollCall, action: isOver ? 'revise' : 'count' }
     }
     const alarm = this.#latestAbout(message)
@@ -145,6 +150,7 @@ class AlarmRules extends AlarmActions {
       ...reported(match.alarm, message, 'resume'),
       textSeq: message.position,
       timer: timerOf(match.alarm),
+      escalatedEarly: match.alarm.escalatedEarly,
     }
     const isOver = message.fault?.isOver && !fault.latching && !ack.rollCall
     return this.open(message, ack, {
@@ -186,6 +192,9 @@ class AlarmRules extends AlarmActions {
     return true
   }
 }
+
+const hasPaused = ({ reportedAt }: Alarm, at: number): boolean =>
+  at - (reportedAt ?? 0) > alarmLimits.rollCallPauseMs
 
 const isEvent = ({ alarmKey, fault }: AlarmMessage): boolean =>
   alarmKey === undefined || fault?.event === true

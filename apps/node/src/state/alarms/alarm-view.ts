@@ -41,6 +41,9 @@ export function sharedAlarmView(
     const person = directory.peopleByNo.get(personNo ?? 0)
     return person ? { person: person.id, displayName: person.displayName, at: when } : null
   }
+  const [handedBackBy, escalatedBy] = [alarm.handedBack, alarm.escalatedEarly].map(
+    (each) => each && actor(each.personNo, each.at),
+  )
   const channel = directory.channelsByNo.get(alarm.channelNo)
   return {
     ...alarmRefOf(directory, alarm),
@@ -55,6 +58,8 @@ export function sharedAlarmView(
     ...(clearedAt !== null && { clearedAt }),
     ...(alarm.alarmKey !== null && { alarmKey: alarm.alarmKey }),
     ...(isReopened(alarm) && { reopened: true }),
+    ...(handedBackBy && { handedBackBy }),
+    ...(escalatedBy && { escalatedBy }),
     ...(help.length > 0 && { helpRequests: help.length }),
     channelName: channel?.kind === 'direct' ? null : (channel?.name ?? null),
     senderName: directory.peopleByNo.get(alarm.senderNo)?.displayName ?? '',
@@ -93,9 +98,11 @@ export function shelvingFields(
 
 export function helpFields(
   directory: Directory,
-  { help }: Alarm,
+  { help, seenSafe }: Alarm,
   personNo: number,
-): Pick<AlarmView, 'needsHelp' | 'helpTakenBy'> {
+): Pick<AlarmView, 'needsHelp' | 'helpTakenBy' | 'seenSafeBy'> {
+  const sighting = seenSafe.find((each) => each.personNo === personNo)
+  if (sighting) return { seenSafeBy: directory.peopleByNo.get(sighting.by)?.displayName ?? '' }
   const request = help.find((each) => each.personNo === personNo)
   const taker = directory.peopleByNo.get(request?.takenBy ?? 0)
   return request ? { needsHelp: true, ...(taker && { helpTakenBy: taker.displayName }) } : {}

@@ -62,6 +62,29 @@ export interface Alarm {
   readonly fault: Fault | null
   /** The texts before the current one that nobody has acknowledged, oldest first. */
   readonly earlier: readonly (readonly [position: number, digest: string | null])[]
+  /** It began the current revision. Of an escalation: its original was handed back after it was posted. */
+  readonly handedBack: Intervention | null
+  /** The steps up to `step` are due, whatever the deadline. */
+  readonly escalatedEarly: (Intervention & { step: number }) | null
+  /** The recipients for whom a roll call's leader has answered. Each also has an acknowledgement. */
+  readonly seenSafe: readonly Sighting[]
+}
+
+/** A person's operation on an alarm. */
+export interface Intervention {
+  /** Its client ID, to detect a retry. */
+  readonly id: string
+  readonly personNo: number
+  readonly at: number
+}
+
+export interface Sighting {
+  readonly personNo: number
+  /** The roll call's leader. */
+  readonly by: number
+  readonly at: number
+  /** The person's request that it ended. */
+  readonly help?: HelpRequest
 }
 
 /** What the alarm's reports said about it. */
@@ -127,6 +150,8 @@ export interface Acknowledgement {
   readonly at: number
   /** Name of the edge node that forwarded it; null: it was given at the core. */
   readonly site: string | null
+  /** Only while it is added: the roll call's leader who gives it for the person. */
+  readonly recordedBy?: number
 }
 
 export interface AlarmSource {
@@ -146,6 +171,7 @@ export interface AlarmSource {
   positionOf(origin: Origin, clientId: string): number | undefined
   /** The stored list; see `recipientsOf`. */
   recipients(id: string): readonly number[]
+  acknowledgements(id: string): Acknowledgement[]
   hasAcknowledged(id: string, personNo: number): boolean
   /** Number of recipients who have acknowledged. */
   countAcknowledged(id: string): number
@@ -159,6 +185,10 @@ export type AlarmEvent =
   | 'closed'
   | 'revised'
   | 'reopened'
+  | 'handed-back'
+  | 'escalation-requested'
+  | 'seen-safe'
+  | 'seen-safe-undone'
   | 'cleared'
   | 'changed'
   | 'ended'
@@ -166,9 +196,11 @@ export type AlarmEvent =
 
 export interface AlarmStore extends AlarmSource {
   create(alarm: Alarm, recipients: readonly number[]): void
-  update(alarm: Alarm, event: AlarmEvent): void
+  /** @param personNo the recipient whom a leader has marked as safe, or no longer */
+  update(alarm: Alarm, event: AlarmEvent, personNo?: number): void
   addAcknowledgement(alarm: Alarm, acknowledgement: Acknowledgement): void
-  removeAcknowledgements(id: string): void
+  /** By default those of all recipients. */
+  removeAcknowledgements(id: string, personNo?: number): void
   setRecipients(id: string, recipients: readonly number[]): void
 }
 
@@ -204,6 +236,7 @@ export function newAlarm(message: AlarmMessage, ack: AckRequest): Alarm {
     firstTakenAt: null,
     wasSilenced: message.isSilenced === true,
     ...{ state: null, fault: null, earlier: [] },
+    ...{ handedBack: null, escalatedEarly: null, seenSafe: [] },
   }
 }
 
@@ -254,6 +287,9 @@ export const reopenId = (alarm: Revised): string => `reopen-${hash('sha256', rev
 export const isReopened = ({ revision }: Revised): boolean =>
   revision !== null && /^reopen-[\w-]{43}$/.test(revision)
 export const timerOf = ({ id, timer }: Pick<Alarm, 'id' | 'timer'>): string => timer ?? id
+/** The highest escalation step that is posted or was requested. */
+export const dueStepOf = ({ step, escalatedEarly }: Alarm): number =>
+  Math.max(step, escalatedEarly?.step ?? 0)
 export const helpId = ({ personNo, at }: HelpRequest): string => `${personNo} ${at}`
 
 /** Whether someone who was shown the message or edit with this client ID has seen the alarm's current content. */

@@ -18,10 +18,11 @@ import {
   shownAlarm,
 } from '../alarms/alarm-access.ts'
 import { alarmMessageOf } from '../alarms/alarm-message.ts'
+import { performOnAlarm } from '../alarms/alarm-operations.ts'
 import { AlarmRows, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
 import { rulesFor } from '../alarms/alarm-rules.ts'
 import { alarmLimits } from '../alarms/alarm-states.ts'
-import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import type { Applying, Handler, Handlers } from '../applying.ts'
 import { type Actor, systemActor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
@@ -52,10 +53,11 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
     this.#applying.changed('alarm_recipients', id)
   }
 
-  removeAcknowledgements(id: string): void {
-    for (const { personNo } of this.acknowledgements(id))
+  removeAcknowledgements(id: string, only?: number): void {
+    const sql = 'DELETE FROM acknowledgement WHERE alarmId = ? AND personNo = coalesce(?, personNo)'
+    for (const { personNo } of only === undefined ? this.acknowledgements(id) : [{ personNo: only }])
       this.#applying.changed('acknowledgement', `${personNo} ${id}`)
-    this.#applying.run('DELETE FROM acknowledgement WHERE alarmId = ?', id)
+    this.#applying.run(sql, id, only ?? null)
   }
 
   create(alarm: Alarm, recipients: readonly number[]): void {
@@ -64,12 +66,17 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
     this.#audit('alarm.opened', alarm, { ...alarm.ack, recipients: recipients.length })
   }
 
-  update(alarm: Alarm, event: AlarmEvent): void {
+  update(alarm: Alarm, event: AlarmEvent, personNo = 0): void {
     this.#write(alarm)
     if (event === 'escalated') this.#audit('alarm.escalated', alarm, { step: alarm.step })
     else if (event === 'reminded') this.#audit('alarm.reminded', alarm)
     else if (event === 'revised') this.#audit('alarm.revised', alarm, { by: alarm.revisionSeq, ...alarm.ack })
     else if (event === 'reopened') this.#audit('alarm.reopened', alarm)
+    else if (event === 'handed-back') this.#audit('alarm.handed-back', alarm)
+    else if (event === 'escalation-requested')
+      this.#audit('alarm.escalation-requested', alarm, { step: alarm.escalatedEarly?.step })
+    else if (event === 'seen-safe') this.#audit('alarm.seen-safe', alarm, this.#about(personNo))
+    else if (event === 'seen-safe-undone') this.#audit('alarm.seen-safe-undone', alarm, this.#about(personNo))
     else if (event === 'cleared') this.#audit('alarm.cleared', alarm)
     else if (event === 'help') this.#audit('alarm.help-requested', alarm)
     else if (event === 'safe') this.#audit('alarm.help-withdrawn', alarm)
@@ -77,10 +84,11 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
       this.#audit('alarm.closed', alarm, { reason: alarm.closed?.reason, grouped: alarm.grouped })
   }
 
-  addAcknowledgement(alarm: Alarm, { personNo, at, site }: Acknowledgement): void {
+  addAcknowledgement(alarm: Alarm, { personNo, at, site, recordedBy }: Acknowledgement): void {
     const sql = 'INSERT OR REPLACE INTO acknowledgement (alarmId, personNo, at, site) VALUES (?, ?, ?, ?)'
     this.#applying.run(sql, alarm.id, personNo, at, site)
     this.#applying.changed('acknowledgement', `${personNo} ${alarm.id}`)
+    if (recordedBy !== undefined) return
     const person = this.#applying.directory.peopleByNo.get(personNo)
     const detail = { ...(site !== null && { site }), ...(alarm.closed !== null && { late: true }) }
     this.#audit('alarm.acknowledged', alarm, detail, person && actorOf(person))
@@ -93,6 +101,10 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
       .join(', ')
     this.#applying.run(`INSERT OR REPLACE INTO alarm VALUES (${parameters})`, alarmRowOf(alarm))
     this.#applying.changed('alarm', alarm.id)
+  }
+
+  #about(personNo: number): object {
+    return { person: this.#applying.directory.peopleByNo.get(personNo)?.id }
   }
 
   #audit(action: string, { channelNo, seq }: Alarm, detail: object = {}, actor = this.#actor): void {
@@ -170,7 +182,7 @@ export function applyAlarmOperation(
   operation: Operation,
   by: Participant & { row: { key: number } },
 ): Stored {
-  const { name, clientId, edge, data } = operation
+  const { name, edge, data } = operation
   const { directory } = applying
   const seq = seqOf(by.row.key)
   const alarms = new StoredAlarms(applying, actorOf(by.person))
@@ -183,16 +195,11 @@ export function applyAlarmOperation(
   if (isOutdated && answer !== 'help') throw alarmChanged()
   const [personNo, at] = [by.person.no, Math.max(alarm.at, timeOf(applying, operation))]
   const site = applying.directory.edgesByNo.get(edge ?? 0)?.name ?? null
-  let isNew: boolean
-  if (name === 'acknowledge')
-    isNew = alarms.rules.acknowledge(alarm.id, { personNo, at, site }, { answer, isOutdated })
-  else if (name === 'remind') isNew = alarms.rules.remind(alarm.id, clientId)
-  else if (name === 'reopenAlarm') isNew = alarms.rules.reopen?.(alarm.id, clientId, at) === true
-  else if (name === 'clearAlarm') {
-    isNew = alarms.rules.markCleared?.(alarm.id, at, personNo) === true
-    if (!isNew && alarm.closed === null)
-      refuse('conflict', 'Acknowledge this alarm before you mark it as cleared.')
-  } else isNew = alarms.rules.close(alarm.id, 'cancelled', at, personNo)
+  const { rules } = alarms
+  const isNew =
+    name === 'acknowledge'
+      ? rules.acknowledge(alarm.id, { personNo, at, site }, { answer, isOutdated })
+      : performOnAlarm(operation, alarm, { ...by, source: alarms, rules, directory, at, site })
   return isNew ? { seq } : { seq, duplicate: true }
 }
 

@@ -49,6 +49,9 @@ const urgentKinds: ReadonlySet<string> = new Set([
   'cancellation',
   'clearance',
   'reopening',
+  'handback',
+  'escalation',
+  'sighting',
   'duty',
   'silence',
 ])

@@ -3,6 +3,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { operations } from '@holdfast/api/contract/operations'
 import type { Row } from '@holdfast/db'
+import { isAlarmResponse } from '../alarms/alarm-access.ts'
 import { admitChange, admitRewrite, type Participant } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
@@ -43,7 +44,7 @@ export function admitTarget(
   admitAuthor(operation, row.sender, by)
   // The next shift answers alarms that precede its history; `admitAlarmOperation` checks the recipients.
   const isAnswer =
-    (operation.name === 'acknowledge' || operation.name === 'clearAlarm') &&
+    isAlarmResponse(operation.name) &&
     by.channel.kind !== 'direct' &&
     coreSupports(directory, 'alarmLifecycle')
   if (!isAnswer) admitRewrite(seq, by)

@@ -48,6 +48,7 @@ export const actions: Coverage = {
       messages.post messages.pin messages.sent messages.settle messages.settleForProgram messages.setQuietHours files.upload
       files.remove storedFiles.decide frame.send frame.edit frame.delete frame.pin frame.react frame.acknowledge frame.remind
       frame.cancelAlarm frame.prefer frame.sign frame.mark frame.clearAlarm frame.reopenAlarm frame.takeDuty frame.releaseDuty
+      frame.handBackAlarm frame.escalateAlarm frame.markSafe
       frame.silence frame.endSilence duty.create duty.update duty.remove duty.addOverride duty.removeOverride`),
     'is empty while the node can write; the isolation test checks its readers': words('alarms.unstored'),
     'returns receipts, presence or reachability': words(`

@@ -6,8 +6,9 @@ import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Home } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
-import { type Alarm, acknowledgementOf, revisionId, timerOf } from '../../../state/alarms/alarm.ts'
+import { type Alarm, acknowledgementOf, dueStepOf, revisionId, timerOf } from '../../../state/alarms/alarm.ts'
 import { followsMembers, recipientsOf } from '../../../state/alarms/alarm-access.ts'
+import { offeredActions } from '../../../state/alarms/alarm-offers.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { isWaiting, ringsOnce, stateOf } from '../../../state/alarms/alarm-states.ts'
 import {
@@ -176,8 +177,8 @@ export class AlarmBoard {
 
   /** An alarm that has escalated is overdue, even if this node learned of it late. */
   remainingMs(alarm: Alarm): number {
-    const { ack, step, escalates, closed } = alarm
-    if (closed !== null || (escalates === null && step > 0)) return 0
+    const { ack, escalates, closed } = alarm
+    if (closed !== null || (escalates === null && dueStepOf(alarm) > 0)) return 0
     return this.#o.ages.remainingMs(timerOf(alarm), ack.withinMs)
   }
 
@@ -206,7 +207,7 @@ export class AlarmBoard {
     const access = accessTo(directory, alarm, personNo, () => recipients.has(personNo))
     if (access === null) return null
     const answer = acknowledged.has(personNo) ? 'acknowledged' : 'waiting'
-    return {
+    const own = {
       text: access === 'asked' && !isWaiting(alarm) ? '' : current.text,
       ...helpFields(directory, alarm, personNo),
       ...routingFields(directory, current.routing, personNo),
@@ -214,7 +215,10 @@ export class AlarmBoard {
       ...shelvingFields(directory, alarm, personNo),
       mine: recipients.has(personNo) ? answer : null,
       canManage: mayManage(directory, alarm, personNo),
-    }
+    } as const
+    const context = { directory, source: this.#overlay, now: this.#o.clock.now() }
+    const facts = { ...own, text: current.text, isOverdue: this.remainingMs(alarm) === 0 }
+    return { ...own, actions: offeredActions(context, alarm, personNo, facts) }
   }
 
   /** Catches up with the queue, the channels' members, handovers, silences and the core's version. */

@@ -19,6 +19,8 @@ export interface Chain {
   hasStarted: boolean
   /** The highest step that any node is known to have posted. */
   postedStep: number
+  /** The highest step that a person has made due early. */
+  requestedStep?: number
   help: HelpRequest | null
 }
 
@@ -36,7 +38,7 @@ export const timersOf = (alarm: Alarm): string[] => [
  * node, so a step that cannot be posted does not hold up the next.
  */
 export function advanceSteps(
-  { timer, hasStarted, postedStep }: Chain,
+  { timer, hasStarted, postedStep, requestedStep = 0 }: Chain,
   steps: Steps,
   ages: AlarmAges,
 ): number {
@@ -44,7 +46,7 @@ export function advanceSteps(
   for (const { afterMs, round } of steps) {
     const isSkipping = steps[due - 1]?.isEmpty && steps[due - 1]?.round === round
     const isDue = due === 0 ? hasStarted : isSkipping || ages.ageMs(timer, due) >= afterMs
-    if (postedStep <= due && !isDue) break
+    if (Math.max(postedStep, requestedStep) <= due && !isDue) break
     due += 1
     ages.begin(timer, due)
   }

@@ -9,6 +9,7 @@ import type { Part } from '../../../data/part.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { type Alarm, isCurrentCopy } from '../../../state/alarms/alarm.ts'
 import { audienceOf, isAwaited, notAnAlarm, recipientsOf } from '../../../state/alarms/alarm-access.ts'
+import { offeredActions } from '../../../state/alarms/alarm-offers.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { alarmLimits, isWaiting } from '../../../state/alarms/alarm-states.ts'
 import {
@@ -207,7 +208,7 @@ export class AlarmQueries implements Part, AlarmsApi {
     const { id } = latest
     const { alarm, content } = this.#source.withContent(latest, liveAlarms.open.get(id)?.alarm)
     const text = alarmText(content)
-    return {
+    const view = {
       ...sharedAlarmView(directory, alarm, {
         text,
         earlierTexts: this.#source.earlierTextsOf(alarm, text),
@@ -223,6 +224,9 @@ export class AlarmQueries implements Part, AlarmsApi {
       mine: this.#answerOf(alarm, personNo),
       canManage: mayManage(directory, alarm, personNo),
     }
+    const context = { directory, source: this.#source, now: this.#o.clock.now() }
+    const facts = { ...view, isOverdue: view.remainingMs === 0 }
+    return { ...view, actions: offeredActions(context, alarm, personNo, facts) }
   }
 
   /** An acknowledgement implies both receipts, which a pager does not send. */

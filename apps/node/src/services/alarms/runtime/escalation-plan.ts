@@ -92,8 +92,10 @@ export class EscalationPlan {
     if (alarm.taken !== null && (!this.#hasLifecycle || alarm.isEscalationTaken || !isAnyoneMissing))
       return chains
     const timer = timerOf(alarm)
-    const hasStarted = !isAnyoneMissing || this.#ages.remainingMs(timer, alarm.ack.withinMs) === 0
-    return [...chains, { timer, hasStarted, postedStep: alarm.step, help: null }]
+    const requestedStep = alarm.escalatedEarly?.step ?? 0
+    const hasStarted =
+      requestedStep > 0 || !isAnyoneMissing || this.#ages.remainingMs(timer, alarm.ack.withinMs) === 0
+    return [...chains, { timer, hasStarted, postedStep: alarm.step, requestedStep, help: null }]
   }
 
   /** The recipients for whose answer the alarm still waits. */

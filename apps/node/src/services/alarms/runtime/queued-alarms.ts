@@ -14,6 +14,7 @@ import {
 } from '../../../state/alarms/alarm.ts'
 import { admitAlarmOperation, isAlarmOperation, shownAlarm } from '../../../state/alarms/alarm-access.ts'
 import { alarmMessageOf } from '../../../state/alarms/alarm-message.ts'
+import { performOnAlarm } from '../../../state/alarms/alarm-operations.ts'
 import { AlarmOverlay } from '../../../state/alarms/alarm-overlay.ts'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { rulesFor } from '../../../state/alarms/alarm-rules.ts'
@@ -116,12 +117,6 @@ export class QueuedAlarms extends AlarmOverlay {
     return alarm.textSeq ?? (alarm.seq || (this.positionOf(alarm, clientId) ?? 0))
   }
 
-  acknowledgements(id: string): Acknowledgement[] {
-    const queued = [...(this.added.get(id)?.values() ?? [])]
-    const all = [...queued, ...(this.revised.has(id) ? [] : this.#o.rows.acknowledgements(id))]
-    return [...new Map(all.map((each) => [each.personNo, each])).values()]
-  }
-
   override positionOf(origin: Origin, clientId: string): number | undefined {
     return this.#positions.get(`${origin.senderNo} ${clientId}`) ?? super.positionOf(origin, clientId)
   }
@@ -186,22 +181,33 @@ export class QueuedAlarms extends AlarmOverlay {
     this.#rules.edit?.(alarm.id, { clientId, position: this.#place(entry), textSeq, isNote, at })
   }
 
-  #acknowledge(entry: PendingEffect, target: Alarm): void {
-    const { personNo, at, data } = entry
+  /** An operation that the core will reject must not silence an alarm meanwhile. */
+  #respond(entry: PendingEffect, target: Alarm): void {
+    const { name, channelNo, personNo, data } = entry
+    const { directory } = this.#o
+    const [channel, person] = [directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo)]
+    if (channel === undefined || person === undefined) return
     const alarm = shownAlarm(this, target, data?.shown)
+    const context = { channel, person, directory, at: Math.max(entry.at, alarm.at), site: null }
+    try {
+      admitAlarmOperation(this, entry, alarm, context)
+      if (name === 'acknowledge') this.#acknowledge(entry, alarm, context.at)
+      else performOnAlarm(entry, alarm, { ...context, source: this, rules: this.#rules })
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error
+    }
+  }
+
+  #acknowledge({ personNo, data }: PendingEffect, alarm: Alarm, at: number): void {
     const answer = data?.answer as Answer | undefined
     const isOutdated =
       isReplacedCopy(this, alarm) || (typeof data?.shown === 'string' && !covers(this, alarm, data.shown))
-    if (this.#isAdmitted(entry, alarm) && (!isOutdated || answer === 'help'))
-      this.#rules.acknowledge(
-        alarm.id,
-        { personNo, at: Math.max(at, alarm.at), site: null },
-        { answer, isOutdated },
-      )
+    if (!isOutdated || answer === 'help')
+      this.#rules.acknowledge(alarm.id, { personNo, at, site: null }, { answer, isOutdated })
   }
 
   #perform(entry: PendingEffect): void {
-    const { name, channelNo, personNo, clientId, queued, target, at } = entry
+    const { name, channelNo, personNo, queued, target, at } = entry
     const alarm = queued
       ? this.ofRef(queued)
       : this.get(this.#o.rows.ofMessage(channelNo, target ?? 0)?.id ?? '')
@@ -212,25 +218,6 @@ export class QueuedAlarms extends AlarmOverlay {
       if (hasOpened && !this.#rules.close(alarm.id, 'cancelled', at, personNo))
         this.#rules.markCleared?.(alarm.id, at, personNo)
     } else if (name === 'edit') this.#edit(entry, alarm)
-    else if (name === 'acknowledge') this.#acknowledge(entry, alarm)
-    else if (!this.#isAdmitted(entry, alarm)) return
-    else if (name === 'remind') this.#rules.remind(alarm.id, clientId)
-    else if (name === 'reopenAlarm') this.#rules.reopen?.(alarm.id, clientId, at)
-    else if (name === 'clearAlarm') this.#rules.markCleared?.(alarm.id, at, personNo)
-    else this.#rules.close(alarm.id, 'cancelled', at, personNo)
-  }
-
-  /** An operation that the core will reject must not silence an alarm meanwhile. */
-  #isAdmitted(entry: PendingEffect, alarm: Alarm): boolean {
-    const channel = this.#o.directory.channelsByNo.get(entry.channelNo)
-    const person = this.#o.directory.peopleByNo.get(entry.personNo)
-    if (channel === undefined || person === undefined) return false
-    try {
-      admitAlarmOperation(this, entry, alarm, { channel, person, directory: this.#o.directory })
-      return true
-    } catch (error) {
-      if (error instanceof HoldfastError) return false
-      throw error
-    }
+    else this.#respond(entry, alarm)
   }
 }

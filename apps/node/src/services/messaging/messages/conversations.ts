@@ -25,6 +25,7 @@ import {
   admitEscalation,
   admitParticipant,
   isAlarmOperation,
+  isAlarmResponse,
   notAnAlarm,
   shownAlarm,
 } from '../../../state/alarms/alarm-access.ts'
@@ -450,6 +451,6 @@ export class Conversations {
 
 /** On a full disk, its alert must still ring, and open alarms must still be acknowledged or escalate. */
 const usesDiskReserve = ({ settings }: Directory, { personId }: Participant, { name }: Operation): boolean =>
-  name === 'acknowledge' ||
+  isAlarmResponse(name) ||
   personId === settings.get('alarms.sender') ||
   personId === (settings.get('alerts.site') ?? settings.get('alerts.config')).senderId

@@ -1,0 +1,60 @@
+'use client'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import { t } from '@lingui/core/macro'
+import { Menu, MenuItem } from '../../../components/chat/menu.tsx'
+import { AnswerButtons } from './answer-buttons.tsx'
+import { GuardedButton } from './guarded-button.tsx'
+import { type Command, useAlarmCommands } from './use-alarm-commands.tsx'
+
+interface AlarmActionsProps {
+  alarm: AlarmView
+  /**
+   * The actions that are buttons; the others are in a menu.
+   * - `compact`: only the next step, which is to answer or to mark as cleared. For a table row or the banner.
+   * - `card`: all but Remind and Cancel alarm.
+   */
+  variant?: 'compact' | 'card' | 'full'
+  tabIndex?: number | undefined
+  /** The alarm's index in a list whose rows can move. */
+  position?: number | undefined
+}
+
+/** The actions that the node offers, as sibling buttons. The caller styles them, for example with `buttons` of alarms.module.css, and must show the alarm's whole text. */
+export function AlarmActions({ variant = 'card', ...props }: AlarmActionsProps) {
+  const { alarm, tabIndex, position } = props
+  const commands = useAlarmCommands(alarm, { confirmsInLabel: variant === 'full' })
+  const isButton = ({ action }: Command) =>
+    variant === 'compact'
+      ? action === 'clear' && alarm.closed !== null
+      : variant === 'full' || (action !== 'remind' && action !== 'cancel')
+  const inMenu = commands.filter((each) => !isButton(each))
+  return (
+    <>
+      <AnswerButtons {...props} />
+      {commands.filter(isButton).map(({ action, label, description, run }) => (
+        // A new button is guarded, because it may appear under a finger that was aimed at the previous one.
+        <GuardedButton
+          key={action}
+          {...{ tabIndex, position }}
+          title={description}
+          aria-live="polite"
+          onClick={run}
+        >
+          {label}
+        </GuardedButton>
+      ))}
+      {inMenu.length > 0 && (
+        <Menu
+          label={t`Alarm actions`}
+          trigger={(trigger) => <button type="button" tabIndex={tabIndex} {...trigger}>{t`More`}</button>}
+        >
+          {inMenu.map(({ action, label, description, run }) => (
+            <MenuItem key={action} description={description} onSelect={run}>
+              {label}
+            </MenuItem>
+          ))}
+        </Menu>
+      )}
+    </>
+  )
+}
