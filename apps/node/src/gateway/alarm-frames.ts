@@ -1,4 +1,7 @@
-/** Sends `alarm` frames. Only a few events go to a whole channel, so that the number of frames is linear in the recipients. */
+/**
+ * Sends `alarm` frames. Only a few events go to a whole channel, so that the number of frames is linear in the recipients. Clients
+ * expect to be able to answer these alarms, so unstored ones have a frame of their own (unstored-frames.ts).
+ */
 import type { AlarmFrame, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Clock } from '../platform/clock.ts'
 import type { AlarmBoard, BoardAlarm, BoardListener } from '../services/alarms/runtime/alarm-board.ts'
@@ -28,6 +31,7 @@ export class AlarmFrames implements BoardListener {
   }
 
   changed(current: BoardAlarm, previous: BoardAlarm | undefined): void {
+    if (current.unstored) return
     const { id, channelNo } = current.alarm
     if (previous === undefined || publicState(previous) !== publicState(current)) {
       this.#counted.delete(id)
@@ -47,6 +51,7 @@ export class AlarmFrames implements BoardListener {
   }
 
   acknowledged(current: BoardAlarm, personNo: number): void {
+    if (current.unstored) return
     this.#send(current, this.#o.fanOut.ofPeople(current.alarm.channelNo, [personNo]))
     this.#counted.set(current.alarm.id, current)
   }
@@ -54,7 +59,8 @@ export class AlarmFrames implements BoardListener {
   /** One frame stands for all of the user's alarms: the oldest urgent one, or else the oldest. */
   ring(personNo: number, alarms: readonly AlarmView[], cause: RingCause): void {
     const { fanOut, directory } = this.#o
-    const alarm = alarms.find(({ priority }) => priority === 'urgent') ?? alarms[0]
+    const stored = alarms.filter(({ unstored }) => !unstored)
+    const alarm = stored.find(({ priority }) => priority === 'urgent') ?? stored[0]
     const channel = alarm && directory.channels.get(alarm.channel)
     if (alarm === undefined || channel === undefined) return
     let frame: Buffer | undefined

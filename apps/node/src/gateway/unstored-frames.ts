@@ -1,6 +1,6 @@
 /** Sends `unstored` frames: each connection gets the list of its channels when that list changes. */
 import type { UnstoredFrame } from '@holdfast/api/contract/alarm-state'
-import type { UnstoredAlarms } from '../services/alarms/runtime/unstored-alarms.ts'
+import type { UnstoredAlarms } from '../services/alarms/runtime/unstored/unstored-alarms.ts'
 import { mayRead } from '../state/conversation.ts'
 import type { Directory } from '../state/directory.ts'
 import { type Connection, textFrame } from './connection.ts'

@@ -21,7 +21,7 @@ import { PagerRegistry } from '../services/alarms/pagers/pager-registry.ts'
 import { AlarmAges } from '../services/alarms/runtime/alarm-ages.ts'
 import { AlarmBoard } from '../services/alarms/runtime/alarm-board.ts'
 import { AlarmRinger } from '../services/alarms/runtime/alarm-ringer.ts'
-import { UnstoredAlarms } from '../services/alarms/runtime/unstored-alarms.ts'
+import { UnstoredAlarms } from '../services/alarms/runtime/unstored/unstored-alarms.ts'
 import { EdgeCalls } from '../services/cluster/nodes/edge-calls.ts'
 import { defaultSite, lastSiteReader } from '../services/devices/presence/last-sites.ts'
 import { Presence } from '../services/devices/presence/presence.ts'
@@ -132,7 +132,7 @@ export function sharedServices(
     slices,
   })
   const siteCertificate = new ServedCertificate({ ...core, config, parts, leads })
-  const unstored = new UnstoredAlarms({ ...core, standing })
+  const unstored = new UnstoredAlarms({ ...core, standing, liveAlarms })
   sendUnstoredFrames(unstored, gateway.fanOut, directory)
   return {
     ...core,

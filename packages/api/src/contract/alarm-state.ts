@@ -108,6 +108,8 @@ export interface AlarmView extends AlarmRef {
   seenSafeBy?: string
   /** It lists the events of a maintenance silence. Its state is `cleared`, so it rings once and does not escalate. */
   summary?: true
+  /** It waits in a node's spool, so it has no message yet and cannot be answered. No `alarm` frame or query returns such a view. */
+  unstored?: true
   /** The `key` of the `silence` operation that shelves it; absent if the user may not shelve it. */
   shelveKey?: string
   /**
@@ -216,6 +218,14 @@ export interface UnstoredAlarm {
   at: number
   /** It is urgent or an alarm, is not silenced, and is still active or has rung nobody yet. */
   rings: boolean
+  /** A node before 0.5.0 sends neither this field nor the following ones. */
+  priority?: Priority
+  /** Absent: the report opens no alarm, such as a repeat or an all-clear. */
+  state?: AlarmState
+  /** Newest first. */
+  earlierTexts?: string[]
+  /** Its message will have this `id`, or else one with this prefix and suffix, and will not be older than `since`. */
+  copy?: { id?: string | undefined; prefix: string; suffix: string; since: number }
 }
 
 /** Replaces the previous list. A connection starts with an empty one. */

@@ -43,7 +43,7 @@ interface Match {
   action: ReportAction | 'note'
 }
 
-class AlarmRules extends OperatorActions {
+export class AlarmRules extends OperatorActions {
   joinData(message: AlarmMessage): ReturnType<Rules['joinData']> {
     if (message.allClear) return this.#leavesActive(message) ? { stillActive: true } : undefined
     const match = this.#match(message)

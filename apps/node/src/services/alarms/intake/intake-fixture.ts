@@ -158,7 +158,7 @@ export class TestFacility {
       liveAlarms: { overlay: { latestWithKey, openWithDigest, unclearedWithKey, ofRef: () => undefined } },
       hasAbsentMember: () => this.isolated.size > 0,
       roster: { silences: () => [] },
-      unstored: { hasRung: () => false },
+      alarmAges: { has: () => false },
       ...{ clock, logger, db, metrics, uploads, messages: { post } },
       budgets: new Budgets({ clock, logger, factorOf: () => 1 }),
       directory: {

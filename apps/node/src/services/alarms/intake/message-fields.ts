@@ -1,16 +1,18 @@
 /** Turns the result of a source's rules into the alarm fields of a message. They depend on the channel's alarms and silences. */
+import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import type { Clock } from '../../../platform/clock.ts'
 import { type AlarmSource, faultKeyOf, type Origin } from '../../../state/alarms/alarm.ts'
-import { reportAction, stateOf } from '../../../state/alarms/alarm-states.ts'
+import { stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import { matches } from '../../../state/duty/silences.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import type { Roster } from '../duty/roster.ts'
-import type { UnstoredAlarms } from '../runtime/unstored-alarms.ts'
+import type { AlarmAges } from '../runtime/alarm-ages.ts'
+import { hearingTimer } from '../runtime/routing/hearing.ts'
 import { hashOf, type Received, type SpooledAlarm, type Terms } from './alarm.ts'
 import { utcTime } from './alarm-text.ts'
 import { extendedKey } from './former-keys.ts'
@@ -25,7 +27,7 @@ export interface FieldContext {
   directory: Directory
   liveAlarms: { readonly overlay: Pick<AlarmSource, 'latestWithKey' | 'openWithDigest' | 'unclearedWithKey'> }
   roster: Pick<Roster, 'silences'>
-  unstored: Pick<UnstoredAlarms, 'hasRung'>
+  alarmAges: Pick<AlarmAges, 'has'>
   clock: Pick<Clock, 'monotonic' | 'now'>
 }
 
@@ -99,13 +101,14 @@ export function alarmFields(
   channel: Channel,
   occasion: Occasion,
 ): AlarmFields {
-  const { directory, unstored } = context
+  const { directory, alarmAges } = context
   const { priority, kind, terms } = alarm
   const { ack, alarmKey, isAlarmSource } = terms
   const { content, ...options } = terms.fault
+  const unstored = { id: alarmId({ from: alarm.programId, id: listedId(alarm, channel.id) }), revision: null }
   const isOver =
     occasion.later.some((each) => each.kind === 'all-clear' && each.key === alarm.key) &&
-    unstored.hasRung(listedId(alarm, channel.id))
+    alarmAges.has(hearingTimer(unstored))
   const fault = {
     ...options,
     ...(!occasion.isPlain && { content }),
@@ -164,31 +167,8 @@ export function changesNothing(context: FieldContext, received: SpooledAlarm, ch
   )
 }
 
-/** Whether the state table would only count the report, because its fault is taken and it is known to be the same. */
-export function repeatsTakenFault(context: FieldContext, received: SpooledAlarm, channel: Channel): boolean {
-  const alarm = inChannel(context, received, channel)
-  const { ack, alarmKey, occurrence, fault } = alarm.terms
-  if (ack === undefined || alarmKey === undefined) return false
-  const origin = originOf(context, alarm, channel)
-  const latest = context.liveAlarms.overlay.latestWithKey(origin, alarmKey)
-  if (latest === undefined || stateOf(latest) !== 'taken') return false
-  const message = {
-    ...{
-      ...origin,
-      id: alarm.id,
-      clientId: alarm.id,
-      seq: 0,
-      position: 0,
-      at: alarm.at,
-      isFromPerson: false,
-    },
-    ...{ priority: priorities.indexOf(alarm.priority), digest: fault.content ?? '', ack, occurrence, fault },
-  }
-  return reportAction(latest, message) === 'count'
-}
-
 /** The active silences that cover the alarm. */
-export function silencesOf(
+function silencesOf(
   { roster, clock }: FieldContext,
   { programId, terms, priority }: Ruled,
   channel: Channel,

@@ -1,13 +1,10 @@
-import type { AlarmRef, AlarmView } from '@holdfast/api/contract/alarm-state'
-import type { FileView } from '@holdfast/api/contract/files'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
-import type { MessageData } from '@holdfast/api/contract/message-data'
 import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Home } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { type Alarm, acknowledgementOf, dueStepOf, revisionId, timerOf } from '../../../state/alarms/alarm.ts'
-import { followsMembers, recipientsOf } from '../../../state/alarms/alarm-access.ts'
 import { offeredActions } from '../../../state/alarms/alarm-offers.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { isWaiting, ringsOnce, stateOf } from '../../../state/alarms/alarm-states.ts'
@@ -21,15 +18,20 @@ import {
   sharedAlarmView,
   shelvingFields,
 } from '../../../state/alarms/alarm-view.ts'
+import { mayRead } from '../../../state/conversation.ts'
 import type { EntriesEffect, PendingEffect } from '../../../state/effects.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { Agenda } from './agenda.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import { timersOf } from './alarm-deadlines.ts'
+import { Audiences } from './audiences.ts'
+import type { BoardAlarm } from './board-alarm.ts'
 import { concernsAlarms, QueuedAlarms, type QueuedAlarmsOptions } from './queued-alarms.ts'
 import { reopenTime } from './reopening/reopen-time.ts'
 import { AlarmRouter, type AlarmRouterOptions, type Routing, routingFields } from './routing/alarm-router.ts'
 import { hearingTimer } from './routing/hearing.ts'
+import { emptyList, type SpoolList } from './unstored/spool-list.ts'
+import { unstoredAlarms } from './unstored/spool-overlay.ts'
 
 const boardLimits = {
   /** The newest entries of the outbox that are read at start. */
@@ -44,21 +46,9 @@ const boardLimits = {
   clockStepMs: 250,
 } as const
 
-export interface BoardAlarm {
-  readonly alarm: Alarm
-  readonly ref: AlarmRef
-  readonly text: string
-  /** Newest first. */
-  readonly earlierTexts: string[]
-  readonly files: FileView[]
-  /** Undefined: the message has not reached this edge node yet. */
-  readonly data: MessageData | undefined
-  readonly recipients: ReadonlySet<number>
-  readonly acknowledged: Set<number>
-  readonly routing: Routing
-  readonly reopensAt: number | undefined
-}
+export type { BoardAlarm }
 
+type Access = ReturnType<typeof accessTo>
 type PersonalFields = Partial<AlarmView> & Pick<AlarmView, 'text' | 'mine' | 'canManage'>
 
 export interface BoardListener {
@@ -74,7 +64,7 @@ export interface AlarmBoardOptions extends Omit<QueuedAlarmsOptions, 'rows'>, Al
   home: Pick<Home, 'pending' | 'state'> | null
 }
 
-/** The unacknowledged alarms in memory. It turns commits and a site's queued operations into changes of single alarms. */
+/** The unacknowledged alarms in memory. It turns commits, a site's queued operations and spooled reports into changes of single alarms. */
 export class AlarmBoard {
   readonly committed: Listeners
   readonly #o: AlarmBoardOptions
@@ -86,14 +76,17 @@ export class AlarmBoard {
   readonly #closed = new Map<string, BoardAlarm>()
   /** IDs of the open alarms whose entries have not reached this edge node yet. */
   readonly #incomplete = new Set<string>()
-  /** The recipients of the alarms that follow their channel's members, shared by channel and sender. */
-  #audiences = new Map<string, ReadonlySet<number>>()
+  /** The alarms of spooled reports. They ring like the others, but nothing else concerns them, so `open` lacks them. */
+  readonly #unstored = new Map<string, BoardAlarm>()
+  #spooled = emptyList
+  /** The stored alarms or the members have changed since the spooled reports were applied. */
+  #isSpoolStale = false
+  readonly #audiences: Audiences
   readonly #agenda: Agenda<string>
   readonly #watchers: ((alarm: Alarm) => void)[] = []
   #version = 0
   /** The facility's time minus the monotonic time, when the version last rose because of it. */
   #clockOffsetMs = 0
-  #hasNewMembers = false
   #hasLifecycle = false
   #sweepAt = Number.NEGATIVE_INFINITY
   #queue = new Map<string, PendingEffect>()
@@ -107,8 +100,12 @@ export class AlarmBoard {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
     this.#router = new AlarmRouter(options)
-    this.#agenda = new Agenda(options.clock, () => this.#open.keys())
-    this.watch(({ id }) => this.#agenda.wake(id))
+    this.#audiences = new Audiences(options.directory, () => this.#overlay)
+    this.#agenda = new Agenda(options.clock, () => [...this.#open.keys(), ...this.#unstored.keys()])
+    this.watch(({ id }) => {
+      this.#agenda.wake(id)
+      this.#isSpoolStale = true
+    })
     this.#readSnapshot = options.db.transaction(this.#read.bind(this))
     this.#overlay = new QueuedAlarms({ ...options, rows: this.#rows })
     const dequeue = (all: readonly { entry: PendingEffect }[]) => {
@@ -120,7 +117,8 @@ export class AlarmBoard {
     }
     const membersChanged = () => {
       changed()
-      this.#hasNewMembers = true
+      this.#audiences.membersChanged()
+      this.#isSpoolStale = true
     }
     this.committed = {
       channel: membersChanged,
@@ -150,6 +148,11 @@ export class AlarmBoard {
     return this.#open
   }
 
+  /** An alarm that is ringing or cleared, also an unstored one. */
+  get(id: string): BoardAlarm | undefined {
+    return this.#open.get(id) ?? this.#unstored.get(id)
+  }
+
   /** Rises with each change that may concern any alarm: of people, channels, settings, the roster or the clock. */
   get version(): number {
     return this.#version
@@ -163,6 +166,29 @@ export class AlarmBoard {
   /** Includes queued acknowledgements, but only of the alarms in memory. */
   hasAcknowledged(id: string, personNo: number): boolean {
     return (this.#open.get(id) ?? this.#closed.get(id))?.acknowledged.has(personNo) ?? false
+  }
+
+  /** Replaces the reports that wait in spools. */
+  setSpooled(list: SpoolList): void {
+    this.#spooled = list
+    this.#applySpool()
+  }
+
+  /** Stops an unstored alarm from ringing a user's pagers at this node. */
+  silenceUnstored(id: string, personNo: number): void {
+    const current = this.#unstored.get(id)
+    if (current === undefined) return
+    current.acknowledged.add(personNo)
+    this.#listener?.acknowledged(current, personNo)
+  }
+
+  /** Whether an alarm may be delivered to a user now. */
+  mayReceive({ alarm, ref, unstored }: BoardAlarm, personNo: number, isRecipient: () => boolean): Access {
+    const { directory } = this.#o
+    if (unstored === undefined) return accessTo(directory, alarm, personNo, isRecipient)
+    const isReader =
+      unstored.forwarded?.readers.includes(personNo) ?? mayRead(directory.channels.get(ref.channel), personNo)
+    return isReader ? 'history' : null
   }
 
   async start(listener: BoardListener): Promise<void> {
@@ -197,6 +223,7 @@ export class AlarmBoard {
         remainingMs: this.remainingMs(alarm),
       }),
       ...personal,
+      ...(current.unstored && { unstored: true, actions: [] }),
     }
   }
 
@@ -204,7 +231,7 @@ export class AlarmBoard {
   personalFields(current: BoardAlarm, personNo: number): PersonalFields | null {
     const { directory } = this.#o
     const { alarm, recipients, acknowledged } = current
-    const access = accessTo(directory, alarm, personNo, () => recipients.has(personNo))
+    const access = this.mayReceive(current, personNo, () => recipients.has(personNo))
     if (access === null) return null
     const answer = acknowledged.has(personNo) ? 'acknowledged' : 'waiting'
     const own = {
@@ -225,7 +252,8 @@ export class AlarmBoard {
   update(): void {
     const { clock, directory, presence, roster } = this.#o
     this.replayIfDue()
-    this.#followMembers()
+    this.#refreshAll(this.#audiences.update(this.#open.values()))
+    if (this.#isSpoolStale) this.#applySpool()
     const clockOffsetMs = clock.now() - clock.monotonic()
     if (Math.abs(clockOffsetMs - this.#clockOffsetMs) > boardLimits.clockStepMs) {
       this.#clockOffsetMs = clockOffsetMs
@@ -244,14 +272,13 @@ export class AlarmBoard {
     const { ages, clock } = this.#o
     this.#sweepAt = clock.monotonic() + boardLimits.sweepEveryMs
     this.#version += 1
-    ages.sweep(
-      new Set([...this.#open.values()].flatMap(({ alarm }) => [...timersOf(alarm), hearingTimer(alarm)])),
-    )
+    const all = [...this.#open.values(), ...this.#unstored.values()]
+    ages.sweep(new Set(all.flatMap(({ alarm }) => [...timersOf(alarm), hearingTimer(alarm)])))
   }
 
   /** @returns the time in ms until the routing may change by itself */
   #reroute(id: string): number {
-    const previous = this.#open.get(id)
+    const previous = this.get(id)
     if (previous === undefined) return Infinity
     const routing = this.#route(previous, previous)
     const current = routing === previous.routing ? previous : { ...previous, routing }
@@ -273,29 +300,25 @@ export class AlarmBoard {
     })
   }
 
-  #followMembers(): void {
-    if (!this.#hasNewMembers) return
-    this.#hasNewMembers = false
-    const previous = this.#audiences
-    this.#audiences = new Map()
-    for (const { alarm, recipients } of [...this.#open.values()])
-      if (followsMembers(this.#o.directory, alarm) && this.#recipientsOf(alarm, previous) !== recipients)
-        this.#refresh(alarm.id)
+  #applySpool(): void {
+    this.#isSpoolStale = this.#listener === null
+    if (this.#listener === null || this.#spooled.alarms.length + this.#unstored.size === 0) return
+    const latest = unstoredAlarms(this.#spooled, this.#overlay, this.#o.directory)
+    this.#router.reset()
+    for (const id of new Set([...this.#unstored.keys(), ...latest.keys()])) {
+      const previous = this.#unstored.get(id)
+      const next = latest.get(id) ?? (previous && this.#ended(previous))
+      if (next === undefined) continue
+      const read = { ...next, acknowledged: previous?.acknowledged ?? new Set<number>() }
+      const current = { ...read, routing: this.#route(read, previous) }
+      this.#remember(current)
+      this.#listener.changed(current, previous)
+    }
   }
 
-  /** @param previous an unchanged audience keeps its identity */
-  #recipientsOf(alarm: Alarm, previous?: ReadonlyMap<string, ReadonlySet<number>>): ReadonlySet<number> {
-    const { directory } = this.#o
-    const key = `${alarm.channelNo} ${alarm.senderNo}`
-    const isShared = followsMembers(directory, alarm) && !this.#hasNewMembers
-    const known = isShared ? this.#audiences.get(key) : undefined
-    if (known !== undefined) return known
-    const people = recipientsOf(this.#overlay, directory, alarm)
-    const before = previous?.get(key)
-    const recipients =
-      before?.size === people.length && people.every((no) => before.has(no)) ? before : new Set(people)
-    if (isShared) this.#audiences.set(key, recipients)
-    return recipients
+  #ended(previous: BoardAlarm): BoardAlarm {
+    const closed = previous.alarm.closed ?? { reason: 'cancelled', at: this.#o.clock.now(), by: null }
+    return { ...previous, alarm: { ...previous.alarm, closed, state: 'ended' } }
   }
 
   /** Applies the queue to the stored alarms again, after either has changed. */
@@ -413,12 +436,8 @@ export class AlarmBoard {
   #read(id: string, previous: BoardAlarm | undefined): BoardAlarm | undefined {
     const latest = this.#overlay.get(id)
     this.#incomplete.delete(id)
-    if (latest === undefined) {
-      // The core has rejected or grouped a queued alarm, or retention has removed a stored one.
-      const closed =
-        previous?.alarm.closed ?? ({ reason: 'cancelled', at: this.#o.clock.now(), by: null } as const)
-      return previous && { ...previous, alarm: { ...previous.alarm, closed, state: 'ended' } }
-    }
+    // The core has rejected or grouped a queued alarm, or retention has removed a stored one.
+    if (latest === undefined) return previous && this.#ended(previous)
     const { alarm, content, isComplete } = this.#overlay.withContent(latest, previous?.alarm)
     if (!isComplete && isWaiting(alarm)) this.#incomplete.add(id)
     const text = content ? alarmText(content) : (previous?.text ?? '')
@@ -430,7 +449,7 @@ export class AlarmBoard {
       earlierTexts: this.#overlay.earlierTextsOf(alarm, text),
       files: this.#overlay.filesOf(alarm),
       data: content?.data,
-      recipients: this.#recipientsOf(alarm),
+      recipients: this.#audiences.of(alarm),
       acknowledged: new Set(this.#overlay.acknowledgements(id).map(({ personNo }) => personNo)),
     }
     this.#router.reset()
@@ -441,6 +460,12 @@ export class AlarmBoard {
     const { ages } = this.#o
     const { alarm, routing } = current
     const { id } = alarm
+    if (current.unstored) {
+      if (isWaiting(alarm)) this.#unstored.set(id, current)
+      else this.#unstored.delete(id)
+      this.#agenda.wake(id)
+      return
+    }
     for (const watcher of this.#watchers) watcher(alarm)
     // Escalations share the silence of their original.
     if (routing.silencedUntil !== (this.#open.get(id)?.routing.silencedUntil ?? null))

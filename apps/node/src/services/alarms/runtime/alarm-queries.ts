@@ -30,7 +30,7 @@ import type { AlarmBoard } from './alarm-board.ts'
 import { AlarmHealth } from './health/alarm-health.ts'
 import { awaitsClearing, type ReopenOptions, reopenTime } from './reopening/reopen-time.ts'
 import { everyone, type Routing, rings, routingFields } from './routing/alarm-router.ts'
-import type { UnstoredAlarms } from './unstored-alarms.ts'
+import type { UnstoredAlarms } from './unstored/unstored-alarms.ts'
 
 interface AlarmQueriesOptions extends ReopenOptions {
   db: Database.Database

@@ -78,7 +78,8 @@ export class Presence {
    * others, and for all others to them.
    */
   private readonly edges = new Map<string, ((payload: PresenceMessage) => void) | null>()
-  private isIsolated = false
+  /** This node has been unable to write for longer than an election. */
+  isIsolated = false
   /** Hears at once of each change of a person's connections, also of one that is undone before `onChange` reports. */
   onEachChange: (personId: string) => void = () => {}
   private changes = 0

@@ -2,16 +2,14 @@ import type { Standing } from '../../../../data/standing.ts'
 import type { DiskGuard } from '../../../../platform/disk-guard.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import type { PersonRecord } from '../../../../state/directory.ts'
-import { emptyList, outageAfterMs, type UnstoredAlarms } from '../../runtime/unstored-alarms.ts'
+import { emptyList, outageAfterMs } from '../../runtime/unstored/spool-list.ts'
+import type { UnstoredAlarms } from '../../runtime/unstored/unstored-alarms.ts'
 import type { SpooledAlarm } from '../alarm.ts'
 import { type AlarmPoster, senderOf } from '../alarm-poster.ts'
 import { messageText } from '../alarm-text.ts'
-import { type FieldContext, inChannel, repeatsTakenFault, silencesOf, withTerms } from '../message-fields.ts'
+import { type FieldContext, inChannel } from '../message-fields.ts'
 import type { Spool } from './spool.ts'
-import { listedId, unstoredList } from './unstored-list.ts'
-
-/** This node does not learn whether another node's device has rung. If none here has by then, the alarm rings when it is stored. */
-const ringClearedMs = 120_000
+import { unstoredList } from './unstored-list.ts'
 
 export interface SpoolAnnouncerOptions extends FieldContext {
   spool: Pick<Spool, 'alarms'>
@@ -19,7 +17,7 @@ export interface SpoolAnnouncerOptions extends FieldContext {
   hasToken: (programId: string) => boolean
   standing: Pick<Standing, 'readOnly'>
   disk: Pick<DiskGuard, 'refusal'>
-  unstored: Pick<UnstoredAlarms, 'setOwn' | 'update' | 'hasRung' | 'listedAt'>
+  unstored: Pick<UnstoredAlarms, 'setOwn'>
 }
 
 /** Lists the spooled alarms as unstored while this node cannot write, and until they have left the spool. */
@@ -39,7 +37,6 @@ export class SpoolAnnouncer {
   announceNow(): void {
     this.#blockedSince = Number.NEGATIVE_INFINITY
     this.#update()
-    this.#o.unstored.update()
   }
 
   #update(): void {
@@ -55,32 +52,22 @@ export class SpoolAnnouncer {
   }
 
   #list(alarms: readonly SpooledAlarm[]) {
-    const { directory, poster, hasToken, unstored, clock } = this.#o
+    const { directory, poster, hasToken } = this.#o
     const programOf = ({ programId }: SpooledAlarm) => directory.people.get(programId) as PersonRecord
     const mayPost = ({ programId, request }: SpooledAlarm) =>
       directory.people.get(programId)?.status === 'active' && (request !== undefined || hasToken(programId))
     const channels = new Map<string, ReturnType<AlarmPoster['channelsOf']>>()
     return unstoredList(alarms.filter(mayPost), {
-      channelsOf: (alarm) => {
+      termsOf: (alarm) => {
         const key = JSON.stringify([alarm.programId, alarm.to, alarm.request?.channel])
         const found = channels.get(key) ?? poster.channelsOf({ ...alarm, program: programOf(alarm) })
         channels.set(key, found)
-        return found
-      },
-      isUrgent: (alarm) => alarm.priority === 'urgent' || withTerms(directory, alarm).terms.ack !== undefined,
-      isSilenced: (alarm, id) => {
-        const channel = directory.channels.get(id)
-        return (
-          channel !== undefined && silencesOf(this.#o, inChannel(this.#o, alarm, channel), channel).length > 0
-        )
-      },
-      isTaken: (alarm, id) => {
-        const channel = directory.channels.get(id)
-        return channel !== undefined && repeatsTakenFault(this.#o, alarm, channel)
-      },
-      isUnheard: (alarm, channel) => {
-        const id = listedId(alarm, channel)
-        return !unstored.hasRung(id) && clock.now() - (unstored.listedAt(id) ?? Infinity) < ringClearedMs
+        return found.map((channel) => {
+          const { priority, kind, terms } = inChannel(this.#o, alarm, channel)
+          const { ack, alarmKey, occurrence, fault } = terms
+          const allClear = kind === 'all-clear' || undefined
+          return [channel.id, { priority, ack, alarmKey, occurrence, fault, allClear }]
+        })
       },
       textOf: (alarm) => {
         const sender = senderOf({ ...alarm, program: programOf(alarm) }, false)

@@ -13,11 +13,7 @@ function listOf(alarms: readonly (Partial<Alarm> & { run?: SpooledAlarm['run'] }
     return { ...spooledOf(alarm, decide(source, alarm), context, false), run, no: n + 1, id: `m${n}` }
   })
   return unstoredList(spooled, {
-    channelsOf: () => [{ id: 'c' }],
-    isUrgent: ({ priority }) => priority === 'urgent',
-    isSilenced: ({ text }) => text === 'Under repair',
-    isTaken: () => false,
-    isUnheard: ({ text }) => text === 'Unheard',
+    termsOf: ({ priority }) => [['c', { priority }]],
     textOf: ({ text }) => text,
   })
 }
@@ -37,14 +33,11 @@ test('long texts are whole, and the list fits a frame of the peer link', () => {
   expect(JSON.stringify(list).length).toBeLessThan(peerBounds.frameBytes)
 })
 
-test('an all-clear ends the ringing, and a fault that returns rings as a new alarm', () => {
+test('the list has the latest occurrence of each text, in the order of receipt', () => {
   const down = { text: 'Link down', key: 'link' }
   const up = { text: 'Link up', key: 'link', isClear: true }
-  const ringing = (...alarms: Parameters<typeof listOf>[0]) =>
-    listOf(alarms).alarms.flatMap(({ id, rings }) => (rings ? id : []))
-  expect(ringing(down, up, { text: 'Under repair' })).toEqual([])
-  expect(ringing(down, { ...down, run: 'continues' })).toEqual(ringing(down))
-  expect(ringing({ ...down, text: 'Unheard' }, up)).toHaveLength(1)
-  expect(ringing(down, up, down)).toHaveLength(1)
-  expect(ringing(down, up, down)).not.toEqual(ringing(down))
+  const listed = (...alarms: Parameters<typeof listOf>[0]) => listOf(alarms).alarms
+  expect(listed(down, { ...down, run: 'continues' })).toEqual(listed(down))
+  expect(listed(down, up, down).map(({ text }) => text)).toEqual(['Link up', 'Link down'])
+  expect(listed(down, up, down)[1].id).not.toBe(listed(down)[0].id)
 })

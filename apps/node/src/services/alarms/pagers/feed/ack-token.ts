@@ -17,6 +17,10 @@ export function encodeClaim(alarms: readonly (AlarmRef & { shown: string })[], a
   return Buffer.from(JSON.stringify(fields)).toString('base64url')
 }
 
+/** The claim of a Silence button has no channel. */
+export const silenceRequestFor = (alarm: AlarmRef): PagerAnswer => ({ ...alarm, channel: '', shown: '' })
+export const isSilenceRequest = ({ channel }: PagerAnswer): boolean => channel === ''
+
 /** @param claim from `encodeClaim` */
 export function ackToken({ deviceId, tokenKey }: Pager, claim: string): string {
   const signed = `${deviceId}.${claim}`

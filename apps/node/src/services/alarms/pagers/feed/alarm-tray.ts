@@ -17,7 +17,12 @@ import { RingBudget } from './ring-budget.ts'
 /** `carriedOver`: the unseen subjects of a storm that stay due when its ring is full. Further ones join the backlog. */
 export const alarmTrayLimits = { visible: 8, burst: 5, groupsPerRing: 3, carriedOver: 50 } as const
 /** With 3 times as many sequence IDs as notifications, an ID is not reused in the ring that cleared it. */
-const slots = Array.from({ length: 3 * alarmTrayLimits.visible }, (_, n) => `alarm${n}`)
+const storedSlots = Array.from({ length: 3 * alarmTrayLimits.visible }, (_, n) => `alarm${n}`)
+/** The next node of a phone may have to leave these alone, because only an unreachable member knows their alarms. */
+const unstoredSlots = Array.from(
+  { length: 2 * alarmTrayLimits.visible },
+  (_, n) => `unstored-${n % 2}-${n >> 1}`,
+)
 
 type Queue = Map<string, Ask>
 type Level = 'urgent' | 'other'
@@ -26,6 +31,8 @@ const levelOf = ({ priority }: Pick<Item, 'priority'>): Level => (priority === 5
 
 interface Card {
   slot: string
+  /** The free sequence IDs that `slot` was taken from. */
+  pool: string[]
   level: Level
   /** Its alarms that are still open. */
   alarms: Listed[]
@@ -35,7 +42,7 @@ const lane = () => ({ due: new Map() as Queue, budget: new RingBudget(alarmTrayL
 
 export class AlarmTray {
   readonly #writer: EventWriter
-  readonly #alarms: Pick<PagerAlarms, 'item'>
+  readonly #alarms: Pick<PagerAlarms, 'item' | 'omittedFor'>
   readonly #personNo: number
   /** Each has its own budget, so that a storm delays neither a correction nor a higher priority. */
   readonly #lanes = { replacement: lane(), urgent: lane(), other: lane() }
@@ -44,7 +51,7 @@ export class AlarmTray {
   readonly #backlogBudget = new RingBudget(1)
   /** Oldest first. */
   readonly #cards: Card[] = []
-  readonly #freeSlots = [...slots]
+  readonly #freeSlots = { stored: [...storedSlots], unstored: [...unstoredSlots] }
   /** False: all queues are empty, so a fan-out need not read them. */
   #mayHaveQueued = false
   readonly #overflowBudget = new RingBudget(1)
@@ -52,7 +59,7 @@ export class AlarmTray {
   /** The queues have changed since the overflow notification was built. */
   #isOverflowStale = false
 
-  constructor(writer: EventWriter, alarms: Pick<PagerAlarms, 'item'>, personNo: number) {
+  constructor(writer: EventWriter, alarms: Pick<PagerAlarms, 'item' | 'omittedFor'>, personNo: number) {
     this.#writer = writer
     this.#alarms = alarms
     this.#personNo = personNo
@@ -72,13 +79,18 @@ export class AlarmTray {
     return this.#backlog.urgent.byId.size + this.#backlog.other.byId.size
   }
 
+  get #omitted(): number {
+    return this.#alarms.omittedFor(this.#personNo)
+  }
+
   get #room(): number {
     return alarmTrayLimits.visible - this.#cards.length
   }
 
   /** Clears the alarms of earlier connections, whichever node sent them. */
-  clearAll(): void {
-    for (const slot of [...slots, overflowSlot]) this.#writer.clear(slot)
+  clearEarlier(kind: 'stored' | 'unstored'): void {
+    for (const slot of kind === 'stored' ? [...storedSlots, overflowSlot] : unstoredSlots)
+      this.#writer.clear(slot)
   }
 
   isDue(id: string): boolean {
@@ -165,7 +177,7 @@ export class AlarmTray {
     if (!isEmpty && this.#overflowBudget.take(now) === 0) return
     this.#isOverflowStale = false
     const items = isEmpty ? [] : this.#waiting()
-    const next = items.length === 0 ? null : overflowNotification(this.#writer.say, items)
+    const next = items.length === 0 ? null : overflowNotification(this.#writer.say, items, this.#omitted)
     if (next?.message === this.#overflow?.message) return
     this.#overflow = next
     if (next === null) this.#writer.clear(overflowSlot)
@@ -277,14 +289,15 @@ export class AlarmTray {
       this.#writer.say,
       group.map(({ item }) => item),
       group.every((each) => each.cause === cause) ? cause : 'new',
-      this.#backlogSize,
+      this.#backlogSize + this.#omitted,
     )
     this.#add(group, notification, group.length === 1 ? head : undefined)
   }
 
   #add(alarms: Listed[], notification: Notification, head?: EventHead): void {
-    const slot = this.#freeSlots.shift() as string
-    this.#cards.push({ slot, level: levelOf(notification), alarms })
+    const pool = this.#freeSlots[alarms[0]?.item.unstored ? 'unstored' : 'stored']
+    const slot = pool.shift() as string
+    this.#cards.push({ slot, pool, level: levelOf(notification), alarms })
     this.#writer.show(slot, notification, head)
   }
 
@@ -305,7 +318,7 @@ export class AlarmTray {
   #remove(card: Card | undefined): void {
     if (card === undefined) return
     this.#cards.splice(this.#cards.indexOf(card), 1)
-    this.#freeSlots.push(card.slot)
+    card.pool.push(card.slot)
     this.#writer.clear(card.slot)
     for (const { id } of card.alarms) if (!this.isDue(id)) this.#defer({ id, cause: 'reminder' })
   }

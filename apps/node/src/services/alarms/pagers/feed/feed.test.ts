@@ -54,10 +54,27 @@ function phone(item: (id: string) => Item = alarm) {
   const events: NtfyEvent[] = []
   const send = (event: string) => events.push(JSON.parse(event))
   const writer = new EventWriter({ pager, origin: 'https://node', send }, new TestClock(), eventId(0, ''))
-  const alarms = new AlarmTray(writer, { item }, 1)
+  const alarms = new AlarmTray(writer, { item, omittedFor: () => 0 }, 1)
   const rings = () => events.filter(({ priority = 0 }) => priority > 2).map(({ message }) => message)
   return { events, writer, alarms, rings }
 }
+
+test('unstored alarms share the tray, but neither a group nor the sequence IDs of the others', () => {
+  const unstored = ({ alarm: ref, path: _, ...item }: Item) => ({ ...item, unstored: ref })
+  const { alarms, events } = phone((id) => (id.startsWith('spooled') ? unstored(alarm(id)) : alarm(id)))
+  for (const id of ['spooled 1', 'spooled 2', 'spooled 3', 'stored 1', 'stored 2', 'stored 3'])
+    alarms.ask({ id, cause: 'new' })
+  alarms.flush(0)
+  const shown = () => visibleAfter(events).map(({ title, actions }) => [title, actions[0].label])
+  expect(shown()).toEqual([
+    ['Not yet stored: 3 alarms (3 more open)', 'Silence on this phone'],
+    ['3 alarms', 'Acknowledge these 3'],
+  ])
+  alarms.clearEarlier('stored')
+  expect(shown()).toHaveLength(1)
+  alarms.clearEarlier('unstored')
+  expect(shown()).toEqual([])
+})
 
 test('a token of version 0.3.0 covers the text of its own message', () => {
   const token = ackToken(pager, Buffer.from('["c","p","m"]').toString('base64url'))

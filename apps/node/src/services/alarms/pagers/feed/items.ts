@@ -2,7 +2,7 @@
 
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import { translateEntry } from '@holdfast/api/client/translation/entries'
-import type { CloseReason, UnstoredAlarm } from '@holdfast/api/contract/alarm-state'
+import type { CloseReason } from '@holdfast/api/contract/alarm-state'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
@@ -72,16 +72,6 @@ export class Items {
     return translated === text || Buffer.byteLength(translated) > messageBytes ? text : translated
   }
 
-  unstored(alarm: UnstoredAlarm & { channelName?: string | null }, say: Say): Item {
-    const hasText = this.#hasText()
-    return {
-      title: hasText ? say`Alarm from ${this.#source(alarm, say)}` : say`Alarm`,
-      message: hasText ? alarm.text : withoutText(say),
-      priority: 5,
-      ...(!hasText && { isHidden: true }),
-    }
-  }
-
   /** For the sender and the managers; the newest request is first. */
   help(current: BoardAlarm, say: Say): Item {
     const { help } = current.alarm
@@ -142,7 +132,7 @@ export class Items {
     return name ? say`${sender} in #${name}` : sender
   }
 
-  #alarm({ alarm, ref, text, earlierTexts, files }: BoardAlarm, say: Say): Item {
+  #alarm({ alarm, ref, text, earlierTexts, files, unstored }: BoardAlarm, say: Say): Item {
     const isRollCall = alarm.ack.rollCall === true && alarm.ack.from === 'all'
     const kind = kindOf(alarm, say)
     const earlier = earlierTexts.map((each) => `\n• ${this.translate(each.trim(), ref, say)}`).join('')
@@ -152,19 +142,20 @@ export class Items {
     const isReadable = text.trim() !== '' && files.every((file) => voiceNoteSeconds(file) === null)
     const hasButtons =
       isReadable && (this.#hasText() || facilitySettings(this.#directory).pagerAckWithoutText)
-    const source = this.#source(ref, say)
-    const title = ringsOnce(alarm)
-      ? say`${kind} from ${source}`
-      : say`${kind} from ${source}, deadline ${say.deadline(alarm.ack.withinMs)}`
+    const source = this.#source({ ...ref, channelName: unstored?.forwarded?.name ?? null }, say)
+    const title =
+      ringsOnce(alarm) || unstored
+        ? say`${kind} from ${source}`
+        : say`${kind} from ${source}, deadline ${say.deadline(alarm.ack.withinMs)}`
     return {
       title: this.#hasText() ? title : kind,
       message: message || withoutText(say),
       priority: priorityOf(priorities[alarm.priority], true),
-      path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq),
       dueAt: this.#dueAt(alarm),
+      ...(unstored ? { unstored: ref } : { path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq) }),
       ...(message === '' && { isHidden: true }),
       ...(isRollCall && { isAboutPeople: true }),
-      ...(hasButtons && { alarm: { ...ref, shown: revisionOf(alarm), isRollCall } }),
+      ...(hasButtons && !unstored && { alarm: { ...ref, shown: revisionOf(alarm), isRollCall } }),
     }
   }
 

@@ -2,7 +2,7 @@
 
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
 import { english, Renderings, type Say } from '../pager-languages.ts'
-import { encodeClaim } from './ack-token.ts'
+import { encodeClaim, silenceRequestFor } from './ack-token.ts'
 
 /** The limit of ntfy's server on a message. The app has none. */
 export const messageBytes = 4096
@@ -34,6 +34,8 @@ export interface Item extends Omit<Notification, 'buttons'> {
   isAboutPeople?: true
   /** Of an alarm whose message is only `withoutText`. An older core does not forward this. */
   isHidden?: true
+  /** It waits in a spool, so its button only silences it. */
+  unstored?: AlarmRef
   /** The content that a button acknowledges. */
   alarm?: AlarmRef & { shown: string; isRollCall: boolean }
 }
@@ -133,7 +135,6 @@ const alarmTitles = {
   new: (_, title) => title,
   updated: (say, title) => say`Updated: ${title}`,
   reminder: (say, title) => say`Reminder: ${title}`,
-  unstored: (say, title) => say`Not yet stored: ${title}`,
 } satisfies Titles<string>
 
 /**
@@ -165,17 +166,32 @@ export function alarmNotification(
   cause: keyof typeof alarmTitles,
   more: number,
 ): Notification {
-  const notification = notificationOf(say, items, 'alarms')
+  const isUnstored = items[0]?.unstored !== undefined
+  const notification = isUnstored ? unstoredNotification(say, items) : notificationOf(say, items, 'alarms')
   if (cause === 'new' && more === 0) return notification
-  const title = alarmTitles[cause](say, notification.title)
+  const title = isUnstored ? notification.title : alarmTitles[cause](say, notification.title)
   return { ...notification, title: more === 0 ? title : say`${title} (${more} more open)` }
 }
 
-/** Fills up to `limit` groups that fit the screen, from the start of the list. A roll call, or a long or hidden text, stays alone. */
+function unstoredNotification(say: Say, items: readonly Item[]): Notification {
+  const { title, message, priority } = notificationOf(say, items, 'alarms')
+  const claim = encodeClaim(items.flatMap(({ unstored }) => (unstored ? silenceRequestFor(unstored) : [])))
+  return {
+    title: say`Not yet stored: ${title}`,
+    message: `${message}\n[${say`Cannot be acknowledged until it is stored.`}]`,
+    priority,
+    buttons: [{ id: 'silence', label: say`Silence on this phone`, claim }],
+  }
+}
+
+/**
+ * Fills up to `limit` groups that fit the screen, from the start of the list. A roll call, or a long or hidden text, stays alone, and
+ * unstored alarms stay among themselves.
+ */
 export function groupAlarms<T extends { item: Item }>(alarms: readonly T[], limit: number): T[][] {
   const groups: T[][] = []
   for (const alarm of alarms) {
-    const last = groups.at(-1)
+    const last = groups.findLast(([first]) => !first?.item.unstored === !alarm.item.unstored)
     const items = [...(last ?? []), alarm].map(({ item }) => item)
     const hasRoom =
       items.length <= alarmsPerGroup &&

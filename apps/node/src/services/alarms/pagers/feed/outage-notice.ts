@@ -1,5 +1,5 @@
 import type { Clock } from '../../../../platform/clock.ts'
-import { outageAfterMs } from '../../runtime/unstored-alarms.ts'
+import { outageAfterMs } from '../../runtime/unstored/spool-list.ts'
 import type { Say } from '../pager-languages.ts'
 import { followsOutageNotice, sentAt } from './event-ids.ts'
 import type { EventWriter } from './event-writer.ts'

@@ -11,6 +11,7 @@ import { coreSupports } from '../../../../state/feature-gates.ts'
 import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
 import { rings } from '../../runtime/routing/alarm-router.ts'
+import type { UnstoredAlarms } from '../../runtime/unstored/unstored-alarms.ts'
 import { english, type Say } from '../pager-languages.ts'
 import type { Items } from './items.ts'
 import type { Item } from './notifications.ts'
@@ -25,7 +26,11 @@ export interface PagerAlarmsOptions {
   directory: Directory
   db: Database.Database
   alarmFeed: AlarmFeed
-  liveAlarms: Pick<AlarmBoard, 'hasAcknowledged' | 'overlay' | 'open' | 'remainingMs'>
+  liveAlarms: Pick<
+    AlarmBoard,
+    'hasAcknowledged' | 'overlay' | 'open' | 'get' | 'mayReceive' | 'remainingMs' | 'silenceUnstored'
+  >
+  unstored: Pick<UnstoredAlarms, 'omittedForPagersOf'>
   /** At an edge node: a user's open alarms in channels that it does not replicate. */
   forwardedTo?: (personNo: number) => ReadonlyMap<string, { item: Item }> | undefined
 }
@@ -52,6 +57,11 @@ export class PagerAlarms {
     ]
   }
 
+  /** The number of unstored alarms whose texts this node lacks. */
+  omittedFor(personNo: number): number {
+    return this.#o.unstored.omittedForPagersOf(personNo)
+  }
+
   /** The channel ID of an open alarm; empty for any other. */
   channelOf(id: string): string {
     return (
@@ -64,8 +74,8 @@ export class PagerAlarms {
   item(id: string, personNo: number): Item | null {
     const { liveAlarms, alarmFeed, directory } = this.#o
     const isHelp = id.startsWith(helpPrefix)
-    const current = liveAlarms.open.get(isHelp ? id.slice(helpPrefix.length) : id)
-    if (current === undefined || !this.#mayRead(current.alarm, personNo))
+    const current = liveAlarms.get(isHelp ? id.slice(helpPrefix.length) : id)
+    if (current === undefined || liveAlarms.mayReceive(current, personNo, isRecipient) === null)
       return this.#o.forwardedTo?.(personNo)?.get(id)?.item ?? null
     const say = this.#items.sayTo(personNo)
     if (!isHelp) return alarmFeed.isWaiting(id, personNo) ? this.#items.of(current, say) : null

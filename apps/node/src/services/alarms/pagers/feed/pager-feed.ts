@@ -15,13 +15,14 @@ import { facilitySettings } from '../../../../state/facility-settings.ts'
 import { keyOf } from '../../../../state/record-key.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import type { ChannelViews } from '../../../messaging/channels/channel-views.ts'
-import type { UnstoredAlarms } from '../../runtime/unstored-alarms.ts'
+import type { UnstoredAlarms } from '../../runtime/unstored/unstored-alarms.ts'
 import { type CoreAccess, ForwardedPages } from '../forwarding/forwarded-pages.ts'
 import { PageForwarder } from '../forwarding/page-forwarder.ts'
 import { PagerLanguages, type PagerLanguagesOptions } from '../pager-languages.ts'
 import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
+import { isSilenceRequest } from './ack-token.ts'
 import { AlarmDispatch } from './alarm-dispatch.ts'
-import { alarmTrayLimits } from './alarm-tray.ts'
+import { AlarmTray, alarmTrayLimits } from './alarm-tray.ts'
 import { byStrictness } from './backlog.ts'
 import { type CatchUpOptions, earlierPages, missedPages, type Since } from './catch-up.ts'
 import { eventId, positionOf, sentAt, timeOf } from './event-ids.ts'
@@ -36,10 +37,10 @@ import { PagerAlarms, type PagerAlarmsOptions } from './pager-alarms.ts'
 import { countOf, type Page, PageRules, queuedPages, storedPages } from './pages.ts'
 import { Subscription, type SubscriptionContext, splitMissed } from './subscription.ts'
 import { Subscriptions } from './subscriptions.ts'
-import { isSilenceRequest, UnstoredTrays } from './unstored-tray.ts'
 
 /** A cursor further ahead of this node's time is not one of this facility. */
 const maxCursorLeadMs = 366 * 86_400_000
+const pollReminderMs = 60_000
 
 export interface PagerFeedOptions
   extends PagerAlarmsOptions,
@@ -98,7 +99,8 @@ export class PagerFeed implements Part {
   /** By `alarmId`, each page that rang while it was queued at this site; the size of the queue limits it. */
   readonly #rung = new Map<string, Entry>()
   readonly outage: OutageNotice
-  readonly #unstored: UnstoredTrays
+  /** The streams whose phones may show the unstored alarms of an earlier connection. */
+  readonly #resumed = new Set<Subscription>()
   #stopListening: (() => void)[] = []
 
   /** @param core only at an edge node */
@@ -117,9 +119,7 @@ export class PagerFeed implements Part {
       },
       (personNo) => this.#languages.of(personNo),
     )
-    const hearsAll = () => options.standing.voters()?.healthy === options.standing.voters()?.voters
-    this.#unstored = new UnstoredTrays({ unstored: options.unstored, items, clock, hearsAll })
-    options.unstored.onUpdate(() => this.#unstored.update(() => this.#subscriptions.of()))
+    options.unstored.onUpdate(() => this.#clearUnstored())
     const forwardedTo = (personNo: number) => this.#forwarded?.alarmsOf(personNo)?.open
     const alarms = new PagerAlarms({ ...options, forwardedTo }, items)
     const isRead = (entry: Entry, personNo: number) => views.hasRead(entry, personNo)
@@ -190,7 +190,7 @@ export class PagerFeed implements Part {
 
   async #answer(pager: Pager, answer: PagerAnswer): Promise<{ duplicate: boolean }> {
     if (isSilenceRequest(answer)) {
-      this.#unstored.silence(pager, answer.id)
+      this.#o.liveAlarms.silenceUnstored(alarmId(answer), pager.personNo)
       return { duplicate: false }
     }
     const { pagerText, pagerAckWithoutText } = facilitySettings(this.#o.directory)
@@ -257,8 +257,29 @@ export class PagerFeed implements Part {
     if (overflow.length > 0) writer.show(overflowSlot, overflowNotification(writer.say, overflow))
     const cursor = cursorOf(since)
     this.outage.polled(writer, cursor)
-    this.#unstored.polled({ pager, writer }, cursor)
+    this.#pollUnstored(writer, pager, cursor === null ? 0 : sentAt(cursor))
     return events
+  }
+
+  /** Unstored alarms have no page, so a poll gets them all if 1 is newer than its cursor, or the cursor is old. */
+  #pollUnstored(writer: EventWriter, { personNo }: Pager, polledAt: number): void {
+    const { unstored, liveAlarms, clock } = this.#o
+    const { alarms } = this.#context
+    const ids = alarms.idsFor(personNo).filter((id) => liveAlarms.get(id)?.unstored)
+    const isNew = (id: string) => (unstored.copies.listedAt(id) ?? 0) > polledAt
+    if (clock.now() - polledAt < pollReminderMs && !ids.some(isNew)) return
+    const tray = new AlarmTray(writer, alarms, personNo)
+    for (const id of ids) tray.ask({ id, cause: 'new' })
+    tray.flush(clock.monotonic())
+  }
+
+  /** While a member is unreachable, a phone keeps its unstored alarms, which may be the only trace of that member's spool. */
+  #clearUnstored(): void {
+    if (this.#resumed.size === 0) return
+    const voters = this.#o.standing.voters()
+    if (this.#o.unstored.isEmpty && voters?.healthy !== voters?.voters) return
+    for (const subscription of this.#resumed) subscription.clearAlarms('unstored')
+    this.#resumed.clear()
   }
 
   /** Sends `open`, the missed events and then live ones. `caughtUp` rejects if the missed events cannot be read. */
@@ -280,6 +301,7 @@ export class PagerFeed implements Part {
       keepalive: () => writer.control('keepalive'),
       close: () => {
         this.#subscriptions.remove(subscription)
+        this.#resumed.delete(subscription)
         if (this.registry.find(pager.deviceId) !== null) this.#trays.set(pager.deviceId, trayOf(subscription))
       },
     }
@@ -318,8 +340,9 @@ export class PagerFeed implements Part {
     if (cursor !== null) {
       // This comes first, because every later event's ID says whether the phone has the notice.
       this.outage.resumed(writer, cursor)
-      this.#unstored.resumed(writer)
-      subscription.clearAlarms()
+      this.#resumed.add(subscription)
+      this.#clearUnstored()
+      subscription.clearAlarms('stored')
     }
     if (since === 'none') sendWelcome(writer, pager)
     const missed = since === 'none' ? [] : await this.#missed(writer, pager, since, false)
@@ -363,7 +386,7 @@ export class PagerFeed implements Part {
     const isUp = home?.state.isLive !== false && standing.readOnly() === null
     this.outage.update(isUp, () => this.#subscriptions.of().map(({ writer }) => writer))
     presence.setIsolated(this.outage.isIsolated)
-    this.#unstored.update(() => this.#subscriptions.of())
+    this.#clearUnstored()
   }
 
   #read(personNos: readonly number[]): void {

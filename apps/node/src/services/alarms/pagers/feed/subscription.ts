@@ -61,8 +61,8 @@ export class Subscription {
   }
 
   /** Clears the alarms of earlier connections. `catchUp` sends the open ones again. */
-  clearAlarms(): void {
-    this.alarms.clearAll()
+  clearAlarms(kind: 'stored' | 'unstored'): void {
+    this.alarms.clearEarlier(kind)
     this.#alarmsFrom = this.#context.clock.monotonic() + clearPauseMs
   }
 

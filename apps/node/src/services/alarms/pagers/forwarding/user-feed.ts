@@ -65,7 +65,8 @@ export class UserFeed {
 
   ring(alarms: readonly AlarmView[], cause: RingCause): void {
     for (const alarm of alarms) {
-      if (!this.#o.isForwarded(alarm.channel)) continue
+      // The edge node has unstored alarms on its own board.
+      if (alarm.unstored || !this.#o.isForwarded(alarm.channel)) continue
       const id = alarmId(alarm)
       if (cause !== 'repeat') this.#change(id, { id, cause: 'reminder' })
       else {

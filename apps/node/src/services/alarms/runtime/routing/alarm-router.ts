@@ -49,7 +49,10 @@ export function routingFields(
 
 export interface AlarmRouterOptions {
   directory: Directory
-  presence: Pick<Presence, 'reachOf' | 'unreachableForMs' | 'lagMs' | 'version'>
+  presence: Pick<
+    Presence,
+    'reachOf' | 'unreachableReason' | 'unreachableForMs' | 'lagMs' | 'isIsolated' | 'version'
+  >
   clock: Clock
   roster: Roster
   ages: AlarmAges
@@ -60,6 +63,7 @@ interface Routed {
   alarm: Alarm
   data: MessageData | undefined
   recipients: ReadonlySet<number>
+  unstored?: unknown
 }
 
 interface Duty {
@@ -130,8 +134,12 @@ export class AlarmRouter {
   #reaches(people: Iterable<number>, { channelNo }: Alarm): boolean {
     const { directory, presence } = this.#o
     const channel = directory.channelsByNo.get(channelNo)
-    const isReachable = (no: number) =>
-      presence.reachOf(directory.peopleByNo.get(no)?.id ?? '', channel, true) !== null
+    const isReachable = (no: number) => {
+      const id = directory.peopleByNo.get(no)?.id ?? ''
+      // An isolated node still sounds the alarms that it has itself.
+      const hearsThisNode = presence.isIsolated && presence.unreachableReason(id, channel) === 'no-quorum'
+      return hearsThisNode || presence.reachOf(id, channel, true) !== null
+    }
     const isAudible = this.#audible.get(people) ?? [...people].some(isReachable)
     this.#audible.set(people, isAudible)
     return isAudible
@@ -145,6 +153,8 @@ export class AlarmRouter {
     const silencedUntil = original?.silencedUntil ?? this.#silencedUntil(current, channelId)
     if (silencedUntil !== null)
       return previous?.silencedUntil === silencedUntil ? previous : { onDuty: null, silencedUntil }
+    // Nobody else would be rung later, because neither an unstored alarm nor a node without a quorum escalates.
+    if (current.unstored || presence.isIsolated) return everyone
     // An alarm never leaves people whom it has rung because nobody on duty answered.
     if (previous === everyone || isOverdue || alarm.ack.from === 'all') return everyone
     const holders = [

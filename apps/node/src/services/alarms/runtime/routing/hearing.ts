@@ -11,7 +11,7 @@ const ringMs = {
 } as const
 const lateAfterMs = 2000
 
-export const hearingTimer = (alarm: Alarm): string => `${revisionId(alarm)} heard`
+export const hearingTimer = (alarm: Pick<Alarm, 'id' | 'revision'>): string => `${revisionId(alarm)} heard`
 
 /** Infinity: nobody could hear it yet. */
 export function remainingRingMs(ages: AlarmAges, alarm: Alarm): number {

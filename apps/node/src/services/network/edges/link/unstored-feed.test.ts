@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
-import { emptyList } from '../../../alarms/runtime/unstored-alarms.ts'
+import { emptyList } from '../../../alarms/runtime/unstored/spool-list.ts'
 import { UnstoredFeed } from './unstored-feed.ts'
 
 // Person 2 of the fixture is in channel 1.

@@ -4,7 +4,7 @@ import { mayRead } from '../../../../state/conversation.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { isServedAt } from '../../../../state/edge-scope.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
-import { channelsOf, emptyList, type UnstoredList } from '../../../alarms/runtime/unstored-alarms.ts'
+import { channelsOf, emptyList, type SpoolList } from '../../../alarms/runtime/unstored/spool-list.ts'
 
 interface Options {
   directory: Directory
@@ -18,14 +18,14 @@ interface Options {
 export class UnstoredFeed {
   readonly #o: Options
   #latest = ''
-  #due: { payload: UnstoredList; index: number } | null = null
+  #due: { payload: SpoolList; index: number } | null = null
 
   constructor(options: Options) {
     this.#o = options
   }
 
   /** @returns whether the edge node's part of the list has changed */
-  update(list: UnstoredList): boolean {
+  update(list: SpoolList): boolean {
     const payload = this.#select(list)
     const text = JSON.stringify(payload)
     if (text === this.#latest) return false
@@ -42,13 +42,13 @@ export class UnstoredFeed {
     return { t: 'tell', kind: unstoredKind, payload }
   }
 
-  #select(list: UnstoredList): UnstoredList {
+  #select(list: SpoolList): SpoolList {
     const { directory, edgeId, subscribers } = this.#o
     const edge = directory.edges.get(edgeId)
     if (edge === undefined) return emptyList
     const users = subscribers()
     const replicated = new Set<string>()
-    const forwarded: NonNullable<UnstoredList['forwarded']> = []
+    const forwarded: NonNullable<SpoolList['forwarded']> = []
     for (const channel of channelsOf(list).flatMap((id) => directory.channels.get(id) ?? [])) {
       const readers = users.filter((no) => mayRead(channel, no))
       if (isServedAt(directory, edge, channel)) replicated.add(channel.id)
@@ -59,7 +59,9 @@ export class UnstoredFeed {
       alarms: list.alarms.flatMap((alarm) => {
         if (replicated.has(alarm.channel)) return alarm
         if (!alarm.rings || !forwarded.some(({ id }) => id === alarm.channel)) return []
-        return pagerText ? alarm : { ...alarm, text: '' }
+        // The site lacks the channel's alarms and silences, so the core has decided. A key may quote the text.
+        const terms = alarm.terms && { priority: alarm.terms.priority, ack: alarm.terms.ack }
+        return { ...alarm, terms, text: pagerText ? alarm.text : '' }
       }),
       omitted: list.omitted.filter(([channel]) => replicated.has(channel)),
       ...(forwarded.length > 0 && { forwarded }),

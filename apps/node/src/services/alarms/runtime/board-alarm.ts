@@ -1,0 +1,27 @@
+import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
+import type { FileView } from '@holdfast/api/contract/files'
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import type { Alarm } from '../../../state/alarms/alarm.ts'
+import type { Routing } from './routing/alarm-router.ts'
+
+export interface BoardAlarm {
+  readonly alarm: Alarm
+  readonly ref: AlarmRef
+  readonly text: string
+  /** Newest first. */
+  readonly earlierTexts: string[]
+  readonly files: FileView[]
+  /** Undefined: the message has not reached this edge node yet. */
+  readonly data: MessageData | undefined
+  readonly recipients: ReadonlySet<number>
+  readonly acknowledged: Set<number>
+  readonly routing: Routing
+  readonly reopensAt: number | undefined
+  /** It waits in a spool, so nobody can answer it. `acknowledged` then has the users who have silenced their pagers. */
+  readonly unstored?: Unstored
+}
+
+export interface Unstored {
+  /** At an edge node that does not replicate the channel: its name, and the users whose pagers the core lets it ring. */
+  readonly forwarded: { name: string | null; readers: readonly number[] } | undefined
+}

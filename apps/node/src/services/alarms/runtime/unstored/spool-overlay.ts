@@ -1,0 +1,85 @@
+/** Applies the spooled reports to the stored alarms with the state machine's rules, to learn which alarms they will open. */
+import { type AckRequest, alarmId } from '@holdfast/api/contract/alarm-state'
+import { priorities } from '@holdfast/api/contract/names'
+import {
+  type Alarm,
+  type AlarmMessage,
+  type AlarmSource,
+  queuedPositions,
+} from '../../../../state/alarms/alarm.ts'
+import { AlarmOverlay } from '../../../../state/alarms/alarm-overlay.ts'
+import { AlarmRules } from '../../../../state/alarms/alarm-rules.ts'
+import { isWaiting } from '../../../../state/alarms/alarm-states.ts'
+import { mayRead } from '../../../../state/conversation.ts'
+import type { Directory } from '../../../../state/directory.ts'
+import type { BoardAlarm } from '../board-alarm.ts'
+import type { ListedReport, ListedTerms, SpoolList } from './spool-list.ts'
+
+/** Above the positions of a site's queue. */
+const spooledPositions = 2 * queuedPositions
+/** An urgent message rings like an alarm while it waits, because no message exists that could ring instead. */
+const urgentAck: AckRequest = { withinMs: 300_000, from: 'any' }
+
+type UnstoredAlarm = Omit<BoardAlarm, 'routing' | 'acknowledged'>
+
+/**
+ * Only the alarms that a spooled report opens or revises are kept, each under the ID of that report. A stored alarm therefore stays
+ * as it is: the report may yet turn out to be a copy, or an all-clear to be outdated.
+ * @returns them by ID
+ */
+export function unstoredAlarms(
+  list: SpoolList,
+  stored: AlarmSource,
+  directory: Directory,
+): Map<string, UnstoredAlarm> {
+  const overlay = new AlarmOverlay(stored)
+  const rules = new AlarmRules(overlay, directory)
+  for (const [n, report] of list.alarms.entries()) rules.post(messageOf(report, n, directory))
+  const reportAt = (position: number | null) => list.alarms[(position ?? 0) - spooledPositions]
+  const alarms = new Map<string, UnstoredAlarm>()
+  for (const alarm of overlay.alarms.values()) {
+    const report = reportAt(alarm.revisionSeq)
+    if (report === undefined || !isWaiting(alarm)) continue
+    const { channel, from, id } = report
+    const forwarded = list.forwarded?.find((each) => each.id === channel)
+    const record = directory.channels.get(channel)
+    const readers = [...(record?.members.keys() ?? [])].filter((no) => mayRead(record, no))
+    alarms.set(alarmId(report), {
+      alarm: detached(alarm, report),
+      ref: { channel, from, id },
+      text: (reportAt(alarm.textSeq) ?? report).text,
+      earlierTexts: alarm.earlier.flatMap(([position]) => reportAt(position)?.text ?? []).reverse(),
+      files: [],
+      data: { ack: alarm.ack },
+      recipients: new Set(forwarded?.readers ?? readers),
+      reopensAt: undefined,
+      unstored: { forwarded },
+    })
+  }
+  return alarms
+}
+
+/** Removes everything that ties an alarm to its stored predecessor. */
+const detached = (alarm: Alarm, report: ListedReport): Alarm => ({
+  ...alarm,
+  ...{ id: alarmId(report), seq: 0, at: report.at, step: 0, help: [], earlier: [] },
+  ...{ revision: null, revisionSeq: null, textSeq: null, timer: null },
+})
+
+const termsOf = ({ terms, rings }: ListedReport): ListedTerms =>
+  terms ?? { priority: rings ? 'urgent' : 'normal' }
+
+function messageOf(report: ListedReport, n: number, directory: Directory): AlarmMessage {
+  const { priority, ack, ...fields } = termsOf(report)
+  const position = spooledPositions + n
+  return {
+    ...fields,
+    ...{ id: alarmId(report), clientId: report.id, seq: 0, position, at: report.at, isFromPerson: false },
+    // The reports of a channel that this node does not know stay apart.
+    channelNo: directory.channels.get(report.channel)?.no ?? -position,
+    senderNo: directory.people.get(report.from)?.no ?? 0,
+    priority: priorities.indexOf(priority),
+    digest: fields.fault?.content ?? report.id,
+    ack: ack ?? (priority === 'urgent' ? urgentAck : undefined),
+  }
+}
