@@ -1,6 +1,6 @@
+import { clientLimits } from '../contract/client-limits.ts'
 import type { ErrorCode } from '../contract/errors.ts'
 import type { Entry } from '../contract/frames.ts'
-import { limits } from '../contract/limits.ts'
 import { clientBounds } from './bounds.ts'
 import { ChannelCursor, createHeldBudget } from './channel-cursor.ts'
 import { MissingEntryError } from './errors.ts'
@@ -237,7 +237,7 @@ export class EntryFeed {
         id,
         channel: cursor.channel,
         after: cursor.position,
-        limit: limits.pageEntries,
+        limit: clientLimits.pageEntries,
       })
     }
   }

@@ -1,5 +1,5 @@
+import { clientLimits } from '../contract/client-limits.ts'
 import type { ClientFrame } from '../contract/frames.ts'
-import { limits } from '../contract/limits.ts'
 
 const encoder = new TextEncoder()
 /** UTF-8 needs at most three bytes for one UTF-16 code unit. */
@@ -52,8 +52,8 @@ export class FrameWriter {
 /** Packs serialized frames into as few messages as the limits of the protocol allow, in order. */
 export function* packFrames(
   frames: readonly string[],
-  maxBytes: number = limits.frameBytes,
-  maxFrames: number = limits.framesPerArray,
+  maxBytes: number = clientLimits.frameBytes,
+  maxFrames: number = clientLimits.framesPerArray,
 ): Generator<string> {
   let batch: string[] = []
   let batchBytes = 2

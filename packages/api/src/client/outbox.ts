@@ -1,6 +1,6 @@
+import { clientLimits } from '../contract/client-limits.ts'
 import { type ErrorCode, HoldfastError, isTransient } from '../contract/errors.ts'
 import type { ServerFrame } from '../contract/frames.ts'
-import { limits } from '../contract/limits.ts'
 import type { OperationFrame, QueuedTarget } from '../contract/operations.ts'
 import { clientBounds } from './bounds.ts'
 import { deferred } from './deferred.ts'
@@ -62,7 +62,7 @@ export class Outbox {
   #waiters: (() => void)[] = []
 
   constructor(options: { maxInFlight?: number; maxEntries?: number | undefined; maxBytes?: number } = {}) {
-    this.#maxInFlight = options.maxInFlight ?? limits.inflightSends
+    this.#maxInFlight = options.maxInFlight ?? clientLimits.inflightSends
     this.#maxEntries = options.maxEntries ?? clientBounds.outboxEntries
     this.#maxBytes = options.maxBytes ?? clientBounds.outboxBytes
   }

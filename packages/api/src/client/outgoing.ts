@@ -2,7 +2,7 @@
  * The checks of what a client sends, written out: the validator that the node uses for them (contract/frames.ts) would be
  * most of what a browser loads of the SDK. A test holds both to the same verdicts.
  */
-import { limits } from '../contract/limits.ts'
+import { clientLimits } from '../contract/client-limits.ts'
 import type { SendOptions } from './client-options.ts'
 import type { Submission } from './outbox.ts'
 
@@ -39,13 +39,13 @@ export function messageFrame(
 /** Why the protocol cannot carry this frame; null when it can. */
 export function faultOf(frame: Submission): string | null {
   if (!isClientId(frame.id))
-    return `"${frame.id}" is not a valid message ID: use 1 to ${limits.clientIdLength} visible ASCII characters.`
+    return `"${frame.id}" is not a valid message ID: use 1 to ${clientLimits.clientIdLength} visible ASCII characters.`
   const why = 'body' in frame ? bodyFault(frame.body) : null
   return why === null ? null : `This text cannot be sent: ${why}.`
 }
 
 export function isClientId(id: string): boolean {
-  return id.length <= limits.clientIdLength && visibleAscii.test(id)
+  return id.length <= clientLimits.clientIdLength && visibleAscii.test(id)
 }
 
 /** Why a text cannot be sent; null when it can. */
@@ -53,7 +53,9 @@ export function bodyFault(body: string): string | null {
   if (body === '') return 'it is empty'
   if (/\p{Surrogate}/u.test(body) || body.includes('\u0000'))
     return 'it must be well-formed Unicode without NUL'
-  if (body.length * maxBytesPerUnit <= limits.bodyBytes) return null
+  if (body.length * maxBytesPerUnit <= clientLimits.bodyBytes) return null
   const bytes = encoder.encode(body).length
-  return bytes <= limits.bodyBytes ? null : `it has ${bytes} bytes; the maximum is ${limits.bodyBytes}`
+  return bytes <= clientLimits.bodyBytes
+    ? null
+    : `it has ${bytes} bytes; the maximum is ${clientLimits.bodyBytes}`
 }

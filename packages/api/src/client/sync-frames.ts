@@ -1,5 +1,5 @@
+import { clientLimits } from '../contract/client-limits.ts'
 import type { ClientFrame } from '../contract/frames.ts'
-import { limits } from '../contract/limits.ts'
 import type { Gap } from './entry-feed.ts'
 
 type SyncFrame = Extract<ClientFrame, { t: 'sync' }>
@@ -8,12 +8,14 @@ type SyncFrame = Extract<ClientFrame, { t: 'sync' }>
 export function syncFrames(positions: Readonly<Record<string, number>>, undone: readonly Gap[]): SyncFrame[] {
   const since = Object.entries(positions)
   const frames: SyncFrame[] = []
-  for (let i = 0; i === 0 || i < since.length; i += limits.syncChannels)
-    frames.push({ t: 'sync', since: Object.fromEntries(since.slice(i, i + limits.syncChannels)) })
+  for (let i = 0; i === 0 || i < since.length; i += clientLimits.syncChannels)
+    frames.push({ t: 'sync', since: Object.fromEntries(since.slice(i, i + clientLimits.syncChannels)) })
   const [first] = frames
   if (first !== undefined && undone.length > 0)
     first.lost = Object.fromEntries(
-      undone.slice(0, limits.syncChannels).map(({ channel, from, to }) => [channel, [from, to]] as const),
+      undone
+        .slice(0, clientLimits.syncChannels)
+        .map(({ channel, from, to }) => [channel, [from, to]] as const),
     )
   return frames
 }

@@ -1,6 +1,6 @@
 /** The text of an alarm or urgent message does not wait for its files: the browser and `holdfast send` send it first. */
 import type { AckRequest } from '../contract/alarm-state.ts'
-import { limits } from '../contract/limits.ts'
+import { clientLimits } from '../contract/client-limits.ts'
 import type { Priority } from '../contract/names.ts'
 
 /** Includes an all-clear, because its delay would let the alarm escalate. */
@@ -13,5 +13,5 @@ export const isTimeCritical = (message: {
 /** Appends the notice that files follow, unless the message would become too long. */
 export function withFileNotice(text: string, notice: string): string {
   const body = text === '' ? notice : `${text}\n\n${notice}`
-  return new TextEncoder().encode(body).length <= limits.bodyBytes ? body : text
+  return new TextEncoder().encode(body).length <= clientLimits.bodyBytes ? body : text
 }

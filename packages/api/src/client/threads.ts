@@ -1,6 +1,7 @@
 /** Threads as a client sees them: a root message and all replies that lead to it. */
+
+import { clientLimits } from '../contract/client-limits.ts'
 import type { Entry } from '../contract/frames.ts'
-import { limits } from '../contract/limits.ts'
 import type { ThreadView } from '../contract/messages.ts'
 import { actsOn, type Identified, type PendingFrame } from './queued.ts'
 
@@ -9,7 +10,7 @@ export async function* wholeThread(
   page: (range: { after: number; limit: number }) => Promise<ThreadView>,
 ): AsyncGenerator<Entry, void, void> {
   for (let after = 0; ; ) {
-    const { root, replies, more } = await page({ after, limit: limits.pageEntries })
+    const { root, replies, more } = await page({ after, limit: clientLimits.pageEntries })
     if (after === 0 && root !== null) yield root
     yield* replies
     const last = replies.at(-1)

@@ -1,16 +1,17 @@
 /** Keeps `ChannelState.mentions` current. It lists sequences instead of a count, so that reading, edits and deletions need no query. */
+
+import { clientLimits } from '../contract/client-limits.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
-import { limits } from '../contract/limits.ts'
 import { type MentionedUser, mentionsUser } from '../contract/mentions.ts'
 
 type Mentioned = Pick<ChannelState, 'mentions'>
 
-/** The sequences of unread messages that mention the user; at most `limits.unreadMessages`. */
+/** The sequences of unread messages that mention the user; at most `clientLimits.unreadMessages`. */
 export const unreadMentions = ({ mentions = [], read, floor }: ChannelState): number[] =>
   mentions.filter((seq) => seq > read && seq >= floor)
 
 const listOf = (seqs: readonly number[]): Mentioned => ({
-  mentions: [...new Set(seqs)].sort((a, b) => a - b).slice(-limits.unreadMessages),
+  mentions: [...new Set(seqs)].sort((a, b) => a - b).slice(-clientLimits.unreadMessages),
 })
 
 /** The change that an entry makes to a channel's state; empty if there is none. */

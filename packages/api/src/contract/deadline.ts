@@ -1,6 +1,7 @@
 /** An alarm's deadline as text: `30s`, `10m`, `2h`, `1d`. No schemas here, so that any client can load this file. */
+
+import { clientLimits } from './client-limits.ts'
 import { HoldfastError } from './errors.ts'
-import { limits } from './limits.ts'
 
 const unitMs = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000 } as const
 
@@ -18,7 +19,8 @@ export function parseDuration(text: string, maxMs: number, noun = 'duration'): n
   )
 }
 
-export const parseDeadline = (text: string): number => parseDuration(text, limits.ackDeadlineMs, 'deadline')
+export const parseDeadline = (text: string): number =>
+  parseDuration(text, clientLimits.ackDeadlineMs, 'deadline')
 
 const unitNames = { d: 'day', h: 'hour', m: 'minute', s: 'second' } as const
 

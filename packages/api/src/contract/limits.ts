@@ -1,13 +1,8 @@
+import { clientLimits } from './client-limits.ts'
+
 /** Named bounds of everything that crosses a border. Bytes are UTF-8 bytes, counts are entries, times end in Ms. */
 export const limits = {
-  /** A message's text. */
-  bodyBytes: 32 * 1024,
-  /** One WebSocket message from a client; holds at least one largest body with every character escaped. */
-  frameBytes: 256 * 1024,
-  /** Frames in one array from a client. */
-  framesPerArray: 256,
-  /** Sends of one connection that are not acknowledged yet; more are refused with `busy`. */
-  inflightSends: 1024,
+  ...clientLimits,
   /** `sync` and `history` frames of one connection that are not answered yet; more are refused with `busy`. */
   inflightReads: 256,
   /**
@@ -15,14 +10,8 @@ export const limits = {
    * it, so that a client that sends requests and does not read the answers costs no more.
    */
   connectionQueueBytes: 1024 * 1024,
-  /** Entries in one page of history or resume. */
-  pageEntries: 200,
   /** Bytes of a page's entries after which it ends early, with `more`; at least one entry is in it. */
   pageBytes: 1024 * 1024,
-  /** Channels named in one `sync` frame. */
-  syncChannels: 1000,
-  /** Unread messages counted in one channel; so many stands for so many or more. */
-  unreadMessages: 100,
   /** Characters of a channel's last message in `ready`, and the channels that get one. */
   previewCharacters: 100,
   /** The beginning of a Markdown message that is parsed for its preview. */
@@ -39,8 +28,6 @@ export const limits = {
   /** Commands in one batch of the log, and their characters: everybody waits for the batch before. */
   batchCommands: 256,
   batchCharacters: 256 * 1024,
-  /** Rows in one page of a list. */
-  listRows: 500,
   /** Messages in 1 request for receipt counts. */
   receiptMessages: 50,
   /** People in one part of an import: each password costs some 25 ms, and the answer has to be there in time. */
@@ -54,9 +41,6 @@ export const limits = {
   /** Annotations, such as reactions and their removals, of one message: in total, and by one user. */
   annotationsPerMessage: 2000,
   annotationsPerPerson: 40,
-  /** The longest deadline for an acknowledgement: 7 days. */
-  ackDeadlineMs: 604_800_000,
-  alarmKeyLength: 200,
   /** People and groups that one message mentions; further names stay text. */
   messageMentions: 100,
   /** Saved messages of one user, in all channels together. */
@@ -67,8 +51,6 @@ export const limits = {
   messageFiles: 20,
   /** One file, unless the facility's policy says less. */
   fileBytes: 16 * 1024 ** 3,
-  /** One that is uploaded in one request, and needs no address to be continued at. */
-  wholeFileBytes: 512 * 1024,
   /** One file that an edge node queues during an outage. */
   queuedFileBytes: 100 * 1024 ** 2,
   /** Later messages of a channel wait this long for the upload of a queued file, and then overtake its message. */
@@ -88,12 +70,10 @@ export const limits = {
   /** A profile picture. */
   profilePictureBytes: 16 * 1024,
   statusLength: 100,
-  nameLength: 64,
   displayNameLength: 120,
   topicLength: 500,
   passwordLength: 256,
   passwordMinLength: 10,
-  clientIdLength: 64,
   branchLength: 128,
   searchLength: 200,
   /** Connections of one node. */

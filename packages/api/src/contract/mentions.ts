@@ -1,6 +1,7 @@
 /** Mentions: their syntax, and whom they address. Has no schemas, so that any client can load it. */
+
+import { clientLimits } from './client-limits.ts'
 import { fencedBlocks } from './code-fences.ts'
-import { limits } from './limits.ts'
 import { plainName } from './name-text.ts'
 
 /** `@channel` addresses every member, even if a person or group has this name. */
@@ -128,7 +129,7 @@ export function findMentions<Target>(
  * @param mayBeAddress the word is not split if it looks like a domain
  */
 function* namesIn(word: string, mayBeAddress: boolean): Generator<[name: string, length: number]> {
-  for (let end = Math.min(word.length, limits.nameLength + 4); end > 1; end--) {
+  for (let end = Math.min(word.length, clientLimits.nameLength + 4); end > 1; end--) {
     const [typed, rest] = [word.slice(1, end), word.slice(end)]
     const canEnd = afterName.test(rest) || (endsUnspaced.test(typed) && !/^\p{M}/u.test(rest))
     if (!canEnd || (mayBeAddress && restOfDomain.test(rest))) continue

@@ -1,10 +1,10 @@
 /** Lists and shelves alarms, and converts them between the SDK's types and the contract's. */
 import type { SendOptions as ClientSendOptions } from '../client/client-options.ts'
 import { type AlarmRecipient, type AlarmView, stateOfView } from '../contract/alarm-state.ts'
+import { clientLimits } from '../contract/client-limits.ts'
 import { parseDeadline, parseDuration } from '../contract/deadline.ts'
 import { silenceLimits } from '../contract/duty-limits.ts'
 import { HoldfastError } from '../contract/errors.ts'
-import { limits } from '../contract/limits.ts'
 import type { Alarm, AlarmsOptions, Applied, Recipient, SendOptions, ShelveOptions } from './api.ts'
 import type { NodeCalls } from './node-calls.ts'
 
@@ -16,10 +16,16 @@ export function clientSendOptions({
   ...options
 }: SendOptions): ClientSendOptions {
   const { alarmKey, allClear } = options
-  if (alarmKey === '' || (alarmKey?.length ?? 0) > limits.alarmKeyLength || (allClear && !alarmKey))
-    throw new HoldfastError('bad-request', `Give an alarmKey of 1 to ${limits.alarmKeyLength} characters.`)
-  if (options.occurrence === '' || (options.occurrence?.length ?? 0) > limits.alarmKeyLength)
-    throw new HoldfastError('bad-request', `Give an occurrence of 1 to ${limits.alarmKeyLength} characters.`)
+  if (alarmKey === '' || (alarmKey?.length ?? 0) > clientLimits.alarmKeyLength || (allClear && !alarmKey))
+    throw new HoldfastError(
+      'bad-request',
+      `Give an alarmKey of 1 to ${clientLimits.alarmKeyLength} characters.`,
+    )
+  if (options.occurrence === '' || (options.occurrence?.length ?? 0) > clientLimits.alarmKeyLength)
+    throw new HoldfastError(
+      'bad-request',
+      `Give an occurrence of 1 to ${clientLimits.alarmKeyLength} characters.`,
+    )
   if (rollCall && (ack === undefined || ackFrom === 'any'))
     throw new HoldfastError('bad-request', 'A roll call needs a deadline in ack, and waits for everyone.')
   return ack === undefined

@@ -4,8 +4,8 @@
  */
 import { isErrorCode, passes } from '../client/errors.ts'
 import { FileChangedError, ProxyLimitError, smallerPart } from '../client/upload-errors.ts'
+import { clientLimits } from '../contract/client-limits.ts'
 import { HoldfastError } from '../contract/errors.ts'
-import { limits } from '../contract/limits.ts'
 import type { DownloadOptions, UploadOptions } from './api.ts'
 import type { Fetch } from './credentials.ts'
 
@@ -50,7 +50,7 @@ export async function uploadFile(
   let isSure = true
   const step = async (): Promise<boolean> => {
     if (path === null) {
-      const isWhole = size <= Math.min(limits.wholeFileBytes, requestBytes)
+      const isWhole = size <= Math.min(clientLimits.wholeFileBytes, requestBytes)
       const headers = { ...announcement, ...(isWhole && { 'content-type': contentType }) }
       const body = isWhole ? { body: content } : {}
       const answer = await ask(access, uploadsPath, { method: 'POST', headers, signal, ...body })

@@ -1,7 +1,7 @@
+import { clientLimits } from '../contract/client-limits.ts'
 import { parseDuration } from '../contract/deadline.ts'
 import { silenceLimits } from '../contract/duty-limits.ts'
 import { HoldfastError } from '../contract/errors.ts'
-import { limits } from '../contract/limits.ts'
 import { findByName, plainName } from '../contract/name-text.ts'
 import type { SilenceView } from '../contract/silences.ts'
 import type { CancelOptions, Silences } from './api.ts'
@@ -12,7 +12,7 @@ export function createSilences({ query, perform, channelId, account }: NodeCalls
     if (/^p_[0-9a-z]{20}$/.test(source)) return source
     const own = account()
     if (own?.name === source) return own.id
-    const search = { text: plainName(source), limit: limits.listRows }
+    const search = { text: plainName(source), limit: clientLimits.listRows }
     const { rows } = await query<{ rows: { id: string; name: string }[] }>('people.list', search, options)
     const found = findByName(rows, source)
     if (!found) throw new HoldfastError('not-found', `There is no program or device called "${source}".`)
