@@ -71,8 +71,8 @@ export const staffSources = [
   // Errors
   'services/alarms/pagers/pagers',
   'state/{file-rules,built-in-programs}',
-  'state/{apply/duty,apply/source-rules,duty/admit}',
-  'services/alarms/duty/{duty-service,zoned-time}',
+  'state/{apply/duty,apply/source-rules,duty/admit,duty/planning}',
+  'services/alarms/duty/{cell-names,duty-service,planner,zoned-time}',
   'state/apply/{channels,members,messages,entries,files,groups,people,devices,pagers}',
   'services/files/upload/room',
   'services/messaging/messages/search-{days,scope}',

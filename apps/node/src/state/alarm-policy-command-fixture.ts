@@ -18,6 +18,24 @@ export const alarmPolicyPayloads = {
     ringFirst: fc.boolean(),
   }),
   'duty.update': fc.record({ role, changes: fc.record({ shifts: few(shift) }) }),
+  'duty.updateCycle': fc.record({
+    role,
+    changes: fc.record({
+      cycle: few(fc.oneof(pick('p', 2), pick('g', 1))).map((cell) => ({
+        startsOn: '2027-01-04',
+        rows: [{ name: '', from: '22:00', to: '06:00', cells: [cell, []] }],
+      })),
+      allowsGaps: fc.boolean(),
+    }),
+  }),
+  'duty.addCover': fc.record({
+    role,
+    id: pick('do', 1),
+    people,
+    replaces: pick('p', 2),
+    from: fc.nat(),
+    until: fc.maxSafeNat(),
+  }),
   'duty.remove': fc.record({ role }),
   'duty.addOverride': fc.record({ role, id: pick('do', 1), people, from: fc.nat(), until: fc.maxSafeNat() }),
   'duty.removeOverride': fc.record({ role, id: pick('do', 1) }),

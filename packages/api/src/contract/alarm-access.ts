@@ -15,6 +15,8 @@ export const alarmAccess = {
   'duty.list': { who: talkers, result: 'talks' },
   'duty.mine': { who: talkers, result: 'own' },
   'duty.calendar': { who: talkers, result: 'talks' },
+  'duty.plan': { who: talkers, result: 'talks' },
+  'duty.preview': { who: talkers, result: 'talks' },
   'duty.create': { who: talkers, result: 'runs' },
   'duty.update': { who: talkers, result: 'runs' },
   'duty.remove': { who: talkers, result: 'runs' },

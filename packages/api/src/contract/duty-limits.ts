@@ -11,6 +11,11 @@ export const dutyLimits = {
   /** Of one shift or override. */
   people: 30,
   turnDays: 31,
+  /** The length of a plan's cycle: 53 weeks. */
+  cycleDays: 371,
+  /** The people and groups in all cells of a plan, with repetitions. */
+  planEntries: 3000,
+  cellLength: 2000,
   /** Current and future overrides of one role. */
   overrides: 100,
   overrideMs: maxOverrideMs,

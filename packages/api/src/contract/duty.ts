@@ -46,6 +46,36 @@ export const dutyShift = z.strictObject({
 })
 export type DutyShift = z.infer<typeof dutyShift>
 
+/** A row of a plan. */
+const planRow = z.strictObject({
+  /** A label such as "Night", which may be empty. */
+  name: z
+    .string()
+    .max(dutyLimits.nameLength)
+    .regex(/^\P{Cc}*$/u, 'Enter the name of a shift on 1 line.'),
+  from: timeOfDay,
+  /** On the next day, unless it is later than `from`. */
+  to: timeOfDay,
+  /** 1 text per day: people and groups, separated by `+`, `,` or `;`. `person:NAME` and `group:NAME` resolve an ambiguous name. */
+  cells: z
+    .array(z.string().max(dutyLimits.cellLength))
+    .min(1)
+    .max(dutyLimits.cycleDays, `A cycle can have at most ${dutyLimits.cycleDays} days.`),
+})
+
+/** A cycle of days, which begins on `startsOn` and then repeats. A shift belongs to the day on which it starts. */
+export const dutyPlan = z.strictObject({
+  startsOn: date,
+  rows: z
+    .array(planRow)
+    .max(dutyLimits.shifts, `A plan can have at most ${dutyLimits.shifts} shifts.`)
+    .refine(
+      (rows) => rows.every(({ cells }) => cells.length === rows[0]?.cells.length),
+      'Give every shift the same number of days.',
+    ),
+})
+export type DutyPlan = z.infer<typeof dutyPlan>
+
 export const dutyRef = z.object({ role: dutyName })
 
 export const dutyCreate = z.object({
@@ -68,12 +98,28 @@ export const dutyUpdate = dutyRef.extend({
     .array(dutyShift)
     .max(dutyLimits.shifts, `A plan can have at most ${dutyLimits.shifts} shifts.`)
     .optional(),
+  /** Replaces the plan, as `shifts` does. Give only 1 of them. */
+  plan: dutyPlan.optional(),
+  /** Whether the times for which the plan names nobody are intended, and raise no warning. */
+  allowsGaps: z.boolean().optional(),
 })
 export type DutyUpdate = z.infer<typeof dutyUpdate>
 
 /** Replaces the planned holders. Of overlapping overrides, the newest applies. `from` is by default now. */
-export const dutyOverride = dutyRef.extend({ people, from: dateTime.optional(), until: dateTime })
+export const dutyOverride = dutyRef.extend({
+  people,
+  from: dateTime.optional(),
+  until: dateTime,
+  /** Makes it a cover: `people` replace only this person, and only while that person would be on duty. */
+  replaces: reference.optional(),
+})
 export type DutyOverrideInput = z.infer<typeof dutyOverride>
+
+/** A change whose effect is computed, but not saved. */
+export const dutyPreviewQuery = dutyUpdate
+  .omit({ name: true })
+  .extend({ override: dutyOverride.omit({ role: true }).optional() })
+export type DutyPreviewQuery = z.infer<typeof dutyPreviewQuery>
 
 export const dutyOverrideRef = dutyRef.extend({ id: idSchema })
 
@@ -104,7 +150,7 @@ export interface DutyPeriod {
 }
 
 export type DutyWarning =
-  /** The first gap of the plan within the notice period. `until` null: no later shift has a holder. */
+  /** The first unintended gap within the notice period. `until` null: no later shift has a holder. */
   | { kind: 'gap'; from: number; until: number | null }
   /** The person has no pager or chat that can sound. `from` null: they are on duty now. */
   | { kind: 'unreachable'; person: DutyPerson; from: number | null }
@@ -125,8 +171,8 @@ export interface DutyRoleView {
   source: DutySource
   /** The next change of the holders; null: none is planned. */
   until: number | null
-  /** The next holders, who may follow a gap. */
-  next: { from: number; people: DutyPerson[] } | null
+  /** The next holders, who may follow a gap. `until` null: no later handover is planned. A node before 0.5.0 omits it. */
+  next: { from: number; until?: number | null; people: DutyPerson[] } | null
   /** IDs of the caller's channels whose alarms ring this role first. */
   ringsFirstIn: string[]
   warnings: DutyWarning[]
@@ -139,11 +185,51 @@ export interface DutyRoleView {
 export interface DutyCalendar {
   role: DutyRoleView
   version: number
+  /** Empty if the plan was saved as a cycle, which `duty.plan` returns. */
   shifts: (Omit<DutyShift, 'people'> & { people: DutyPerson[] })[]
   /** Current and future overrides, oldest first. */
-  overrides: { id: string; from: number; until: number; people: DutyPerson[]; canRemove: boolean }[]
+  overrides: {
+    id: string
+    from: number
+    until: number
+    people: DutyPerson[]
+    replaces?: DutyPerson
+    canRemove: boolean
+  }[]
   /** Each day's periods are cut at midnight. Time that has passed has none, because the plan may have changed since. */
   days: { date: string; from: number; until: number; periods: DutyPeriod[] }[]
+}
+
+export interface DutyPlanView {
+  version: number
+  /**
+   * It starts with the current pass of the cycle, so that appended days do not move the current turn.
+   * Null: the plan was saved as `shifts` that fit no grid, because their common cycle is too long or they begin on different days.
+   */
+  plan: DutyPlan | null
+  allowsGaps: boolean
+  /** Sentences about the people and groups of the plan who cannot hold the role, and about sites that cannot follow it. */
+  notes: string[]
+}
+
+/** `row` and `day` count from 0. */
+export interface DutyCellProblem {
+  row: number
+  day: number
+  message: string
+}
+
+export type DutyOutlook = Pick<DutyRoleView, 'holders' | 'source' | 'until' | 'next'>
+
+export interface DutyPreview extends Pick<DutyPlanView, 'version' | 'notes'> {
+  before: DutyOutlook
+  /** Null: the plan has `problems`. */
+  after: DutyOutlook | null
+  problems: DutyCellProblem[]
+  /** The first time in the calendar's range at which the holders differ; null: none. */
+  firstChange: { from: number; before: DutyPerson[]; after: DutyPerson[] } | null
+  /** The first unintended gap in the calendar's range after the change. */
+  gap: { from: number; until: number | null } | null
 }
 
 export interface DutyApi {
@@ -153,6 +239,10 @@ export interface DutyApi {
   mine(caller: Caller): { isOnDuty: boolean }
   /** For the members of the role's channel. */
   calendar(query: DutyCalendarQuery, caller: Caller): Promise<DutyCalendar>
+  /** For the members of the role's channel. */
+  plan(query: { role: string }, caller: Caller): Promise<DutyPlanView>
+  /** For those who may make the change. */
+  preview(query: DutyPreviewQuery, caller: Caller): Promise<DutyPreview>
   create(value: DutyCreate, caller: Caller): Promise<DutyRoleView>
   update(value: DutyUpdate, caller: Caller): Promise<DutyRoleView>
   remove(value: { role: string }, caller: Caller): Promise<void>

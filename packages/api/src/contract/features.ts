@@ -96,6 +96,8 @@ export const features = {
   alarmActions: '0.5.0',
   /** The 4 alarm states, shelving, and the rules of sources. */
   alarmStates: '0.5.0',
+  /** A duty plan as a cycle of days, intended gaps, and overrides that name the person whom they replace. */
+  dutyCycles: '0.5.0',
   /** A node with the join key gets an invitation without an owner. */
   joinKey: '0.5.0',
 } as const

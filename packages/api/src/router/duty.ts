@@ -3,6 +3,7 @@ import {
   dutyCreate,
   dutyOverride,
   dutyOverrideRef,
+  dutyPreviewQuery,
   dutyRef,
   dutyUpdate,
 } from '../contract/duty.ts'
@@ -15,6 +16,11 @@ export const duty = router({
   calendar: procedure
     .input(dutyCalendarQuery)
     .query(({ ctx, input }) => ctx.services.duty.calendar(input, ctx.caller)),
+  plan: procedure.input(dutyRef).query(({ ctx, input }) => ctx.services.duty.plan(input, ctx.caller)),
+  /** It stores nothing. It is a mutation because a plan does not fit in a URL. */
+  preview: procedure
+    .input(dutyPreviewQuery)
+    .mutation(({ ctx, input }) => ctx.services.duty.preview(input, ctx.caller)),
   create: procedure
     .input(dutyCreate)
     .mutation(({ ctx, input }) => ctx.services.duty.create(input, ctx.caller)),

@@ -117,6 +117,10 @@ export const panelQueries = {
     edgeIntervalMs: 10_000,
   },
   'alarmPolicy.get': { on: () => ['setting:alarms.policy.', 'duty', 'channel', 'person', 'edge'] },
+  'duty.plan': {
+    on: ({ caller }) => ['duty', `memberships:${caller.personId}`, 'person', 'group', 'edge'],
+    at: dutyChanges,
+  },
   'duty.calendar': {
     on: ({ caller }) => ['duty', 'setting:alarms.policy.', `memberships:${caller.personId}`, 'person'],
     at: (call) => [

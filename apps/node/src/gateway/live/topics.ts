@@ -1,6 +1,7 @@
 /** Names what a commit has changed, in the terms by which queries declare their dependencies. */
 import type { Directory } from '../../state/directory.ts'
 import { isDutyOperation, isSilenceOperation, storedRoles } from '../../state/duty/admit.ts'
+import { plannedIds } from '../../state/duty/roles.ts'
 import type { Effect, PendingEffect, RecordKind } from '../../state/effects.ts'
 import { type SettingKey, settingsByPrefix } from '../../state/settings/table.ts'
 
@@ -74,6 +75,8 @@ export function topicsOf(
       for (const member of members ?? everyone()) add('memberships', member)
     }
     if (kind === 'channel' && storedRoles(directory).some(({ channel }) => channel === id)) topics.add('duty')
+    if (kind === 'group' && storedRoles(directory).some((role) => plannedIds(role).has(id)))
+      topics.add('duty')
     if (kind === 'person' && isInDutyChannel(directory, id)) topics.add('duty')
   }
   for (const effect of effects)

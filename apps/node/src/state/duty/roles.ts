@@ -13,8 +13,19 @@ const override = z.object({
   until: z.number().nullable(),
   /** The person took the role. A role has at most 1 such override. */
   isTaken: z.literal(true).optional(),
+  /** Of a cover: the only person whom it replaces. */
+  replaces: z.string().optional(),
 })
 export type Override = z.infer<typeof override>
+
+/** A cycle of days. Each row has 1 cell per day, with the IDs of people and groups. */
+const cycle = z.object({
+  startsOn: z.string(),
+  rows: z.array(
+    z.object({ name: z.string(), from: z.string(), to: z.string(), cells: z.array(z.array(z.string())) }),
+  ),
+})
+export type Cycle = z.infer<typeof cycle>
 
 export const dutyRoleSchema = z.object({
   id: z.string(),
@@ -24,7 +35,10 @@ export const dutyRoleSchema = z.object({
   timeZone: z.string(),
   /** Counts the changes of the plan, but not the overrides. */
   version: z.int(),
+  /** The plan in the form that 0.4.0 reads. It is empty if the role has a `cycle`. */
   shifts: z.array(dutyShift.extend({ people: z.array(z.string()) })),
+  cycle: cycle.optional(),
+  allowsGaps: z.boolean().optional(),
   /** Oldest first. */
   overrides: z.array(override),
 })
@@ -33,6 +47,33 @@ export type DutyRole = z.infer<typeof dutyRoleSchema>
 /** "Duty electrician" is mentioned as `@duty-electrician`. */
 export const handleOf = (name: string): string =>
   (plainName(name).match(/[\p{L}\p{N}][\p{L}\p{M}\p{N}_]*/gu) ?? []).join('-')
+
+export type RoleChanges = Partial<Omit<DutyRole, 'id' | 'channel' | 'version' | 'overrides'>>
+
+/** The IDs of the people and groups in the plan. */
+export const plannedIds = ({ shifts = [], cycle }: Pick<RoleChanges, 'shifts' | 'cycle'>): Set<string> =>
+  new Set([
+    ...shifts.flatMap(({ people }) => people),
+    ...(cycle?.rows.flatMap(({ cells }) => cells.flat()) ?? []),
+  ])
+
+export function afterUpdate(before: DutyRole, changes: RoleChanges): DutyRole {
+  const { cycle: _replaced, ...others } = before
+  const kept = changes.shifts || changes.cycle ? { ...others, shifts: [] } : before
+  // A take without an end would hide the new plan.
+  const hasNewPlan = plannedIds(changes).size > 0
+  const overrides = before.overrides.filter(({ until }) => until !== null || !hasNewPlan)
+  return { ...kept, ...changes, overrides, version: before.version + 1 }
+}
+
+/**
+ * The role for an edge node without `dutyCycles`, which would let a cover replace the whole crew. It gets nothing that a cover could
+ * change, and rings the whole channel instead. It ignores a `cycle`, with the same result.
+ */
+export function withoutCovers(role: DutyRole): DutyRole {
+  const last = role.overrides.findLastIndex(({ replaces }) => replaces !== undefined)
+  return last < 0 ? role : { ...role, shifts: [], overrides: role.overrides.slice(last + 1) }
+}
 
 export const hasEnded = ({ until }: Override, now: number): boolean => until !== null && until <= now
 

@@ -36,6 +36,8 @@ export const actions: Coverage = {
     'silences.list': 'silences',
     'duty.calendar': 'dutyCalendar',
     'duty.list': 'dutyList',
+    'duty.plan': 'dutyPlan',
+    'duty.preview': 'dutyPreview',
     'equipment.inputs': 'equipmentInputs',
     'equipment.preview': 'equipmentPreview',
     'frame.auth': 'previews',

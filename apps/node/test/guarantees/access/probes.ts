@@ -303,6 +303,24 @@ export const probes = {
       ),
     expects: (r) => availableMarkers(r, readableCalendars(r.model, r.credential.id)),
   },
+  dutyPlan: {
+    uses: 'token',
+    read: (r) =>
+      each([...r.model.dutyRoles.values()], async ({ name, marker }) =>
+        (await call(r, 'duty.plan', { role: name })).replace('"allowsGaps":', marker),
+      ),
+    expects: (r) => availableMarkers(r, readableCalendars(r.model, r.credential.id)),
+  },
+  dutyPreview: {
+    uses: 'token',
+    read: (r) =>
+      each([...r.model.dutyRoles.values()], async ({ name, marker }) =>
+        (await call(r, 'duty.preview', { role: name }, 'mutation')).replace('"firstChange":', marker),
+      ),
+    // The core answers it, and only to people.
+    expects: (r) =>
+      r.isIsolated || !isPerson(r) ? [] : availableMarkers(r, readableCalendars(r.model, r.credential.id)),
+  },
   /** Everyone sees the holders, but the role's channel is as private as its calendar. */
   dutyList: {
     uses: 'token',

@@ -45,7 +45,12 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
     },
     copies: { get: none },
     devices: { mine: none, list: [{}], get: [{ id: device }], connections: [{ id: device }] },
-    duty: { list: none, mine: none, calendar: [{ role: `duty-${deviceChannel}`, days: 2 }] },
+    duty: {
+      list: none,
+      mine: none,
+      plan: [{ role: `duty-${deviceChannel}` }],
+      calendar: [{ role: `duty-${deviceChannel}`, days: 2 }],
+    },
     edges: { former: none },
     equipment: { rules: [{ source: programs.device }] },
     factors: { mine: none },

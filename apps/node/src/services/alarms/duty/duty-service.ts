@@ -5,10 +5,12 @@ import type {
   DutyCalendarQuery,
   DutyCreate,
   DutyOverrideInput,
+  DutyPlanView,
+  DutyPreview,
+  DutyPreviewQuery,
   DutyRoleView,
   DutyUpdate,
 } from '@holdfast/api/contract/duty'
-import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -19,7 +21,11 @@ import type { PersonRecord } from '../../../state/directory.ts'
 import { demandRole } from '../../../state/duty/admit.ts'
 import { type DutyRole, handleOf } from '../../../state/duty/roles.ts'
 import { DutyViews, type DutyViewsOptions } from './duty-views.ts'
-import { canonicalZone, dayMs, parseTime } from './zoned-time.ts'
+import { Planner } from './planner.ts'
+import { canonicalZone } from './zoned-time.ts'
+
+/** The cells that 1 error lists. A preview returns all of them. */
+const listedProblems = 50
 
 interface DutyServiceOptions extends DutyViewsOptions {
   proposer: Pick<Proposer, 'propose'>
@@ -32,10 +38,12 @@ export class DutyService implements Part, DutyApi {
   readonly api = { duty: this }
   readonly #o: DutyServiceOptions
   readonly #views: DutyViews
+  readonly #planner: Planner
 
   constructor(options: DutyServiceOptions) {
     this.#o = options
     this.#views = new DutyViews(options)
+    this.#planner = new Planner(options)
   }
 
   async list(caller: Caller): ReturnType<DutyApi['list']> {
@@ -54,10 +62,15 @@ export class DutyService implements Part, DutyApi {
   }
 
   async calendar(query: DutyCalendarQuery, caller: Caller): Promise<DutyCalendar> {
-    const [role, me] = [this.#role(query.role), this.#me(caller)]
-    if (!mayRead(this.#o.directory.channels.get(role.channel), me.no))
-      throw new HoldfastError('not-member', `You are not in the channel of the duty role "${role.name}".`)
-    return this.#views.calendar(role, me, query)
+    return this.#views.calendar(this.#readable(query.role, caller), this.#me(caller), query)
+  }
+
+  async plan({ role }: { role: string }, caller: Caller): Promise<DutyPlanView> {
+    return this.#planner.view(this.#readable(role, caller))
+  }
+
+  async preview(query: DutyPreviewQuery, caller: Caller): Promise<DutyPreview> {
+    return this.#planner.preview(this.#readable(query.role, caller), query, caller.personId)
   }
 
   async create(value: DutyCreate, caller: Caller): Promise<DutyRoleView> {
@@ -74,15 +87,23 @@ export class DutyService implements Part, DutyApi {
     return this.#views.role(this.#role(role.id), this.#me(caller))
   }
 
-  async update({ role, version, name, timeZone, shifts }: DutyUpdate, caller: Caller): Promise<DutyRoleView> {
-    const { id } = this.#role(role)
-    const changes = {
-      ...(name && { name, handle: handleOf(name) }),
-      ...(timeZone && { timeZone: canonicalZone(timeZone) }),
-      ...(shifts && { shifts: shifts.map((shift) => ({ ...shift, people: this.#idsOf(shift.people) })) }),
+  async update({ version, name, ...input }: DutyUpdate, caller: Caller): Promise<DutyRoleView> {
+    const role = this.#role(input.role)
+    const { changes, problems } = this.#planner.changes(role, input, caller.personId)
+    if (problems.length > 0) {
+      const cells = problems
+        .slice(0, listedProblems)
+        .map(({ row, day, message }) => `Shift ${row + 1}, day ${day + 1}: ${message}`)
+      const summary = `Nothing was saved. Cells to correct: ${problems.length}.`
+      throw new HoldfastError('bad-request', [summary, ...cells].join('\n'))
     }
-    await this.#o.proposer.propose('duty.update', callerActor(caller), { role: id, version, changes })
-    return this.#views.role(this.#role(id), this.#me(caller))
+    const command = changes.cycle || 'allowsGaps' in changes ? 'duty.updateCycle' : 'duty.update'
+    await this.#o.proposer.propose(command, callerActor(caller), {
+      role: role.id,
+      version,
+      changes: { ...(name && { name, handle: handleOf(name) }), ...changes },
+    })
+    return this.#views.role(this.#role(role.id), this.#me(caller))
   }
 
   async remove({ role }: { role: string }, caller: Caller): Promise<void> {
@@ -90,24 +111,11 @@ export class DutyService implements Part, DutyApi {
   }
 
   async addOverride(value: DutyOverrideInput, caller: Caller): ReturnType<DutyApi['addOverride']> {
-    const { id: role, timeZone } = this.#role(value.role)
-    const now = this.#o.clock.now()
-    const from = value.from === undefined ? now : parseTime(value.from, timeZone)
-    const until = parseTime(value.until, timeZone)
-    if (until <= Math.max(from, now))
-      throw new HoldfastError(
-        'bad-request',
-        `An override must end in the future, and after its start. Times are in ${timeZone}.`,
-      )
-    if (until - from > dutyLimits.overrideMs)
-      throw new HoldfastError(
-        'bad-request',
-        `An override can last up to ${dutyLimits.overrideMs / dayMs} days.`,
-      )
-    const override = { id: newId('do'), from, until }
-    const people = [...new Set(this.#idsOf(value.people))]
-    await this.#o.proposer.propose('duty.addOverride', callerActor(caller), { ...override, role, people })
-    return override
+    const role = this.#role(value.role)
+    const override = { id: newId('do'), ...this.#planner.override(role, value, caller.personId) }
+    const command = override.replaces === undefined ? 'duty.addOverride' : 'duty.addCover'
+    await this.#o.proposer.propose(command, callerActor(caller), { ...override, role: role.id })
+    return { id: override.id, from: override.from, until: override.until }
   }
 
   async removeOverride({ role, id }: { role: string; id: string }, caller: Caller): Promise<void> {
@@ -122,12 +130,11 @@ export class DutyService implements Part, DutyApi {
     return this.#o.roster.roles([stored.id])[0] ?? stored
   }
 
-  #idsOf(references: readonly string[]): string[] {
-    return references.map((reference) => {
-      const person = this.#o.directory.findPerson(reference)
-      if (person === undefined) throw new HoldfastError('not-found', `There is no person ${reference}.`)
-      return person.id
-    })
+  #readable(reference: string, caller: Caller): DutyRole {
+    const role = this.#role(reference)
+    if (!mayRead(this.#o.directory.channels.get(role.channel), this.#me(caller).no))
+      throw new HoldfastError('not-member', `You are not in the channel of the duty role "${role.name}".`)
+    return role
   }
 
   /** An offline session has a member's rights. */

@@ -1,6 +1,7 @@
 import type {
   DutyCalendar,
   DutyCalendarQuery,
+  DutyOutlook,
   DutyPerson,
   DutyRoleView,
   DutyWarning,
@@ -13,6 +14,7 @@ import type { Directory, PersonRecord } from '../../../state/directory.ts'
 import { canHold } from '../../../state/duty/admit.ts'
 import { type DutyRole, takeOf } from '../../../state/duty/roles.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
+import { firstGap } from './gaps.ts'
 import type { Roster } from './roster.ts'
 import { afterHandover } from './schedule.ts'
 import { dateOf, dayAt, dayOf, instantOf } from './zoned-time.ts'
@@ -37,17 +39,13 @@ export class DutyViews {
     const stored = directory.channels.get(role.channel)
     const channel = mayRead(stored, me.no) ? stored : undefined
     const periods = roster.upcoming(role)
-    const later = afterHandover(periods)
-    const next = later.find(({ people }) => people.length > 0)
-    const holders = this.#people(role, periods[0].people)
+    const { holders, ...outlook } = this.outlook(role)
     const canManage = channel !== undefined && managesAlarms(channel, me)
     const take = periods[0].source === 'taken' ? takeOf(role, clock.now()) : undefined
     return {
       ...{ name, people: holders.map((each) => each.name), id, handle, timeZone, holders, canManage },
       channel: channel ? { id: channel.id, name: channel.name ?? '' } : null,
-      source: periods[0].source,
-      until: later[0]?.from ?? take?.until ?? null,
-      next: next ? { from: next.from, people: this.#people(role, next.people) } : null,
+      ...outlook,
       ringsFirstIn: [...directory.channelsOf(me.no)]
         .filter(
           (each) =>
@@ -61,6 +59,27 @@ export class DutyViews {
     }
   }
 
+  /** The current and the next holders. */
+  outlook(role: DutyRole): DutyOutlook {
+    const { roster, clock } = this.#o
+    const periods = roster.upcoming(role)
+    const [{ people, source }, later] = [periods[0], afterHandover(periods)]
+    const next = later.find((each) => each.people.length > 0)
+    const take = source === 'taken' ? takeOf(role, clock.now()) : undefined
+    return {
+      holders: this.people(role, people),
+      source,
+      until: later[0]?.from ?? take?.until ?? null,
+      next: next
+        ? {
+            from: next.from,
+            until: afterHandover(later.slice(later.indexOf(next)))[0]?.from ?? null,
+            people: this.people(role, next.people),
+          }
+        : null,
+    }
+  }
+
   warnings(role: DutyRole): DutyWarning[] {
     const { directory, roster, clock, presence } = this.#o
     const channel = directory.channels.get(role.channel)
@@ -68,17 +87,10 @@ export class DutyViews {
     const [now, periods] = [clock.now(), roster.upcoming(role)]
     const warnings: DutyWarning[] =
       roster.doubtsClock && periods[0].source !== 'taken' ? [{ kind: 'clock' }] : []
-    const gap = periods.find(
-      ({ from, people }) => people.length === 0 && from < now + dutyLimits.gapWarningMs,
-    )
-    if (gap !== undefined && role.shifts.length > 0)
-      warnings.push({
-        kind: 'gap',
-        from: Math.max(now, gap.from),
-        until: gap === periods.at(-1) ? null : gap.until,
-      })
+    const gap = firstGap(role, periods, now, dutyLimits.gapWarningMs)
+    if (gap !== undefined) warnings.push({ kind: 'gap', ...gap })
     const soon = periods.filter(({ from }) => from < now + dutyLimits.unreachableWarningMs)
-    for (const person of this.#people(role, [...new Set(soon.flatMap(({ people }) => people))])) {
+    for (const person of this.people(role, [...new Set(soon.flatMap(({ people }) => people))])) {
       const first = soon.find(({ people }) => people.includes(person.id))
       if (presence.reachOf(person.id, channel) === null)
         warnings.push({
@@ -105,23 +117,31 @@ export class DutyViews {
         date: dateOf(day),
         from,
         until,
-        periods: periods.map((each) => ({ ...each, people: this.#people(role, each.people) })),
+        periods: periods.map((each) => ({ ...each, people: this.people(role, each.people) })),
       }
     })
     return {
       role: view,
       version: role.version,
-      shifts: role.shifts.map((shift) => ({ ...shift, people: this.#people(role, shift.people) })),
-      overrides: role.overrides.flatMap(({ id, from, until, people, isTaken }) => {
+      shifts: role.shifts.map((shift) => ({ ...shift, people: this.people(role, shift.people) })),
+      overrides: role.overrides.flatMap(({ id, from, until, people, isTaken, replaces }) => {
         if (isTaken || until === null || until <= now) return []
         const canRemove = view.canManage || people.every((each) => each === me.id)
-        return { id, from, until, people: this.#people(role, people), canRemove }
+        const [replaced] = this.people(role, replaces === undefined ? [] : [replaces])
+        return {
+          id,
+          from,
+          until,
+          people: this.people(role, people),
+          ...(replaced && { replaces: replaced }),
+          canRemove,
+        }
       }),
       days,
     }
   }
 
-  #people(role: DutyRole, ids: readonly string[]): DutyPerson[] {
+  people(role: DutyRole, ids: readonly string[]): DutyPerson[] {
     const { directory } = this.#o
     return ids.map((id) => {
       const person = directory.people.get(id)

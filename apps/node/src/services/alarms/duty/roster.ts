@@ -5,7 +5,7 @@ import type { FacilityTime } from '../../../log/facility-time.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { canHold, isDutyOperation, isSilenceOperation, storedRoles } from '../../../state/duty/admit.ts'
-import { afterRelease, afterTake, type DutyRole } from '../../../state/duty/roles.ts'
+import { afterRelease, afterTake, type DutyRole, plannedIds } from '../../../state/duty/roles.ts'
 import {
   afterSilenceOperation,
   maySilence,
@@ -20,7 +20,7 @@ import type { DutyContext, RoleMention } from '../../messaging/messages/message-
 import { afterHandover, type Period, periodsOf } from './schedule.ts'
 import { dayMs } from './zoned-time.ts'
 
-const horizonMs = dutyLimits.calendarDays * dayMs
+export const horizonMs = dutyLimits.calendarDays * dayMs
 
 interface RosterOptions {
   directory: Directory
@@ -31,8 +31,9 @@ interface RosterOptions {
 
 interface Schedule {
   computedAt: number
-  /** Whether each named person could hold the role then. */
-  available: [personId: string, isAvailable: boolean][]
+  /** The people and groups of the plan and the overrides, and who of them was available then. */
+  named: string[]
+  availability: string
   periods: Period[]
 }
 
@@ -104,7 +105,18 @@ export class Roster implements DutyContext {
   }
 
   periods(role: DutyRole, from: number, until: number): Period[] {
-    return periodsOf(role, from, until, (id) => this.#canHold(role, id))
+    return periodsOf(
+      role,
+      from,
+      until,
+      (id) => this.#canHold(role, id),
+      (id) => this.membersOf(id),
+    )
+  }
+
+  /** The people whom an ID in a plan stands for: the current members of a group, or the person. */
+  membersOf(id: string): string[] {
+    return [...(this.#o.directory.groups.get(id)?.members ?? [id])]
   }
 
   /** The current period and those of the following weeks. */
@@ -115,12 +127,13 @@ export class Roster implements DutyContext {
       known === undefined ||
       now < known.computedAt ||
       now > known.computedAt + dayMs ||
-      known.available.some(([id, was]) => this.#canHold(role, id) !== was)
+      known.availability !== this.#availability(role, known.named)
     ) {
-      const named = new Set([...role.shifts, ...role.overrides].flatMap(({ people }) => people))
+      const named = [...new Set([...plannedIds(role), ...role.overrides.flatMap(({ people }) => people)])]
       known = {
         computedAt: now,
-        available: [...named].map((id) => [id, this.#canHold(role, id)]),
+        named,
+        availability: this.#availability(role, named),
         periods: this.periods(role, now, now + horizonMs),
       }
       this.#schedules.set(role, known)
@@ -167,8 +180,11 @@ export class Roster implements DutyContext {
     if (typeof data?.forMs === 'number') return at + data.forMs
     const overrides = role.overrides.filter(({ isTaken }) => !isTaken)
     const [handover] = afterHandover(this.periods({ ...role, overrides }, at, at + horizonMs))
-    // An override or a rotation may start beyond the horizon.
-    const hasLater = overrides.some(({ from }) => from > at) || role.shifts.some(({ rotation }) => rotation)
+    // An override or a turn may start beyond the horizon.
+    const hasLater =
+      overrides.some(({ from }) => from > at) ||
+      role.shifts.some(({ rotation }) => rotation) ||
+      plannedIds({ cycle: role.cycle }).size > 0
     return handover?.from ?? (hasLater ? at + horizonMs : null)
   }
 
@@ -182,6 +198,11 @@ export class Roster implements DutyContext {
 
   #authorOf({ personNo }: Operation): string {
     return this.#o.directory.peopleByNo.get(personNo)?.id ?? ''
+  }
+
+  #availability(role: DutyRole, named: readonly string[]): string {
+    const stateOf = (id: string) => `${id} ${this.#canHold(role, id)}`
+    return named.map((id) => this.membersOf(id).map(stateOf)).join(';')
   }
 
   #canHold(role: DutyRole, personId: string): boolean {

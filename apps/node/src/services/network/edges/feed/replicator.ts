@@ -12,6 +12,7 @@ import { columnsOf, replicated } from '../../../../edge/link/replicated-tables.t
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../../state/directory.ts'
+import { withoutCovers } from '../../../../state/duty/roles.ts'
 import { isInScope } from '../../../../state/edge-scope.ts'
 import type { MovedMark } from '../../../../state/effects.ts'
 import { supports } from '../../../../state/feature-gates.ts'
@@ -487,5 +488,10 @@ const sizeOf = (record: WireRecord): number =>
 function forVersion(record: WireRecord, edgeVersion: string): WireRecord {
   if (record[0] !== 'gone' && record[0] !== 'left' && record[0] !== 'members')
     record[1].length = columnsOf(record[0], edgeVersion).length
+  if (record[0] === 'setting' && !supports(edgeVersion, 'dutyCycles')) {
+    const [key, value] = record[1]
+    if (String(key).startsWith('duty.role.'))
+      record[1][1] = JSON.stringify(withoutCovers(JSON.parse(String(value))))
+  }
   return record
 }
