@@ -30,6 +30,7 @@ const apiFiles = [
   'contract/{alerts,backup-target,backups,cluster,contact,date-text,discovery,domain,factors,former-keys}.ts',
   'contract/{identities,issue-text,ldap,machine,names,networks,password-faults,protocol,snmp-users,time,tokens}.ts',
   'client/{import-people,people-file,upload-errors}.ts',
+  'client/duty-plan/{table,templates}.ts',
   'client/people-import/{accounts,columns,person-row,source,table,workbook}.ts',
 ].map((pattern) => `../../packages/api/src/${pattern}`)
 

@@ -1,6 +1,13 @@
 /** Duty roles as text. Times are in the role's time zone, like those that its commands accept. */
-import type { DutyCalendar, DutyPerson, DutyRoleView, DutyWarning } from '@holdfast/api/contract/duty'
-import { facts, note, table } from '../output.ts'
+import { addDays } from '@holdfast/api/client/duty-plan/days'
+import type {
+  DutyCalendar,
+  DutyPerson,
+  DutyPlanView,
+  DutyRoleView,
+  DutyWarning,
+} from '@holdfast/api/contract/duty'
+import { count, facts, note, table } from '../output.ts'
 import { formatShift } from './shift-text.ts'
 
 type Zoned = Pick<DutyRoleView, 'timeZone'>
@@ -23,7 +30,7 @@ export function nextText(role: DutyRoleView): string | null {
   return peopleText(people) + (from === role.until ? '' : ` from ${wallTime(from, role)}`)
 }
 
-function warningText(warning: DutyWarning, role: Zoned): string {
+export function warningText(warning: DutyWarning, role: Zoned): string {
   switch (warning.kind) {
     case 'gap': {
       const until = warning.until === null ? '' : ` until ${wallTime(warning.until, role)}`
@@ -42,13 +49,31 @@ export function noteWarnings(role: DutyRoleView): void {
   for (const warning of role.warnings) note(`holdfast: ${role.name}: ${warningText(warning, role)}.`)
 }
 
-export const planLines = ({ shifts }: DutyCalendar): string[] =>
-  shifts.map((shift) => formatShift({ ...shift, people: shift.people.map(({ name }) => name) }))
+const dayTitle = (date: string): string =>
+  `${new Date(date).toLocaleDateString('en-GB', { weekday: 'short', timeZone: 'UTC' })} ${date}`
+
+/** A cycle has 1 line per day, to fit a terminal. @param view null at a node before 0.5.0 */
+export function planLines({ shifts }: DutyCalendar, view: DutyPlanView | null): string[] {
+  if (shifts.length > 0 || !view?.plan?.rows[0])
+    return shifts.map((shift) => formatShift({ ...shift, people: shift.people.map(({ name }) => name) }))
+  const { startsOn, rows } = view.plan
+  const days = [...view.plan.rows[0].cells.keys()]
+  return [
+    ...table(days, [
+      { title: 'day', value: (day) => dayTitle(addDays(startsOn, day)) },
+      ...rows.map(({ name, from, to, cells }) => ({
+        title: `${name} ${from}-${to}`.trim(),
+        value: (day: number) => cells[day] || null,
+      })),
+    ]),
+    `The cycle repeats after ${count(days.length, 'day')}.`,
+  ]
+}
 
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)]
 
-export function calendarLines(calendar: DutyCalendar): string[] {
+export function calendarLines(calendar: DutyCalendar, view: DutyPlanView | null): string[] {
   const { role, shifts, overrides, days } = calendar
   const named = [...shifts, ...overrides].flatMap(({ people }) => people)
   const skipped = new Set(named.filter((person) => person.isUnavailable).map(({ name }) => name))
@@ -56,8 +81,12 @@ export function calendarLines(calendar: DutyCalendar): string[] {
     { title: 'id', value: ({ id }) => id },
     { title: 'from', value: ({ from }) => wallTime(from, role) },
     { title: 'until', value: ({ until }) => wallTime(until, role) },
-    { title: 'people', value: ({ people }) => peopleText(people) },
+    {
+      title: 'people',
+      value: ({ people, replaces }) => peopleText(people) + (replaces ? ` instead of ${replaces.name}` : ''),
+    },
   ])
+  const plan = planLines(calendar, view)
   return [
     ...facts([
       ['Role', `${role.name} (@${role.handle})`],
@@ -71,17 +100,21 @@ export function calendarLines(calendar: DutyCalendar): string[] {
       'Calendar',
       days.flatMap((day) => dayLines(day, role)),
     ),
-    ...section('Plan', shifts.length > 0 ? planLines(calendar) : ['no shifts']),
+    ...section('Plan', [
+      ...(plan.length > 0 ? plan : ['no shifts']),
+      ...(view?.allowsGaps ? ['Times without a shift are intended.'] : []),
+    ]),
     ...section('Overrides', overrides.length > 0 ? overrideLines : []),
     ...section('Warnings', [
       ...role.warnings.map((warning) => warningText(warning, role)),
       ...[...skipped].map((name) => `${name} is suspended or has left the channel, and is skipped`),
+      ...(shifts.length === 0 ? (view?.notes ?? []) : []),
     ]),
   ]
 }
 
 function dayLines({ date, until: midnight, periods }: DutyCalendar['days'][number], role: Zoned): string[] {
-  const title = `${new Date(date).toLocaleDateString('en-GB', { weekday: 'short', timeZone: 'UTC' })} ${date}`
+  const title = dayTitle(date)
   const time = (at: number): string => (at === midnight ? '24:00' : wallTime(at, role).slice(-5))
   if (periods.length === 0) return [`${title}  in the past`]
   return periods.map(

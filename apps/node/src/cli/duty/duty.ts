@@ -8,7 +8,8 @@ import { print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { explainOlderNode, findRole, listRoles, roleCommand } from './common.ts'
 import { holdersText, nextText, noteWarnings, wallTime } from './duty-text.ts'
-import { overrideCommand, planCommand, showCommand } from './plan.ts'
+import { overrideCommand } from './override.ts'
+import { planCommand, showCommand } from './plan.ts'
 import { releaseCommand, takeCommand } from './take.ts'
 
 const roleName = characters(1, dutyLimits.nameLength)

@@ -1,23 +1,44 @@
-/** `holdfast duty show`, `plan` and `override`. */
-import type { DutyShift } from '@holdfast/api/contract/duty'
+/** `holdfast duty show` and `plan`. */
+import type { Api } from '@holdfast/api/client/api'
+import { addDays } from '@holdfast/api/client/duty-plan/days'
+import { type PlanTable, writePlanTable } from '@holdfast/api/client/duty-plan/table'
+import {
+  planFromTemplate,
+  type TemplateName,
+  templateCrews,
+  templateNames,
+} from '@holdfast/api/client/duty-plan/templates'
+import { type DutyRoleView, type DutyShift, dutyPlan } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
-import { type Command, Option } from 'commander'
-import { integer, names } from '../arguments.ts'
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { integer, names, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
-import { print, printJson } from '../output.ts'
+import { note, print, printExact, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { findRole, roleCommand } from './common.ts'
-import { calendarLines, holdersText, noteWarnings, planLines, wallTime, zonedTime } from './duty-text.ts'
+import { calendarLines, holdersText, noteWarnings, planLines, wallTime } from './duty-text.ts'
+import { readPlanFile, refuseTable } from './plan-file.ts'
+import { explainMissingPlans, loadPlan, nullAtOlderNode, previewLines, printDryRun } from './preview.ts'
 import { parseShift } from './shift-text.ts'
 
-interface OverrideFlags extends RemoteFlags {
-  from?: string
-  until?: string
-  remove?: string
+interface PlanFlags extends RemoteFlags {
+  shift?: DutyShift[]
+  clear?: true
+  import?: string
+  export?: true
+  template?: TemplateName
+  crews?: string[]
+  startsOn?: string
+  gaps?: 'intended' | 'warn'
+  ifVersion?: number
+  dryRun?: true
 }
 
-const shiftHelp = `
+const planHelp = `
 Examples:
+  --template continental --crews crew-a,crew-b,crew-c,crew-d --starts-on 2027-01-04
+  --export > plan.csv                                            1 row per shift, and 1 column per day
+  --import plan.csv --dry-run                                    who is on duty before and after
   --shift "mon-fri 06:00-14:00 anna,bo"                          both hold the role together
   --shift "daily 22:00-06:00 cem,dora every 7d from 2027-01-04"  they take turns, cem first
   --shift "sat,sun 06:00-06:00 eli"                              24 h from each of these days
@@ -30,89 +51,138 @@ export const showCommand = (): Command =>
     .option('--days <n>', 'number of days', integer(1, dutyLimits.calendarDays), 7)
     .action(show)
 
+function date(text: string): string {
+  if (dutyPlan.shape.startsOn.safeParse(text).success) return text
+  throw new InvalidArgumentError('Enter a date such as 2027-03-01.')
+}
+
 export const planCommand = (): Command =>
-  roleCommand('plan', "Show or replace a duty role's shifts.")
+  roleCommand('plan', "Show, export or replace a duty role's plan.")
     .option(
       '--shift <shift>',
       '"DAYS FROM-TO PEOPLE [every Nd from DATE]"; repeat for each shift of the new plan',
       (text, before: DutyShift[] = []) => [...before, parseShift(text)],
     )
     .addOption(new Option('--clear', 'remove all shifts').conflicts('shift'))
-    .addHelpText('after', shiftHelp)
-    .action(plan)
-
-export const overrideCommand = (): Command =>
-  roleCommand(
-    'override',
-    'Replace the planned holders for a time. Of overlapping overrides, the newest applies.',
-  )
-    .argument('[people]', 'names, separated by commas', (text) => names(text))
-    .option('--from <time>', 'start in the role\'s time zone, such as "2027-03-01 08:00"; default: now')
-    .option('--until <time>', 'end in the same format; a date alone means 00:00')
     .addOption(
-      new Option('--remove <id>', "remove an override that 'holdfast duty show' lists").conflicts([
-        'from',
-        'until',
+      new Option(
+        '--import <file>',
+        'replace the plan with a table in CSV or tab-separated text; - reads standard input',
+      ).conflicts(['shift', 'clear']),
+    )
+    .addOption(
+      new Option('--template <name>', `replace the plan with a pattern: ${templateNames.join(', ')}`)
+        .argParser((text) => oneOf(templateNames)(text.toLowerCase()))
+        .conflicts(['shift', 'clear', 'import']),
+    )
+    .option(
+      '--crews <crews>',
+      `the template's ${templateCrews} groups, separated by commas; anna+bo is a crew of 2 people`,
+      (text) => names(text),
+    )
+    .option('--starts-on <date>', 'first day of the template or the imported table', date)
+    .option(
+      '--gaps <mode>',
+      'intended: times without a shift raise no warning; warn: they do',
+      oneOf(['intended', 'warn']),
+    )
+    .option(
+      '--if-version <n>',
+      'save only if the role still has this version, which --export prints',
+      integer(0, 0xffff_ffff),
+    )
+    .option('--dry-run', 'show who would be on duty, and save nothing')
+    .addOption(
+      new Option('--export', 'print the plan as CSV').conflicts([
+        'shift',
+        'clear',
+        'import',
+        'template',
+        'gaps',
+        'json',
       ]),
     )
-    .action((reference: string, people: string[] | undefined, flags: OverrideFlags) => {
-      const { from, until, remove } = flags
-      if (people && until) return addOverride(reference, { people, from, until }, flags)
-      if (!people && remove) return removeOverride(reference, remove, flags)
-      throw new UsageError('Give the people and --until to add an override, or only --remove to remove one.')
-    })
+    .addHelpText('after', planHelp)
+    .action(plan)
 
 async function show(reference: string, flags: RemoteFlags & { from?: string; days: number }): Promise<void> {
   await using remote = await openRemote(flags)
   const { id } = await findRole(remote.api, reference)
   const calendar = await remote.api.duty.calendar.query({ role: id, from: flags.from, days: flags.days })
   if (flags.json) printJson(calendar)
-  else print(calendarLines(calendar).join('\n'))
+  else print(calendarLines(calendar, await loadPlan(remote.api, id)).join('\n'))
 }
 
-async function plan(
-  reference: string,
-  flags: RemoteFlags & { shift?: DutyShift[]; clear?: true },
-): Promise<void> {
-  const shifts = flags.clear ? [] : flags.shift
-  await using remote = await openRemote(flags)
-  const { id } = await findRole(remote.api, reference)
-  if (shifts) {
-    const role = await remote.api.duty.update.mutate({ role: id, shifts })
-    if (flags.json) return printJson(role)
-    print(`${flags.clear ? 'Cleared' : 'Saved'} the plan of ${role.name}. On duty now: ${holdersText(role)}.`)
-    return noteWarnings(role)
-  }
-  const calendar = await remote.api.duty.calendar.query({ role: id, days: 1 })
-  if (flags.json) for (const shift of calendar.shifts) printJson(shift)
-  else print(planLines(calendar).join('\n') || `${calendar.role.name} has no shifts.`)
-}
-
-async function addOverride(
-  reference: string,
-  override: { people: string[]; from: string | undefined; until: string },
-  flags: RemoteFlags,
-): Promise<void> {
+async function plan(reference: string, flags: PlanFlags): Promise<void> {
+  const { template, crews, startsOn } = flags
+  const changes = flags.shift ?? flags.clear ?? flags.import ?? template ?? flags.gaps
+  if (template ? crews?.length !== templateCrews || !startsOn : crews)
+    throw new UsageError(`Give --template together with --starts-on and ${templateCrews} --crews.`)
+  if (startsOn && !template && flags.import === undefined)
+    throw new UsageError('Give --starts-on together with --template or --import.')
+  if (changes === undefined && (flags.dryRun || flags.ifVersion !== undefined))
+    throw new UsageError('Give a change, such as --import, together with --dry-run or --if-version.')
   await using remote = await openRemote(flags)
   const role = await findRole(remote.api, reference)
-  const added = await remote.api.duty.addOverride.mutate({ role: role.id, ...override })
-  if (flags.json) return printJson(added)
-  print(
-    `${role.name}: ${override.people.join(', ')} from ${wallTime(added.from, role)} until ${zonedTime(added.until, role)}.`,
-  )
-  print(`To undo this: holdfast duty override ${role.handle} --remove ${added.id}`)
+  if (changes !== undefined) await changePlan(remote.api, role, flags)
+  else if (flags.export) await exportPlan(remote.api, role)
+  else await printPlan(remote.api, role, flags)
 }
 
-async function removeOverride(reference: string, id: string, flags: RemoteFlags): Promise<void> {
-  await using remote = await openRemote(flags)
-  const role = await findRole(remote.api, reference)
-  const { overrides } = await remote.api.duty.calendar.query({ role: role.id, days: 1 })
-  const override = overrides.find((each) => each.id === id)
-  if (!override)
+async function printPlan(api: Api, role: DutyRoleView, { json }: PlanFlags): Promise<void> {
+  const calendar = await api.duty.calendar.query({ role: role.id, days: 1 })
+  const view = await loadPlan(api, role.id)
+  if (!json) print(planLines(calendar, view).join('\n') || `${role.name} has no shifts.`)
+  else if (calendar.shifts.length === 0 && view?.plan?.rows.length) printJson(view)
+  else for (const shift of calendar.shifts) printJson(shift)
+}
+
+async function exportPlan(api: Api, { id, name }: DutyRoleView): Promise<void> {
+  const { plan, version } = await api.duty.plan.query({ role: id }).catch(explainMissingPlans)
+  if (plan === null)
     throw new CommandError(
-      `${role.name} has no override ${id}. To list them: holdfast duty show ${role.handle}`,
+      `The shifts of ${name} fit no table: their common cycle is too long, or they begin on different days. Edit them with --shift.`,
     )
-  await remote.api.duty.removeOverride.mutate({ role: role.id, id })
-  if (flags.json) printJson(override)
-  else print(`Removed the override from ${role.name}.`)
+  printExact(writePlanTable(plan))
+  note(`To protect other planners' changes, import it with --if-version ${version}.`)
+}
+
+async function tableOf(
+  role: DutyRoleView,
+  flags: PlanFlags,
+): Promise<Omit<PlanTable, 'lacksStart'> | undefined> {
+  const { template, crews = [], startsOn } = flags
+  if (flags.import !== undefined)
+    return readPlanFile(flags.import, { today: wallTime(Date.now(), role).slice(0, 10), startsOn })
+  if (!template || !startsOn) return undefined
+  const plan = planFromTemplate(template, crews, startsOn)
+  return { plan, cellOf: (row, day) => `${plan.rows[row]?.name}, ${addDays(startsOn, day)}` }
+}
+
+async function changePlan(api: Api, role: DutyRoleView, flags: PlanFlags): Promise<void> {
+  const table = await tableOf(role, flags)
+  const change = {
+    role: role.id,
+    version: flags.ifVersion,
+    shifts: flags.clear ? [] : flags.shift,
+    plan: table?.plan,
+    allowsGaps: flags.gaps && flags.gaps === 'intended',
+  }
+  // A node before 0.5.0 would ignore the newer fields.
+  const needsPreview = table !== undefined || flags.gaps !== undefined || flags.dryRun
+  const preview = await api.duty.preview
+    .mutate(change)
+    .catch(needsPreview ? explainMissingPlans : nullAtOlderNode)
+  if (preview && table && preview.problems.length > 0) {
+    const problems = preview.problems.map((each) => ({ ...each, cell: table.cellOf(each.row, each.day) }))
+    if (flags.json) printJson({ ...preview, problems })
+    refuseTable(problems)
+  }
+  if (preview && flags.dryRun) return printDryRun(preview, role, flags)
+  const saved = await api.duty.update.mutate(change)
+  if (flags.json) return printJson(saved)
+  print(`${flags.clear ? 'Cleared' : 'Saved'} the plan of ${saved.name}. On duty now: ${holdersText(saved)}.`)
+  // Scripts read standard output.
+  if (preview) for (const line of [...previewLines(preview, role), ...preview.notes]) note(line)
+  noteWarnings(saved)
 }

@@ -1,12 +1,13 @@
 /** `holdfast duty take` and `release`. They use only calls that an edge node answers during an outage. */
 import type { Api } from '@holdfast/api/client/api'
+import { nextShift } from '@holdfast/api/client/duty-plan/next-shift'
 import { releaseOperation } from '@holdfast/api/client/find-duty-role'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { CommandError } from '../errors.ts'
 import { alarmColumns } from '../messages/alarm-table.ts'
-import { print, printJson, table } from '../output.ts'
+import { note, print, printJson, table } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { durationUpTo, findRole, roleCommand, siteOnlyText, submit } from './common.ts'
 import { holdersText, peopleText, zonedTime } from './duty-text.ts'
@@ -18,6 +19,9 @@ export const takeCommand = (): Command =>
       'such as 30m, 8h or 7d; default: until the next planned handover, or without one until released',
       durationUpTo(dutyLimits.overrideMs),
     )
+    .addOption(
+      new Option('--next-shift', 'keep the role through the next shift, as its stand-in').conflicts('for'),
+    )
     .action(take)
 
 export const releaseCommand = (): Command =>
@@ -25,17 +29,33 @@ export const releaseCommand = (): Command =>
     .option('--force', "for the channel's managers: release a role that someone else took")
     .action(release)
 
-async function take(reference: string, flags: RemoteFlags & { for?: number }): Promise<void> {
+async function take(
+  reference: string,
+  flags: RemoteFlags & { for?: number; nextShift?: true },
+): Promise<void> {
   await using remote = await openRemote(flags)
-  const { id, channel, ringsFirstIn } = await findRole(remote.api, reference)
+  const before = await findRole(remote.api, reference)
+  const { id, channel, ringsFirstIn } = before
   const client = await remote.connect({ follow: () => false })
-  const { pending } = await submit(client, { t: 'takeDuty', channel: channel.id, role: id, forMs: flags.for })
+  const personId = client.person?.id ?? ''
+  const nodeNow = async () => (await remote.api.duty.list.query()).now
+  const shift = flags.nextShift && nextShift(before, personId, await nodeNow())
+  if (shift === null)
+    throw new CommandError(
+      `${before.name} has no next shift of someone else with a known end. Give a duration with --for.`,
+    )
+  const forMs = shift?.forMs ?? flags.for
+  const { pending } = await submit(client, { t: 'takeDuty', channel: channel.id, role: id, forMs })
   const channels = [...new Set([channel.id, ...ringsFirstIn])]
   const [role, openAlarms, takenAlarms] = await Promise.all([
     findRole(remote.api, id),
     alarmsForAnyone(remote.api, channels, 'open'),
     alarmsForAnyone(remote.api, channels, 'taken'),
   ])
+  if (forMs === undefined && nextShift(role, personId, await nodeNow())?.isImminent)
+    note(
+      `holdfast: Your duty ends at the next handover, and ${peopleText(role.next?.people ?? [])} will take over. To stand in for that shift: holdfast duty take ${role.handle} --next-shift`,
+    )
   if (flags.json) return printJson({ ...role, openAlarms, takenAlarms, pending })
   print(
     `You hold ${role.name} until ${role.until === null ? 'further notice' : zonedTime(role.until, role)}.`,
