@@ -237,7 +237,7 @@ test('during an outage, urgent messages and alarms ring at the site, and an alar
   await ana.locator('textarea').press('Enter')
   await expect(urgent).toContainText('Man overboard')
   await ben.reload()
-  await expect(urgent).toContainText('2 urgent messages, newest from Ana Keller')
+  await expect(urgent).toContainText('2 urgent messages · From Ana Keller')
   await urgent.getByRole('button', { name: 'Open message' }).click()
   await expect(ben.getByRole('main').getByText('Man overboard')).toBeInViewport()
   await expect(urgent).toHaveCount(0)

@@ -46,7 +46,7 @@ test('an urgent message alerts on every page until it is opened', async ({ conte
   await openChannel(sigrid.page, node, notices)
 
   await sendUrgent(sigrid.page, node, safety.id, 'FIRE at berth 4')
-  await expect(banner(page)).toContainText(`Urgent message from Sigrid Berg in ${safety.name}`)
+  await expect(banner(page)).toContainText(`Urgent message · From Sigrid Berg in ${safety.name}`)
   await expect(banner(page)).toContainText('FIRE at berth 4')
   await expect(page).toHaveTitle('(Urgent) Messages · Holdfast')
   await expect.poll(tones).toBeGreaterThan(0)
@@ -56,7 +56,7 @@ test('an urgent message alerts on every page until it is opened', async ({ conte
   await page.getByRole('button', { name: 'Back to channels, 1 unread, 1 urgent' }).click()
   await expect(page.getByRole('button', { name: safety.name })).toContainText('Urgent')
   await button(page, 'Silence').click()
-  await expect(button(page, 'Silence')).toHaveCount(0)
+  await expect(button(page, 'Silenced')).toBeVisible()
   await expect(banner(page)).toContainText('FIRE at berth 4')
   await expect(sigrid.page.getByRole('button', { name: safety.name })).not.toContainText('Urgent')
   await expect(banner(sigrid.page)).toHaveCount(0)

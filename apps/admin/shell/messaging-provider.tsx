@@ -2,6 +2,8 @@
 import { type ReactNode, useContext, useEffect, useReducer, useState } from 'react'
 import { useUnloadWarning } from '../components/dialogs/unsaved-changes.ts'
 import { useIsAway } from '../components/hooks/use-is-away.ts'
+import { Ringer } from '../features/alarms/ringer/ringer.ts'
+import { RingerContext } from '../features/alarms/ringer/use-ringer.ts'
 import { AlarmStore } from '../features/alarms/store/alarm-store.ts'
 import { listAlarms } from '../features/alarms/store/list-alarms.ts'
 import { storeAnswers, storeOpenAlarms } from '../features/alarms/store/stored-alarms.ts'
@@ -42,6 +44,7 @@ interface Stores {
   messaging: Messaging
   urgent: UrgentInbox
   alarms: AlarmStore
+  ringer: Ringer
 }
 
 /** One connection for messages under all pages, so that each can say that there is news. */
@@ -62,7 +65,9 @@ export function MessagingProvider({ children }: { children: ReactNode }) {
           <QueryConnection key={attempt} onAdmitted={reconnect} />
         ))}
       <UrgentContext value={stores?.urgent ?? null}>
-        <AlarmsContext value={stores?.alarms ?? null}>{children}</AlarmsContext>
+        <AlarmsContext value={stores?.alarms ?? null}>
+          <RingerContext value={stores?.ringer ?? null}>{children}</RingerContext>
+        </AlarmsContext>
       </UrgentContext>
       <SignOutQuestion />
     </MessagingContext>
@@ -111,6 +116,8 @@ function Connection({
       list: listAlarms,
       unstoredSources: unstoredSources(key, setUnthrottledTimer),
     })
+    const isConnected = () => client.state === 'live'
+    const ringer = new Ringer({ alarms, urgent, isConnected, personId, storage: localStorage })
     const onStorage = () => urgent.onStorageChange()
     window.addEventListener('storage', onStorage)
     const onLinkUp = () => {
@@ -123,6 +130,7 @@ function Connection({
     const endings = [
       end,
       () => window.removeEventListener('storage', onStorage),
+      ringer.start(),
       urgent.start(),
       alarms.start(),
       storeAnswers({ person: personId, alarms }),
@@ -144,7 +152,7 @@ function Connection({
         setDialled({ client, nodes })
       }),
     ]
-    onChange({ messaging: made, urgent, alarms })
+    onChange({ messaging: made, urgent, alarms, ringer })
     return () => {
       for (const each of endings) each()
       made.stop()

@@ -108,6 +108,8 @@ export interface AlarmView extends AlarmRef {
   seenSafeBy?: string
   /** It lists the events of a maintenance silence. Its state is `cleared`, so it rings once and does not escalate. */
   summary?: true
+  /** Of an escalation: the `alarmId` of its original, and whether it is about a request for help instead of the deadline. */
+  escalates?: { id: string; isHelp: boolean }
   /** It waits in a node's spool, so it has no message yet and cannot be answered. No `alarm` frame or query returns such a view. */
   unstored?: true
   /** The `key` of the `silence` operation that shelves it; absent if the user may not shelve it. */

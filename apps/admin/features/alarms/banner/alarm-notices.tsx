@@ -1,28 +1,27 @@
 'use client'
+/** The bars for requests for help, and for answers that are unsent or refused. A toast would be hidden by a full-screen alarm. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { plural, t } from '@lingui/core/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
-import { type ReactNode, useContext, useEffect, useEffectEvent, useState } from 'react'
+import { type ReactNode, useContext, useEffect, useState } from 'react'
 import { useUnloadWarning } from '../../../components/dialogs/unsaved-changes.ts'
 import { paths } from '../../../lib/paths.ts'
 import { messageOf } from '../../../lib/text/error-text.ts'
 import { shorten } from '../../../lib/text/shorten.ts'
 import { useStoreStatus } from '../../../live/offline/use-offline-store.ts'
 import { useLiveOr } from '../../../live/use-messaging.tsx'
-/** The bars for requests for help, and for answers that are unsent or refused. A toast would be hidden by a full-screen alarm. */
 import { useEntryText } from '../../../live/use-server-text.ts'
-import { announceUrgent } from '../../messaging/notifications/system-notifications.ts'
-import { useAlarm } from '../../messaging/notifications/use-alarm.ts'
 import { SoundBlocked } from '../../messaging/urgent/banners.tsx'
 import css from '../../messaging/urgent/urgent.module.css'
 import { useOpen } from '../../messaging/urgent/use-open.ts'
-import { recipientsUrl } from '../card/addresses.ts'
 import { helpText, isolated } from '../card/alarm-state.tsx'
 import { GuardedButton } from '../card/guarded-button.tsx'
+import type { HelpItem } from '../ringer/ring-list.ts'
+import { useRinger } from '../ringer/use-ringer.ts'
+import { useOpenItem } from '../ringer/use-rings.ts'
 import type { Alarm } from '../store/alarm.ts'
 import type { AlarmsState, Refusal } from '../store/alarm-store.ts'
 import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
-import { originText } from './use-alarm-rings.ts'
 
 /** A connected node normally confirms an answer within this time. */
 const confirmMs = 1_000
@@ -31,14 +30,20 @@ const quotedCharacters = 60
 const hasAskedForHelp = ({ needsHelp, closed, unsent }: Alarm) =>
   needsHelp && closed === null && unsent === null
 
-export const hasNotices = ({ all, helpNotice, unsent, refusal }: AlarmsState): boolean =>
-  helpNotice !== undefined || unsent.length > 0 || refusal !== null || all.some(hasAskedForHelp)
+export const hasNotices = ({ all, unsent, refusal }: AlarmsState): boolean =>
+  unsent.length > 0 || refusal !== null || all.some(hasAskedForHelp)
 
-export function AlarmNotices({ reveal }: { reveal: () => void }) {
-  const { all, helpNotice, unsent, refusal } = useAlarms((state) => state)
+interface NoticeProps {
+  reveal: () => void
+  isSoundBlocked: boolean
+}
+
+export function AlarmNotices({ reveal, isSoundBlocked }: NoticeProps) {
+  const { all, unsent, refusal } = useAlarms((state) => state)
+  const help = useRinger().items.find((item) => item.kind === 'help')
   return (
     <>
-      {helpNotice && <HelpRequests alarm={helpNotice} reveal={reveal} />}
+      {help && <HelpRequests item={help} reveal={reveal} isSoundBlocked={isSoundBlocked} />}
       {refusal && <Refused refusal={refusal} />}
       {unsent.length > 0 && <Unsent count={unsent.length} hasHelp={unsent.includes('help')} />}
       {all.some(hasAskedForHelp) && <OwnRequest reveal={reveal} />}
@@ -70,32 +75,24 @@ export function Notice({
 }
 
 /** Rings until the sender or manager opens the board or dismisses it. */
-function HelpRequests({ alarm, reveal }: { alarm: Alarm; reveal: () => void }) {
+function HelpRequests({ item, reveal, isSoundBlocked }: NoticeProps & { item: HelpItem }) {
+  const { alarm, contents } = item
   const store = useContext(AlarmsContext)
-  const open = useOpen()
-  const total = useAlarms(({ all }) => all.reduce((sum, each) => sum + each.newHelpRequests, 0))
-  const ringKey = `help ${alarm.key} ${alarm.helpRequests} ${total}`
-  const isSoundBlocked = useAlarm(ringKey)
-  const [title, url] = [helpText(alarm.helpRequests ?? 0), recipientsUrl(alarm)]
+  const openItem = useOpenItem()
   const dismiss = () => store?.perform({ kind: 'dismiss-help', key: alarm.key })
   const text = useEntryText(alarm.text, alarm)
   const onOpen = () => {
     reveal()
-    open(url, dismiss)
+    openItem(item)
   }
-  const notify = useEffectEvent(() =>
-    announceUrgent({ title, text: originText(alarm), tag: 'help', url, onOpen }),
-  )
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once for each request
-  useEffect(() => void notify(), [ringKey])
   const actions = (
     <>
       <button type="button" data-kind="primary" onClick={onOpen}>{t`Show names`}</button>
-      <GuardedButton key={ringKey} onClick={dismiss}>{t`Dismiss`}</GuardedButton>
+      <GuardedButton key={contents.join()} onClick={dismiss}>{t`Dismiss`}</GuardedButton>
     </>
   )
   return (
-    <Notice isUrgent title={title} actions={actions}>
+    <Notice isUrgent title={helpText(alarm.helpRequests ?? 0)} actions={actions}>
       <bdi>{shorten(text, quotedCharacters, 1)}</bdi>
       {isSoundBlocked && <SoundBlocked />}
     </Notice>

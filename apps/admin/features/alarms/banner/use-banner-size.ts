@@ -2,8 +2,8 @@
 import { useContext, useState, useSyncExternalStore } from 'react'
 import { useOverlay } from '../../../components/dialogs/overlays.ts'
 import { usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { RingerContext, useRinger } from '../ringer/use-ringer.ts'
 import { isRollCall } from '../store/alarm.ts'
-import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
 
 /** A phone in either orientation. */
 const phoneQuery = '(max-width: 48rem), (max-height: 30rem)'
@@ -23,8 +23,9 @@ export interface BannerSize {
 }
 
 export function useBannerSize(): BannerSize {
-  const store = useContext(AlarmsContext)
-  const { waiting, isMinimized } = useAlarms((state) => state)
+  const ringer = useContext(RingerContext)
+  const { items, isMinimized } = useRinger()
+  const waiting = items.flatMap((item) => (item.kind === 'alarm' ? item.alarm : []))
   const isPhone = useSyncExternalStore(
     subscribe,
     () => matchMedia(phoneQuery).matches,
@@ -41,11 +42,15 @@ export function useBannerSize(): BannerSize {
   const prefersBar = waiting.length > 0 && (isListed || (isPhone && isMinimized))
   const [isExpanded, setExpanded] = useState(false)
   if (isExpanded && !prefersBar) setExpanded(false)
-  const fullSize = isPhone ? 'full-screen' : 'banner'
-  const size = waiting.length === 0 ? 'none' : prefersBar && !isExpanded ? 'bar' : fullSize
+  const fullSize = isPhone && waiting.length > 0 ? 'full-screen' : 'banner'
+  const size = items.every(({ kind }) => kind === 'help')
+    ? 'none'
+    : prefersBar && !isExpanded
+      ? 'bar'
+      : fullSize
   const silence = () => {
     setExpanded(false)
-    store?.perform({ kind: 'silence' })
+    ringer?.silence()
   }
   // Only a button in the banner uncovers the page. A click on a notification must not.
   useOverlay(size === 'full-screen')

@@ -3,7 +3,8 @@
  *
  * 1. The open (ringing or cleared) alarms are loaded after each connect and after joining a channel, and `alarm` frames keep them current.
  * 2. The alarms of other messages (closed, or joined by a grouped message) are looked up by sequence, in batches.
- * 3. A response never replaces a frame that arrived after its request.
+ * 3. Alarms that wait in a node's spool join the list from `UnstoredLists`.
+ * 4. A response never replaces a frame that arrived after its request.
  */
 import type { Client } from '@holdfast/api/client'
 import { type AlarmFrame, type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
@@ -19,8 +20,13 @@ import {
   strictestFirst,
 } from './alarm.ts'
 import { type AnswerClient, AnswerOutbox, type UnsentAnswer } from './answer-outbox.ts'
-import { Ringer } from './ringer.ts'
-import { noUnstored, type Unstored, UnstoredLists, type UnstoredSources } from './unstored-alarms.ts'
+import {
+  noUnstored,
+  type Unstored,
+  UnstoredLists,
+  type UnstoredSources,
+  unstoredView,
+} from './unstored-alarms.ts'
 
 const retryMs = 5_000
 /** Lets the frame of a new alarm arrive first, which saves the lookup. */
@@ -52,12 +58,8 @@ export interface AlarmsState {
   unsent: readonly Answer[]
   /** The latest answer that the node has refused. */
   refusal: Refusal | null
-  /** Equipment alarms that wait in a node's spool. */
+  /** The reports that wait in a node's spool. `all` has a view of each. */
   unstored: Unstored
-  /** IDs of those that the user has silenced. */
-  silencedUnstored: readonly string[]
-  isSilenced: boolean
-  isMinimized: boolean
   /** Counts the loads of the open alarms. Frames may have been missed before each. */
   connects: number
 }
@@ -69,19 +71,16 @@ export const noAlarms: AlarmsState = {
   unsent: [],
   refusal: null,
   unstored: noUnstored,
-  silencedUnstored: [],
-  isSilenced: false,
-  isMinimized: false,
   connects: 0,
 }
 
 /** An action of the user that applies to all tabs. */
 export type TabAction =
-  | { kind: 'silence' }
-  | { kind: 'silence-unstored'; ids: string[] }
   | { kind: 'dismiss-refusal' }
   | { kind: 'dismiss-help'; key: string }
   | { kind: 'answer'; answer: UnsentAnswer }
+
+type RepeatListener = (key: string, isReminder: boolean) => void
 
 interface AlarmStoreOptions {
   client: AnswerClient & Pick<Client, 'channels'>
@@ -98,26 +97,18 @@ export class AlarmStore {
   tellOtherTabs: ((action: TabAction) => void) | undefined
   readonly #o: AlarmStoreOptions
   readonly #listeners = new Set<() => void>()
-  readonly #ringListeners = new Set<(alarm: Alarm) => void>()
+  readonly #repeatListeners = new Set<RepeatListener>()
   readonly #alarms = new Map<string, Alarm>()
   /** By alarm key: the value of `#changes` at its last frame. */
   readonly #changedAt = new Map<string, number>()
   /** By "channel sequence": the key of the message's alarm, or null if it has none. */
   readonly #lookedUp = new Map<string, string | null>()
   readonly #wanted = new Map<string, AlarmMessage & { seq: number }>()
-  readonly #ringer = new Ringer({
-    waiting: () => this.#waiting(),
-    changed: () => this.#publish(),
-    ring: (alarm) => {
-      for (const listener of this.#ringListeners) listener(alarm)
-    },
-  })
   /** The channels whose open alarms were requested; null before the first connect. */
   #loadedChannels: Set<string> | null = null
   #isRestored = false
   #refusal: Refusal | null = null
   #unstored = noUnstored
-  #silencedUnstored: readonly string[] = []
   #publishing: ReturnType<typeof setTimeout> | undefined
   #changes = 0
   #connects = 0
@@ -131,6 +122,9 @@ export class AlarmStore {
     this.answers = new AnswerOutbox(options.client, {
       queued: ({ alarm }) => {
         if (this.#refusal?.key === alarmId(alarm)) this.#refusal = null
+        // The escalation of a request for help has stood in for its notice.
+        const { escalates } = this.of(alarm) ?? {}
+        if (escalates?.isHelp) this.#update(escalates.id, { newHelpRequests: 0 })
         this.#update(alarmId(alarm))
       },
       sent: ({ alarm, shown }) =>
@@ -152,10 +146,10 @@ export class AlarmStore {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Reports each ring; returns the function that ends this. */
-  onRing(listener: (alarm: Alarm) => void): () => void {
-    this.#ringListeners.add(listener)
-    return () => this.#ringListeners.delete(listener)
+  /** Reports each repeat or reminder that the node sends; returns the function that ends this. */
+  onRepeat(listener: RepeatListener): () => void {
+    this.#repeatListeners.add(listener)
+    return () => this.#repeatListeners.delete(listener)
   }
 
   /** Follows the connection; returns the function that stops it. */
@@ -189,7 +183,6 @@ export class AlarmStore {
       clearTimeout(this.#lookup)
       clearTimeout(this.#retry)
       clearTimeout(this.#publishing)
-      this.#ringer.stop()
       for (const end of endings) end()
     }
   }
@@ -237,20 +230,12 @@ export class AlarmStore {
   }
 
   apply(action: TabAction): void {
-    if (action.kind === 'silence') this.#ringer.silence()
-    else if (action.kind === 'answer') this.answers.adopt(action.answer)
+    if (action.kind === 'answer') this.answers.adopt(action.answer)
     else if (action.kind === 'dismiss-help') this.#update(action.key, { newHelpRequests: 0 })
-    else {
-      if (action.kind === 'silence-unstored') this.#silencedUnstored = action.ids
-      else this.#refusal = null
+    else if (action.kind === 'dismiss-refusal') {
+      this.#refusal = null
       this.#publish()
     }
-  }
-
-  repeatStrictest(): void {
-    const [strictest] = this.#state.waiting
-    if (strictest) this.#ringer.repeat(strictest)
-    this.#publish()
   }
 
   #unsentFor(view: AlarmView): Answer | null {
@@ -285,16 +270,14 @@ export class AlarmStore {
         dueAt > known.dueAt - jitterMs
           ? known.dueAt
           : dueAt,
-      askedAt: known?.askedAt ?? now,
+      helpAskedAt: moreHelp > 0 ? now : known?.helpAskedAt,
       unsent: this.#unsentFor(view),
       newHelpRequests: Math.min(help, (known?.newHelpRequests ?? 0) + moreHelp),
     }
     this.#alarms.set(key, alarm)
-    if (!isRinging(alarm) || this.#o.client.channels.get(alarm.channel)?.archived) return
-    if (known === undefined || !isRinging(known) || contentKey(known) !== contentKey(alarm)) {
-      alarm.askedAt = now
-      this.#ringer.asked(alarm)
-    } else if (ring) this.#ringer.repeat(alarm, reminder)
+    // New content rings by itself.
+    if (ring && known && isRinging(known) && contentKey(known) === contentKey(alarm))
+      for (const listener of this.#repeatListeners) listener(key, reminder === true)
   }
 
   #reloadAfter(ms: number): void {
@@ -378,16 +361,11 @@ export class AlarmStore {
   #visible(): Alarm[] {
     // The client knows no channels before it has connected.
     const showsStored = this.#isRestored && this.#loadedChannels === null
-    return [...this.#alarms.values()].filter(
-      ({ channel }) => showsStored || this.#o.client.channels.has(channel),
-    )
-  }
-
-  #waiting(): Alarm[] {
     const { channels } = this.#o.client
-    return strictestFirst(
-      this.#visible().filter((alarm) => isRinging(alarm) && !channels.get(alarm.channel)?.archived),
-    )
+    return [
+      ...[...this.#alarms.values()].filter(({ channel }) => showsStored || channels.has(channel)),
+      ...this.#unstored.alarms.map((report) => unstoredView(report, channels.get(report.channel)?.name)),
+    ]
   }
 
   #publishSoon(): void {
@@ -401,16 +379,14 @@ export class AlarmStore {
     const closed = [...this.#alarms.values()].filter((alarm) => !isOpen(alarm))
     for (const { key } of closed.slice(0, -closedMax)) this.#forget(key)
     const all = this.#visible().sort((a, b) => b.at - a.at || b.seq - a.seq)
+    const isArchived = ({ channel }: Alarm) => this.#o.client.channels.get(channel)?.archived
     this.#state = {
       all,
-      waiting: this.#waiting(),
+      waiting: strictestFirst(all.filter((alarm) => isRinging(alarm) && !isArchived(alarm))),
       helpNotice: all.find(({ newHelpRequests }) => newHelpRequests > 0),
       unsent: Array.from(this.answers.unsent.values(), ({ answer }) => answer),
       refusal: this.#refusal,
       unstored: this.#unstored,
-      silencedUnstored: this.#silencedUnstored,
-      isSilenced: this.#ringer.isSilenced,
-      isMinimized: this.#ringer.isMinimized,
       connects: this.#connects,
     }
     for (const listener of this.#listeners) listener()

@@ -13,12 +13,12 @@ export interface Alarm extends AlarmView {
   key: string
   /** The deadline by `performance.now()`, because the wall clock may be wrong. */
   dueAt: number
-  /** When this tab first saw the current content, by `performance.now()`. */
-  askedAt: number
   /** The user's answer to this revision, until the node has it. */
   unsent: Answer | null
   /** Number of other people's requests for help that the user, as sender or manager, has not dismissed. */
   newHelpRequests: number
+  /** When this tab learned of the latest of them, by `performance.now()`. */
+  helpAskedAt?: number | undefined
 }
 
 export type AlarmMessage = Pick<Entry, 'channel' | 'from' | 'id'> & { seq?: number | undefined }

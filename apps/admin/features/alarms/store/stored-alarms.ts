@@ -35,6 +35,7 @@ function snapshotOf({ all, waiting, unstored }: AlarmsState): Snapshot {
   const alarms: AlarmView[] = []
   let characters = 0
   for (const alarm of new Set([...waiting, ...all.filter(isOpen)])) {
+    if (alarm.unstored) continue
     characters += alarm.text.length
     if (alarms.length === storedAlarmsMax || characters > storedCharactersMax) break
     alarms.push({ ...alarm, remainingMs: alarm.dueAt - performance.now() })

@@ -4,8 +4,18 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { noUnstored, UnstoredLists } from './unstored-alarms.ts'
 
 const at = 100_000
+const copyOf = (text: string) => ({ prefix: 'in.a', suffix: text, since: at - 5_000 })
 const listOf = (...texts: string[]) => ({
-  alarms: texts.map((text) => ({ id: text, channel: 'c', from: 'p', sender: 'UPS', text, at, rings: true })),
+  alarms: texts.map((text) => ({
+    id: text,
+    channel: 'c',
+    from: 'p',
+    sender: 'UPS',
+    text,
+    at,
+    rings: true,
+    copy: copyOf(text),
+  })),
   omitted: 0,
 })
 
@@ -29,7 +39,11 @@ function page({ hearsAll }) {
     send: (...texts: string[]) => events.emit('unstored', { t: 'unstored', ...listOf(...texts) }, () => {}),
     enter: (state, url = 'a') => events.emit('state', { state, previous: state, url }, () => {}),
     store: (body: string, storedAt = at) =>
-      events.emit('entry', { channel: 'c', from: 'p', body, at: storedAt } as never, () => {}),
+      events.emit(
+        'entry',
+        { channel: 'c', from: 'p', id: `in.a.7.${body}`, at: storedAt } as never,
+        () => {},
+      ),
     texts: async () => {
       await vi.advanceTimersByTimeAsync(60_000)
       return shown.alarms.map(({ text }) => text)
@@ -64,7 +78,7 @@ test('an alarm of an unreachable node stays until it is stored or the node retur
   store('Pump 12')
   expect(await texts()).toEqual(['Before the reload', 'Pump 1', 'Fan failed'])
   send()
-  store('Pump 1\n[Received 2026-01-01 10:00:00 UTC, delayed by 20 s.]')
+  store('Pump 1')
   expect(await texts()).toEqual(['Before the reload'])
   cluster.hearsAll = true
   expect(await texts()).toEqual([])

@@ -1,5 +1,6 @@
 import type { Client, ClientEvents } from '@holdfast/api/client'
-import type { UnstoredAlarm, UnstoredFrame } from '@holdfast/api/contract/alarm-state'
+import { alarmId, type UnstoredAlarm, type UnstoredFrame } from '@holdfast/api/contract/alarm-state'
+import type { Alarm } from './alarm.ts'
 
 export type Unstored = Omit<UnstoredFrame, 't'>
 
@@ -8,8 +9,6 @@ export const noUnstored: Unstored = { alarms: [], omitted: 0 }
 /** After a connect, a node that has unstored alarms sends them within this time. */
 const resendMs = 2_000
 const checkEveryMs = 5_000
-/** The largest difference between the times at which 2 nodes receive one alarm. */
-const skewMs = 5_000
 /** The latest messages that are compared with the lists of other nodes. */
 const comparedEntries = 500
 /** The source of the alarms of earlier connections. */
@@ -24,14 +23,28 @@ export interface UnstoredSources {
   setTimer(run: () => void, ms: number): () => void
 }
 
-/** The notes at the end of a stored alarm differ from those of its unstored text. */
-const withoutNotes = (text = ''): string => text.replace(/\n\[(Received|The attachments|Attachment) .*/s, '')
-
-const isCopy = (entry: ClientEvents['entry'], { channel, from, at, text }: UnstoredAlarm): boolean =>
+const isCopy = (
+  { id, at, ...entry }: ClientEvents['entry'],
+  { channel, from, copy }: UnstoredAlarm,
+): boolean =>
   entry.from === from &&
   entry.channel === channel &&
-  entry.at >= at - skewMs &&
-  withoutNotes(entry.body) === withoutNotes(text)
+  copy !== undefined &&
+  at >= copy.since &&
+  (id === copy.id || (id.startsWith(`${copy.prefix}.`) && id.endsWith(copy.suffix)))
+
+/** A spooled report as an alarm that nobody can answer. One that opens no alarm, such as an all-clear, counts as ended. */
+export function unstoredView(report: UnstoredAlarm, channelName: string | null | undefined): Alarm {
+  const { channel, from, id, at, text, sender, rings, earlierTexts } = report
+  const { priority = rings ? 'urgent' : 'normal', state = rings ? 'ringing' : 'ended' } = report
+  return {
+    ...{ channel, from, id, at, text, priority, state, ...(earlierTexts && { earlierTexts }) },
+    ...{ key: alarmId(report), seq: 0, channelName: channelName ?? null, senderName: sender },
+    ...{ unstored: true, actions: [], mine: 'waiting', canManage: false, ...(!rings && { standby: true }) },
+    ...{ ack: { withinMs: 0, from: 'any' }, remainingMs: 0, dueAt: 0, step: 0, grouped: 0, closed: null },
+    ...{ recipients: 0, acknowledged: 0, takenBy: null, unsent: null, newHelpRequests: 0 },
+  }
+}
 
 /**
  * Merges the unstored alarms of the page's node with those of other members. Another member's alarm stays until it arrives as a

@@ -107,17 +107,6 @@ test('a message queued at an edge node alerts once, and not after it is refused'
   expect(inbox.state.messages).toMatchObject([{ body: 'fire 2', seq: 2 }])
 })
 
-test('silencing keeps the messages, holds in other tabs, and ends with the next message', () => {
-  const stored = new Map<string, string>()
-  const [one, other] = [tab(stored), tab(stored)]
-  for (const { emit } of [one, other]) emit('entry', urgent(1))
-  one.inbox.silence()
-  other.inbox.onStorageChange()
-  expect([other.inbox.state.sounding, other.bodies()]).toEqual([null, ['fire 1']])
-  other.emit('entry', urgent(2))
-  expect(other.inbox.state.sounding).toBe('ana m2')
-})
-
 test('a flood keeps the newest messages of the channel', () => {
   const { emit, bodies } = tab()
   for (let seq = 1; seq <= limits.unreadMessages + 5; seq++) emit('entry', urgent(seq))

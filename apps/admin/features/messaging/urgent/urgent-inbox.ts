@@ -25,13 +25,11 @@ export interface UrgentMessage extends Pick<Entry, 'channel' | 'from' | 'at' | '
 export interface UrgentState {
   /** Oldest first. */
   messages: readonly UrgentMessage[]
-  /** Key of the newest message whose sound is not silenced. */
-  sounding: string | null
   /** The message that the user asked for, until its conversation has shown it. */
   requested: UrgentMessage | null
 }
 
-export const noUrgent: UrgentState = { messages: [], sounding: null, requested: null }
+export const noUrgent: UrgentState = { messages: [], requested: null }
 
 export const messageKey = ({ from, id }: Pick<Entry, 'from' | 'id'>): string => `${from} ${id}`
 
@@ -45,7 +43,6 @@ interface UrgentInboxOptions {
 export class UrgentInbox {
   readonly #o: UrgentInboxOptions
   readonly #opened: StoredKeys
-  readonly #silenced: StoredKeys
   readonly #listeners = new Set<() => void>()
   /** By channel id, then by key. */
   readonly #known = new Map<string, Map<string, UrgentMessage>>()
@@ -60,7 +57,6 @@ export class UrgentInbox {
   constructor(options: UrgentInboxOptions) {
     this.#o = options
     this.#opened = new StoredKeys(options.storage, `holdfast-urgent-opened-${options.personId}`)
-    this.#silenced = new StoredKeys(options.storage, `holdfast-urgent-silenced-${options.personId}`)
   }
 
   get state(): UrgentState {
@@ -114,20 +110,13 @@ export class UrgentInbox {
     this.#publish()
   }
 
-  /** Stops the sound for the current messages. The next urgent message sounds again. */
-  silence(): void {
-    this.#silenced.add(this.#state.messages.map(({ key }) => key))
-    this.#publish()
-  }
-
   request(message: UrgentMessage): void {
     this.#publish(message)
   }
 
-  /** Another tab may have opened or silenced messages. */
+  /** Another tab may have opened messages. */
   onStorageChange(): void {
     this.#opened.reload()
-    this.#silenced.reload()
     this.#publish()
   }
 
@@ -226,13 +215,12 @@ export class UrgentInbox {
       }
     }
     messages.sort((a, b) => a.at - b.at)
-    const sounding = messages.findLast(({ key }) => !this.#silenced.has(key))?.key ?? null
     const requested = messages.find(({ key }) => key === wanted?.key) ?? null
     const before = this.#state
     const isSame =
       messages.length === before.messages.length && messages.every((m, i) => m === before.messages[i])
-    if (isSame && sounding === before.sounding && requested === before.requested) return
-    this.#state = { messages, sounding, requested }
+    if (isSame && requested === before.requested) return
+    this.#state = { messages, requested }
     for (const listener of this.#listeners) listener()
   }
 }

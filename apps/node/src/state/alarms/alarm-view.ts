@@ -50,6 +50,9 @@ export function sharedAlarmView(
     ...{ seq, at, ack, step, grouped },
     ...facts,
     state: stateOf(alarm),
+    ...(alarm.escalates !== null && {
+      escalates: { id: alarm.escalates, isHelp: alarm.escalatedHelp !== null },
+    }),
     ...(alarm.fault?.summary && { summary: true }),
     ...(earlierTexts.length > 0 && { earlierTexts }),
     ...(files.length > 0 && { files }),

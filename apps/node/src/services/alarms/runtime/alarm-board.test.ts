@@ -15,6 +15,7 @@ test('an answer that commits while its alarm is read appears together with the c
   const board = new AlarmBoard({
     ...{ db, clock, home: null, directory: machine.machine.directory },
     ages: new AlarmAges(clock, { read: () => undefined, note() {} }),
+    presence: { isIsolated: false },
     conversations: { sentBefore: () => null },
     roster: new Roster({ clock, home: null, directory: machine.machine.directory }),
   })

@@ -6,7 +6,7 @@ import { type AlarmRinger, repeatIntervalMs } from './alarm-ringer.ts'
 import { rings } from './routing/alarm-router.ts'
 
 export interface AlarmRepeatsOptions {
-  board: Pick<AlarmBoard, 'viewFor'>
+  board: Pick<AlarmBoard, 'viewFor' | 'open' | 'overlay'>
   ringer: AlarmRinger
 }
 
@@ -19,20 +19,11 @@ export class AlarmRepeats implements BoardListener {
   }
 
   changed(current: BoardAlarm, previous: BoardAlarm | undefined): void {
-    const { board, ringer } = this.#o
-    const { alarm, ref, recipients, acknowledged, routing } = current
-    const priority = priorities[alarm.priority] ?? 'normal'
-    ringer.set(
-      {
-        ref,
-        intervalMs: ringsOnce(alarm) ? Infinity : repeatIntervalMs(priority, alarm.ack.withinMs),
-        hasReadings: alarm.fault?.readings === true,
-        viewFor: (personNo) => board.viewFor(current, personNo),
-      },
-      isWaiting(alarm)
-        ? [...recipients].filter((personNo) => !acknowledged.has(personNo) && rings(routing, personNo))
-        : [],
-    )
+    const { ringer } = this.#o
+    const { alarm, recipients, routing } = current
+    const steps = this.#stepsOf(current)
+    for (const step of steps) if (step.alarm.id !== alarm.id) this.#set(step, steps)
+    this.#set(current, steps)
     // A client does not sound a message that is already over.
     if (previous === undefined && ringsOnce(alarm)) ringer.remind(alarm.id)
     // An edit, a reopening or a message without `ack`, does not ring by itself.
@@ -54,4 +45,44 @@ export class AlarmRepeats implements BoardListener {
   acknowledged({ alarm }: BoardAlarm, personNo: number): void {
     this.#o.ringer.end(alarm.id, [personNo])
   }
+
+  /**
+   * The open steps of the alarm's escalation, first to last. The original is the first, unless everyone must answer it: the user's
+   * own answer is then a separate question, as a request for help is.
+   */
+  #stepsOf({ alarm }: BoardAlarm): BoardAlarm[] {
+    const { open, overlay } = this.#o.board
+    if (alarm.escalatedHelp !== null || (alarm.escalates === null && alarm.step === 0)) return []
+    const id = alarm.escalates ?? alarm.id
+    const original = open.get(id)
+    const escalations = overlay
+      .escalationsOf(id, 'open')
+      .flatMap((each) => (each.escalatedHelp === null && open.get(each.id)) || [])
+      .sort((a, b) => a.alarm.step - b.alarm.step)
+    return original?.alarm.ack.from === 'any' ? [original, ...escalations] : escalations
+  }
+
+  /** A user is rung only for the last of the steps that wait for them. */
+  #set(current: BoardAlarm, steps: readonly BoardAlarm[]): void {
+    const { board, ringer } = this.#o
+    const { alarm, ref, recipients } = current
+    const place = steps.findIndex((step) => step.alarm.id === alarm.id)
+    const later = place === -1 ? [] : steps.slice(place + 1)
+    const priority = priorities[alarm.priority] ?? 'normal'
+    ringer.set(
+      {
+        ref,
+        intervalMs: ringsOnce(alarm) ? Infinity : repeatIntervalMs(priority, alarm.ack.withinMs),
+        hasReadings: alarm.fault?.readings === true,
+        viewFor: (personNo) => board.viewFor(current, personNo),
+      },
+      [...recipients].filter((no) => waitsFor(current, no) && !later.some((step) => waitsFor(step, no))),
+    )
+  }
 }
+
+export const waitsFor = (
+  { alarm, recipients, acknowledged, routing }: BoardAlarm,
+  personNo: number,
+): boolean =>
+  isWaiting(alarm) && recipients.has(personNo) && !acknowledged.has(personNo) && rings(routing, personNo)

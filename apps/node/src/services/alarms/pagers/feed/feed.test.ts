@@ -67,7 +67,7 @@ test('unstored alarms share the tray, but neither a group nor the sequence IDs o
   alarms.flush(0)
   const shown = () => visibleAfter(events).map(({ title, actions }) => [title, actions[0].label])
   expect(shown()).toEqual([
-    ['Not yet stored: 3 alarms (3 more open)', 'Silence on this phone'],
+    ['Not yet stored: 3 alarms (3 more open)', 'Silence'],
     ['3 alarms', 'Acknowledge these 3'],
   ])
   alarms.clearEarlier('stored')

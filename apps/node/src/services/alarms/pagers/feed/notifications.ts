@@ -180,7 +180,7 @@ function unstoredNotification(say: Say, items: readonly Item[]): Notification {
     title: say`Not yet stored: ${title}`,
     message: `${message}\n[${say`Cannot be acknowledged until it is stored.`}]`,
     priority,
-    buttons: [{ id: 'silence', label: say`Silence on this phone`, claim }],
+    buttons: [{ id: 'silence', label: say`Silence`, claim }],
   }
 }
 

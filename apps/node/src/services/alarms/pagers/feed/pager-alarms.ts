@@ -10,6 +10,7 @@ import type { Directory } from '../../../../state/directory.ts'
 import { coreSupports } from '../../../../state/feature-gates.ts'
 import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
+import { waitsFor } from '../../runtime/alarm-repeats.ts'
 import { rings } from '../../runtime/routing/alarm-router.ts'
 import type { UnstoredAlarms } from '../../runtime/unstored/unstored-alarms.ts'
 import { english, type Say } from '../pager-languages.ts'
@@ -122,6 +123,7 @@ export class PagerAlarms {
           ),
           priority: 3,
         }
+      if (this.#hasLaterStep(id, personNo)) return null
       const current = liveAlarms.open.get(id)
       if (current?.routing.isHeard && current.recipients.has(personNo))
         return this.#items.cleared(current, say)
@@ -159,8 +161,15 @@ export class PagerAlarms {
     const { entry } = page
     if (entry.kind === 'edit' || (entry.seq === 0 && !opens(entry, alarm))) return []
     if (entry.data?.silenced || this.#standby(alarm, personNo, english) !== undefined) return []
+    if (this.#hasLaterStep(alarm.id, personNo)) return []
     const outcomeIn = (say: Say) => this.#items.outcome(alarm, personNo, say)
     return [{ ...page, outcome: outcomeIn(english), outcomeIn }]
+  }
+
+  /** Whether an alarm without a notification still waits for the user. That of an escalation then stands for it. */
+  #hasLaterStep(id: string, personNo: number): boolean {
+    const current = this.#o.liveAlarms.open.get(id)
+    return current !== undefined && waitsFor(current, personNo)
   }
 
   /** The reason why an open alarm does not ring the user. */
