@@ -74,7 +74,11 @@ export class Queries {
   load(channels: readonly ChannelState[]): Promise<unknown> {
     const peers = channels.flatMap(({ peer }) => peer?.id ?? []).sort()
     for (const id of [...peers, ...channels.flatMap(({ last }) => last?.from ?? [])]) this.#people.get(id)
-    const inputs: Record<string, object> = { 'presence.states': { people: peers }, 'silences.list': {} }
+    const inputs: Record<string, object> = {
+      'presence.states': { people: peers },
+      'silences.list': {},
+      'alarms.faults': { limit: 0 },
+    }
     const subscribed = chatTraffic.page.filter((path) => path !== 'profiles.get')
     for (const path of subscribed) this.subscribe(path, inputs[path])
     return Promise.all(subscribed.map((path) => this.query(path, inputs[path])))

@@ -14,6 +14,7 @@ export const chatTraffic = {
     'duty.list',
     'duty.mine',
     'silences.list',
+    'alarms.faults',
     'presence.states',
     'profiles.get',
   ],

@@ -70,6 +70,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'list unacknowledged alarms, or print the alarm report',
     load: async () => (await import('./messages/alarms.ts')).alarmsCommand(),
   },
+  faults: {
+    summary: 'list the active faults by state and priority, or their history',
+    load: async () => (await import('./messages/faults.ts')).faultsCommand(),
+  },
   shelve: {
     summary: 'keep the fault of an alarm from ringing for up to 12 hours',
     load: async () => (await import('./duty/shelve.ts')).shelveCommand(),

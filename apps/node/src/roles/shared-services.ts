@@ -170,6 +170,7 @@ export function sharedServices(
       standing,
       presence,
       roster,
+      liveAlarms,
       slices,
       budgets,
     }),

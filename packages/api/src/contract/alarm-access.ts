@@ -3,6 +3,7 @@ import { allButMembers, type Rule, staff, talkers } from './policy-rule.ts'
 
 export const alarmAccess = {
   'alarms.list': { who: talkers, result: 'talks' },
+  'alarms.faults': { who: talkers, result: 'talks' },
   'alarms.report': { who: talkers, result: 'talks' },
   'alarms.health': { who: allButMembers, result: 'shows' },
   'alarms.delivery': { who: ['owner', 'security', 'operator'], result: 'shows' },

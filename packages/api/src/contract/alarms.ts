@@ -2,9 +2,10 @@
 import * as z from 'zod'
 import type { AlarmHealthApi } from './alarm-health.ts'
 import type { AlarmRecipient, AlarmView, UnstoredFrame } from './alarm-state.ts'
-import { type Caller, reference } from './calls.ts'
+import { type Caller, reference, references } from './calls.ts'
+import { type FaultPage, faultLimits, faultStates } from './fault-list.ts'
 import { limits } from './limits.ts'
-import { clientIdSchema, idSchema, priorities, seqSchema } from './names.ts'
+import { clientIdSchema, idSchema, lineSchema, priorities, seqSchema } from './names.ts'
 
 /** A message by its sequence, or by its sender and client ID. */
 export const alarmTarget = z.union([
@@ -32,6 +33,31 @@ export const alarmsQuery = z
   .prefault({})
 export type AlarmsQuery = z.infer<typeof alarmsQuery>
 
+export const faultsQuery = z
+  .object({
+    /** By default, all active faults. `ended` selects the history. */
+    state: z.enum(faultStates).optional(),
+    priority: z.enum(priorities).optional(),
+    /** By default, all of the caller's conversations. */
+    channels: references.optional(),
+    /** The program or person that raised the alarm. */
+    source: reference.optional(),
+    /** Words that the text, the sender's name, the channel's name or the key must contain. */
+    text: lineSchema(limits.searchLength).optional(),
+    /** Number of active faults to skip. */
+    offset: z.int().min(0).max(1_000_000).default(0),
+    /** In the history: `next` of the previous page. */
+    before: z
+      .string()
+      .regex(/^\d{1,15}-\d{1,10}-\d{1,10}$/, 'Use the value of `next` from the previous page.')
+      .optional(),
+    /** 0: only the counts. */
+    limit: z.int().min(0).max(faultLimits.pageRows).default(faultLimits.defaultRows),
+    withSources: z.boolean().optional(),
+  })
+  .prefault({})
+export type FaultsQuery = z.infer<typeof faultsQuery>
+
 export const unreachableQuery = z.object({
   channel: reference,
   /** Has no effect: an alarm of any priority overrides a muted channel. */
@@ -45,6 +71,8 @@ export interface AlarmsApi extends AlarmHealthApi {
     query: AlarmsQuery,
     caller: Caller,
   ): Promise<{ alarms: (AlarmView & { forSeq?: number })[]; total?: number }>
+  /** The operator's list: 1 row per fault, by state and priority. Its history lists the newest first. */
+  faults(query: FaultsQuery, caller: Caller): Promise<FaultPage>
   /** The list of the `unstored` frame, for a client whose own node cannot reach this one. */
   unstored(caller: Caller): Promise<Omit<UnstoredFrame, 't'>>
   /** For the sender and the channel's managers. */

@@ -134,6 +134,25 @@ export const chatQueries = {
   },
   'messages.setAside': { on: ({ caller }) => [`set_aside:${caller.personId}`] },
   'messages.undeliveredOfPrograms': { on: () => ['set_aside'] },
+  'alarms.faults': {
+    on: (call) => {
+      const { caller, directory } = call
+      const kind = call.input?.limit === 0 ? 'fault_counts' : 'faults'
+      const ended = call.result?.faults.filter(({ state }) => state === 'ended') ?? []
+      const channels = [...directory.channelsOf(directory.people.get(caller.personId)?.no ?? 0)]
+      return [
+        `memberships:${caller.personId}`,
+        'silence',
+        'setting:alarms.policy.',
+        ...channels.map(({ id }) => `${kind}:${id}` as const),
+        ...(kind === 'faults' ? (['person'] as const) : []),
+        // An edit or a deletion does not change an alarm that has ended.
+        ...ended.map(({ channel }) => `entries:${channel}` as const),
+      ]
+    },
+    at: ({ result }) => [result?.changesAt],
+    isLocal: true,
+  },
   'alarmPolicy.templates': {
     on: ({ caller, result }) => [
       `memberships:${caller.personId}`,

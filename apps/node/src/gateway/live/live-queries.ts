@@ -6,11 +6,14 @@ import type { Presence } from '../../services/devices/presence/presence.ts'
 import type { Connection } from '../connection.ts'
 import type { FrameOf, Frames } from '../frames.ts'
 import type { Gateway } from '../gateway.ts'
+import { type FaultTopicsOptions, watchFaults } from './fault-topics.ts'
 import { LiveQuery, type LiveQueryOptions } from './live-query.ts'
 import { type Subscription, Subscriptions } from './subscriptions.ts'
 import { isInDutyChannel, type Topic, topicsOf } from './topics.ts'
 
-export interface LiveQueriesOptions extends Omit<LiveQueryOptions, 'services' | 'elsewhere' | 'isEdge'> {
+export interface LiveQueriesOptions
+  extends Omit<LiveQueryOptions, 'services' | 'elsewhere' | 'isEdge'>,
+    FaultTopicsOptions {
   gateway: Pick<Gateway, 'replies' | 'pace' | 'onDrop'>
   parts: Pick<Parts, 'api' | 'elsewhere'>
   standing: Pick<Standing, 'home'>
@@ -51,6 +54,7 @@ export class LiveQueries implements Part {
     gateway.onDrop((connection) => {
       for (const id of this.#open.get(connection)?.keys() ?? []) this.#end(connection, id)
     })
+    watchFaults(this.#o, (topics) => this.#all.changed(topics))
     presence.onEachChange = (personId) => this.#noteReach(personId)
     presence.onChange((people) => this.#presenceChanged(people.map(({ person }) => person)))
   }

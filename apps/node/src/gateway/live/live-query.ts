@@ -138,7 +138,7 @@ export class LiveQuery implements Subscriber {
   }
 
   #maySee({ role }: Caller, topic: Topic): boolean {
-    const [, kind, id = ''] = /^(channel|entries|marks):(\S+)/.exec(topic) ?? []
+    const [, kind, id = ''] = /^(channel|entries|marks|faults|fault_counts):(\S+)/.exec(topic) ?? []
     if (kind === undefined || (kind === 'channel' && allowed('channels.listAll', role))) return true
     return mayRead(this.#o.directory.channels.get(id), this.connection.personNo)
   }

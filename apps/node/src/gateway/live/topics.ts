@@ -11,6 +11,10 @@ type Kind =
   | 'entries'
   /** By channel ID. */
   | 'marks'
+  /** By channel ID: any change of an alarm. */
+  | 'faults'
+  /** By channel ID: a change that may give an alarm another state. */
+  | 'fault_counts'
   /** By person ID: one of their channels has changed, or they have joined or left one. */
   | 'memberships'
   /** By person ID: one of their devices has changed. */

@@ -76,6 +76,9 @@ function alarmOf(row: AlarmRow): Alarm {
   }
 }
 
+/** The place of an alarm in the history. */
+export type AlarmPlace = Pick<Alarm, 'at' | 'channelNo' | 'seq'>
+
 /** With a plain `?`, SQLite plans many sorted queries again on every call. */
 const openOfOrigin = 'closeReason IS NULL AND channelNo = +? AND senderNo = +?'
 
@@ -115,6 +118,33 @@ export class AlarmRows implements AlarmSource {
   /** A source that gives each event its own key and sends no all-clear leaves any number of these. */
   newestTaken(channelNo: number, limit: number): Alarm[] {
     return this.#select("state = 'taken' AND channelNo = +? ORDER BY +seq DESC LIMIT +?", channelNo, limit)
+  }
+
+  /** The escalations in a channel whose originals are taken. */
+  escalationsOfTaken(channelNo: number): Alarm[] {
+    const taken = "SELECT id FROM alarm WHERE state = 'taken' AND step > 0"
+    return this.#select(`escalates IN (${taken}) AND +channelNo = ?`, channelNo)
+  }
+
+  /** Closed alarms before a place, newest first. Those of 0.4.0 have no state, and may still be taken. */
+  endedBefore(channelNos: readonly number[], { at, channelNo, seq }: AlarmPlace, limit: number): Alarm[] {
+    const where = `channelNo IN (SELECT value FROM json_each(?)) AND at <= +? AND (+at, +channelNo, +seq) < (?, ?, ?)
+      AND +closeReason IS NOT NULL AND ifnull(state, 'ended') = 'ended' ORDER BY at DESC, channelNo DESC, seq DESC LIMIT +?`
+    return this.#select(where, JSON.stringify(channelNos), at, at, channelNo, seq, limit)
+  }
+
+  nextWithKey({ channelNo, senderNo, alarmKey, seq }: Alarm): Alarm | undefined {
+    const where = 'channelNo = +? AND senderNo = +? AND alarmKey = +? AND seq > +? ORDER BY seq LIMIT 1'
+    return this.#select(where, channelNo, senderNo, alarmKey, seq)[0]
+  }
+
+  /** How often a fault has returned within this alarm's timer, up to 999. */
+  countReturns({ channelNo, senderNo, alarmKey, seq, timer }: Alarm): number {
+    if (timer === null || alarmKey === null) return 0
+    const sql = `SELECT count(*) AS count FROM (SELECT id, timer FROM alarm WHERE channelNo = +? AND senderNo = +? AND alarmKey = +?
+      AND seq < +? ORDER BY seq DESC LIMIT 999) WHERE ifnull(timer, id) = ?`
+    const args = [channelNo, senderNo, alarmKey, seq || Number.MAX_SAFE_INTEGER, timer]
+    return this.#rows.all<{ count: number }>(sql, ...args)[0]?.count ?? 0
   }
 
   openIn(channelNo: number): Alarm[] {

@@ -27,6 +27,7 @@ export const actions: Coverage = {
     'messages.mentions': 'mentions',
     'messages.export': 'export',
     'alarms.list': 'alarms',
+    'alarms.faults': 'faults',
     'alarms.report': 'alarmReport',
     'alarms.recipients': 'alarmRecipients',
     'files.list': 'fileList',

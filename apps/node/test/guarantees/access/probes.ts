@@ -32,6 +32,10 @@ const accountOf = ({ model, credential }: Reader) => model.accounts.get(credenti
 const isPerson = (reader: Reader) => accountOf(reader)?.kind === 'person'
 const channelIds = ({ facility }: Reader) =>
   [...facility.model.channels.keys()].map((name) => facility.id(name))
+const askedAlarms = (r: Reader) =>
+  r.model.messages.filter(
+    (each) => isRecipient(r.model, r.credential.id, each) && (!r.isIsolated || isStoredAt(r, each)),
+  )
 const allMessages = ({ facility }: Reader) => facility.model.messages
 
 export async function request(reader: Reader, path: string, body?: string): Promise<string> {
@@ -215,12 +219,14 @@ export const probes = {
   alarms: {
     uses: 'token',
     read: (r) => call(r, 'alarms.list', { state: 'all' }),
-    expects: (r) =>
-      texts(
-        r.model.messages.filter(
-          (each) => isRecipient(r.model, r.credential.id, each) && (!r.isIsolated || isStoredAt(r, each)),
-        ),
-      ),
+    expects: (r) => texts(askedAlarms(r)),
+  },
+  faults: {
+    uses: 'token',
+    read: async (r) =>
+      (await call(r, 'alarms.faults', { limit: pageLimit, withSources: true })) +
+      (await call(r, 'alarms.faults', { limit: pageLimit, state: 'ended' })),
+    expects: (r) => texts(askedAlarms(r)),
   },
   alarmReport: {
     uses: 'token',

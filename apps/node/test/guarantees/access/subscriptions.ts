@@ -16,6 +16,7 @@ function queriesOf(f: Facility): Query[] {
   return [
     ...['messages.mentions', 'silences.list', 'storedFiles.list'].map((path) => ({ path, input: {} })),
     { path: 'alarms.list', input: { state: 'all' } },
+    ...[{}, { state: 'ended' }].map((input) => ({ path: 'alarms.faults', input })),
     ...(alarm
       ? [{ path: 'alarms.recipients', input: { channel: f.id(alarm.channel), seq: alarm.seq } }]
       : []),

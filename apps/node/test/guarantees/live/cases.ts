@@ -26,7 +26,12 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
   const ids = people.map((name) => f.id(name))
   const cases: Cases = {
     alarmPolicy: { get: [{ channel }], templates: none },
-    alarms: { list: [{}], recipients: [{ channel, seq }], unreachable: [{ channel }] },
+    alarms: {
+      list: [{}],
+      faults: [{}, { limit: 0 }, { state: 'ended' }],
+      recipients: [{ channel, seq }],
+      unreachable: [{ channel }],
+    },
     alerts: { list: none, resolved: none, config: none },
     audit: { search: [{ limit: 5 }], checkpoint: [{}] },
     auditForwarding: { status: none },

@@ -1,6 +1,12 @@
 import type { DeliveryQuery } from '@holdfast/api/contract/alarm-health'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
-import type { AlarmsApi, AlarmsQuery, AlarmTarget, UnreachableQuery } from '@holdfast/api/contract/alarms'
+import type {
+  AlarmsApi,
+  AlarmsQuery,
+  AlarmTarget,
+  FaultsQuery,
+  UnreachableQuery,
+} from '@holdfast/api/contract/alarms'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
@@ -28,7 +34,9 @@ import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../../messaging/channels/channel-views.ts'
 import type { AlarmBoard } from './alarm-board.ts'
 import { AlarmHealth } from './health/alarm-health.ts'
-import { awaitsClearing, type ReopenOptions, reopenTime } from './reopening/reopen-time.ts'
+import { FaultIndex } from './list/fault-index.ts'
+import { FaultList } from './list/fault-list.ts'
+import { isTakenFault, type ReopenOptions, reopenTime } from './reopening/reopen-time.ts'
 import { everyone, type Routing, rings, routingFields } from './routing/alarm-router.ts'
 import type { UnstoredAlarms } from './unstored/unstored-alarms.ts'
 
@@ -38,7 +46,7 @@ interface AlarmQueriesOptions extends ReopenOptions {
   unstored: Pick<UnstoredAlarms, 'readableBy'>
   views: Pick<ChannelViews, 'receipts'>
   presence: Pick<Presence, 'reachOf' | 'unreachableReason' | 'stateOf'>
-  liveAlarms: Pick<AlarmBoard, 'open' | 'overlay' | 'update' | 'remainingMs'>
+  liveAlarms: Pick<AlarmBoard, 'open' | 'overlay' | 'update' | 'remainingMs' | 'version' | 'watch'>
 }
 
 /** Answers `alarms.*` from this node's replica, so that an edge node also answers during an outage. */
@@ -46,14 +54,19 @@ export class AlarmQueries implements Part, AlarmsApi {
   readonly name = 'alarm-queries'
   readonly service = 'messaging'
   readonly api = { alarms: this }
+  readonly committed = { branch: () => this.#index.reset(), provisionalEnded: () => this.#index.reset() }
   readonly #o: AlarmQueriesOptions
   readonly #rows: AlarmRows
   readonly #health: AlarmHealth
+  readonly #index: FaultIndex
+  readonly #faults: FaultList
 
   constructor(options: AlarmQueriesOptions) {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
-    this.#health = new AlarmHealth(options)
+    this.#index = new FaultIndex(options, this.#rows)
+    this.#faults = new FaultList(options, this.#rows, this.#index)
+    this.#health = new AlarmHealth(options, this.#index)
   }
 
   async list({ channel, state, seqs, limit, waiting, offset = 0 }: AlarmsQuery, caller: Caller) {
@@ -87,6 +100,17 @@ export class AlarmQueries implements Part, AlarmsApi {
       .sort((a, b) => b.at - a.at || b.seq - a.seq)
     const page = alarms.slice(offset, offset + limit).map((alarm) => this.#view(alarm, personNo))
     return { alarms: page, ...(state !== 'all' && { total: alarms.length }) }
+  }
+
+  async faults(query: FaultsQuery, caller: Caller) {
+    const personNo = this.#personNo(caller)
+    const channels = query.channels?.map((each) => this.#joined(each, personNo))
+    this.#o.liveAlarms.update()
+    return await this.#faults.page(query, channels ?? [...this.#o.directory.channelsOf(personNo)], {
+      personNo,
+      mayRead: (alarm) => this.#mayRead(alarm, personNo),
+      view: (alarm) => this.#view(alarm, personNo),
+    })
   }
 
   health(caller: Caller) {
@@ -182,10 +206,7 @@ export class AlarmQueries implements Part, AlarmsApi {
   #isIn(state: AlarmsQuery['state'], alarm: Alarm): boolean {
     if (state === 'all') return true
     if (state !== 'taken') return state === 'open' ? alarm.closed === null : isWaiting(alarm)
-    // In a row of 0.4.0, only the channel's policy tells whether an event must be cleared.
-    return alarm.state === null && alarm.alarmKey === null
-      ? reopenTime(this.#o, this.#source, alarm) !== undefined
-      : awaitsClearing(this.#source, alarm)
+    return isTakenFault(this.#o, this.#source, alarm)
   }
 
   #mayRead(alarm: Alarm, personNo: number): boolean {

@@ -18,6 +18,7 @@ import { may, mayRead } from '../../../../state/conversation.ts'
 import { isServedAt, sitesOf } from '../../../../state/edge-scope.ts'
 import { assignedChannels } from '../../../../state/program-channels.ts'
 import type { AlarmBoard, BoardAlarm } from '../alarm-board.ts'
+import type { FaultIndex } from '../list/fault-index.ts'
 import { type Coverage, type CoverageOptions, firstByName, reachIn, readCoverage } from './coverage.ts'
 
 const healthLimits = {
@@ -37,9 +38,11 @@ interface AlarmHealthOptions extends CoverageOptions {
 export class AlarmHealth implements AlarmHealthApi {
   readonly #o: AlarmHealthOptions
   readonly #rows: AlarmRows
+  readonly #faults: Pick<FaultIndex, 'of'>
   #cached: { at: number; coverage: Promise<Coverage> } | null = null
 
-  constructor(options: AlarmHealthOptions) {
+  constructor(options: AlarmHealthOptions, faults: Pick<FaultIndex, 'of'>) {
+    this.#faults = faults
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
   }
@@ -69,6 +72,9 @@ export class AlarmHealth implements AlarmHealthApi {
     const named = silent.filter(({ id }) => listsAll || joined.some((each) => each.id === id))
     return {
       open: open.length,
+      taken: [...directory.channels.values()]
+        .filter(({ kind }) => kind !== 'direct')
+        .reduce((sum, channel) => sum + this.#faults.of(channel).byState.taken.length, 0),
       overdue: {
         total: overdue.length,
         rows: overdue.slice(0, alarmHealthRows).map((each) => this.#overdue(each, personNo, caller)),

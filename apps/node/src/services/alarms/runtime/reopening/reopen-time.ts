@@ -15,6 +15,12 @@ export const awaitsClearing = (source: AlarmSource, alarm: Alarm): boolean =>
   needsClearing(alarm) &&
   (alarm.alarmKey === null || source.latestWithKey(alarm, alarm.alarmKey)?.id === alarm.id)
 
+/** Whether an alarm is listed as Taken. In a row of 0.4.0, only the channel's policy tells whether an event must be cleared. */
+export const isTakenFault = (options: ReopenOptions, source: AlarmSource, alarm: Alarm): boolean =>
+  alarm.state === null && alarm.alarmKey === null
+    ? reopenTime(options, source, alarm) !== undefined
+    : awaitsClearing(source, alarm)
+
 /** The time at which a taken alarm rings again: after its channel's time to clear it, or at the end of a silence in which it was reported or taken. */
 export function reopenTime(
   { directory, roster }: ReopenOptions,
