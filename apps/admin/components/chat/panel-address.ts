@@ -1,6 +1,6 @@
-/** The side panel is part of the address: `?panel=NAME`, and any parameters other than `id`, `seq`, `view` and `report` are the panel's. */
+/** The side panel is part of the address: `?panel=NAME`, and the parameters that `withoutPanel` drops are the panel's. */
 import { changeQuery } from '../../lib/navigation/page-query.ts'
-import { withoutPanel } from '../../lib/navigation/screens.ts'
+import { alarmParameters, withoutPanel } from '../../lib/navigation/screens.ts'
 
 /** At this width and below, a panel covers the conversation. The same width is in `frame/layout.module.css`. */
 const coversQuery = '(max-width: 64rem)'
@@ -24,8 +24,7 @@ export const closePanel = (): void => go(withoutPanel(location.search))
 /** Shows a message in its channel, or the channel's end. The panel stays open unless it covers the conversation. */
 export function showMessage(channel: string, seq: number | null): void {
   const query = matchMedia(coversQuery).matches ? withoutPanel(location.search) : current()
-  query.delete('view')
-  query.delete('report')
+  for (const name of ['view', ...alarmParameters]) query.delete(name)
   query.set('id', channel)
   if (seq === null) query.delete('seq')
   else query.set('seq', String(seq))

@@ -7,17 +7,30 @@ interface SidebarLinkProps {
   children: ReactNode
   /** Unread items; 0 shows nothing. */
   count?: number
+  /** The count is red. */
+  isUrgent?: boolean
   isCurrent?: boolean
   onClick: () => void
 }
 
 /** A shortcut above the channel list. */
-export function SidebarLink({ icon, children, count = 0, isCurrent = false, onClick }: SidebarLinkProps) {
+export function SidebarLink({
+  icon,
+  children,
+  count = 0,
+  isUrgent,
+  isCurrent = false,
+  onClick,
+}: SidebarLinkProps) {
   return (
     <button type="button" className={css.link} aria-current={isCurrent} onClick={onClick}>
       {icon}
       <span>{children}</span>
-      {count > 0 && <span className={css.count}>{count > 99 ? '99+' : count}</span>}
+      {count > 0 && (
+        <span className={css.count} data-urgent={isUrgent}>
+          {count > 99 ? '99+' : count}
+        </span>
+      )}
     </button>
   )
 }

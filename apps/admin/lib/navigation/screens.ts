@@ -4,7 +4,7 @@ export type Screen = 'list' | 'tab' | 'conversation' | 'panel'
 
 export function screenOf(search: string): Screen {
   const query = new URLSearchParams(search)
-  if (query.has('report') && !query.has('panel')) return 'conversation'
+  if ((query.has('report') || query.has('wall')) && !query.has('panel')) return 'conversation'
   const panel = query.get('panel')
   // The On duty page has no tab, so it opens like a conversation.
   const isOpened = query.has('id') || query.has('person') || query.get('view') === 'duty'
@@ -22,7 +22,21 @@ export function ancestorsOf(search: string): string[] {
   return screen === 'panel' && base !== '' ? [...below, `?${base}`] : below
 }
 
+/** The parameters of the Alarms page, besides `view`. */
+export const alarmParameters = [
+  'report',
+  'state',
+  'priority',
+  'conversation',
+  'source',
+  'text',
+  'page',
+  'before',
+]
+
 export const withoutPanel = (search: string) =>
   new URLSearchParams(
-    [...new URLSearchParams(search)].filter(([name]) => ['id', 'seq', 'view', 'report'].includes(name)),
+    [...new URLSearchParams(search)].filter(([name]) =>
+      ['id', 'seq', 'view', ...alarmParameters].includes(name),
+    ),
   )

@@ -35,6 +35,9 @@ const ReportPage = lazy(async () => ({
 const AlarmsPage = lazy(async () => ({
   default: (await import('../../features/alarms/list/alarms-page.tsx')).AlarmsPage,
 }))
+const WallPage = lazy(async () => ({
+  default: (await import('../../features/alarms/list/wall/wall-page.tsx')).WallPage,
+}))
 const DutyPage = lazy(async () => ({
   default: (await import('../../features/alarms/duty-page/duty-page.tsx')).DutyPage,
 }))
@@ -42,6 +45,7 @@ const DutyPage = lazy(async () => ({
 /** The sidebar, the open conversation and a side panel. */
 export function MessagesPage() {
   const messaging = useContext(MessagingContext)
+  const query = usePageQuery()
   useBackStack()
   usePreloadedPopups()
   return (
@@ -49,6 +53,12 @@ export function MessagesPage() {
       {messaging === null ? (
         <div className={css.layout}>
           <ChatSkeleton />
+        </div>
+      ) : query.get('view') === 'alarms' && query.has('wall') ? (
+        <div className={css.layout}>
+          <OnDemand onFailure={showList}>
+            <WallPage />
+          </OnDemand>
         </div>
       ) : (
         <Chat />

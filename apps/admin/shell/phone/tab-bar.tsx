@@ -9,8 +9,7 @@ import { usePathname } from 'next/navigation'
 import type { ReactNode } from 'react'
 import { confirmLeave } from '../../components/dialogs/unsaved-changes.ts'
 import { useIsPhone } from '../../components/hooks/use-media.ts'
-import { isOpen } from '../../features/alarms/store/alarm.ts'
-import { useAlarms } from '../../features/alarms/store/use-alarms.ts'
+import { useAlarmBadge } from '../../features/alarms/list/use-faults.ts'
 import { useMentionCount } from '../../features/messaging/mentions/mention-counts.tsx'
 import { useUrgentCount } from '../../features/messaging/urgent/use-urgent.ts'
 import { useRouter } from '../../lib/failover/use-router.ts'
@@ -32,7 +31,7 @@ function Tabs() {
   const query = usePageQuery()
   const urgent = useUrgentCount(() => true)
   const unread = useLiveOr(0, (state) => allUnread(state))
-  const alarms = useAlarms(({ all }) => all.filter(isOpen).length)
+  const alarms = useAlarmBadge()
   const mentions = useMentionCount()
   const chat = paths.messages()
   const current = pathname === chat ? (query.get('panel') ?? query.get('view') ?? 'chats') : pathname
@@ -52,7 +51,7 @@ function Tabs() {
         isUrgent={urgent > 0}
         {...to('chats', chat)}
       />
-      <Tab label={t`Alarms`} icon={<BellIcon />} count={alarms} isUrgent {...to('alarms', paths.alarms())} />
+      <Tab label={t`Alarms`} icon={<BellIcon />} {...alarms} isWarning {...to('alarms', paths.alarms())} />
       <Tab
         label={t`Mentions`}
         icon={<AtIcon />}
@@ -72,17 +71,19 @@ interface TabProps {
   icon: ReactNode
   count?: number
   isUrgent?: boolean
+  /** The count is amber unless it is urgent. */
+  isWarning?: boolean
   isCurrent: boolean
   onClick: () => void
 }
 
-function Tab({ label, icon, count = 0, isUrgent, isCurrent, onClick }: TabProps) {
+function Tab({ label, icon, count = 0, isUrgent, isWarning, isCurrent, onClick }: TabProps) {
   return (
     <button type="button" className={css.tab} aria-current={isCurrent && 'page'} onClick={onClick}>
       <span className={css.icon}>{icon}</span>
       <span className={css.label}>{label}</span>
       {count > 0 && (
-        <span className={css.badge} data-urgent={isUrgent}>
+        <span className={css.badge} data-urgent={isUrgent} data-warning={isWarning}>
           {unreadText(count)}
         </span>
       )}

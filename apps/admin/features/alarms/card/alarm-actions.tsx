@@ -1,6 +1,7 @@
 'use client'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
+import type { ReactNode } from 'react'
 import { Menu, MenuItem } from '../../../components/chat/menu.tsx'
 import { AnswerButtons } from './answer-buttons.tsx'
 import { GuardedButton } from './guarded-button.tsx'
@@ -8,25 +9,22 @@ import { type Command, useAlarmCommands } from './use-alarm-commands.tsx'
 
 interface AlarmActionsProps {
   alarm: AlarmView
-  /**
-   * The actions that are buttons; the others are in a menu.
-   * - `compact`: only the next step, which is to answer or to mark as cleared. For a table row or the banner.
-   * - `card`: all but Remind and Cancel alarm.
-   */
-  variant?: 'compact' | 'card' | 'full'
+  /** `compact`: only the next step is a button, which is to answer or to mark as cleared. The other actions are in a menu. */
+  variant?: 'compact' | 'full'
   tabIndex?: number | undefined
   /** The alarm's index in a list whose rows can move. */
   position?: number | undefined
+  /** Further buttons, which precede the menu. */
+  children?: ReactNode
+  menuItems?: ReactNode
 }
 
 /** The actions that the node offers, as sibling buttons. The caller styles them, for example with `buttons` of alarms.module.css, and must show the alarm's whole text. */
-export function AlarmActions({ variant = 'card', ...props }: AlarmActionsProps) {
+export function AlarmActions({ variant = 'compact', children, menuItems, ...props }: AlarmActionsProps) {
   const { alarm, tabIndex, position } = props
   const commands = useAlarmCommands(alarm, { confirmsInLabel: variant === 'full' })
   const isButton = ({ action }: Command) =>
-    variant === 'compact'
-      ? action === 'clear' && alarm.closed !== null
-      : variant === 'full' || (action !== 'remind' && action !== 'cancel')
+    variant === 'full' || (action === 'clear' && alarm.closed !== null)
   const inMenu = commands.filter((each) => !isButton(each))
   return (
     <>
@@ -43,7 +41,8 @@ export function AlarmActions({ variant = 'card', ...props }: AlarmActionsProps) 
           {label}
         </GuardedButton>
       ))}
-      {inMenu.length > 0 && (
+      {children}
+      {(inMenu.length > 0 || menuItems) && (
         <Menu
           label={t`Alarm actions`}
           trigger={(trigger) => <button type="button" tabIndex={tabIndex} {...trigger}>{t`More`}</button>}
@@ -53,6 +52,7 @@ export function AlarmActions({ variant = 'card', ...props }: AlarmActionsProps) 
               {label}
             </MenuItem>
           ))}
+          {menuItems}
         </Menu>
       )}
     </>

@@ -1,44 +1,47 @@
 'use client'
-import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import type { ComponentProps, ReactNode } from 'react'
-import type { Alarm } from '../store/alarm.ts'
+import { TimelineButton } from '../timeline/timeline-button.tsx'
 import { AlarmActions } from './alarm-actions.tsx'
 import { AlarmState } from './alarm-state.tsx'
 import css from './alarms.module.css'
 import { EarlierTexts, SummaryTitle } from './earlier-texts.tsx'
+import { type Fault, isUnstored, stateOfFault } from './fault.ts'
+import { StateLabel } from './state-label.tsx'
 
 interface AlarmCardProps extends ComponentProps<typeof AlarmActions> {
-  alarm: Alarm
-  /** The alarm's text, unless it stands directly above the card. */
+  alarm: Fault
+  /** The whole current text, which an acknowledgement covers. */
   text: ReactNode
   /** The sender and channel, outside a conversation. */
   origin?: ReactNode
-  /** Further buttons. */
-  children?: ReactNode
 }
 
+/** An alarm with its state, text and actions: in a conversation, or as a row of a list. */
 export function AlarmCard({ text, origin, children, ...props }: AlarmCardProps) {
-  const { alarm } = props
-  const state = stateOfView(alarm)
-  const isListed = origin !== undefined
-  const tone =
-    state === 'ended'
-      ? 'closed'
-      : state === 'ringing' && alarm.priority === 'urgent' && alarm.silencedUntil === undefined
-        ? 'urgent'
-        : 'open'
+  const { alarm, tabIndex } = props
   return (
-    <div tabIndex={-1} className={css.card} data-tone={tone} data-state={state} data-listed={isListed}>
+    <div
+      tabIndex={-1}
+      className={css.card}
+      data-state={stateOfFault(alarm)}
+      data-priority={alarm.priority}
+      data-listed={origin !== undefined}
+    >
+      <StateLabel fault={alarm} />
       <div className={css.state}>
         <SummaryTitle alarm={alarm} />
         {text}
         <EarlierTexts alarm={alarm} />
         <AlarmState alarm={alarm} origin={origin} />
       </div>
-      <div className={css.buttons}>
-        <AlarmActions {...props} />
-        {children}
-      </div>
+      {!isUnstored(alarm) && (
+        <div className={css.buttons}>
+          <AlarmActions {...props}>
+            {children}
+            <TimelineButton alarm={alarm} tabIndex={tabIndex} />
+          </AlarmActions>
+        </div>
+      )}
     </div>
   )
 }

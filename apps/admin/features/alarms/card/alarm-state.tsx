@@ -1,16 +1,15 @@
 'use client'
-import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import { plural, t } from '@lingui/core/macro'
 import type { ReactNode } from 'react'
-import { Tag } from '../../../components/chat/tag.tsx'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { formatDateTime, formatDuration, formatList, formatNumber, formatTime } from '../../../lib/format.ts'
 import { dayKey } from '../../messaging/messages/timeline.ts'
-import { type Alarm, isOpen, isRevised, isRollCall } from '../store/alarm.ts'
-import { useSilences } from '../store/use-silences.ts'
+import { type Alarm, isRevised, isRollCall } from '../store/alarm.ts'
 import css from './alarms.module.css'
 import { answerLabel } from './answer-buttons.tsx'
+import { type Fault, isEscalation, isUnstored, stateOfFault } from './fault.ts'
+import { useSilenceOf } from './state-label.tsx'
 
 /** The time of day, with the date unless it is today. */
 export const shortTime = (at: number): string =>
@@ -43,11 +42,10 @@ export function Countdown({ alarm }: { alarm: Alarm }) {
   )
 }
 
-function headline(alarm: Alarm): string {
+function headline(alarm: Alarm): string | null {
   const { closed, ack, takenBy } = alarm
   if (closed === null && isRollCall(alarm)) return t`Roll call`
-  if (closed === null)
-    return ack.from === 'all' ? t`Waiting for everyone to acknowledge` : t`Waiting for anyone to acknowledge`
+  if (closed === null) return ack.from === 'all' ? t`Waiting for everyone to acknowledge` : null
   const time = shortTime(closed.at)
   switch (closed.reason) {
     case 'acknowledged': {
@@ -72,39 +70,47 @@ const takenText = ({ displayName, at }: NonNullable<Alarm['takenBy']>) =>
 function OwnAnswer({ alarm }: { alarm: Alarm }) {
   if (alarm.unsent !== null) return <b>{t`Not sent yet: ${{ answer: answerLabel(alarm, alarm.unsent) }}`}</b>
   if (alarm.needsHelp) return <b>{t`You asked for help`}</b>
-  if (alarm.mine !== 'acknowledged') return null
+  // Of an alarm for anyone, "Taken by" says it all.
+  if (alarm.mine !== 'acknowledged' || alarm.ack.from === 'any') return null
   return <span>{isRollCall(alarm) ? t`You reported that you are safe` : t`You acknowledged`}</span>
 }
 
-function SilencedTag({ channel, until }: { channel: string; until: number }) {
-  const isShelved = useSilences().some(
-    (each) => each.shelved && each.channel === channel && each.until === until,
-  )
+function SilenceText({ fault }: { fault: Fault }) {
+  const silence = useSilenceOf(fault)
+  const until = silence?.until ?? fault.silencedUntil
+  if (until === undefined) return null
   const time = shortTime(until)
-  return <Tag>{isShelved ? t`Shelved until ${time}` : t`Maintenance until ${time}`}</Tag>
+  if (silence === undefined) return <span>{t`Maintenance until ${time}`}</span>
+  const name = isolated(silence.by)
+  return (
+    <>
+      <span>
+        {silence.shelved ? t`Shelved by ${name} until ${time}` : t`Silenced by ${name} until ${time}`}
+      </span>
+      <bdi>{silence.reason}</bdi>
+    </>
+  )
 }
 
 /** Only the sender and managers receive live counts, so only they see them. */
-export function AlarmState({ alarm, origin }: { alarm: Alarm; origin: ReactNode }) {
+export function AlarmState({ alarm, origin }: { alarm: Fault; origin: ReactNode }) {
   const { closed, ack, step, grouped, takenBy, clearedAt, canManage, helpRequests = 0 } = alarm
-  const { onDuty, silencedUntil, reopensAt } = alarm
+  const { onDuty, reopensAt, returns = 0 } = alarm
   const [count, total] = [formatNumber(alarm.acknowledged), formatNumber(alarm.recipients)]
-  const state = stateOfView(alarm)
-  const hasDeadline = state === 'ringing' && silencedUntil === undefined
+  const state = stateOfFault(alarm)
+  const hasDeadline = state === 'ringing' && !isUnstored(alarm)
   const isClosedByAllClear = closed?.reason === 'all-clear'
+  const title = headline(alarm)
   return (
     <div className={css.facts}>
-      <strong>{headline(alarm)}</strong>
-      {state === 'cleared' && !alarm.summary && (
-        <Tag>{t({ message: 'Cleared', context: 'alarm state' })}</Tag>
-      )}
-      {state === 'taken' && <Tag tone="warning">{t`Still active`}</Tag>}
+      {origin}
+      {isUnstored(alarm) && <b>{t`Not yet stored`}</b>}
+      {title !== null && <span>{title}</span>}
+      {state === 'taken' && <span>{t`Still active`}</span>}
       {state === 'ringing' && isRevised(alarm) && <b>{revisionText(alarm)}</b>}
       {hasDeadline && <Countdown alarm={alarm} />}
       {hasDeadline && onDuty && <span>{t`Rings first: ${{ names: formatList(onDuty.map(isolated)) }}`}</span>}
-      {isOpen(alarm) && silencedUntil !== undefined && (
-        <SilencedTag channel={alarm.channel} until={silencedUntil} />
-      )}
+      {state === 'silenced' && <SilenceText fault={alarm} />}
       {reopensAt !== undefined && (
         <span>{t`Rings again at ${{ time: shortTime(reopensAt) }} unless cleared`}</span>
       )}
@@ -121,9 +127,9 @@ export function AlarmState({ alarm, origin }: { alarm: Alarm; origin: ReactNode 
         </span>
       )}
       <OwnAnswer alarm={alarm} />
-      {step > 0 && <span>{t`Escalation step ${step}`}</span>}
+      {step > 0 && !isEscalation(alarm) && <span>{t`Escalation step ${step}`}</span>}
       {grouped > 0 && <span>{groupedText(grouped)}</span>}
-      {origin}
+      {returns > 0 && <span>{plural(returns, { one: 'Returned # time', other: 'Returned # times' })}</span>}
     </div>
   )
 }

@@ -1,13 +1,14 @@
 'use client'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
-import { useContext, useEffect } from 'react'
+import { type ReactNode, useContext, useEffect } from 'react'
 import { Tag } from '../../../components/chat/tag.tsx'
+import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { useMessaging } from '../../../live/use-messaging.tsx'
 import { useSpokenText } from '../../messaging/rich-text/use-tree.ts'
-import { type AlarmMessage, isOpen, isRevised } from '../store/alarm.ts'
+import { type Alarm, type AlarmMessage, isOpen, isRevised } from '../store/alarm.ts'
 import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
-import { showRecipients } from './addresses.ts'
+import { messageUrl, showRecipients } from './addresses.ts'
 import { AlarmCard } from './alarm-card.tsx'
 import { AlarmText } from './alarm-text.tsx'
 import css from './alarms.module.css'
@@ -15,18 +16,24 @@ import css from './alarms.module.css'
 interface MessageAlarmProps {
   entry: AlarmMessage & Pick<Entry, 'body' | 'data'>
   tabIndex: number
+  /** The message's text and files. */
+  children: ReactNode
 }
 
-/** Below a stored or queued message: the alarm that it opened or joined, and its all-clear and maintenance labels. */
+/** Such a message has no priority label and no receipt, because its card shows the priority and the answers. */
+export const isAlarmMessage = ({ data }: Pick<Entry, 'data'>): boolean =>
+  data?.ack !== undefined && !data.allClear
+
+/** The content of a stored or queued message: in its alarm's card, or with its all-clear and maintenance labels. */
 export function MessageAlarm(props: MessageAlarmProps) {
   const { data } = props.entry
+  if (isAlarmMessage(props.entry)) return <LiveAlarm {...props} />
   return (
     <>
+      {props.children}
       {data?.silenced && <Note>{t`Sent during maintenance`}</Note>}
-      {data?.allClear ? (
+      {data?.allClear && (
         <Note>{data.stillActive ? t`This all-clear did not end the fault` : t`All-clear`}</Note>
-      ) : (
-        data?.ack && <LiveAlarm {...props} />
       )}
     </>
   )
@@ -40,7 +47,7 @@ const Note = ({ children }: { children: string }) => (
   </p>
 )
 
-function LiveAlarm({ entry, tabIndex }: MessageAlarmProps) {
+function LiveAlarm({ entry, tabIndex, children }: MessageAlarmProps) {
   const store = useContext(AlarmsContext)
   const messaging = useMessaging()
   const connects = useAlarms((state) => state.connects)
@@ -75,34 +82,59 @@ function LiveAlarm({ entry, tabIndex }: MessageAlarmProps) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: the alarm may have closed before a connect
   useEffect(() => store?.lookUp(entry), [store, entry, connects])
   if (alarm === undefined)
-    return connects === 0 ? (
-      <Note>{t`Alarm; its state is unknown without a connection`}</Note>
-    ) : (
-      <AckRequested />
+    return (
+      <div className={css.card} data-listed="false">
+        <p className={css.head}>
+          {connects === 0
+            ? t`Alarm; its state is unknown without a connection`
+            : t`Acknowledgement requested`}
+        </p>
+        <div className={css.state}>{children}</div>
+      </div>
     )
-  const step = entry.data?.escalates?.step
   const isOutdated = text === null ? isRevised(alarm) : text.trim() !== alarm.text.trim()
-  const currentText = isOutdated && (alarm.text !== '' || isOpen(alarm)) && (
-    <div className={css.current}>
-      <small>{t`Current text of this alarm`}</small>
-      <AlarmText alarm={alarm} />
-    </div>
-  )
-  return (
+  if (!hasCard(entry, alarm, isOutdated))
+    return (
+      <>
+        {children}
+        <button
+          type="button"
+          className={css.grouped}
+          tabIndex={tabIndex}
+          onClick={() => changeQuery(messageUrl(alarm))}
+        >
+          {entry.data?.repeats
+            ? t`Repeat of an acknowledged alarm`
+            : isOutdated
+              ? t`Earlier text of an alarm`
+              : t`Grouped with an earlier alarm`}
+        </button>
+      </>
+    )
+  const content = (
     <>
-      {step !== undefined && <Note>{t`Escalation step ${step}`}</Note>}
-      {alarm.id !== entry.id && (
-        <Note>
-          {entry.data?.repeats ? t`Repeat of an acknowledged alarm` : t`Grouped with an earlier alarm`}
-        </Note>
+      {children}
+      {isOutdated && (alarm.text !== '' || isOpen(alarm)) && (
+        <div className={css.current}>
+          <small>{t`Current text of this alarm`}</small>
+          <AlarmText alarm={alarm} />
+        </div>
       )}
-      <AlarmCard alarm={alarm} text={currentText} tabIndex={tabIndex}>
-        {alarm.canManage && (
-          <button type="button" tabIndex={tabIndex} onClick={() => showRecipients(alarm)}>
-            {t`Recipients`}
-          </button>
-        )}
-      </AlarmCard>
     </>
   )
+  return (
+    <AlarmCard alarm={alarm} text={content} tabIndex={tabIndex}>
+      {alarm.canManage && (
+        <button type="button" tabIndex={tabIndex} onClick={() => showRecipients(alarm)}>
+          {t`Recipients`}
+        </button>
+      )}
+    </AlarmCard>
+  )
+}
+
+/** Of an alarm's messages, only the one with its current text has the card. */
+function hasCard({ id, seq = 0 }: AlarmMessage, alarm: Alarm, isOutdated: boolean): boolean {
+  if (alarm.textSeq === undefined) return id === alarm.id
+  return seq === alarm.textSeq && (seq > 0 || !isOutdated)
 }

@@ -51,7 +51,7 @@ export function SilenceList({ silences, showsChannel }: { silences: SilenceView[
         const { id, channel, openAlarms, shelved } = silence
         const [name, time] = [isolated(silence.by), momentText(silence.until)]
         return (
-          <li key={`${channel} ${id}`} className={css.card} data-listed data-tone="open">
+          <li key={`${channel} ${id}`} className={css.card} data-listed>
             <div className={css.state}>
               <p className={css.text}>
                 {silenceTitle(silence)}

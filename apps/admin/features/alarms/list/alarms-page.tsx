@@ -1,62 +1,46 @@
 'use client'
+import { faultLimits, sumOfCounts } from '@holdfast/api/contract/fault-list'
 import { t } from '@lingui/core/macro'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
-import { useQuery } from '@tanstack/react-query'
-import { memo, useCallback, useContext, useMemo, useRef, useState } from 'react'
+import { useCallback, useContext, useEffect, useRef, useState } from 'react'
 import layout from '../../../components/chat/messages.module.css'
+import { TextButton } from '../../../components/chat/text-button.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { formatNumber } from '../../../lib/format.ts'
-import { useLive } from '../../../live/use-messaging.tsx'
 import { BackButton } from '../../messaging/panes/back-button.tsx'
 import frame from '../../messaging/panes/frame.module.css'
 import { Loading } from '../../messaging/panes/nothing-open.tsx'
-import { showRecipients } from '../card/addresses.ts'
 import buttons from '../card/alarms.module.css'
-import css from '../card/lists.module.css'
+import type { Fault } from '../card/fault.ts'
 import { SilenceList, silencesTitle } from '../duty/silence-list.tsx'
 import { ReportLink } from '../report/report-link.tsx'
-import {
-  type Alarm,
-  contentKey,
-  isCleared,
-  isOpen,
-  isRinging,
-  isRollCall,
-  isWaiting,
-  strictestFirst,
-} from '../store/alarm.ts'
-import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
+import { contentKey } from '../store/alarm.ts'
+import { AlarmsContext } from '../store/use-alarms.ts'
 import { useSilences } from '../store/use-silences.ts'
-import { useTakenAlarms } from '../store/use-taken-alarms.ts'
-import { ListedAlarm } from './listed-alarm.tsx'
-import { type OnScreenListener, useOnScreen } from './use-on-screen.ts'
+import { FaultRows, isBatchable } from './fault-rows.tsx'
+import css from './list.module.css'
+import { changeList, filtersOf, isFiltered, type ListAddress, useListAddress } from './list-address.ts'
+import { ListFilters, listName, StateTabs } from './list-filters.tsx'
+import { type Faults, useFaults } from './use-faults.ts'
+import type { OnScreenListener } from './use-on-screen.ts'
 
-const pageAlarms = 50
+const pageRows = faultLimits.defaultRows
 
-/** "I am safe" is never part of a batch. */
-const isBatchable = (alarm: Alarm) => isWaiting(alarm) && !isRollCall(alarm)
-
-/** The open alarms of the user's channels, and the recently closed ones below them. */
-export function AlarmsPage({ onBack }: { onBack: () => void }) {
-  const store = useContext(AlarmsContext)
-  const { all, waiting, connects } = useAlarms((state) => state)
-  const isConnected = useLive(({ link }) => link.state === 'live')
-  const open = useMemo(() => {
-    const sorted = strictestFirst(all.filter(isOpen))
-    // A storm must not bury a roll call whose answer the user wants to change.
-    const pinned = sorted.filter(
-      (alarm) => alarm.needsHelp || (isRollCall(alarm) && alarm.priority === 'urgent'),
-    )
-    return [...new Set([...pinned.filter(isWaiting), ...pinned, ...waiting, ...sorted])]
-  }, [all, waiting])
-  const uncleared = useTakenAlarms().alarms
-  const silences = useSilences()
-  const closed = all.filter((alarm) => !isOpen(alarm) && !uncleared.includes(alarm)).slice(0, pageAlarms)
-  const recent = useQuery({
-    queryKey: ['recent alarms', connects],
-    queryFn: async () => (await store?.load({ state: 'all' }))?.alarms.length ?? 0,
-    gcTime: 0,
+function openWall(): void {
+  changeList({
+    wall: 1,
+    ...(new URLSearchParams(location.search).get('state') === 'ended' && { state: undefined }),
   })
+  void document.documentElement.requestFullscreen?.().catch(() => {})
+}
+
+/** The operator's list: the faults of the user's channels, and their history. */
+export function AlarmsPage({ onBack }: { onBack: () => void }) {
+  const address = useListAddress()
+  const { state, page, before } = address
+  const place = state === 'ended' ? { before } : { offset: (page - 1) * pageRows }
+  const list = useFaults({ ...filtersOf(address), ...place, limit: pageRows, withSources: true })
+  const { faults } = list
   const [onScreen, setOnScreen] = useState<readonly string[]>([])
   const report = useCallback<OnScreenListener>((content, isOnScreen) => {
     setOnScreen((known) => {
@@ -64,7 +48,11 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
       return isOnScreen ? [...known, content] : known.filter((each) => each !== content)
     })
   }, [])
-  const batchable = open.filter((alarm) => isBatchable(alarm) && (isRinging(alarm) || isCleared(alarm)))
+  const batchable = faults.filter(isBatchable)
+  const scroller = useRef<HTMLDivElement>(null)
+  const addressKey = JSON.stringify(address)
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each selection starts at its first row
+  useEffect(() => void scroller.current?.scrollTo(0, 0), [addressKey])
   return (
     <>
       <header className={layout.top}>
@@ -72,97 +60,114 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
         <div className={layout.topText}>
           <h2>{t`Alarms`}</h2>
         </div>
+        <TextButton onClick={openWall}>{t`Wall view`}</TextButton>
         <ReportLink />
       </header>
-      {recent.isError && (isConnected || all.length === 0) && (
-        <FailureAlert error={recent.error} onRetry={() => void recent.refetch()} />
-      )}
-      {all.length + silences.length > 0 ? (
-        <div className={css.page}>
-          <Section title={t`Open (${{ count: formatNumber(open.length) }})`} alarms={open} report={report} />
-          {open.length === 0 && <p className={css.hint}>{t`No open alarms`}</p>}
-          {uncleared.length > 0 && (
-            <Section title={t`Taken, not cleared`} alarms={uncleared} report={report} />
-          )}
-          {silences.length > 0 && (
-            <section aria-label={silencesTitle(silences)}>
-              <h3>{silencesTitle(silences)}</h3>
-              <SilenceList silences={silences} showsChannel />
-            </section>
-          )}
-          {closed.length > 0 && <Section title={t`Recently closed`} alarms={closed} report={report} />}
-        </div>
-      ) : recent.isPending ? (
-        <Loading label={t`Loading…`} />
-      ) : (
-        recent.isSuccess && (
-          <div className={frame.empty}>
-            <BellIcon />
-            <h2>{t`No alarms`}</h2>
-            <p>{t`An alarm is a message that asks for acknowledgement. To send one, select “Alarm” or “+” beside the message field.`}</p>
-          </div>
-        )
-      )}
+      <StateTabs address={address} counts={list.counts} />
+      <div ref={scroller} className={css.page} aria-busy={list.isLoading}>
+        <ListFilters address={address} sources={list.sources} />
+        <FailureAlert error={list.error} onRetry={list.retry} />
+        {list.isPartial && (
+          <p className={css.partial}>
+            {t`The node has not sent the list. Only the unacknowledged alarms that this browser knows are shown.`}
+          </p>
+        )}
+        <FaultRows key={addressKey} label={listName(state)} faults={faults} onScreen={report} />
+        {faults.length === 0 && <Empty address={address} list={list} />}
+        <Pages address={address} list={list} />
+        {(state === undefined || state === 'silenced') && <Silences address={address} />}
+      </div>
       {batchable.length > 1 && (
-        <Batch alarms={batchable.filter((alarm) => onScreen.includes(contentKey(alarm)))} />
+        <Batch
+          faults={batchable.filter((fault) => onScreen.includes(contentKey(fault)))}
+          onDone={() => scroller.current?.querySelector('ul')?.focus({ preventScroll: true })}
+        />
       )}
     </>
   )
 }
 
-function Section({ title, alarms, report }: { title: string; alarms: Alarm[]; report: OnScreenListener }) {
-  const [count, setCount] = useState(pageAlarms)
+function Empty({ address, list }: { address: ListAddress; list: Faults }) {
+  if (list.isLoading) return <Loading label={t`Loading…`} />
+  if (list.isPartial) return null
+  if (list.next !== undefined)
+    return (
+      <p
+        className={css.hint}
+      >{t`No alarm of this period matches. Older alarms have not been searched yet.`}</p>
+    )
+  if (isFiltered(address)) return <p className={css.hint}>{t`No alarm matches these filters.`}</p>
+  if (address.state !== undefined || address.page > 1) return <p className={css.hint}>{t`No alarms`}</p>
   return (
-    <section aria-label={title}>
-      <h3>{title}</h3>
-      <ul className={css.alarms}>
-        {alarms.slice(0, count).map((alarm, index) => (
-          <Row key={alarm.key} alarm={alarm} position={index} report={report} />
-        ))}
-      </ul>
-      {alarms.length > count && (
-        <button type="button" className={css.more} onClick={() => setCount(count + pageAlarms)}>
-          {t`Show more`}
-        </button>
-      )}
+    <div className={frame.empty}>
+      <BellIcon />
+      <h2>{t`No active alarms`}</h2>
+      <p>{t`An alarm is a message that asks for acknowledgement. To send one, select “Alarm” or “+” beside the message field.`}</p>
+    </div>
+  )
+}
+
+/** The buttons stay mounted and focusable at either end. */
+function Pages({
+  address: { state, page, before },
+  list: { counts, next },
+}: {
+  address: ListAddress
+  list: Faults
+}) {
+  const step = (label: string, changes: Partial<ListAddress> | false) => (
+    <TextButton aria-disabled={!changes} onClick={() => changes && changeList(changes)}>
+      {label}
+    </TextButton>
+  )
+  if (state === 'ended')
+    return (
+      (before ?? next) !== undefined && (
+        <nav className={css.pages} aria-label={t`Pages`}>
+          {step(t`Newest alarms`, before !== undefined && {})}
+          {step(t`Older alarms`, next !== undefined && { before: next })}
+        </nav>
+      )
+    )
+  const count = state ? counts[state] : sumOfCounts(counts)
+  const pages = Math.max(1, Math.ceil(count / pageRows))
+  if (pages === 1 && page === 1) return null
+  return (
+    <nav className={css.pages} aria-label={t`Pages`}>
+      {step(t`Previous page`, page > 1 && { page: Math.min(page - 1, pages) })}
+      <span>{t`Page ${{ page: formatNumber(page) }} of ${{ pages: formatNumber(pages) }}`}</span>
+      {step(t`Next page`, page < pages && { page: page + 1 })}
+    </nav>
+  )
+}
+
+/** A silence is listed even if it covers no fault now, because it would cover the next one. */
+function Silences({ address: { conversation, source } }: { address: ListAddress }) {
+  const silences = useSilences().filter(
+    (each) =>
+      (conversation === undefined || each.channel === conversation) &&
+      (source === undefined || each.source === null || each.source.id === source),
+  )
+  if (silences.length === 0) return null
+  return (
+    <section aria-label={silencesTitle(silences)}>
+      <h3>{silencesTitle(silences)}</h3>
+      <SilenceList silences={silences} showsChannel />
     </section>
   )
 }
 
-const Row = memo(function Row({
-  alarm,
-  position,
-  report,
-}: {
-  alarm: Alarm
-  position: number
-  report: OnScreenListener
-}) {
-  const row = useRef<HTMLLIElement>(null)
-  useOnScreen(row, isBatchable(alarm) ? contentKey(alarm) : null, report)
-  return (
-    <li ref={row}>
-      <ListedAlarm alarm={alarm} position={position}>
-        {alarm.canManage && (
-          <button type="button" onClick={() => showRecipients(alarm)}>
-            {t`Recipients`}
-          </button>
-        )}
-      </ListedAlarm>
-    </li>
-  )
-})
-
-function Batch({ alarms }: { alarms: readonly Alarm[] }) {
+function Batch({ faults, onDone }: { faults: readonly Fault[]; onDone: () => void }) {
   const store = useContext(AlarmsContext)
   const acknowledge = () => {
-    for (const alarm of alarms) store?.answers.send(alarm, 'acknowledge')
+    for (const fault of faults) store?.answers.send(fault, 'acknowledge')
+    if (faults.length > 0) onDone()
   }
   return (
     <footer className={`${css.batch} ${buttons.buttons}`}>
       <p>{t`Alarms that wait for anyone are closed in your name, and do not escalate.`}</p>
-      <button type="button" data-kind="primary" aria-disabled={alarms.length === 0} onClick={acknowledge}>
-        {t`Acknowledge all on screen (${{ count: formatNumber(alarms.length) }})`}
+      <button type="button" data-kind="primary" aria-disabled={faults.length === 0} onClick={acknowledge}>
+        {t`Acknowledge all on screen (${{ count: formatNumber(faults.length) }})`}
       </button>
     </footer>
   )

@@ -1,46 +1,64 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import type { ReactNode } from 'react'
+import { MenuItem } from '../../../components/chat/menu.tsx'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
-import { messageUrl } from '../card/addresses.ts'
+import { messageUrl, showRecipients } from '../card/addresses.ts'
 import { AlarmCard } from '../card/alarm-card.tsx'
 import { shortTime } from '../card/alarm-state.tsx'
 import { AlarmText } from '../card/alarm-text.tsx'
-import css from '../card/lists.module.css'
-import { AlarmMaintenanceButton } from '../maintenance/entry-points.tsx'
-import type { Alarm } from '../store/alarm.ts'
+import { type Fault, isUnstored } from '../card/fault.ts'
+import { AlarmMaintenanceItem } from '../maintenance/entry-points.tsx'
+import css from './list.module.css'
+
+interface ListedAlarmProps {
+  alarm: Fault
+  /** The row's place in a list whose rows can move. Without it, the alarm stands alone and each action is a button. */
+  position?: number
+}
+
+export const OriginText = ({ alarm }: { alarm: Fault }) => (
+  <>
+    <time>{shortTime(alarm.at)}</time> · <bdi>{alarm.senderName}</bdi> ·{' '}
+    <bdi>{alarm.channelName ?? t`Direct message`}</bdi>
+  </>
+)
 
 /** An alarm outside its conversation. */
-export function ListedAlarm({
-  alarm,
-  position,
-  children,
-}: {
-  alarm: Alarm
-  position?: number
-  children?: ReactNode
-}) {
-  const origin = (
+export function ListedAlarm({ alarm, position }: ListedAlarmProps) {
+  const isRow = position !== undefined
+  const isForEveryone = alarm.ack.from === 'all'
+  const origin = isUnstored(alarm) ? (
+    <span>
+      <OriginText alarm={alarm} />
+    </span>
+  ) : (
     <button
       type="button"
       className={css.origin}
       title={t`Open message`}
       onClick={() => changeQuery(messageUrl(alarm))}
     >
-      <bdi>{alarm.senderName}</bdi> · <bdi>{alarm.channelName ?? t`Direct message`}</bdi> ·{' '}
-      <time>{shortTime(alarm.at)}</time>
+      <OriginText alarm={alarm} />
     </button>
+  )
+  const menuItems = isRow && (
+    <>
+      {alarm.canManage && !isForEveryone && (
+        <MenuItem onSelect={() => showRecipients(alarm)}>{t`Recipients`}</MenuItem>
+      )}
+      <AlarmMaintenanceItem alarm={alarm} />
+      <MenuItem onSelect={() => changeQuery(messageUrl(alarm))}>{t`Open message`}</MenuItem>
+    </>
   )
   return (
     <AlarmCard
-      alarm={alarm}
-      position={position}
-      variant="full"
+      {...{ alarm, position, origin, menuItems }}
+      variant={isRow ? 'compact' : 'full'}
       text={<AlarmText alarm={alarm} />}
-      origin={origin}
     >
-      {children}
-      <AlarmMaintenanceButton alarm={alarm} />
+      {isRow && alarm.canManage && isForEveryone && (
+        <button type="button" onClick={() => showRecipients(alarm)}>{t`Recipients`}</button>
+      )}
     </AlarmCard>
   )
 }

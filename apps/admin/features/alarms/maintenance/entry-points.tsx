@@ -10,6 +10,7 @@ import { MenuItem } from '../../../components/chat/menu.tsx'
 import { useMembers } from '../../../live/channels/use-members.ts'
 import { usePerson } from '../../../live/people/people.ts'
 import type { AnyMessage } from '../../messaging/messages/queued.tsx'
+import { isEscalation } from '../card/fault.ts'
 import { useManagesAlarms } from '../policy/entry-points.tsx'
 import type { Alarm } from '../store/alarm.ts'
 import type { MaintenanceTarget } from './start-dialog.tsx'
@@ -38,17 +39,14 @@ export function MessageMaintenanceItem({ entry: { channel, from, data } }: { ent
   return <Item channel={channel} source={source} alarmKey={data?.alarmKey} />
 }
 
-export function AlarmMaintenanceButton({ alarm }: { alarm: Alarm }) {
+export function AlarmMaintenanceItem({ alarm }: { alarm: Alarm }) {
   const { channel, alarmKey } = alarm
   const isActive = (stateOfView(alarm) !== 'ended' || alarm.canClear) && alarm.silencedUntil === undefined
-  const canSilence = alarm.canManage && alarm.channelName !== null && !alarm.id.startsWith('escalation-')
+  const canSilence = alarm.canManage && alarm.channelName !== null && !isEscalation(alarm)
   const source = useProgram(isActive && canSilence ? alarm.from : undefined)
   return (
     source && (
-      <button
-        type="button"
-        onClick={() => start({ channel, source, alarmKey })}
-      >{t`Start maintenance`}</button>
+      <MenuItem onSelect={() => start({ channel, source, alarmKey })}>{t`Start maintenance`}</MenuItem>
     )
   )
 }

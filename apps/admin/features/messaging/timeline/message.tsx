@@ -14,7 +14,7 @@ import type { ChannelMarks } from '../../../live/channels/receipts.ts'
 import type { Author } from '../../../live/people/author.tsx'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { useEntryText } from '../../../live/use-server-text.ts'
-import { MessageAlarm } from '../../alarms/card/message-alarm.tsx'
+import { isAlarmMessage, MessageAlarm } from '../../alarms/card/message-alarm.tsx'
 import { MessageFiles } from '../../files/attachments/message-files.tsx'
 import { AuthorName, AuthorPicture } from '../../identity/profile/author-name.tsx'
 import { QueuedMarks, useRevised } from '../messages/queued.tsx'
@@ -76,16 +76,18 @@ function Content({ entry, active, mayChange, actions, hasMarks }: MessageProps &
       {entry.target !== undefined && (
         <ReplyQuote channel={entry.channel} message={entry.target} onJump={actions.jump} />
       )}
-      {entry.priority && <PriorityLabel priority={entry.priority} />}
-      {body !== fileNames(files) && <MessageBody text={text} data={entry.data} />}
-      {files.length > 0 && (
-        <MessageFiles
-          files={files}
-          tabIndex={active ? 0 : -1}
-          mayRemove={mayChange && parseForward(body) === null}
-          onOpen={actions.open}
-        />
-      )}
+      {entry.priority && !isAlarmMessage(entry) && <PriorityLabel priority={entry.priority} />}
+      <MessageAlarm entry={entry} tabIndex={active ? 0 : -1}>
+        {body !== fileNames(files) && <MessageBody text={text} data={entry.data} />}
+        {files.length > 0 && (
+          <MessageFiles
+            files={files}
+            tabIndex={active ? 0 : -1}
+            mayRemove={mayChange && parseForward(body) === null}
+            onOpen={actions.open}
+          />
+        )}
+      </MessageAlarm>
       {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
       {hasMarks && <QueuedMarks message={entry} />}
       {hasMarks && <SavedMark channel={entry.channel} seq={entry.seq} />}
@@ -94,7 +96,6 @@ function Content({ entry, active, mayChange, actions, hasMarks }: MessageProps &
         <span className={css.edited}>{writtenText(entry.writtenAt, entry.at)}</span>
       )}
       <Doubt entry={entry} />
-      {entry.data && <MessageAlarm entry={entry} tabIndex={active ? 0 : -1} />}
       {(hasMarks || entry.reactions) && <ReactionBar entry={entry} tabIndex={active ? 0 : -1} />}
     </>
   )
@@ -115,7 +116,8 @@ export const Message = memo(function Message(stored: MessageProps) {
   const [isHovered, setIsHovered] = useState(false)
   // A toolbar has more elements than its message. Focus, also in an open menu, makes a message the active one.
   const hasTools = (active || isHovered) && entry.deleted !== true
-  const receipt = marks !== null && entry.deleted !== true && (
+  const isPlain = entry.deleted !== true && !isAlarmMessage(entry)
+  const receipt = marks !== null && isPlain && (
     <ReceiptMark entry={entry} marks={marks} tabIndex={active ? 0 : -1} />
   )
   const time = clockTime(entry.at)
@@ -124,7 +126,7 @@ export const Message = memo(function Message(stored: MessageProps) {
     css.message,
     opensGroup ? css.opens : '',
     highlighted ? css.highlighted : '',
-    entry.priority === 'urgent' && entry.deleted !== true ? css.urgent : '',
+    entry.priority === 'urgent' && isPlain ? css.urgent : '',
   ]
   return (
     <article

@@ -9,7 +9,7 @@ import type { PendingSend } from '../../../live/outbox/sends.ts'
 import { type Author, AuthorDisc } from '../../../live/people/author.tsx'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { useEntryText } from '../../../live/use-server-text.ts'
-import { AckRequested, MessageAlarm } from '../../alarms/card/message-alarm.tsx'
+import { AckRequested, isAlarmMessage, MessageAlarm } from '../../alarms/card/message-alarm.tsx'
 import { MessageFiles } from '../../files/attachments/message-files.tsx'
 import { UploadList, useUploads } from '../../files/attachments/upload-list.tsx'
 import type { MessageActions } from '../messages/message-actions.ts'
@@ -125,14 +125,15 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
             {answered !== undefined && (
               <ReplyQuote channel={entry.channel} message={answered} onJump={actions.jump} />
             )}
-            <div className={css.pending}>
-              {entry.priority !== undefined && <PriorityLabel priority={entry.priority} />}
-              {entry.body !== fileNames(files) && <MessageBody text={text} data={entry.data} />}
-            </div>
-            {files.length > 0 && (
-              <MessageFiles files={files} tabIndex={0} mayRemove={false} onOpen={actions.open} />
-            )}
-            <MessageAlarm entry={entry} tabIndex={0} />
+            <MessageAlarm entry={entry} tabIndex={0}>
+              <div className={isAlarmMessage(entry) ? undefined : css.pending}>
+                {!isAlarmMessage(entry) && <PriorityLabel priority={entry.priority} />}
+                {entry.body !== fileNames(files) && <MessageBody text={text} data={entry.data} />}
+              </div>
+              {files.length > 0 && (
+                <MessageFiles files={files} tabIndex={0} mayRemove={false} onOpen={actions.open} />
+              )}
+            </MessageAlarm>
           </>
         )}
         {!entry.deleted && <ReactionBar entry={entry} tabIndex={0} />}

@@ -25,8 +25,9 @@ export function Banners({ isFullScreen, alarmKey, children }: BannersProps) {
     // Without popovers (before Safari 17 and Firefox 125), the z-index keeps the stack in front.
     if (typeof element.showPopover === 'function' && !element.matches(':popover-open')) element.showPopover()
     if (alarmKey === '') return
-    // A native modal dialog or a full-screen video would make the banner inert.
-    if (document.fullscreenElement) void document.exitFullscreen().catch(() => {})
+    // A native modal dialog or a full-screen video would make the banner inert. The wall view's root element contains it.
+    if (document.fullscreenElement?.contains(element) === false)
+      void document.exitFullscreen().catch(() => {})
     for (const dialog of document.querySelectorAll('dialog:modal')) {
       dialog.dispatchEvent(new Event('cancel'))
       element.focus()

@@ -125,10 +125,13 @@ function devicesReading({ approved, offline, offlineWatched = 0 }: StatusView['d
   }
 }
 
-function alarmsReading({ open, overdue }: AlarmHealthView): Reading {
+function alarmsReading({ open, taken = 0, overdue }: AlarmHealthView): Reading {
   return {
     value: overdue.total === 0 ? t`None overdue` : t`${{ count: formatNumber(overdue.total) }} overdue`,
-    detail: plural(open, { one: '# open alarm', other: '# open alarms' }),
+    detail: [
+      plural(open, { one: '# open alarm', other: '# open alarms' }),
+      ...(taken > 0 ? [plural(taken, { one: '# taken fault', other: '# taken faults' })] : []),
+    ].join(' · '),
     condition: overdue.total === 0 ? 'ok' : 'danger',
   }
 }

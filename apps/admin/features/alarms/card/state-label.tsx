@@ -1,0 +1,41 @@
+import type { FaultState } from '@holdfast/api/contract/fault-list'
+import type { Priority } from '@holdfast/api/contract/names'
+import { t } from '@lingui/core/macro'
+import { useSilences } from '../store/use-silences.ts'
+import css from './alarms.module.css'
+import { type Fault, stateOfFault } from './fault.ts'
+
+export const stateNames: Record<FaultState, string> = {
+  ringing: t({ message: 'Ringing', context: 'alarm state' }),
+  cleared: t({ message: 'Cleared', context: 'alarm state' }),
+  taken: t({ message: 'Taken', context: 'alarm state' }),
+  silenced: t`Shelved`,
+  ended: t({ message: 'Ended', context: 'alarm state' }),
+}
+
+export const priorityNames: Record<Priority, string> = {
+  urgent: t`Urgent`,
+  high: t`High priority`,
+  normal: t`Normal priority`,
+}
+
+/** The silence that covers a fault. The reader of an escalation does not know that of its original. */
+export function useSilenceOf({ silence, channel, silencedUntil }: Fault): Fault['silence'] {
+  const silences = useSilences()
+  return silence ?? silences.find((each) => each.channel === channel && each.until === silencedUntil)
+}
+
+const SilenceName = ({ fault }: { fault: Fault }) =>
+  useSilenceOf(fault)?.shelved ? stateNames.silenced : t`Maintenance`
+
+export function StateLabel({ fault }: { fault: Fault }) {
+  const state = stateOfFault(fault)
+  return (
+    <p className={css.head}>
+      <strong className={css.label} data-state={state}>
+        {state === 'silenced' ? <SilenceName fault={fault} /> : stateNames[state]}
+      </strong>{' '}
+      <span data-priority={fault.priority}>{priorityNames[fault.priority]}</span>
+    </p>
+  )
+}
