@@ -1,4 +1,4 @@
-// `npm run bench -- ui`: the chat in Chromium with a slowed-down CPU, beside a bare page, and the console's largest tables.
+// `npm run bench -- ui`: the chat in Chromium with a slowed-down CPU, beside a bare page, the console's largest tables and the Alarms page.
 
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -11,6 +11,7 @@ import { initHoldfast, missingHoldfast, startHoldfast } from './lib/holdfast.ts'
 import { describeMachine } from './lib/machine.ts'
 import { integer, printMachine, printTable, writeReport } from './lib/report.ts'
 import { Workspace } from './lib/workspace.ts'
+import { measureAlarmList } from './ui/alarm-list.ts'
 import { buildUiWithFloor } from './ui/floor.ts'
 import { type Figures, type Load, measureLoad, measureVisit, quantile } from './ui/measure.ts'
 import { measureTables } from './ui/tables.ts'
@@ -22,6 +23,7 @@ const options = parseArgs({
     messages: { type: 'string', default: '100000' },
     slowdown: { type: 'string', default: '4' },
     people: { type: 'string', default: '10000' },
+    faults: { type: 'string', default: '5000' },
     rounds: { type: 'string', default: '3' },
   },
 }).values
@@ -65,6 +67,18 @@ printTable(`${integer(Number(options.messages))} messages, CPU ${options.slowdow
 ])
 
 const tables = await measureTables(browser, { people: Number(options.people), rounds })
+const faults = Number(options.faults)
+const alarmList = await measureAlarmList(browser, { faults, rounds })
+printTable(
+  `Alarms page with ${integer(faults)} active faults`,
+  [alarmList],
+  [
+    { title: 'open ms', value: (run) => integer(run.openMs) },
+    { title: 'first visit ms', value: (run) => integer(run.loadMs) },
+    { title: 'node CPU % with the chat', value: (run) => integer(run.chatCpuPercent) },
+    { title: 'with the list', value: (run) => integer(run.listCpuPercent) },
+  ],
+)
 
 const median = (figure: keyof Figures): number =>
   quantile(
@@ -89,6 +103,7 @@ const goals = [
   goal('input response', median('inputMs'), 200, 'ms'),
   goal('frame interval while scrolling (p95)', median('frameP95Ms'), 33, 'ms'),
   ...Object.entries(tables).map(([name, ms]) => goal(`${name} table`, ms, 1000, 'ms')),
+  goal('Alarms page', alarmList.openMs, 1000, 'ms'),
 ]
 printGoals(goals)
-writeReport('ui', { machine, runs, tables, goals })
+writeReport('ui', { machine, runs, tables, alarmList, goals })

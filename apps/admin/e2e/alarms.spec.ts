@@ -33,7 +33,7 @@ test('an alarm for everyone rings until it is acknowledged, and its sender follo
   await page.addInitScript(countTones)
   await openChannel(page, node, channel)
   await page.getByRole('button', { name: 'Alarms' }).click()
-  await expect(page.getByRole('heading', { name: 'No alarms' })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'No active alarms' })).toBeVisible()
 
   await openChannel(sigrid.page, node, channel)
   const field = sigrid.page.getByRole('textbox', { name: `Message ${channel.name}` })
@@ -110,34 +110,73 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
   await expect(page.getByRole('alert').filter({ hasText: /urgent message/i })).toHaveCount(0)
   await expect(message(page, 'Smoke')).toContainText('Overdue')
 
-  await expect(message(page, 'Pump failed').first()).toContainText(
-    'Current text of this alarmPump still failed',
-  )
-  await message(page, 'Pump failed').first().getByRole('button', acknowledge).press('Enter')
-  await expect(message(sigrid.page, 'Pump failed').first()).toContainText(/Taken by .Ingrid Holm. at/)
-  await expect(message(page, 'Pump failed').first()).toContainText('Still active')
-  await post('Pump runs', { alarmKey: 'pump', allClear: true })
-  await expect(message(page, 'Pump failed').first()).toContainText(/Taken by.*All-clear at/)
+  // Only the message with the current text has the card, which is red only while the alarm rings.
+  const pump = message(page, 'Pump still failed')
+  await expect(message(page, 'Pump failed').first()).toContainText('Earlier text of an alarm')
+  await expect(pump).toContainText(/Ringing Urgent/)
+  await expect(pump.getByText('Urgent')).toHaveCount(1)
+  await pump.getByRole('button', acknowledge).press('Enter')
+  await expect(message(sigrid.page, 'Pump still failed')).toContainText(/Taken by .Ingrid Holm. at/)
+  await expect(pump.locator('[data-state=taken]').first()).toContainText('Still active')
+  await expect(pump.locator('[data-state=ringing]')).toHaveCount(0)
   await post('Tank level normal', { alarmKey: 'tank', allClear: true })
   await expect(message(page, 'Tank level high')).toContainText('All-clear at')
 
   await banner(page).getByRole('button', { name: 'View all' }).click()
-  await expect(page.getByRole('button', { name: 'Alarms 3' })).toBeVisible()
-  const cleared = page
-    .getByRole('region', { name: 'Open (3)' })
-    .getByRole('listitem')
-    .filter({ hasText: 'Tank' })
-  await expect(cleared).toContainText(/Cleared.*Not acknowledged/)
-  await expect(cleared.getByRole('timer')).toHaveCount(0)
-  await cleared.getByRole('button', acknowledge).press('Enter')
+  const rows = (name: string) => page.getByRole('list', { name, exact: true }).locator('> li')
+  const tab = (name: string) =>
+    page.getByRole('navigation', { name: 'Alarm states' }).getByRole('button', { name })
   await expect(page.getByRole('button', { name: 'Alarms 2' })).toBeVisible()
-  await expect(banner(page)).toContainText('Newest: Smoke in the store')
-  const closed = page.getByRole('region', { name: 'Recently closed' }).getByRole('listitem')
-  await expect(closed).toHaveCount(2)
+  await expect(rows('Active')).toHaveText([
+    /^Ringing Urgent.*Smoke/,
+    /^Ringing Normal.*Door/,
+    /^Cleared.*Tank.*Not acknowledged/,
+    /^Taken.*Pump still failed/,
+  ])
+  await expect(rows('Active').nth(2).getByRole('timer')).toHaveCount(0)
+  await expect(banner(page)).toContainText('Newest:')
   await expectAccessibleAtBothWidths(page)
+
+  await test.step('the filters are in the address', async () => {
+    await tab('Ringing 2').click()
+    await page.getByRole('searchbox', { name: 'Search alarms' }).fill('door')
+    await expect(page).toHaveURL(/state=ringing&text=door/)
+    await page.reload()
+    await expect(rows('Ringing')).toHaveText([/Door open/])
+    await page.getByRole('button', { name: 'Clear filters' }).click()
+    await tab('Active 4').click()
+  })
+
+  await test.step('the wall view keeps the banner, and warns without a connection', async () => {
+    await page.getByRole('button', { name: 'Wall view' }).click()
+    await expect(page).toHaveURL(/view=alarms&wall=1$/)
+    await expect(page.getByRole('region', { name: 'Alarms' })).toContainText(/2 Ringing1 Cleared1 Taken/)
+    await expect(banner(page)).toBeVisible()
+    await expectAccessible(page)
+    await page.context().setOffline(true)
+    await expect(page.getByRole('alert').filter({ hasText: 'No connection since' })).toBeVisible()
+    await page.context().setOffline(false)
+    await expect(page.getByText('No connection since')).toHaveCount(0)
+    await page.getByRole('button', { name: 'Exit wall view' }).click()
+  })
+
+  await test.step('the focus stays in the list', async () => {
+    await page.mouse.move(0, 0)
+    await rows('Active').nth(2).getByRole('button', acknowledge).press('Enter')
+    await expect(rows('Active')).toHaveCount(3)
+    await expect(page.locator(':focus')).toContainText('Pump still failed')
+    await page.keyboard.press('ArrowUp')
+    await expect(page.locator(':focus')).toContainText('Door open')
+    await post('Pump runs', { alarmKey: 'pump', allClear: true })
+    await expect(rows('Active')).toHaveCount(2)
+  })
+
   await page.getByRole('button', { name: 'Acknowledge all on screen (2)' }).click()
-  await expect(closed).toHaveCount(4)
   await expect(banner(page)).toHaveCount(0)
+  await tab('History').click()
+  await expect(rows('History')).toHaveCount(4)
+  await expect(rows('History').first()).toContainText(/^Ended.*Pump still failed.*Taken by.*All-clear at/)
+  await tab('Active 0').click()
 
   await test.step('a normal alarm rings in a muted channel, and a member shelves it', async () => {
     const { token } = await asOwner(node, (call) =>
@@ -152,11 +191,13 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
       headers: { 'content-type': 'text/plain' },
     })
     await expect.poll(() => playedTones(page)).toBeGreaterThan(tones)
-    await page.getByRole('region', { name: 'Open (1)' }).getByRole('button', { name: 'Shelve' }).click()
+    await rows('Active').getByRole('button', { name: 'More' }).click()
+    await page.getByRole('menuitem', { name: 'Shelve' }).click()
     await page.getByRole('dialog').getByLabel('Reason').fill('Defrosting')
     await page.getByRole('dialog').getByRole('button', { name: 'Shelve' }).click()
     await expect(banner(page)).toHaveCount(0)
-    await expect(message(sigrid.page, 'Freezer is warm')).toContainText('Shelved until')
+    await expect(message(sigrid.page, 'Freezer is warm')).toContainText('Shelved by')
+    await expect(rows('Active')).toHaveText([/^Shelved.*Shelved by .Ingrid Holm. until.*Defrosting/])
     const shelved = page.getByRole('region', { name: 'Shelved' })
     await expect(shelved).toContainText(/Freezer is warm.*Defrosting.*Shelved by .Ingrid Holm/)
     await shelved.getByRole('button', { name: 'Unshelve' }).press('Enter')

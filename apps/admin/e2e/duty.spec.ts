@@ -96,9 +96,9 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
     await dialog.getByLabel('Alarm key').clear()
     await dialog.getByLabel('Reason').fill('New bearing')
     await press(dialog, 'Start maintenance')
-    await expect(handover).toContainText('Maintenance until')
+    await expect(handover).toContainText(/Maintenance.*Silenced by .Ana Keller. until/)
     await post('Cover is open')
-    await expect(ana.getByText('Sent during maintenance')).toBeVisible()
+    await expect(message(ana, 'Cover is open')).toContainText('Silenced by')
     await expect(ben.getByRole('alert').filter({ hasText: /Pump 3|Cover/ })).toHaveCount(0)
     await status.getByRole('button', { name: /^Maintenance/ }).click()
     await status.getByRole('button', { name: 'End maintenance' }).press('Enter')
@@ -110,9 +110,9 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
   })
 
   await test.step('clear and release', async () => {
-    await expect(handover).toContainText(/Taken, not cleared.*Rings again at/)
+    await expect(handover).toContainText(/Taken.*Still active.*Rings again at/)
     await press(handover, 'Mark as cleared')
-    await expect(handover).toContainText('No alarm is open')
+    await expect(handover).toContainText('No active alarms')
     await press(ben, 'Release duty')
     await expect(status).toContainText(/Electrician: .Ana Keller/)
     await core.start()

@@ -91,6 +91,7 @@ test('the 4 states and shelving', async () => {
   )
   expect(await run('silence', 'list', channel)).toMatch(/shelved .* fan \/ 10.0.0.7 .* Known/)
   expect(await run('alarms', channel)).toMatch(/silenced until .*Fan stopped/)
+  expect(await run('faults', channel, '--search=fan')).toMatch(/shelved until .*Fan stopped.*1 silenced/s)
   expect(await run('unshelve', channel, fan)).toMatch(/^Unshelved/)
   await expect(run('unshelve', channel, fan)).rejects.toThrow('is not shelved')
   await run('ack', channel, fan)

@@ -120,6 +120,9 @@ function LiveAlarm({ entry, tabIndex, children }: MessageAlarmProps) {
           <AlarmText alarm={alarm} />
         </div>
       )}
+      {entry.data?.silenced && alarm.silencedUntil === undefined && (
+        <p className={css.facts}>{t`Sent during maintenance`}</p>
+      )}
     </>
   )
   return (
