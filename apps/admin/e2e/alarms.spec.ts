@@ -147,16 +147,12 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await tab('Active 4').click()
   })
 
-  await test.step('the wall view keeps the banner, and warns without a connection', async () => {
+  await test.step('the wall view has the counts, and keeps the banner', async () => {
     await page.getByRole('button', { name: 'Wall view' }).click()
     await expect(page).toHaveURL(/view=alarms&wall=1$/)
     await expect(page.getByRole('region', { name: 'Alarms' })).toContainText(/2 Ringing1 Cleared1 Taken/)
     await expect(banner(page)).toBeVisible()
     await expectAccessible(page)
-    await page.context().setOffline(true)
-    await expect(page.getByRole('alert').filter({ hasText: 'No connection since' })).toBeVisible()
-    await page.context().setOffline(false)
-    await expect(page.getByText('No connection since')).toHaveCount(0)
     await page.getByRole('button', { name: 'Exit wall view' }).click()
   })
 

@@ -98,7 +98,7 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
     await press(dialog, 'Start maintenance')
     await expect(handover).toContainText(/Maintenance.*Silenced by .Ana Keller. until/)
     await post('Cover is open')
-    await expect(message(ana, 'Cover is open')).toContainText('Silenced by')
+    await expect(ana.locator('[data-queued]', { hasText: 'Cover is open' })).toContainText('Silenced by')
     await expect(ben.getByRole('alert').filter({ hasText: /Pump 3|Cover/ })).toHaveCount(0)
     await status.getByRole('button', { name: /^Maintenance/ }).click()
     await status.getByRole('button', { name: 'End maintenance' }).press('Enter')

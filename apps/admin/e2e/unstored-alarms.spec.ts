@@ -13,9 +13,10 @@ test('an unstored alarm rings whole until it is silenced, and disappears when it
   const quay = await addChannel(node, { members: [ana.id] })
   await signIn(context, node, ana)
   await page.addInitScript(countTones)
+  let isSilent = false
   let send = (_frame: string) => {}
   await page.routeWebSocket('**/client/v1', (socket) => {
-    socket.connectToServer()
+    socket.connectToServer().onMessage((frame) => isSilent || socket.send(frame))
     send = (frame) => socket.send(frame)
   })
   const spool = (...texts: string[]) => {
@@ -45,6 +46,20 @@ test('an unstored alarm rings whole until it is silenced, and disappears when it
   await resize(page, { width: 390, height: 720 })
   await expect(banner).toContainText(/^Gas leak2 alarms not yet stored/)
   await expect(silence).toBeInViewport()
+  await resize(page, { width: 1280, height: 720 })
+  await page.getByRole('button', { name: 'Alarms 2' }).click()
+  const rows = page.getByRole('list', { name: 'Active' }).getByRole('listitem')
+  await expect(rows).toHaveText([/Not yet stored/, /Not yet stored/])
+  await expect(rows.getByRole('button')).toHaveCount(0)
+  await page.getByRole('button', { name: 'Wall view' }).click()
+  await expect(page.getByRole('region', { name: 'Alarms' })).toContainText(/2 Ringing.*Gas leak/)
   spool()
   await expect(banner).toBeHidden()
+
+  await test.step('a wall does not look quiet when its node is silent', async () => {
+    await expect(page.getByText('No active alarms')).toBeVisible()
+    isSilent = true
+    await expect(page.getByRole('alert').filter({ hasText: 'No connection since' })).toBeVisible()
+    await expect(page.getByText('No active alarms')).toBeHidden()
+  })
 })

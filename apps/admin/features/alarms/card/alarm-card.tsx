@@ -5,7 +5,7 @@ import { AlarmActions } from './alarm-actions.tsx'
 import { AlarmState } from './alarm-state.tsx'
 import css from './alarms.module.css'
 import { EarlierTexts, SummaryTitle } from './earlier-texts.tsx'
-import { type Fault, isUnstored, stateOfFault } from './fault.ts'
+import { type Fault, stateOfFault } from './fault.ts'
 import { StateLabel } from './state-label.tsx'
 
 interface AlarmCardProps extends ComponentProps<typeof AlarmActions> {
@@ -34,7 +34,7 @@ export function AlarmCard({ text, origin, children, ...props }: AlarmCardProps) 
         <EarlierTexts alarm={alarm} />
         <AlarmState alarm={alarm} origin={origin} />
       </div>
-      {!isUnstored(alarm) && (
+      {!alarm.unstored && (
         <div className={css.buttons}>
           <AlarmActions {...props}>
             {children}

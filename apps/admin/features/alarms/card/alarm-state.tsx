@@ -8,7 +8,7 @@ import { dayKey } from '../../messaging/messages/timeline.ts'
 import { type Alarm, isRevised, isRollCall } from '../store/alarm.ts'
 import css from './alarms.module.css'
 import { answerLabel } from './answer-buttons.tsx'
-import { type Fault, isEscalation, isUnstored, stateOfFault } from './fault.ts'
+import { type Fault, isEscalation, stateOfFault } from './fault.ts'
 import { useSilenceOf } from './state-label.tsx'
 
 /** The time of day, with the date unless it is today. */
@@ -98,13 +98,13 @@ export function AlarmState({ alarm, origin }: { alarm: Fault; origin: ReactNode 
   const { onDuty, reopensAt, returns = 0 } = alarm
   const [count, total] = [formatNumber(alarm.acknowledged), formatNumber(alarm.recipients)]
   const state = stateOfFault(alarm)
-  const hasDeadline = state === 'ringing' && !isUnstored(alarm)
+  const hasDeadline = state === 'ringing' && !alarm.unstored
   const isClosedByAllClear = closed?.reason === 'all-clear'
   const title = headline(alarm)
   return (
     <div className={css.facts}>
       {origin}
-      {isUnstored(alarm) && <b>{t`Not yet stored`}</b>}
+      {alarm.unstored && <b>{t`Not yet stored`}</b>}
       {title !== null && <span>{title}</span>}
       {state === 'taken' && <span>{t`Still active`}</span>}
       {state === 'ringing' && isRevised(alarm) && <b>{revisionText(alarm)}</b>}

@@ -8,6 +8,5 @@ export type Fault = Alarm & Partial<Pick<FaultView, 'faultState' | 'silence' | '
 export const stateOfFault = (fault: Fault): FaultState =>
   fault.faultState ?? faultStateOf(stateOfView(fault), fault.silencedUntil !== undefined)
 
+/** By its ID, because a node before 0.5.0 does not send `escalates`. */
 export const isEscalation = ({ id }: Pick<Alarm, 'id'>): boolean => id.startsWith('escalation-')
-
-export const isUnstored = (fault: Fault): boolean => 'unstored' in fault

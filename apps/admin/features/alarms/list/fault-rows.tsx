@@ -1,7 +1,6 @@
 'use client'
 import { memo, useRef } from 'react'
 import type { Fault } from '../card/fault.ts'
-import { isUnstored } from '../card/fault.ts'
 import { contentKey, isCleared, isRinging, isRollCall, isWaiting } from '../store/alarm.ts'
 import { useAlarms } from '../store/use-alarms.ts'
 import css from './list.module.css'
@@ -11,7 +10,7 @@ import { useHeldOrder, useRowFocus, useRowPositions } from './use-steady-rows.ts
 
 /** "I am safe" is never part of a batch. */
 export const isBatchable = (fault: Fault): boolean =>
-  isWaiting(fault) && !isRollCall(fault) && !isUnstored(fault) && (isRinging(fault) || isCleared(fault))
+  isWaiting(fault) && !isRollCall(fault) && !fault.unstored && (isRinging(fault) || isCleared(fault))
 
 interface FaultRowsProps {
   label: string

@@ -6,7 +6,7 @@ import { messageUrl, showRecipients } from '../card/addresses.ts'
 import { AlarmCard } from '../card/alarm-card.tsx'
 import { shortTime } from '../card/alarm-state.tsx'
 import { AlarmText } from '../card/alarm-text.tsx'
-import { type Fault, isUnstored } from '../card/fault.ts'
+import type { Fault } from '../card/fault.ts'
 import { AlarmMaintenanceItem } from '../maintenance/entry-points.tsx'
 import css from './list.module.css'
 
@@ -27,7 +27,7 @@ export const OriginText = ({ alarm }: { alarm: Fault }) => (
 export function ListedAlarm({ alarm, position }: ListedAlarmProps) {
   const isRow = position !== undefined
   const isForEveryone = alarm.ack.from === 'all'
-  const origin = isUnstored(alarm) ? (
+  const origin = alarm.unstored ? (
     <span>
       <OriginText alarm={alarm} />
     </span>

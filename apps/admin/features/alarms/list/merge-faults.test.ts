@@ -17,7 +17,7 @@ test('frames that arrive after a page change, add and remove its rows', () => {
     alarm('pump', taken),
     alarm('door', { state: 'ended' }),
     alarm('fire'),
-    alarm('escalation-1'),
+    alarm('step', { escalates: { id: 'p pump' } }),
   ]
   expect(rows({}, page, newer)).toEqual(['ringing fire', 'taken pump', 'taken gauge'])
   expect(rows({ state: 'taken' }, page, newer)).toEqual(['taken pump', 'taken gauge'])
@@ -38,7 +38,8 @@ test('unstored alarms are listed and counted with every page', () => {
 })
 
 test('without a page, the unacknowledged alarms of the store are the list', () => {
-  const stored = [alarm('fog', { silencedUntil: 9 }), door, pump, alarm('gauge', taken)]
+  const step = alarm('step', { escalates: { id: 'p pump' } })
+  const stored = [step, alarm('fog', { silencedUntil: 9 }), door, pump, alarm('gauge', taken)]
   expect(rows({ limit: 50 }, undefined, stored)).toEqual(['ringing pump', 'ringing door', 'silenced fog'])
   expect(rows({ offset: 1, limit: 1 }, undefined, stored)).toEqual(['ringing door'])
   expect(mergeFaults({ priority: 'urgent' }, undefined, stored).counts).toEqual({

@@ -11,7 +11,7 @@ import {
   searchTextOf,
   wordMatcher,
 } from '@holdfast/api/contract/fault-list'
-import { type Fault, isEscalation, isUnstored, stateOfFault } from '../card/fault.ts'
+import { type Fault, stateOfFault } from '../card/fault.ts'
 import { type Alarm, isOpen } from '../store/alarm.ts'
 
 export type ListQuery = Partial<FaultsQuery>
@@ -41,6 +41,18 @@ function filterOf({ priority, channels, source, text }: ListQuery): (alarm: Alar
     (matchesWords === null || matchesWords(searchTextOf(alarm)))
 }
 
+const faultKey = ({ key, escalates }: Fault): string => (escalates && !escalates.isHelp ? escalates.id : key)
+
+/** Keeps 1 alarm of each fault: the original, or else the first of its escalations. */
+function foldEscalations(alarms: readonly Fault[]): Fault[] {
+  const rows = new Map<string, Fault>()
+  for (const alarm of alarms) {
+    const known = rows.get(faultKey(alarm))
+    if (known === undefined || (known.escalates && !alarm.escalates)) rows.set(faultKey(alarm), alarm)
+  }
+  return [...rows.values()]
+}
+
 function updated(listed: Fault, stored: Alarm | undefined, known: WeakSet<Alarm>): Fault {
   if (stored === undefined || (known.has(stored) && !(isOpen(stored) && isOpen(listed)))) return listed
   const { faultState, silence, returns, escalation } = listed
@@ -63,13 +75,10 @@ export function mergeFaults(
 ): { faults: Fault[]; counts: FaultCounts } {
   const { state, offset = 0, limit } = query
   const matches = filterOf(query)
-  // Only the node knows whether an escalation is a row of its own.
-  const isNewer = (alarm: Alarm) => page === undefined || (!page.known.has(alarm) && !isEscalation(alarm))
-  const added = alarms.filter(
-    (alarm) => isOpen(alarm) && (isUnstored(alarm) || isNewer(alarm)) && matches(alarm),
-  )
+  const isNewer = (alarm: Alarm) => alarm.unstored || !page?.known.has(alarm)
+  const added = foldEscalations(alarms.filter((alarm) => isOpen(alarm) && isNewer(alarm) && matches(alarm)))
   const counts = { ringing: 0, cleared: 0, taken: 0, silenced: 0, ...page?.counts }
-  for (const alarm of page === undefined ? added : added.filter(isUnstored)) {
+  for (const alarm of page === undefined ? added : added.filter(({ unstored }) => unstored)) {
     const faultState = stateOfFault(alarm)
     if (faultState !== 'ended') counts[faultState] += 1
   }
@@ -78,11 +87,14 @@ export function mergeFaults(
   const listed = page?.faults.map((each) => updated(each, byKey.get(alarmId(each)), page.known)) ?? []
   if (state === 'ended') return { faults: listed.filter((each) => stateOfFault(each) === 'ended'), counts }
   const isLaterPage = page !== undefined && offset > 0
-  const all = new Map([...(isLaterPage ? [] : added), ...listed].map((each) => [each.key, each]))
+  // The original of a new escalation may be on another page.
+  const isRow = (alarm: Fault) =>
+    page === undefined || !byKey.has(faultKey(alarm)) || faultKey(alarm) === alarm.key
+  const active = listed.filter((each) => stateOfFault(each) !== 'ended')
   const first = page === undefined ? offset : 0
-  const faults = [...all.values()]
+  const faults = foldEscalations([...active, ...(isLaterPage ? [] : added.filter(isRow))])
     .map(rankOf)
-    .filter(({ faultState }) => (state === undefined ? faultState !== 'ended' : faultState === state))
+    .filter(({ faultState }) => state === undefined || faultState === state)
     .sort(compareFaults)
     .slice(first, limit && first + limit)
   return { faults: faults.map(({ fault }) => fault), counts }

@@ -19,11 +19,10 @@ export interface Faults extends Pick<FaultPage, 'next' | 'sources'> {
   retry(): void
 }
 
-export const faultOf = (view: AlarmView): Fault => ({
+const faultOf = (view: AlarmView): Fault => ({
   ...view,
   key: alarmId(view),
   dueAt: performance.now() + view.remainingMs,
-  askedAt: 0,
   unsent: null,
   newHelpRequests: 0,
 })

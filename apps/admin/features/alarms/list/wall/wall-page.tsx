@@ -22,6 +22,8 @@ import css from './wall.module.css'
 const maxRows = 30
 /** The height of a row in `wall.module.css`, with its gap. */
 const rowEm = 3.75
+/** A longer text gets a smaller font. */
+const shortCharacters = 60
 
 function leave(): void {
   if (document.fullscreenElement) void document.exitFullscreen().catch(() => {})
@@ -101,7 +103,7 @@ function Clock() {
 const Row = ({ fault }: { fault: Fault }) => (
   <li data-state={stateOfFault(fault)} data-priority={fault.priority}>
     <StateLabel fault={fault} />
-    <p className={css.text}>
+    <p className={css.text} data-long={fault.text.length > shortCharacters}>
       <bdi>
         <EntryText text={fault.text} of={fault} />
       </bdi>
