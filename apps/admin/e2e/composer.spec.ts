@@ -24,7 +24,7 @@ test('an alarm keeps its terms, and its text does not wait for its files', { tag
   await test.step('the first upload of a page resumes after a network drop', async () => {
     await page.context().setOffline(true)
     await attach('first.txt')
-    await chooseAlarm(page, 'Anyone')
+    await chooseAlarm(page, 'Alarm')
     await box.press('Enter')
     await page.context().setOffline(false)
     await expect(message(page, '1 file follows: first.txt').first()).toContainText('Urgent')
@@ -34,10 +34,11 @@ test('an alarm keeps its terms, and its text does not wait for its files', { tag
   await test.step('a draft survives a reload', async () => {
     await box.fill('- 18 °C in the cold store')
     await chooseAlarm(page, 'Roll call')
+    await page.getByRole('button', { name: 'Options', exact: true }).click()
     await deadline.selectOption('3600000')
     await page.reload()
     await expect(page.getByRole('button', { name: 'Alarm: Roll call' })).toBeVisible()
-    await expect(deadline).toHaveValue('3600000')
+    await expect(page.getByText('The deadline is 1 h.')).toBeVisible()
     expect((await box.boundingBox())?.width).toBeGreaterThan(500)
     await expectAccessible(page)
   })
@@ -59,7 +60,7 @@ test('an alarm keeps its terms, and its text does not wait for its files', { tag
   })
 
   await test.step('a voice note takes the priority and resets it', async () => {
-    await chooseAlarm(page, 'Urgent')
+    await chooseAlarm(page, 'Important', 'Urgent')
     await page.getByRole('button', { name: 'Record a voice note' }).press('Enter')
     const bar = page.getByRole('region', { name: 'New voice note' })
     await expect(bar).toContainText(/0:0[1-9]/)

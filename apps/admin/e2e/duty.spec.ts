@@ -69,7 +69,7 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
 
   await test.step('only the holder is rung', async () => {
     await openChannel(ben, pier, channel)
-    await chooseAlarm(ben, 'Anyone')
+    await chooseAlarm(ben, 'Alarm')
     await expect(ben.getByText(/Rings .Ana Keller. first/)).toBeVisible()
     await post('Pump 3 is hot', { alarmKey: 'pump-3', ack: { withinMs: 600_000, from: 'any' } })
     await expect(banner(ana)).toBeVisible()

@@ -303,7 +303,7 @@ test('messages can be used by everybody, in both themes and on a narrow screen',
   await signIn(context, node)
   await openChannel(page, node, channel)
   await write(page, channel.name, 'A message with https://link.example in it')
-  await chooseAlarm(page, 'Urgent')
+  await chooseAlarm(page, 'Important', 'Urgent')
   await write(page, channel.name, 'Everybody out')
   await expect(message(page, 'Everybody out')).toContainText('Urgent')
   await expectAccessible(page)

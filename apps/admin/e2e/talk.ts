@@ -79,9 +79,12 @@ export async function chooseAction(target: Locator, name: string): Promise<void>
 }
 
 /** Chooses an item of the composer's Alarm control. */
-export async function chooseAlarm(page: Page, name: string): Promise<void> {
-  await page.getByRole('button', { name: /^Alarm(:|$)|^Add a file or alarm$/ }).click()
+export async function chooseAlarm(page: Page, name: string, option?: string): Promise<void> {
+  await page.getByRole('button', { name: /^Alarm(: |$)|^Add a file or alarm$/ }).click()
   await page.getByRole('menuitemradio', { name: new RegExp(`^${name}`) }).click()
+  if (option === undefined) return
+  await page.getByRole('button', { name: 'Options', exact: true }).click()
+  await page.getByRole('checkbox', { name: option }).check()
 }
 
 /** Chooses an item of the account menu. */

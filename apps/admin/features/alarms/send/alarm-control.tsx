@@ -9,32 +9,37 @@ import css from './alarm-control.module.css'
 
 const defaultDeadlineMs = 600_000
 
-type Choice = 'normal' | 'high' | 'urgent' | 'any' | 'all' | 'rollCall'
+type Kind = 'important' | 'alarm' | 'rollCall'
 
-const choices: Record<Choice, { label: string; description: string }> = {
-  normal: { label: t`No alarm`, description: t`Standard delivery.` },
-  high: { label: t`High priority`, description: t`Highlighted in the channel.` },
-  urgent: { label: t`Urgent`, description: t`Alerts every recipient with a banner and sound.` },
-  any: { label: t`Anyone`, description: t`Rings until 1 recipient acknowledges.` },
-  all: { label: t`Everyone`, description: t`Rings until every recipient acknowledges.` },
+const kinds: Record<Kind, { label: string; description: string }> = {
+  important: { label: t`Important`, description: t`Highlighted in the channel. Needs no answer.` },
+  alarm: { label: t`Alarm`, description: t`Rings until 1 recipient acknowledges.` },
   rollCall: { label: t`Roll call`, description: t`Everyone answers “I am safe” or “I need help”.` },
 }
 
-const choiceOf = (urgency: Urgency | undefined): Choice =>
-  urgency?.ack?.rollCall ? 'rollCall' : (urgency?.ack?.from ?? urgency?.priority ?? 'normal')
+const kindOf = ({ ack }: Urgency): Kind =>
+  ack === undefined ? 'important' : ack.rollCall ? 'rollCall' : 'alarm'
 
-export const urgencyTexts = (urgency: Urgency | undefined) => choices[choiceOf(urgency)]
+/** The texts of its kind, or of the variant that its options select. */
+export function urgencyTexts(urgency: Urgency) {
+  const kind = kindOf(urgency)
+  if (kind === 'important' && urgency.priority === 'urgent')
+    return { label: t`Urgent`, description: t`Alerts every recipient with a banner and sound.` }
+  if (kind === 'alarm' && urgency.ack?.from === 'all')
+    return { ...kinds.alarm, description: t`Rings until every recipient acknowledges.` }
+  return kinds[kind]
+}
 
 export const toneOf = ({ ack, priority }: Urgency) => (ack || priority === 'urgent' ? 'danger' : 'warning')
 
-/** A change between kinds of alarm keeps the deadline and priority. */
-function urgencyOf(choice: Choice, previous: Urgency | undefined): Urgency | undefined {
-  if (choice === 'normal') return undefined
-  if (choice === 'high' || choice === 'urgent') return { priority: choice }
+/** A change between an alarm and a roll call keeps the deadline. */
+function urgencyOf(kind: Kind, previous: Urgency | undefined): Urgency {
+  if (previous !== undefined && kindOf(previous) === kind) return previous
+  if (kind === 'important') return { priority: 'high' }
   const withinMs = previous?.ack?.withinMs ?? defaultDeadlineMs
   const ack: AckRequest =
-    choice === 'rollCall' ? { withinMs, from: 'all', rollCall: true } : { withinMs, from: choice }
-  return { priority: previous?.ack ? previous.priority : 'urgent', ack }
+    kind === 'rollCall' ? { withinMs, from: 'all', rollCall: true } : { withinMs, from: 'any' }
+  return { priority: 'urgent', ack }
 }
 
 interface AlarmControlProps {
@@ -43,32 +48,23 @@ interface AlarmControlProps {
 }
 
 export function AlarmItems({ urgency, onChange }: AlarmControlProps) {
-  const item = (choice: Choice) => (
-    <MenuItem
-      isChecked={choice === choiceOf(urgency)}
-      description={choices[choice].description}
-      onSelect={() => onChange(urgencyOf(choice, urgency))}
-    >
-      {choices[choice].label}
-    </MenuItem>
-  )
   return (
-    <>
-      {item('normal')}
-      <MenuGroup label={t`Priority only`}>
-        {item('high')}
-        {item('urgent')}
-      </MenuGroup>
-      <MenuGroup label={t`Ask for acknowledgement`}>
-        {item('any')}
-        {item('all')}
-        {item('rollCall')}
-      </MenuGroup>
-    </>
+    <MenuGroup label={t`Send as`}>
+      {(Object.keys(kinds) as Kind[]).map((kind) => (
+        <MenuItem
+          key={kind}
+          isChecked={urgency !== undefined && kindOf(urgency) === kind}
+          description={kinds[kind].description}
+          onSelect={() => onChange(urgencyOf(kind, urgency))}
+        >
+          {kinds[kind].label}
+        </MenuItem>
+      ))}
+    </MenuGroup>
   )
 }
 
-/** The composer's menu for priority and acknowledgement. */
+/** The composer's menu of the 3 kinds. `SendOptions` has their variants. */
 export function AlarmControl({ urgency, onChange }: AlarmControlProps) {
   return (
     <Menu

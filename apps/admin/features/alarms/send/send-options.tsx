@@ -1,10 +1,10 @@
 'use client'
 import { isTimeCritical } from '@holdfast/api/client/text-first'
-import type { Priority } from '@holdfast/api/contract/names'
 import { plural, t } from '@lingui/core/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { Tag } from '../../../components/chat/tag.tsx'
 import { trpc } from '../../../lib/api.ts'
@@ -24,54 +24,73 @@ interface SendOptionsProps {
   onClear: () => void
 }
 
-/** In the composer: the state of the Alarm control, the alarm's terms, and the members who cannot be rung. */
+/** In the composer: the kind of the next message, its options, and the members who cannot be rung. */
 export function SendOptions({ channel, urgency, onChange, onClear }: SendOptionsProps) {
-  const { ack, priority } = urgency
+  const { ack } = urgency
   const { label, description } = urgencyTexts(urgency)
+  const [isOpen, setOpen] = useState(false)
   return (
     <div className={css.options} data-tone={toneOf(urgency)}>
       <div className={css.summary}>
         <p>
-          <Tag tone={toneOf(urgency)}>{ack && !ack.rollCall ? t`Alarm` : label}</Tag> {description}
+          <Tag tone={toneOf(urgency)}>{label}</Tag> {description}{' '}
+          {ack && t`The deadline is ${{ deadline: formatDuration(ack.withinMs) }}.`}
         </p>
-        <IconButton icon={<TimesIcon />} label={t`No alarm`} onClick={onClear} />
+        <button type="button" className={css.toggle} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {t`Options`}
+        </button>
+        <IconButton icon={<TimesIcon />} label={t`Send as an ordinary message`} onClick={onClear} />
       </div>
-      {ack && (
-        <>
-          <label>
-            {t`Deadline`}
-            <select
-              value={ack.withinMs}
-              onChange={(event) =>
-                onChange({ priority, ack: { ...ack, withinMs: Number(event.target.value) } })
-              }
-            >
-              {deadlinesMs.map((ms) => (
-                <option key={ms} value={ms}>
-                  {formatDuration(ms)}
-                </option>
-              ))}
-            </select>
-          </label>
-          <label>
-            {t`Priority`}
-            <select
-              value={priority}
-              onChange={(event) => onChange({ ack, priority: event.target.value as Priority })}
-            >
-              <option value="urgent">{t`Urgent`}</option>
-              <option value="high">{t`High`}</option>
-              <option value="normal">{t`Normal`}</option>
-            </select>
-          </label>
-        </>
-      )}
+      {isOpen && <Variants urgency={urgency} onChange={onChange} />}
       {ack?.from === 'any' && <RingsFirst channel={channel} />}
       {isTimeCritical(urgency) && (
         <p role="status">
           <Unreachable channel={channel} />
         </p>
       )}
+    </div>
+  )
+}
+
+function Variants({ urgency, onChange }: Pick<SendOptionsProps, 'urgency' | 'onChange'>) {
+  const { ack, priority } = urgency
+  return (
+    <div className={css.variants}>
+      {ack && (
+        <label>
+          {t`Deadline`}
+          <select
+            value={ack.withinMs}
+            onChange={({ target }) => onChange({ priority, ack: { ...ack, withinMs: Number(target.value) } })}
+          >
+            {deadlinesMs.map((ms) => (
+              <option key={ms} value={ms}>
+                {formatDuration(ms)}
+              </option>
+            ))}
+          </select>
+        </label>
+      )}
+      {ack && !ack.rollCall && (
+        <label>
+          <input
+            type="checkbox"
+            checked={ack.from === 'all'}
+            onChange={({ target }) =>
+              onChange({ priority, ack: { ...ack, from: target.checked ? 'all' : 'any' } })
+            }
+          />
+          {t`Everyone must acknowledge`}
+        </label>
+      )}
+      <label>
+        <input
+          type="checkbox"
+          checked={priority === 'urgent'}
+          onChange={({ target }) => onChange({ ...urgency, priority: target.checked ? 'urgent' : 'high' })}
+        />
+        {ack ? t`Urgent: rings at least every minute` : t`Urgent: rings once, with a banner`}
+      </label>
     </div>
   )
 }

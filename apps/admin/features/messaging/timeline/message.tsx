@@ -41,7 +41,7 @@ export function PriorityLabel({ priority }: { priority: Entry['priority'] }) {
   return (
     <Tag tone={priority === 'urgent' ? 'danger' : 'warning'}>
       <ExclamationCircleIcon />
-      {priority === 'urgent' ? t`Urgent` : t`High priority`}
+      {priority === 'urgent' ? t`Urgent` : t`Important`}
     </Tag>
   )
 }
