@@ -3,7 +3,7 @@ import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
 import { memo, useState } from 'react'
 import { formatNumber } from '../../../../lib/format.ts'
-import { shortTime } from '../../card/alarm-state.tsx'
+import { isolated, shortTime } from '../../card/alarm-state.tsx'
 import lists from '../../card/lists.module.css'
 import css from './board.module.css'
 import {
@@ -15,6 +15,7 @@ import {
   siteCounts,
   statusOf,
 } from './recipients.ts'
+import { SeenSafeButton } from './seen-safe-button.tsx'
 
 const pagePeople = 200
 
@@ -121,8 +122,8 @@ function Group({ status, title, people }: { status: Status; title: string; peopl
         {title} ({formatNumber(people.length)})
       </summary>
       <ul aria-label={title}>
-        {people.slice(0, count).map((person) => (
-          <Person key={person.personId} {...person} />
+        {people.slice(0, count).map((person, position) => (
+          <Person key={person.personId} {...person} position={position} />
         ))}
       </ul>
       {people.length > count && (
@@ -143,8 +144,8 @@ function reachText({ silenced, standby, reachable, unreachableReason }: AlarmRec
   return reachable === 'pager' ? t`Phone connected` : t`Chat open`
 }
 
-const Person = memo(function Person(person: AlarmRecipient) {
-  const { displayName, site, received, read, acknowledged, acknowledgedAt, reachable } = person
+const Person = memo(function Person({ position, ...person }: AlarmRecipient & { position: number }) {
+  const { displayName, site, received, read, acknowledged, acknowledgedAt, reachable, seenSafeBy } = person
   const status = statusOf(person)
   const time = acknowledgedAt === null ? null : shortTime(acknowledgedAt)
   return (
@@ -154,11 +155,15 @@ const Person = memo(function Person(person: AlarmRecipient) {
       </div>
       <div>
         {!acknowledged && <small>{read ? t`Read` : received ? t`Received` : t`Not received`}</small>}
-        {time !== null && <small>{status === 'help' ? time : t`Acknowledged at ${time}`}</small>}{' '}
+        {seenSafeBy !== undefined && <small>{t`Seen safe by ${{ name: isolated(seenSafeBy) }}`}</small>}
+        {time !== null && (
+          <small>{status === 'help' || seenSafeBy !== undefined ? time : t`Acknowledged at ${time}`}</small>
+        )}{' '}
         {(status === 'help' || status === 'missing') && (
           <small data-unreachable={reachable === null}>{reachText(person)}</small>
         )}
       </div>
+      <SeenSafeButton person={person} position={position} />
     </li>
   )
 })

@@ -2,7 +2,7 @@
 import type { AlarmRecipient, AlarmRef } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
-import { useContext, useEffect } from 'react'
+import { useContext, useEffect, useMemo } from 'react'
 import { SidePanel } from '../../../../components/chat/side-panel.tsx'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { type CsvColumns, csvTime, ExportButton } from '../../../../components/tables/export-button.tsx'
@@ -14,6 +14,7 @@ import { AlarmsContext, useAlarms } from '../../store/use-alarms.ts'
 import { ListedAlarm } from '../listed-alarm.tsx'
 import css from './board.module.css'
 import { Board } from './board.tsx'
+import { RollCallContext } from './seen-safe-button.tsx'
 
 const columns: CsvColumns<AlarmRecipient> = {
   person: (row) => row.person,
@@ -28,6 +29,7 @@ const columns: CsvColumns<AlarmRecipient> = {
   silenced: (row) => row.silenced === true,
   viaEscalation: (row) => row.viaEscalation === true,
   hasLeft: (row) => row.hasLeft === true,
+  seenSafeBy: (row) => row.seenSafeBy ?? null,
 }
 
 /** For the sender and managers: the recipients of the alarm in the address. */
@@ -48,6 +50,14 @@ function Recipients({ target }: { target: AlarmRef }) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: at an edge node, these changes must not wait for the next fetch
   useEffect(() => void refetch(), [refetch, alarm?.helpRequests, alarm?.revision, alarm?.closed?.reason])
   const isForEveryone = (alarm ?? data?.alarm)?.ack.from === 'all'
+  // The revision of the listed answers, so that a mark never counts for a round that the leader has not seen.
+  const { channel, from, id } = target
+  const { seq = 0, revision = id, actions } = data?.alarm ?? {}
+  const canMark = actions?.includes('markSafe')
+  const rollCall = useMemo(
+    () => (canMark ? { channel, from, id, seq, revision } : null),
+    [canMark, channel, from, id, seq, revision],
+  )
   const loadAll = async () => {
     const { recipients: rows } = await api.alarms.recipients.query(target)
     return { rows, total: rows.length }
@@ -71,7 +81,13 @@ function Recipients({ target }: { target: AlarmRef }) {
       <div className={css.board}>
         {alarm && <ListedAlarm alarm={alarm} />}
         {data && (
-          <Board recipients={data.recipients} isRollCall={isRollCall(data.alarm)} hasCounts={isForEveryone} />
+          <RollCallContext value={rollCall}>
+            <Board
+              recipients={data.recipients}
+              isRollCall={isRollCall(data.alarm)}
+              hasCounts={isForEveryone}
+            />
+          </RollCallContext>
         )}
         {data === undefined && error === null && <Loading label={t`Loading…`} />}
       </div>
