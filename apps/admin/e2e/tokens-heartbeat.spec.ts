@@ -18,22 +18,24 @@ test('an owner sets and removes the heartbeat of a program', async ({ page, cont
     await row.getByRole('button').click()
     await page.getByRole('menuitem', { name: 'Heartbeat…' }).click()
   }
-  const save = async (interval: string) => {
-    await dialog.getByLabel('Heartbeat interval').fill(interval)
+  const save = async (count: string, unit = 'hours') => {
+    await dialog.getByLabel('Heartbeat interval').fill(count)
+    await dialog.getByLabel('Unit').selectOption(unit)
     await dialog.getByRole('button', { name: 'Save' }).click()
   }
   await open()
-  await save('5s')
-  await expect(dialog.getByText('Enter an interval from 10s to 35d')).toBeVisible()
+  await save('5', 'seconds')
+  await expect(dialog.getByText('from 10 seconds to 35 days')).toBeVisible()
   await expectAccessible(page)
-  await save('25h')
+  await save('25')
   await expect(row).toContainText('Waiting for a beat')
   await page.evaluate((path) => fetch(path), `/api/v1/heartbeat/${token}`)
   await page.reload()
   await expect(row).toContainText('Healthy')
 
   await open()
-  await expect(dialog.getByLabel('Heartbeat interval')).toHaveValue('25h')
+  await expect(dialog.getByLabel('Heartbeat interval')).toHaveValue('25')
+  await expect(dialog.getByLabel('Unit')).toHaveValue('h')
   await save('')
   await expect(row).not.toContainText('Healthy')
 })

@@ -170,7 +170,7 @@ test('an owner adds a device with an alarm rule, and removes the rule', async ({
   await dialog.getByLabel('Acknowledgement deadline').fill('10')
   await dialog.getByRole('button', { name: 'Create token' }).click()
   await expect(dialog.getByText('Enter a deadline such as')).toBeVisible()
-  await dialog.getByLabel('Acknowledgement deadline').fill('10m')
+  await dialog.getByLabel('Acknowledgement deadline').fill('10')
   await dialog.getByLabel('Applies to').selectOption('Only urgent alarms')
   await expectAccessible(page)
   await dialog.getByRole('button', { name: 'Create token' }).click()

@@ -39,19 +39,40 @@ const schema = z
     reason: lineSchema(silenceLimits.reasonLength).min(1, t`Enter a reason.`),
   })
   .refine(({ source, key }) => source !== '' || key !== '', {
-    path: ['source'],
-    message: t`Choose a source or enter an alarm key.`,
+    path: ['key'],
+    message: t`Enter an alarm key, or choose a source.`,
   })
 
-export function StartDialog({ channel, onClose, ...given }: MaintenanceTarget & { onClose: () => void }) {
+type Source = NonNullable<MaintenanceTarget['source']>
+type DialogProps = MaintenanceTarget & { onClose: () => void }
+
+/** The form starts again when the sources have loaded, because the first of them is its default. */
+export function StartDialog(props: DialogProps) {
+  const { data, error, isPending } = useQuery(trpc.channels.get.queryOptions({ id: props.channel }))
+  const { source } = props
+  // The node does not silence escalations.
+  const programs =
+    data?.members.filter(
+      ({ id, name, isProgram }) => isProgram && id !== source?.id && !name.startsWith('holdfast-alarms'),
+    ) ?? []
+  const sources = source ? [source, ...programs] : programs
+  return <StartForm key={String(isPending && !source)} {...props} sources={sources} error={error} />
+}
+
+function StartForm({
+  channel,
+  onClose,
+  sources,
+  error,
+  ...given
+}: DialogProps & { sources: Source[]; error: unknown }) {
   const perform = usePerform()
-  const { data, error } = useQuery(trpc.channels.get.queryOptions({ id: channel }))
-  const others = data?.members.filter(({ id, isProgram }) => isProgram && id !== given.source?.id) ?? []
-  const sources = [{ id: '', displayName: t`Any source` }, ...(given.source ? [given.source] : []), ...others]
+  // The key of a person's message has no source.
+  const initial = given.source ?? (given.alarmKey === undefined ? sources[0] : undefined)
   const givenKey = given.alarmKey ?? ''
   const form = useSchemaForm({
     schema,
-    values: { source: given.source?.id ?? '', key: keyText(givenKey), forMs: hourMs, reason: '' },
+    values: { source: initial?.id ?? '', key: keyText(givenKey), forMs: hourMs, reason: '' },
     send: async ({ source, key: text, ...terms }) => {
       // The original key may itself contain the separator.
       const key = text === keyText(givenKey) ? givenKey : parseKeyText(text)
@@ -70,12 +91,16 @@ export function StartDialog({ channel, onClose, ...given }: MaintenanceTarget & 
       <SelectField
         field={form.field('source')}
         label={t`Source`}
-        options={sources.map(({ id, displayName }) => ({ value: id, label: displayName }))}
+        options={[...sources, { id: '', displayName: t`Any source` }].map(({ id, displayName }) => ({
+          value: id,
+          label: displayName,
+        }))}
       />
       <TextField
         field={form.field('key')}
         label={t`Alarm key`}
-        help={t`Leave it empty to silence all messages of the source.`}
+        isRequired={form.watch('source') === ''}
+        help={t`The name that a source gives to 1 of its faults, such as pump-3. Start maintenance in a message’s menu fills it in. Without a key, all messages of the source are silenced.`}
       />
       <SelectField
         field={form.field('forMs')}

@@ -1,17 +1,18 @@
 'use client'
 import { type AlarmPolicyView, alarmPolicyLimits } from '@holdfast/api/contract/alarm-policy'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { plural, t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { CheckboxField, SelectField } from '../../../components/forms/choice-field.tsx'
+import { deadlineSchema } from '../../../components/forms/deadline-schema.ts'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { NumberField } from '../../../components/forms/number-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
-import { minuteMs, minutesAsMs } from './minutes.ts'
 import { savePolicy } from './use-policy.ts'
 
-const defaultsMs = { delay: 5 * minuteMs, clearWithin: 30 * minuteMs }
+const defaultsMs = { delay: 5 * 60_000, clearWithin: 30 * 60_000 }
 
-type Values = { times: number; delay: number; reopens: boolean; clearWithin: number }
+type Values = { times: number; delay: string; reopens: boolean; clearWithin: string }
 
 /** Hidden fields are not validated. */
 const schema = z
@@ -21,7 +22,9 @@ const schema = z
     delay: times > 0 ? delay : null,
     clearWithin: reopens ? clearWithin : null,
   }))
-  .pipe(z.object({ times: z.int(), delay: minutesAsMs.nullable(), clearWithin: minutesAsMs.nullable() }))
+  .pipe(
+    z.object({ times: z.int(), delay: deadlineSchema.nullable(), clearWithin: deadlineSchema.nullable() }),
+  )
 
 const repeats = Array.from({ length: alarmPolicyLimits.repeats + 1 }, (_, times) => ({
   value: times,
@@ -33,9 +36,9 @@ export function FollowThroughDialog({ policy, onClose }: { policy: AlarmPolicyVi
     schema,
     values: {
       times: policy.repeat?.times ?? 0,
-      delay: (policy.repeat?.afterMs ?? defaultsMs.delay) / minuteMs,
+      delay: formatDeadline(policy.repeat?.afterMs ?? defaultsMs.delay),
       reopens: policy.clearWithinMs !== null,
-      clearWithin: (policy.clearWithinMs ?? defaultsMs.clearWithin) / minuteMs,
+      clearWithin: formatDeadline(policy.clearWithinMs ?? defaultsMs.clearWithin),
     },
     send: async ({ times, delay, clearWithin }) => {
       await savePolicy(policy, {
@@ -59,16 +62,14 @@ export function FollowThroughDialog({ policy, onClose }: { policy: AlarmPolicyVi
         options={repeats}
       />
       {form.watch('times') > 0 && (
-        <NumberField field={form.field('delay')} label={t`Delay after the last step`} unit={t`minutes`} />
+        <DurationField field={form.field('delay')} label={t`Delay after the last step`} />
       )}
       <CheckboxField
         field={form.field('reopens')}
         label={t`Ring again if not cleared`}
-        description={t`A taken alarm for Anyone reopens, unless its source sends an all-clear or a member marks it as cleared.`}
+        description={t`A taken alarm reopens, unless its source sends an all-clear or a member marks it as cleared.`}
       />
-      {form.watch('reopens') && (
-        <NumberField field={form.field('clearWithin')} label={t`Time to clear`} unit={t`minutes`} />
-      )}
+      {form.watch('reopens') && <DurationField field={form.field('clearWithin')} label={t`Time to clear`} />}
     </FormDialog>
   )
 }

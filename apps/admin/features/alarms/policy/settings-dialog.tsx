@@ -53,7 +53,7 @@ function RingFirst({ policy, open }: SectionProps) {
       <p className={css.help}>
         {roles === ''
           ? t`Alarms ring the whole channel.`
-          : t`Alarms for Anyone first ring the holders of ${roles}.`}
+          : t`Alarms that need 1 acknowledgement first ring the holders of ${roles}.`}
       </p>
       <Button
         variant="secondary"

@@ -4,20 +4,21 @@ import {
   alarmPolicyLimits,
   type EscalationTarget,
 } from '@holdfast/api/contract/alarm-policy'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
+import { deadlineSchema } from '../../../components/forms/deadline-schema.ts'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { NumberField } from '../../../components/forms/number-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
-import { minuteMs, minutesAsMs } from './minutes.ts'
 import { TargetsField } from './targets-field.tsx'
 import { savePolicy } from './use-policy.ts'
 
-const defaultDelayMs = 5 * minuteMs
+const defaultDelayMs = 5 * 60_000
 const { stepTargets } = alarmPolicyLimits
 
 const schema = z.object({
-  delay: minutesAsMs,
+  delay: deadlineSchema,
   targets: z
     .array(z.custom<EscalationTarget>())
     .min(1, t`Choose at least 1 person or channel.`)
@@ -30,7 +31,7 @@ export function StepDialog(props: { policy: AlarmPolicyView; index: number; onCl
   const step = policy.steps[index]
   const form = useSchemaForm({
     schema,
-    values: { delay: (step?.afterMs || defaultDelayMs) / minuteMs, targets: step?.targets ?? [] },
+    values: { delay: formatDeadline(step?.afterMs || defaultDelayMs), targets: step?.targets ?? [] },
     send: async ({ delay, targets }) => {
       await savePolicy(policy, { steps: policy.steps.toSpliced(index, 1, { afterMs: delay, targets }) })
       onClose()
@@ -44,9 +45,7 @@ export function StepDialog(props: { policy: AlarmPolicyView; index: number; onCl
       confirm={t`Save`}
       onClose={onClose}
     >
-      {index > 0 && (
-        <NumberField field={form.field('delay')} label={t`Delay after the previous step`} unit={t`minutes`} />
-      )}
+      {index > 0 && <DurationField field={form.field('delay')} label={t`Delay after the previous step`} />}
       <TargetsField field={form.field('targets')} saved={step?.targets ?? []} />
     </FormDialog>
   )

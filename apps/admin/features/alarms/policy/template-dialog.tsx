@@ -1,27 +1,28 @@
 'use client'
 import { type AlarmPolicyView, alarmTemplate } from '@holdfast/api/contract/alarm-policy'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { prioritySchema } from '@holdfast/api/contract/names'
 import { t } from '@lingui/core/macro'
 import { Button, TextArea } from '@patternfly/react-core'
 import * as z from 'zod'
 import { RadioField, SelectField } from '../../../components/forms/choice-field.tsx'
 import { CustomField } from '../../../components/forms/custom-field.tsx'
+import { deadlineSchema } from '../../../components/forms/deadline-schema.ts'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { NumberField } from '../../../components/forms/number-field.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
-import { minuteMs, minutesAsMs } from './minutes.ts'
 import { rebased, savePolicy } from './use-policy.ts'
 
 const fields = z.object({
   text: alarmTemplate.shape.text,
-  deadline: minutesAsMs,
+  deadline: deadlineSchema,
   from: z.enum(['any', 'all', 'rollCall']),
   priority: prioritySchema,
 })
 type Values = z.input<typeof fields> & { name: string }
 
-const blank: Values = { name: '', text: '', deadline: 10, from: 'all', priority: 'urgent' }
+const blank: Values = { name: '', text: '', deadline: '10m', from: 'all', priority: 'urgent' }
 const rollCall: Values = {
   ...blank,
   from: 'rollCall',
@@ -44,7 +45,7 @@ export function TemplateDialog(props: { policy: AlarmPolicyView; index: number; 
     values: saved
       ? {
           ...saved,
-          deadline: saved.ack.withinMs / minuteMs,
+          deadline: formatDeadline(saved.ack.withinMs),
           from: saved.ack.rollCall && saved.ack.from === 'all' ? ('rollCall' as const) : saved.ack.from,
         }
       : blank,
@@ -95,7 +96,7 @@ export function TemplateDialog(props: { policy: AlarmPolicyView; index: number; 
           { value: 'any', label: t`Any one recipient` },
         ]}
       />
-      <NumberField field={form.field('deadline')} label={t`Deadline`} unit={t`minutes`} />
+      <DurationField field={form.field('deadline')} label={t`Deadline`} />
       <SelectField
         field={form.field('priority')}
         label={t`Priority`}

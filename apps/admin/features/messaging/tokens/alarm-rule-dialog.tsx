@@ -5,8 +5,8 @@ import type { Priority } from '@holdfast/api/contract/names'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { SelectField } from '../../../components/forms/choice-field.tsx'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { TextField } from '../../../components/forms/text-field.tsx'
 import { type FormField, useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api } from '../../../lib/api.ts'
 import { type AlarmPriority, ruleFields, ruleOf, ruleValues } from './alarm-rule-form.ts'
@@ -45,10 +45,10 @@ export function AlarmRuleFields({
 }: AlarmRuleFieldsProps) {
   return (
     <>
-      <TextField
+      <DurationField
         field={deadline}
         label={t`Acknowledgement deadline`}
-        help={t`For example, 10m. Input that matches no other rule then rings until it is acknowledged. Leave empty to post ordinary messages.`}
+        help={t`Input that matches no other rule then rings until it is acknowledged. Leave empty to post ordinary messages.`}
       />
       {hasDeadline && <SelectField field={ackFrom} label={t`Acknowledgement from`} options={recipients} />}
       {hasDeadline && <SelectField field={minPriority} label={t`Applies to`} options={thresholds} />}

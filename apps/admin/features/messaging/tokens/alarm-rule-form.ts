@@ -1,9 +1,9 @@
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
-import { formatDeadline, parseDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import type { Priority } from '@holdfast/api/contract/names'
 import type { DeviceRule } from '@holdfast/api/contract/tokens'
-import { t } from '@lingui/core/macro'
 import * as z from 'zod'
+import { deadlineOf } from '../../../components/forms/deadline-schema.ts'
 
 export type AlarmPriority = 'sender' | 'urgent'
 
@@ -27,16 +27,11 @@ export function ruleOf(
   { deadline, ackFrom, minPriority, alarmPriority }: RuleForm,
   context: z.RefinementCtx,
 ): DeviceRule | null {
-  if (deadline.trim() === '') return null
-  try {
-    return {
-      ack: { withinMs: parseDeadline(deadline), from: ackFrom },
-      minPriority,
-      ...(alarmPriority === 'sender' && { keepsPriority: true }),
-    }
-  } catch {
-    const message = t`Enter a deadline such as 30s, 10m, 2h or 1d, up to 7d.`
-    context.addIssue({ code: 'custom', path: ['deadline'], message })
-    return null
+  const withinMs = deadline === '' ? undefined : deadlineOf(deadline, context, ['deadline'])
+  if (withinMs === undefined) return null
+  return {
+    ack: { withinMs, from: ackFrom },
+    minPriority,
+    ...(alarmPriority === 'sender' && { keepsPriority: true }),
   }
 }

@@ -7,5 +7,5 @@ export const intervalField = z
   .string()
   .refine(
     (text) => text.trim() === '' || parseHeartbeatInterval(text) !== null,
-    t`Enter an interval from 10s to 35d, such as 10m or 25h.`,
+    t`Enter a whole number, for a time from 10 seconds to 35 days.`,
   )

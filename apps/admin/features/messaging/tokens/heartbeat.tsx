@@ -9,8 +9,8 @@ import { Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import * as z from 'zod'
 import { CopyableText } from '../../../components/copyable-text.tsx'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { TextField } from '../../../components/forms/text-field.tsx'
 import { type FormField, useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
@@ -52,10 +52,10 @@ export function HeartbeatStatus({ heartbeat }: { heartbeat: HeartbeatView }) {
 
 export function HeartbeatField({ field }: { field: FormField<string> }) {
   return (
-    <TextField
+    <DurationField
       field={field}
       label={t`Heartbeat interval`}
-      help={t`Raises an alarm if nothing arrives for this long, such as 10m or 25h. Leave empty for no monitoring.`}
+      help={t`Raises an alarm if nothing arrives for this long. Leave empty for no monitoring.`}
     />
   )
 }

@@ -8,10 +8,12 @@ import {
   alertRuleDefaults,
   recipientsSchema,
 } from '@holdfast/api/contract/alerts'
-import { formatDeadline, parseDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { CheckboxField, RadioField, SelectField } from '../../../components/forms/choice-field.tsx'
+import { deadlineOf } from '../../../components/forms/deadline-schema.ts'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { NumberField } from '../../../components/forms/number-field.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
@@ -48,13 +50,8 @@ const schema = alertRule
     message: t`Enter 1 to ${recipients} mail addresses, separated by commas`,
   })
   .transform(({ rings, deadline, ...form }, context) => {
-    try {
-      return { ...form, ackWithinMs: rings && form.kind === 'channel' ? parseDeadline(deadline) : null }
-    } catch {
-      const message = t`Enter a deadline such as 30s, 10m, 2h or 1d, up to 7d.`
-      context.addIssue({ code: 'custom', path: ['deadline'], message })
-      return z.NEVER
-    }
+    const ackWithinMs = rings && form.kind === 'channel' ? deadlineOf(deadline, context, ['deadline']) : null
+    return ackWithinMs === undefined ? z.NEVER : { ...form, ackWithinMs }
   })
 
 interface RuleDialogProps {
@@ -135,7 +132,7 @@ export function RuleDialog({ config, rule, onClose }: RuleDialogProps) {
             description={t`Each alert rings the members’ pagers until someone acknowledges it or it is resolved.`}
           />
           {form.watch('rings') && (
-            <TextField field={form.field('deadline')} label={t`Acknowledgement deadline`} isRequired />
+            <DurationField field={form.field('deadline')} label={t`Acknowledgement deadline`} isRequired />
           )}
         </>
       )}

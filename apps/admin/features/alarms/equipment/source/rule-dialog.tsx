@@ -1,7 +1,6 @@
 'use client'
 
 import { defaultRingAgainMs } from '@holdfast/api/contract/alarm-state'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
 import type { InputView, SourceRulesView } from '@holdfast/api/contract/equipment'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { priorities } from '@holdfast/api/contract/names'
@@ -16,10 +15,11 @@ import { TextInput } from '@patternfly/react-core'
 import { useId, useState } from 'react'
 import { CheckboxField, RadioField, SelectField } from '../../../../components/forms/choice-field.tsx'
 import { CustomField } from '../../../../components/forms/custom-field.tsx'
+import { DurationField } from '../../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../../components/forms/form-dialog.tsx'
-import { TextAreaField, TextField } from '../../../../components/forms/text-field.tsx'
+import { TextAreaField } from '../../../../components/forms/text-field.tsx'
 import { type FormField, useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
-import { formatNumber } from '../../../../lib/format.ts'
+import { formatExactDuration, formatNumber } from '../../../../lib/format.ts'
 import { recipients } from '../../../messaging/tokens/alarm-rule-dialog.tsx'
 import { FieldConditions } from './field-conditions.tsx'
 import { Preview } from './preview.tsx'
@@ -211,10 +211,10 @@ function RingOptions({ field, current }: RingOptionsProps) {
     <>
       <div className={css.pair}>
         <SelectField field={field('priority')} label={t`Priority`} options={priorityOptions} />
-        <TextField
+        <DurationField
           field={field('deadline')}
           label={t`Acknowledgement deadline`}
-          help={t`For example, 10m. Leave it empty for the source’s default.`}
+          help={t`Leave it empty for the source’s default.`}
         />
       </div>
       {current.deadline.trim() !== '' && (
@@ -235,11 +235,10 @@ function RingOptions({ field, current }: RingOptionsProps) {
         description={t`A new text of the same fault updates the alarm without ringing. This needs a key from the rule or the sender.`}
       />
       {(current.repeats || current.readings) && (
-        <TextField
+        <DurationField
           field={field('ringAgain')}
           label={t`Ring again after`}
-          help={t`A repeat rings again when this time has passed since the acknowledgement.`}
-          placeholder={formatDeadline(defaultRingAgainMs)}
+          help={t`A repeat rings again when this time has passed since the acknowledgement. The default is ${{ duration: formatExactDuration(defaultRingAgainMs) }}.`}
         />
       )}
       <CheckboxField

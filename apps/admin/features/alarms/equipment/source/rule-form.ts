@@ -1,6 +1,7 @@
 /** Converts between a rule and the fields of its form. */
+
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
-import { formatDeadline, parseDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import type { InputView } from '@holdfast/api/contract/equipment'
 import type { Priority } from '@holdfast/api/contract/names'
 import {
@@ -12,6 +13,7 @@ import {
 } from '@holdfast/api/contract/source-rules'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
+import { deadlineOf } from '../../../../components/forms/deadline-schema.ts'
 
 export interface FieldCondition {
   name: string
@@ -81,16 +83,7 @@ function durationOf(
   name: 'deadline' | 'ringAgain',
   context: z.RefinementCtx,
 ): number | undefined {
-  try {
-    return form[name].trim() === '' ? undefined : parseDeadline(form[name])
-  } catch {
-    context.addIssue({
-      code: 'custom',
-      path: [name],
-      message: t`Enter a time such as 30s, 10m, 2h or 1d, up to 7d.`,
-    })
-    return undefined
-  }
+  return form[name] === '' ? undefined : deadlineOf(form[name], context, [name])
 }
 
 function ringOptionsOf(form: RuleForm, context: z.RefinementCtx): Partial<SourceRule> {
