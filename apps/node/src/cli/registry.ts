@@ -63,7 +63,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/alarms.ts')).ackCommand(),
   },
   acks: {
-    summary: 'show who has acknowledged an alarm, remind the others, or cancel or clear it',
+    summary: 'show who has acknowledged an alarm, or remind, escalate, hand back, clear or cancel it',
     load: async () => (await import('./messages/alarms.ts')).acksCommand(),
   },
   alarms: {

@@ -53,7 +53,11 @@ test('send, ack, acks and alarms', async () => {
   await expect(asAnn('ack', channel, seq, '--revision', revision)).rejects.toThrow('has changed')
   expect((await asAnn.result('ack', channel, seq, '--answer', 'help')).err).toContain(correction)
   expect(await asSender('acks', channel, seq)).toContain('NEEDS HELP')
+  await expect(asSender('acks', channel, seq, '--seen-safe', ann.name)).rejects.toThrow('add --end-help')
   await asAnn('ack', channel, seq, '--answer', 'safe')
+  expect(await asSender('acks', channel, seq, '--seen-safe', bo.name)).toMatch(/^Marked .* as seen safe/)
+  expect(await asSender('acks', channel, seq)).toContain(`Seen safe by ${sender.name}`)
+  expect(await asSender('acks', channel, seq, '--undo-seen-safe', bo.name)).toContain('no longer marked')
   await asSender('send', channel, 'Over', '--alarm-key', 'drill', '--all-clear')
   expect(await asAnn.json('alarms', channel)).toEqual([])
   expect(await asAnn('alarms', '--all')).toContain('cleared')
@@ -94,7 +98,12 @@ test('the 4 states and shelving', async () => {
   expect(await run('faults', channel, '--search=fan')).toMatch(/shelved until .*Fan stopped.*1 silenced/s)
   expect(await run('unshelve', channel, fan)).toMatch(/^Unshelved/)
   await expect(run('unshelve', channel, fan)).rejects.toThrow('is not shelved')
+  await expect(run('acks', channel, fan, '--hand-back')).rejects.toThrow('Its state: ringing')
   await run('ack', channel, fan)
+  expect(await run('acks', channel, fan, '--hand-back')).toMatch(/^Handed back/)
+  expect(await run('acks', channel, fan, '--escalate')).toBe('Escalated the alarm.\n')
+  expect(await run('alarms', channel)).toMatch(/ringing, handed back by .*, overdue/)
+  await run('ack', channel, fan, '--json')
   const asBo = await terminal(node, bo.name)
   const all = await asBo('alarms', channel, '--all')
   expect(all).toMatch(/ {2}taken by .*Fan stopped.*ended, taken by .*, cleared .*Battery low/s)
@@ -180,6 +189,19 @@ test('the TypeScript and Python SDKs', async () => {
   expect(await person.alarms({ channel, unacknowledged: true })).toMatchObject([
     { state: 'cleared', closed: 'all-clear', clearedAt: expect.any(Date), canShelve: true },
   ])
+  const door = await program.send(channel, 'Door', { ack: '2h', ackFrom: 'any' })
+  await person.acknowledge(channel, door.seq)
+  await person.handBack(channel, door.seq)
+  await program.escalate(channel, door.seq)
+  expect(await person.alarms()).toMatchObject([
+    { handedBackBy: ann.name, remainingMs: 0, actions: ['acknowledge', 'clear', 'shelve'] },
+  ])
+  const muster = await program.send(channel, 'Muster', { ack: '2h', rollCall: true })
+  await program.markSafe(channel, muster.seq, bo.id)
+  expect((await program.acks(channel, muster.seq)).filter((each) => each.seenSafeBy)).toMatchObject([
+    { personId: bo.id },
+  ])
+  for (const each of [door, muster]) await program.cancelAlarm(channel, each.seq)
   expect((await person.addPager('Phone')).url).toContain('/pager-')
 
   const script = `
@@ -192,6 +214,14 @@ person.acknowledge(channel, seq)
 program.remind(channel, seq)
 assert program.members(channel, limit=1)["total"] > len(program.receipts(channel, seq)["rows"]) > 1
 acknowledged = [each["person"] for each in program.acks(channel, seq) if each["acknowledged"]]
+missing = next(each["personId"] for each in program.acks(channel, seq) if not each["acknowledged"])
+program.mark_safe(channel, seq, missing)
+assert [each["personId"] for each in program.acks(channel, seq) if "seenSafeBy" in each] == [missing]
+door = program.send(channel, "Door", ack="10m", ack_from="any")["seq"]
+person.acknowledge(channel, door)
+person.hand_back(channel, door)
+program.escalate(channel, door)
+assert {"handedBackBy", "escalatedBy"} <= program.alarms(channel)[0].keys()
 program.send(channel, "Dry", ack="10m", alarm_key="p5")
 program.send(channel, "Wet", alarm_key="p5", all_clear=True)
 dry = person.alarms(channel, unacknowledged=True)[0]

@@ -76,6 +76,8 @@ const alarmOf = (view: AlarmView): Alarm => ({
   ...(view.silencedUntil !== undefined && { silencedUntil: new Date(view.silencedUntil) }),
   ...(view.standby && { standby: true }),
   ...(view.reopened && { reopened: true }),
+  ...(view.actions && { actions: view.actions }),
+  ...(view.handedBackBy && { handedBackBy: view.handedBackBy.displayName }),
   ...(view.reopensAt !== undefined && { reopensAt: new Date(view.reopensAt) }),
   at: new Date(view.at),
   remainingMs: view.remainingMs,

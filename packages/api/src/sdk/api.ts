@@ -117,6 +117,10 @@ export interface Alarm {
   standby?: true
   /** It was taken but not cleared, and asks for acknowledgement again. */
   reopened?: true
+  /** The actions that the account may take now, such as `acknowledge`, `handBack`, `escalate`, `shelve`, `clear` and `markSafe`. */
+  actions?: string[]
+  /** Display name of the person who handed it back, so that it is `reopened`. */
+  handedBackBy?: string
   /** The time at which this taken alarm rings again, unless it is cleared. */
   reopensAt?: Date
   at: Date
@@ -141,6 +145,15 @@ export interface AlarmsOptions extends CancelOptions {
   taken?: boolean
   /** Includes the cleared alarms that nobody has acknowledged. */
   unacknowledged?: boolean
+}
+
+export interface MarkSafeOptions extends CancelOptions {
+  /** Undoes the mark. */
+  remove?: boolean
+  /** Also ends the person's request for help. Without it, such a request gives `conflict`. */
+  endsHelp?: boolean
+  /** The roll call's `revision`. If it has asked everyone again since, the error is `conflict`. */
+  revision?: string
 }
 
 export interface ShelveOptions extends CancelOptions {
@@ -179,6 +192,8 @@ export interface Recipient {
   unreachableReason?: string
   /** The person has answered "I need help". */
   needsHelp?: true
+  /** Display name of the roll call's leader who has answered for the person. */
+  seenSafeBy?: string
   /** The alarm does not ring the person now, because others are on duty or because of maintenance. */
   standby?: true
 }
@@ -376,6 +391,12 @@ export interface Holdfast {
   cancelAlarm(channel: string, seq: number, options?: CancelOptions): Promise<void>
   /** Reports the fault of a taken alarm as fixed, so that it does not ring again. */
   clearAlarm(channel: string, seq: number, options?: CancelOptions): Promise<Applied>
+  /** Lets a taken alarm ring again for the other recipients, with a new deadline. */
+  handBack(channel: string, seq: number, options?: CancelOptions): Promise<Applied>
+  /** Makes the next escalation step of a ringing alarm due at once. */
+  escalate(channel: string, seq: number, options?: CancelOptions): Promise<Applied>
+  /** Answers a roll call for the recipient with this `personId`. It is for the sender and the channel's managers. */
+  markSafe(channel: string, seq: number, personId: string, options?: MarkSafeOptions): Promise<Applied>
   /** Keeps the fault of an alarm from ringing. Resolves with the `id` of its silence, which `silences.end` ends early. */
   shelve(channel: string, seq: number, options: ShelveOptions): Promise<Applied & { id: string }>
   /** Reads a channel's escalation, after replacing the fields in `changes`. It needs a `user` who manages the channel. */

@@ -140,6 +140,18 @@ class Client:
         """Reports the fault of a taken alarm as fixed, so that it does not ring again."""
         self._on_alarm("clearAlarm", channel, seq, timeout)
 
+    def hand_back(self, channel, seq, timeout=None):
+        """Lets a taken alarm ring again for the other recipients, with a new deadline."""
+        self._on_alarm("handBackAlarm", channel, seq, timeout)
+
+    def escalate(self, channel, seq, timeout=None):
+        """Makes the next escalation step of a ringing alarm due at once."""
+        self._on_alarm("escalateAlarm", channel, seq, timeout)
+
+    def mark_safe(self, channel, seq, person_id, remove=False, ends_help=False, revision=None, timeout=None):
+        """Answers a roll call for the recipient with this `personId` from `acks`, or undoes that with `remove`."""
+        self._submit("markSafe", channel, timeout, seq=seq, person=person_id, remove=remove or None, endsHelp=ends_help or None, shown=revision)
+
     def shelve(self, channel, seq, duration, reason, timeout=None):
         """Keeps the fault of an alarm from ringing for a duration such as "2h", up to 12 hours. Returns the ID for `end_silence`."""
         ms = _duration_ms(duration, SHELVE_HOURS, unit="h")

@@ -31,6 +31,7 @@ import type {
   Escalation,
   HistoryOptions,
   Holdfast,
+  MarkSafeOptions,
   MemberPage,
   MentionsOptions,
   Message,
@@ -250,8 +251,34 @@ class ProgramClient implements Holdfast {
     )
   }
 
-  async clearAlarm(channel: string, seq: number, options?: CancelOptions): Promise<Applied> {
-    return this.#calls.perform({ t: 'clearAlarm', channel: this.#find(channel).id, seq }, options)
+  clearAlarm(channel: string, seq: number, options?: CancelOptions): Promise<Applied> {
+    return this.#onAlarm({ t: 'clearAlarm', channel, seq }, options)
+  }
+
+  handBack(channel: string, seq: number, options?: CancelOptions): Promise<Applied> {
+    return this.#onAlarm({ t: 'handBackAlarm', channel, seq }, options)
+  }
+
+  escalate(channel: string, seq: number, options?: CancelOptions): Promise<Applied> {
+    return this.#onAlarm({ t: 'escalateAlarm', channel, seq }, options)
+  }
+
+  markSafe(
+    channel: string,
+    seq: number,
+    person: string,
+    { remove, endsHelp, revision, ...options }: MarkSafeOptions = {},
+  ): Promise<Applied> {
+    const fields = {
+      ...(remove && { remove }),
+      ...(endsHelp && { endsHelp }),
+      ...(revision && { shown: revision }),
+    }
+    return this.#onAlarm({ t: 'markSafe', channel, seq, person, ...fields }, options)
+  }
+
+  async #onAlarm(operation: Parameters<NodeCalls['perform']>[0], options?: CancelOptions): Promise<Applied> {
+    return this.#calls.perform({ ...operation, channel: this.#find(operation.channel).id }, options)
   }
 
   escalation(channel: string, changes?: Partial<Escalation>, options?: CancelOptions): Promise<Escalation> {

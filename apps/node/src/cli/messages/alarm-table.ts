@@ -42,11 +42,12 @@ export const wholeText = ({ text, earlierTexts = [] }: AlarmView): string =>
 
 /** The state, followed by its details. */
 export function stateText(alarm: AlarmView): string {
-  const { state, closed, silencedUntil, reopened, reopensAt, summary } = alarm
+  const { state, closed, silencedUntil, reopened, reopensAt, summary, handedBackBy } = alarm
   if (closed === null && silencedUntil) return `silenced until ${dateTime(silencedUntil)}`
   if (state === 'cleared' && summary) return 'events during maintenance, unacknowledged'
   if (state === 'cleared') return `cleared, ${closed === null ? progressText(alarm) : 'unacknowledged'}`
-  if (closed === null) return `ringing, ${reopened ? 'reopened, ' : ''}${progressText(alarm)}`
+  const cause = handedBackBy ? `handed back by ${handedBackBy.displayName}, ` : reopened ? 'reopened, ' : ''
+  if (closed === null) return `ringing, ${cause}${progressText(alarm)}`
   // A node before 0.5.0 does not tell a taken alarm from an ended one.
   if (state === 'ended') return `ended, ${closingText(alarm)}`
   const closing = state === 'taken' && alarm.ack.from === 'all' ? 'taken by everyone' : closingText(alarm)

@@ -1,9 +1,6 @@
 /** `holdfast ack`, `acks` and `alarms`. */
 import type { Api } from '@holdfast/api/client/api'
 import { csvLines } from '@holdfast/api/client/csv-lines'
-import { handOver } from '@holdfast/api/client/hand-over'
-import { createMessageIds } from '@holdfast/api/client/message-id'
-import { targetFields } from '@holdfast/api/client/queued'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { UnreachableQuery } from '@holdfast/api/contract/alarms'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -12,12 +9,21 @@ import { type Command, Option } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
 import { demandCurrentNode } from '../duty/common.ts'
 import { CommandError } from '../errors.ts'
-import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
+import { count, dateTime, note, print, printExact, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { ask } from '../secrets.ts'
+import {
+  type ActionFlags,
+  hasAction,
+  type Located,
+  type Plan,
+  performOnAlarm,
+  planAction,
+  withActionOptions,
+} from './alarm-actions.ts'
 import { type ReportFlags, reportRequest, showReport, withReportOptions } from './alarm-report.ts'
 import { alarmColumns, hasMoreText, onDutyText, stateText, wholeText } from './alarm-table.ts'
-import { changeTimeoutMs, channelId, demandStore, queuedText } from './conversation.ts'
+import { changeTimeoutMs, channelId } from './conversation.ts'
 import { channelText, findAlarm, locate, onAlarm, type TypedAlarm } from './find-alarm.ts'
 import type { TypedMessage } from './message-argument.ts'
 
@@ -26,11 +32,8 @@ interface AnswerFlags extends RemoteFlags {
   revision?: string
 }
 
-interface AcksFlags extends RemoteFlags {
+interface AcksFlags extends ActionFlags {
   csv?: true
-  remind?: true
-  cancel?: true
-  clear?: true
 }
 
 export const ackCommand = (): Command =>
@@ -46,31 +49,20 @@ export const ackCommand = (): Command =>
       '\nA cleared alarm stays listed until someone acknowledges it. At a terminal, an updated alarm is shown with its earlier texts and needs confirmation. Scripts acknowledge the current text unless they pass --revision.',
     )
     .action((reference: string, typed: TypedMessage, flags: AnswerFlags) =>
-      perform('acknowledge', { reference, typed }, flags),
+      performOnAlarm({ reference, typed }, flags, (located) => planAnswer(located, flags)),
     )
 
 export const acksCommand = (): Command =>
-  onAlarm('acks')
-    .addOption(new Option('--csv', 'print the recipients as CSV').conflicts(['json', 'remind', 'cancel']))
-    .addOption(new Option('--remind', 'ring the recipients who have not acknowledged').conflicts('cancel'))
-    .option('--cancel', 'cancel the alarm: it stops ringing and does not escalate')
-    .addOption(
-      new Option(
-        '--clear',
-        'report the fault of a taken alarm as fixed, so that it does not ring again',
-      ).conflicts(['csv', 'remind', 'cancel']),
-    )
+  withActionOptions(
+    onAlarm('acks').addOption(new Option('--csv', 'print the recipients as CSV').conflicts('json')),
+  )
     .addHelpText(
       'after',
-      "\nExcept for --clear, only the sender and the channel's managers can use this command.",
+      "\nRecipients can use --clear, --hand-back and --escalate. The rest of this command is for the sender and the channel's managers.",
     )
     .action((reference: string, typed: TypedMessage, flags: AcksFlags) =>
-      flags.remind || flags.cancel || flags.clear
-        ? perform(
-            flags.remind ? 'remind' : flags.clear ? 'clearAlarm' : 'cancelAlarm',
-            { reference, typed },
-            flags,
-          )
+      hasAction(flags)
+        ? performOnAlarm({ reference, typed }, flags, (located) => planAction(located, flags))
         : listRecipients({ reference, typed }, flags),
     )
 
@@ -92,33 +84,12 @@ const listCommand = (): Command =>
       ).conflicts(['all', 'taken']),
     )
 
-const doneTexts = {
-  acknowledge: 'Acknowledged.',
-  remind: 'Reminded the recipients who have not acknowledged.',
-  cancelAlarm: 'Cancelled the alarm.',
-  clearAlarm: 'Cleared the alarm.',
-} as const
-
-async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: AnswerFlags): Promise<void> {
-  await using remote = await openRemote(flags)
-  const { client, channel, message } = await locate(remote, alarm)
-  demandStore(client)
-  if (t === 'clearAlarm') await demandCurrentNode(remote.api)
-  const target = { channel, ...targetFields(message) }
-  const view = t === 'acknowledge' && !flags.json ? await findAlarm(remote.api, channel, message) : undefined
+async function planAnswer({ api, channel, message }: Located, flags: AnswerFlags): Promise<Plan> {
+  const { answer } = flags
+  const view = flags.json ? undefined : await findAlarm(api, channel, message)
   const shown = view ? await revisionToAcknowledge(view, flags) : flags.revision
-  const signal = AbortSignal.timeout(changeTimeoutMs)
-  const reply = {
-    ...(shown && { shown }),
-    ...(flags.answer && { answer: flags.answer }),
-  }
-  const doneText = flags.answer === 'help' ? 'Requested help.' : doneTexts[t]
-  const done = await handOver(client, createMessageIds()(), (id) =>
-    client.perform({ t, ...target, ...reply }, { id, signal }),
-  )
-  const isQueued = 'pending' in done
-  if (flags.json) printJson({ ...target, at: done.at, ...(isQueued && { pending: true }) })
-  else print(isQueued ? `${doneText} ${queuedText}` : doneText)
+  const done = answer === 'help' ? 'Requested help.' : 'Acknowledged.'
+  return { t: 'acknowledge', ...(shown && { shown }), ...(answer && { answer }), done }
 }
 
 /**
@@ -134,7 +105,9 @@ async function revisionToAcknowledge(view: AlarmView, flags: AnswerFlags): Promi
   else if (view.summary) note(`These events arrived during a silence:\n${wholeText(view)}`)
   else if (view.state === 'cleared') note(`The source has already cleared this alarm:\n${wholeText(view)}`)
   else if (isUpdated || view.textSeq !== undefined)
-    note(`The alarm was ${view.reopened ? 'reopened' : 'updated'}. Its current text:\n${wholeText(view)}`)
+    note(
+      `The alarm was ${view.handedBackBy ? 'handed back' : view.reopened ? 'reopened' : 'updated'}. Its current text:\n${wholeText(view)}`,
+    )
   const isInteractive = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
   // A request for help must not wait for a prompt.
   if (!isInteractive || flags.revision || flags.answer === 'help') return flags.revision
@@ -176,8 +149,16 @@ function reachText({ reachable, unreachableReason = 'not-connected' }: AlarmReci
   return reachable ?? (unreachableReason === 'not-connected' ? 'no' : `no (${unreachableReason})`)
 }
 
-function remark({ needsHelp, viaEscalation, hasLeft, silenced, standby }: AlarmRecipient): string | null {
+function remark({
+  needsHelp,
+  seenSafeBy,
+  viaEscalation,
+  hasLeft,
+  silenced,
+  standby,
+}: AlarmRecipient): string | null {
   if (needsHelp) return 'NEEDS HELP'
+  if (seenSafeBy !== undefined) return `Seen safe by ${seenSafeBy}`
   if (viaEscalation) return 'took an escalation'
   return hasLeft ? 'left or suspended' : silenced ? 'muted or quiet hours' : standby ? 'standby' : null
 }
@@ -196,9 +177,10 @@ function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
     'silenced',
     'viaEscalation',
     'hasLeft',
+    'seenSafeBy',
   ] as const
   const rows = recipients.map((each) => ({
-    ...{ needsHelp: false, silenced: false, viaEscalation: false, hasLeft: false },
+    ...{ needsHelp: false, silenced: false, viaEscalation: false, hasLeft: false, seenSafeBy: null },
     ...each,
     acknowledgedAt: each.acknowledgedAt === null ? null : new Date(each.acknowledgedAt).toISOString(),
   }))
