@@ -150,6 +150,11 @@ export class Phone {
   }
 
   /** Presses the first button as the app does, without the login, but at this phone's server. */
+  /** Presses the button with this label. */
+  pressButton(event: NtfyEvent, label: string) {
+    return this.press({ ...event, actions: event.actions?.filter((each) => each.label === label) ?? [] })
+  }
+
   async press({ actions: [action] = [] }: NtfyEvent, headers = action?.headers ?? {}) {
     const response = await this.#open(
       this.#server.url + new URL(action!.url).pathname,

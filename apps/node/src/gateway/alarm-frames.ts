@@ -124,6 +124,7 @@ const publicState = ({ alarm, text, earlierTexts, files, routing }: BoardAlarm):
     routing.isHeard,
     earlierTexts,
     routing.onDuty,
+    routing.spared,
     routing.silencedUntil,
     text,
     files.map(({ id }) => id),

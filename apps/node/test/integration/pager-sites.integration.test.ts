@@ -97,7 +97,7 @@ test('it uses its owner’s language for forwarded and replicated channels, but 
   await post('The spool is full.', { ack })
   const alarm = await stream.until(titled('Alarm von ', 'The spool is full.'))
   await english.until(titled('Alarm from ', 'The spool is full.'))
-  expect(alarm.actions).toMatchObject([{ label: 'Quittieren' }])
+  expect(alarm.actions).toMatchObject([{ label: 'Quittieren' }, { label: 'Jetzt eskalieren' }])
   expect((await phone.press(alarm)).status).toBe(200)
   await stream.until(titled('Übernommen von ', 'Ton zu beenden'))
   await post('Restart the node.', { channel: local, ack: { ...ack, withinMs: 1000 } })

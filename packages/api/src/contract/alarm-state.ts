@@ -138,7 +138,7 @@ export interface AlarmView extends AlarmRef {
   onDuty?: string[]
   /** The end of the maintenance silence during which the alarm neither rings nor escalates. */
   silencedUntil?: number
-  /** The alarm must not ring this user, who can still acknowledge it: because of `onDuty` or `silencedUntil`, or it is cleared and has rung. */
+  /** The alarm must not ring this user, who can still acknowledge it: because of `onDuty`, `silencedUntil` or `handedBackBy`, or it is cleared and has rung. */
   standby?: true
   /** The current revision asks again because the alarm was taken but not cleared. Its text is unchanged. */
   reopened?: true

@@ -23,7 +23,12 @@ export const pagerRequestSchema = z.discriminatedUnion('type', [
       from: idSchema,
       id: clientIdSchema,
       shown: clientIdSchema,
-      answer: z.enum(['safe', 'help']).exactOptional(),
+      answer: z
+        .union([
+          z.enum(['safe', 'help', 'clear', 'handBack', 'shelve']),
+          z.templateLiteral(['escalate:', z.int()]),
+        ])
+        .exactOptional(),
     }),
   }),
 ])

@@ -33,11 +33,24 @@ export interface Pager {
   edgeNo?: number | undefined
 }
 
+/** A button other than an answer. That of Escalate names the step that the alarm had, so a second press escalates no further. */
+export type PagerAction = 'clear' | 'handBack' | 'shelve' | `escalate:${number}`
+
+/** The operation of such a button, without its target. */
+export type PagerOperation =
+  | { t: 'clearAlarm' }
+  | { t: 'handBackAlarm'; shown: string }
+  | { t: 'escalateAlarm'; step: number }
+  | { t: 'silence'; source: string; key: string; forMs: number; reason: string }
+
 export interface PagerAnswer extends AlarmRef {
   /** Client ID of the message or edit that the notification showed. */
   shown: string
-  answer?: Answer
+  answer?: Answer | PagerAction
 }
+
+export const isAnswer = (answer: PagerAnswer['answer']): answer is Answer | undefined =>
+  answer === undefined || answer === 'safe' || answer === 'help'
 
 export interface PagerRegistryOptions {
   directory: Directory
@@ -166,8 +179,12 @@ export class PagerRegistry {
     return release
   }
 
-  /** Acknowledges as the pager's owner. A site queues this during an outage. @throws HoldfastError */
-  async acknowledge(pager: Pager, alarm: PagerAnswer): Promise<{ duplicate: boolean }> {
+  /** Acknowledges, or performs `operation`, as the pager's owner. A site queues this during an outage. @throws HoldfastError */
+  async acknowledge(
+    pager: Pager,
+    alarm: PagerAnswer,
+    operation?: PagerOperation,
+  ): Promise<{ duplicate: boolean }> {
     const { directory, conversations } = this.#o
     const { deviceId, personId, personNo } = pager
     if (this.#records(deviceId) === null) throw revoked()
@@ -175,14 +192,19 @@ export class PagerRegistry {
     this.#delegate(pager)
     const { channel, from, id, shown, answer } = alarm
     const stored = conversations.sentBefore(channel, directory.people.get(from)?.no ?? 0, id)
-    const frame: OperationFrame = {
-      t: 'acknowledge',
-      // A site's outbox recognizes a repeat by this ID. An answer to a roll call can change back and forth.
-      id: answer ? randomUUID() : `ack-${hash('sha256', alarmId({ from, id: shown })).slice(0, 24)}`,
-      ...(coreSupports(directory, 'alarmLifecycle') && { shown, ...(answer && { answer }) }),
-      channel,
-      ...(stored === null ? { seq: 0, queued: { from, id } } : { seq: stored.seq }),
+    const target = { channel, ...(stored === null ? { seq: 0, queued: { from, id } } : { seq: stored.seq }) }
+    // A site's outbox recognizes a repeat by this ID. The other buttons can change an alarm back and forth.
+    const clientId = answer
+      ? randomUUID()
+      : `ack-${hash('sha256', alarmId({ from, id: shown })).slice(0, 24)}`
+    const reply = coreSupports(directory, 'alarmLifecycle') && {
+      shown,
+      ...(isAnswer(answer) && answer && { answer }),
     }
+    const frame: OperationFrame =
+      operation?.t === 'silence'
+        ? { ...operation, channel, id: clientId }
+        : { ...(operation ?? { t: 'acknowledge', ...reply }), ...target, id: clientId }
     const sessionId = pagerSessionId(deviceId)
     const by = { personNo, personId, sessionId, ownRead: new Map(), closed: false, edge: pager.edgeNo }
     return await new Promise((resolve, reject) =>

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { cutLink, type TestEdge } from '../../../../test/edge-harness.ts'
 import type { Person } from '../../../../test/harness.ts'
+import { Phone } from '../../../../test/pager-client.ts'
 import { nextId } from '../../../../test/raw-client.ts'
 import { settled } from '../../../../test/settled.ts'
 import { sharedFacility } from '../../../../test/shared-facility.ts'
@@ -124,4 +125,64 @@ test('an alarm rings again at the site if the author of its queued acknowledgeme
       ),
     )
     .toEqual([other.id, other.id])
+})
+
+test('a pager hands back and escalates, and a leader marks a person as safe, during an outage', async () => {
+  const core = shared.node
+  const { anna, ben, chief, channel, targets } = await escalatingChannel(core)
+  const { api } = core.owner
+  await api.channels.setMemberRole.mutate({ id: channel, person: ben.id, role: 'manager' })
+  await api.alarmPolicy.set.mutate({ channel, steps: [{ channels: targets.slice(0, 1) }] })
+  const pager = await anna.api.pagers.add.mutate({ name: 'Phone' })
+  await api.devices.approve.mutate({ id: pager.id })
+  const edge = await shared.edge()
+  const phone = new Phone(edge.node, pager)
+  const [live, atBen, atChief] = [
+    await phone.stream(),
+    await edge.node.connect(ben),
+    await edge.node.connect(chief),
+  ]
+  const ack = { withinMs: 3_600_000, from: 'any' } as const
+  await api.messages.post.mutate({ channel, text: 'Crane stuck', ack, alarmKey: 'crane' })
+  const { seq } = await api.messages.post.mutate({
+    channel,
+    text: 'Muster',
+    ack: { ...ack, from: 'all', rollCall: true },
+  })
+  const ring = await live.until('Crane stuck')
+  await live.until('Muster')
+  const logLength = edge.node.log.length
+  await cutLink(edge)
+
+  await phone.press(ring)
+  await phone.pressButton(
+    await live.until(({ title }) => title?.startsWith('Taken by') === true),
+    'Hand back',
+  )
+  await nextAlarm(atBen, ({ handedBackBy }) => handedBackBy?.person === anna.id)
+  await phone.pressButton(ring, 'Escalate now')
+  await nextAlarm(atChief, ({ step }) => step === 1)
+  for (const [person, remove] of [
+    [ben.id, false],
+    [anna.id, false],
+    [ben.id, true],
+  ])
+    atBen.send({ t: 'markSafe', channel, id: nextId(), seq, person, remove })
+  const marks = async ({ alarms }: Person['api']) =>
+    (await alarms.recipients.query({ channel, seq })).recipients.flatMap(
+      ({ personId, acknowledged, seenSafeBy }) => (acknowledged ? [[personId, seenSafeBy]] : []),
+    )
+  await expect.poll(() => marks(edge.node.api(ben.token))).toEqual([[anna.id, ben.name]])
+
+  edge.line.repair()
+  await settled(core, edge.node)
+  for (const each of [ben.api, edge.node.api(ben.token)]) {
+    expect(await marks(each)).toEqual([[anna.id, ben.name]])
+    expect((await each.alarms.list.query({ channel })).alarms.at(-1)).toMatchObject({
+      ...{ state: 'ringing', step: 1 },
+      ...{ handedBackBy: { person: anna.id }, escalatedBy: { person: anna.id } },
+    })
+  }
+  expect(await messageCounts(core, chief, targets)).toEqual([1, 0])
+  expect(edge.node.log.slice(logLength)).not.toContain('rejected')
 })

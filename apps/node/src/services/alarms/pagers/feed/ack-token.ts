@@ -1,16 +1,24 @@
 /** The token of a button: `DEVICE.CLAIM.MAC`. The app sends no login with an action, so the token is the credential. */
 import { timingSafeEqual } from 'node:crypto'
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
-import type { Answer } from '../../../../state/alarms/alarm.ts'
 import { hmacSha256 } from '../../../../trust/hmac.ts'
 import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
 
 /** A token of version 0.3.0 has only the first 3 fields. Further alarms follow in the same list. */
-type Fields = [channel: string, from: string, id: string, shown?: string, answer?: Answer | null]
+type Fields = [
+  channel: string,
+  from: string,
+  id: string,
+  shown?: string,
+  answer?: PagerAnswer['answer'] | null,
+]
 const fieldCount = 5
 
 /** The part of a token that is the same for all pagers. */
-export function encodeClaim(alarms: readonly (AlarmRef & { shown: string })[], answer?: Answer): string {
+export function encodeClaim(
+  alarms: readonly (AlarmRef & { shown: string })[],
+  answer?: PagerAnswer['answer'],
+): string {
   const fields = alarms.flatMap(
     ({ channel, from, id, shown }): Fields => [channel, from, id, shown, answer ?? null],
   )

@@ -124,8 +124,13 @@ export class AlarmDispatch implements AlarmListener {
     const step = this.#step(ask)
     this.#o.forwarder.alarmChanged(ask, asked)
     plan(subscriptions.of(ended.length === 0 ? asked : new Set([...asked, ...ended])), step)
-    if (asked.length + ended.length > 0 || (alarm?.closed === null && !alarm.ack.rollCall)) return
-    const noticed = subscriptions.of().filter(({ notices }) => notices.has(id))
+    const isCorrected = asked.length + ended.length === 0 && (alarm?.closed !== null || alarm.ack.rollCall)
+    // The taker's notice has buttons, which end when the alarm rings again.
+    if (!isCorrected && !(alarm?.closed === null && alarm.handedBack)) return
+    const planned = new Set([...asked, ...ended])
+    const noticed = subscriptions
+      .of()
+      .filter(({ notices, pager }) => notices.has(id) && !planned.has(pager.personNo))
     if (noticed.length > 0) plan(noticed, step)
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Phone } from '../../../../../test/pager-client.ts'
+import { type NtfyEvent, Phone } from '../../../../../test/pager-client.ts'
 import { sharedFacility, uniqueName } from '../../../../../test/shared-facility.ts'
 import { nextAlarm } from '../../runtime/runtime-fixture.ts'
 
@@ -15,7 +15,7 @@ async function setUp() {
   const { program, token } = await node.owner.api.tokens.create.mutate({
     name: uniqueName('boiler'),
     channels: [channel],
-    can: ['post'],
+    can: ['post', 'read'],
   })
   const post = (text: string, fields: object) =>
     node.api(token).messages.post.mutate({ channel, text, alarmKey: 'boiler', ...fields })
@@ -92,4 +92,104 @@ test('unacknowledged texts stay on the pager and in an escalation', async () => 
   await post('Fan stopped', { ack: { ...ack, withinMs: 1000 } })
   await live.until('Fan stopped\n• Gas leak')
   expect((await nextAlarm(atChief, ({ step }) => step === 1)).text).toMatch(/^Fan stopped\n• Gas leak\n/)
+})
+
+const labels = ({ actions = [] }: NtfyEvent) => actions.map(({ label }) => label)
+
+test('a pager escalates, takes, hands back and clears an alarm', async () => {
+  const { node, anna, channel, post, phone } = await setUp()
+  const [ben, chief] = [await node.newPerson(), await node.newPerson()]
+  await node.owner.api.channels.addMembers.mutate({ id: channel, members: [ben.id] })
+  const steps = [{ channels: [await node.newChannel([chief])] }, { afterMs: 3_600_000, people: [chief.id] }]
+  await node.owner.api.alarmPolicy.set.mutate({ channel, steps })
+  const [live, atBen, atChief] = [await phone.stream(), await node.connect(ben), await node.connect(chief)]
+  const { seq } = await post('Boiler hot', { ack, priority: 'normal' })
+  const ring = await live.until('Boiler hot')
+  expect(ring.actions).toMatchObject([
+    { label: 'Acknowledge', clear: true },
+    { label: 'Escalate now', clear: false },
+    { label: 'Shelve for 1 h', clear: true },
+  ])
+  await phone.pressButton(ring, 'Escalate now')
+  expect(await nextAlarm(atChief, ({ step }) => step === 1)).toMatchObject({
+    actions: ['acknowledge', 'escalate'],
+  })
+  expect(await phone.pressButton(ring, 'Escalate now')).toMatchObject({ status: 200, duplicate: true })
+
+  await phone.press(ring)
+  const taken = await live.until(({ title }) => title?.startsWith('Taken by') === true)
+  expect(labels(taken)).toEqual(['Mark as cleared', 'Hand back'])
+  await phone.pressButton(taken, 'Hand back')
+  expect(await nextAlarm(atBen, ({ handedBackBy }) => handedBackBy?.person === anna.id)).toMatchObject({
+    state: 'ringing',
+    step: 0,
+    mine: 'waiting',
+  })
+  expect(labels(await live.until(({ title }) => title?.startsWith('Handed back by') === true))).toEqual([])
+  expect(live.rings).toHaveLength(1)
+  const [own] = (await anna.api.alarms.list.query({ channel })).alarms
+  expect([own?.standby, own?.remainingMs === 0]).toEqual([true, false])
+
+  // Without anyone else to ring, the alarm returns to the person who handed it back.
+  await node.owner.api.channels.removeMembers.mutate({ id: channel, members: [ben.id] })
+  await live.until(({ title }) => title?.includes('Handed-back alarm') === true)
+  await node.sdk(anna).perform({ t: 'acknowledge', channel, seq })
+  await phone.pressButton(taken, 'Mark as cleared')
+  expect(labels(await live.until(({ title }) => title === 'Taken and cleared'))).toEqual([])
+})
+
+test('a pager shelves a fault once, and says so', async () => {
+  const { anna, channel, post, phone } = await setUp()
+  const live = await phone.stream()
+  await post('Boiler hot', { ack })
+  const ring = await live.until('Boiler hot')
+  await phone.pressButton(ring, 'Shelve for 1 h')
+  await live.until(({ title }) => title === 'Shelved')
+  expect(await phone.pressButton(ring, 'Shelve for 1 h')).toMatchObject({ duplicate: true })
+  expect((await anna.api.alarms.list.query({ channel })).alarms[0]?.actions).toEqual(['acknowledge'])
+})
+
+test.each([
+  ['a latching alarm', { ack, fault: { latching: true } }],
+  ['a roll call', { ack: { ...ack, from: 'all', rollCall: true } }],
+] as const)('a pager shows no "All clear" while %s needs an answer', async (_, fields) => {
+  const { node, channel, token, post, phone } = await setUp()
+  const live = await phone.stream()
+  await node.sdk({ token }).perform({ t: 'send', channel, body: 'Fire', alarmKey: 'boiler', ...fields })
+  await post('Detector reset', { allClear: true })
+  expect((await live.until('Detector reset')).title).toMatch(/^Source reset, alarm still open: /)
+  expect(JSON.stringify(live.events)).not.toMatch(/All clear/)
+})
+
+test('a cleared fault that returns removes its notice, and shows no further "All clear"', async () => {
+  const { post, phone } = await setUp()
+  const live = await phone.stream()
+  await post('Boiler hot', { ack, priority: 'normal' })
+  await post('Boiler normal', { allClear: true })
+  const notice = await live.until(({ title }) => title === 'All clear')
+  await post('Boiler hot', { ack, priority: 'normal' })
+  await post('Door open', { ack, alarmKey: 'door' })
+  await live.until('Door open')
+  const later = live.events.slice(live.events.indexOf(notice) + 1)
+  expect(later.filter(({ sequence_id }) => sequence_id === notice.sequence_id)).toMatchObject([
+    { event: 'message_clear' },
+  ])
+  expect(JSON.stringify(later)).not.toMatch(/All clear/)
+})
+
+test('a person who was marked as safe is told, and can still ask for help', async () => {
+  const { node, anna, channel, token, post, phone } = await setUp()
+  const live = await phone.stream()
+  const { seq } = await post('Fire', { ack: { ...ack, from: 'all', rollCall: true } })
+  expect(labels(await live.until('Fire'))).toEqual(['I am safe', 'I need help'])
+  const row = async () =>
+    (await node.api(token).alarms.recipients.query({ channel, seq })).recipients.find(
+      ({ personId }) => personId === anna.id,
+    )
+  await node.sdk({ token }).perform({ t: 'markSafe', channel, seq, person: anna.id })
+  const notice = await live.until(({ title }) => title?.startsWith('Seen safe by') === true)
+  expect(await row()).toMatchObject({ acknowledged: true, seenSafeBy: expect.stringMatching(/^boiler/) })
+  await phone.pressButton(notice, 'I need help')
+  expect(await row()).toEqual(expect.not.objectContaining({ seenSafeBy: expect.anything() }))
+  expect((await row())?.needsHelp).toBe(true)
 })

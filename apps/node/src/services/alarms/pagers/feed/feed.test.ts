@@ -211,7 +211,7 @@ test('a waiting alarm of high priority is listed and gets a notice', () => {
 test.each(['urgent', 'normal'] as const)('each of 900 all-clears is listed or counted: %s', (priority) => {
   using machine = new TestMachine().setUp()
   const { events, writer } = phone()
-  const tray = new MessageTray(writer, new Items(machine.machine.directory, () => 0), () => false)
+  const tray = new MessageTray(writer, new Items(machine.machine.directory, { dueAt: () => 0 }), () => false)
   const pages = modules(900).map((body, n) =>
     pageOf({ ...page(n + 1, priority).entry, body, data: { allClear: true } }),
   )
@@ -258,7 +258,7 @@ test.each<Partial<Item>>([{ dueAt: 300_000 }, { isAboutPeople: true, dueAt: 3_60
 test('held chat does not delay an urgent message, and groups list every text', () => {
   using machine = new TestMachine().setUp()
   const { events, writer, rings } = phone()
-  const tray = new MessageTray(writer, new Items(machine.machine.directory, () => 0), () => false)
+  const tray = new MessageTray(writer, new Items(machine.machine.directory, { dueAt: () => 0 }), () => false)
   for (let seq = 1; seq <= 56; seq++) tray.add(page(seq, 'normal'), 0)
   tray.add(page(57, 'urgent'), 0)
   expect(rings().at(-1)).toBe('text 57')
@@ -276,7 +276,7 @@ test('held chat does not delay an urgent message, and groups list every text', (
 test('a flapping source’s all-clears are silent, and take only 1 place from chat', () => {
   using machine = new TestMachine().setUp()
   const { events, writer, rings } = phone()
-  const tray = new MessageTray(writer, new Items(machine.machine.directory, () => 0), () => false)
+  const tray = new MessageTray(writer, new Items(machine.machine.directory, { dueAt: () => 0 }), () => false)
   const allClear = (seq: number) => pageOf({ ...page(seq, 'normal').entry, data: { allClear: true } })
   tray.resume([], [page(1, 'normal'), page(2, 'normal')])
   for (let seq = 3; seq <= 100; seq++) tray.add(allClear(seq), seq * 5000)

@@ -30,24 +30,33 @@ function kindOf(alarm: Alarm, say: Say): string {
   if (alarm.ack.rollCall && alarm.ack.from === 'all') return say`Roll call`
   if (alarm.fault?.summary) return say`Events during maintenance`
   if (alarm.state === 'cleared') return say`Cleared alarm`
+  if (alarm.handedBack !== null) return say`Handed-back alarm`
   return isReopened(alarm) ? say`Uncleared alarm` : say`Alarm`
 }
 
 const pathOf = (channel: string, seq: number): string =>
   `/messages?id=${encodeURIComponent(channel)}${seq === 0 || seq > queuedPositions ? '' : `&seq=${seq}`}`
 
+/** The facts about alarms that an item takes from the node's current state. */
+export interface AlarmFacts {
+  dueAt(alarm: Alarm): number
+  offers?(current: BoardAlarm): Item['offers']
+  /** Whether an alarm still rings after this all-clear: a latching one, or a roll call. */
+  outlasts?(allClear: Page['entry']): boolean
+}
+
 export class Items {
   readonly sayTo: (personNo: number) => Say
   readonly #directory: Directory
-  readonly #dueAt: (alarm: Alarm) => number
+  readonly #facts: AlarmFacts
   /** An item is rendered once for all its pagers with the same language. */
   #rendered = new Renderings<Page | BoardAlarm, Item>()
   #showsText: boolean | null = null
 
-  constructor(directory: Directory, dueAt: (alarm: Alarm) => number, sayTo: Items['sayTo'] = () => english) {
+  constructor(directory: Directory, facts: AlarmFacts, sayTo: Items['sayTo'] = () => english) {
     this.sayTo = sayTo
     this.#directory = directory
-    this.#dueAt = dueAt
+    this.#facts = facts
   }
 
   settingsChanged(): void {
@@ -86,9 +95,15 @@ export class Items {
   }
 
   /** Replaces an alarm that no longer waits for the user. */
-  notice(say: Say, alarm: Alarm, text: string, outcome: string): Item {
+  notice(say: Say, alarm: Alarm, text: string, outcome: string, offers?: Item['offers']): Item {
     const hint = priorities[alarm.priority] === 'urgent' ? soundHint(say) : ''
-    return { title: outcome, message: `${(this.#hasText() && text) || withoutText(say)}${hint}`, priority: 2 }
+    const shown = this.#hasText() && text
+    return {
+      title: outcome,
+      message: `${shown || withoutText(say)}${hint}`,
+      priority: 2,
+      ...(shown && offers && { offers }),
+    }
   }
 
   /** The silent form of a cleared alarm that has rung. Its button acknowledges it. */
@@ -99,11 +114,17 @@ export class Items {
   }
 
   /** Why an alarm no longer waits for the user. */
-  outcome({ closed, taken, ack, help, escalates }: Alarm, personNo: number, say: Say): string {
+  outcome(alarm: Alarm, personNo: number, say: Say): string {
+    const { closed, taken, ack, help, escalates, clearedAt } = alarm
     if (escalates !== null && closed?.reason === 'cancelled' && closed.by === null)
       return say`Replaced by a newer text`
     if (closed === null && help.some((each) => each.personNo === personNo)) return say`You asked for help`
+    const leader = alarm.seenSafe.find((each) => each.personNo === personNo)?.by
+    if (leader !== undefined && (closed === null || closed.reason === 'acknowledged'))
+      return this.#hasText() ? say`Seen safe by ${this.#name(leader, say)}` : say`Seen safe`
     if (closed === null || (closed.reason === 'acknowledged' && ack.from === 'all')) return say`Answered`
+    if (clearedAt !== null && closed.reason === 'acknowledged' && taken?.personNo === personNo)
+      return say`Taken and cleared`
     const by =
       closed.reason === 'acknowledged'
         ? (taken?.personNo ?? closed.by)
@@ -111,6 +132,10 @@ export class Items {
           ? closed.by
           : null
     return outcomes[closed.reason](say, by !== null && this.#hasText() ? this.#name(by, say) : null)
+  }
+
+  handedBack(personNo: number, say: Say): string {
+    return this.#hasText() ? say`Handed back by ${this.#name(personNo, say)}` : say`Handed back`
   }
 
   #hasText(): boolean {
@@ -132,7 +157,8 @@ export class Items {
     return name ? say`${sender} in #${name}` : sender
   }
 
-  #alarm({ alarm, ref, text, earlierTexts, files, unstored }: BoardAlarm, say: Say): Item {
+  #alarm(current: BoardAlarm, say: Say): Item {
+    const { alarm, ref, text, earlierTexts, files, unstored } = current
     const isRollCall = alarm.ack.rollCall === true && alarm.ack.from === 'all'
     const kind = kindOf(alarm, say)
     const earlier = earlierTexts.map((each) => `\n• ${this.translate(each.trim(), ref, say)}`).join('')
@@ -151,11 +177,12 @@ export class Items {
       title: this.#hasText() ? title : kind,
       message: message || withoutText(say),
       priority: priorityOf(priorities[alarm.priority], true),
-      dueAt: this.#dueAt(alarm),
+      dueAt: this.#facts.dueAt(alarm),
       ...(unstored ? { unstored: ref } : { path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq) }),
       ...(message === '' && { isHidden: true }),
       ...(isRollCall && { isAboutPeople: true }),
       ...(hasButtons && !unstored && { alarm: { ...ref, shown: revisionOf(alarm), isRollCall } }),
+      ...(isReadable && this.#hasText() && !unstored && { offers: this.#facts.offers?.(current) }),
     }
   }
 
@@ -170,7 +197,9 @@ export class Items {
       }
     }
     const ended = outcomeIn?.(say)
-    const outcome = isAllClear ? say`All clear` : ended
+    const allClear = () =>
+      this.#facts.outlasts?.(entry) ? say`Source reset, alarm still open` : say`All clear`
+    const outcome = isAllClear ? allClear() : ended
     const isSilent = isAllClear ? entry.priority !== 'urgent' : ended !== undefined
     const kind = isAlarm ? say`Alarm` : entry.priority === 'urgent' ? say`Urgent message` : say`New message`
     const source = this.#source(entry, say)

@@ -12,6 +12,9 @@ import { RingBudget } from './ring-budget.ts'
 
 const noticeLimits = { visible: 2, burst: 5 } as const
 
+const looksAlike = (a: Item, b: Item): boolean =>
+  a.title === b.title && !a.alarm === !b.alarm && a.offers?.actions.join() === b.offers?.actions.join()
+
 export class NoticeTray {
   readonly #writer: EventWriter
   readonly #budget = new RingBudget(noticeLimits.burst)
@@ -45,7 +48,7 @@ export class NoticeTray {
     if (this.#due.delete(id)) this.add(id, item)
     this.#visible.forEach((items, slot) => {
       const shown = items.get(id)
-      if (shown === undefined || (shown.title === item?.title && !shown.alarm === !item.alarm)) return
+      if (shown === undefined || (item !== null && looksAlike(shown, item))) return
       if (item === null) items.delete(id)
       else items.set(id, item)
       this.#write(slot, items, 0)

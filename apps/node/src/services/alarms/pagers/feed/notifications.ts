@@ -2,6 +2,7 @@
 
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
 import { english, Renderings, type Say } from '../pager-languages.ts'
+import type { PagerAction } from '../pager-registry.ts'
 import { encodeClaim, silenceRequestFor } from './ack-token.ts'
 
 /** The limit of ntfy's server on a message. The app has none. */
@@ -12,6 +13,8 @@ export const listBytes = 40 * 1024
 const noteBytes = 192
 /** An estimate of an expanded notification, which cannot scroll. Android also drops all text after 1,024 characters. */
 const screen = { lines: 12, columns: 45 } as const
+/** The app shows no more. */
+const maxButtons = 3
 export const alarmsPerGroup = 10
 export const withoutText = (say: Say): string => say`Open Holdfast to read it.`
 export const soundHint = (say: Say): string => `\n${say`Tap to stop the sound.`}`
@@ -23,7 +26,8 @@ export interface Notification {
   priority: 2 | 3 | 4 | 5
   /** The page that a tap opens. Without one, a tap opens the topic in the app, which stops a looping sound. */
   path?: string | undefined
-  buttons?: { id: string; label: string; claim: string }[]
+  /** `keeps`: the notification stays after a press, because its alarm still waits for an answer. */
+  buttons?: { id: string; label: string; claim: string; keeps?: true }[]
 }
 
 /** A message or an alarm with its whole text. All pagers share the object. */
@@ -38,6 +42,8 @@ export interface Item extends Omit<Notification, 'buttons'> {
   unstored?: AlarmRef
   /** The content that a button acknowledges. */
   alarm?: AlarmRef & { shown: string; isRollCall: boolean }
+  /** Further buttons, for a notification with this item alone. An older edge node ignores them. */
+  offers?: (AlarmRef & { shown: string; actions: (PagerAction | 'help')[] }) | undefined
 }
 
 export const welcome = (say: Say): Notification => ({
@@ -99,12 +105,17 @@ function layOut(say: Say, title: string, text: string, items: readonly Item[]): 
   const isOneLink = items.every(({ title, path }) => title === first?.title && path !== undefined)
   // A text is shortened only if its link opens the rest. Without a link, a tap opens the whole event in the app.
   const message = items.length === 1 && isOneLink ? truncate(text) : text
+  const answers = alarms.length > 0 ? buttonsFor(say, alarms) : []
+  const buttons = [...answers, ...(items.length === 1 ? offeredButtons(say, first?.offers) : [])].slice(
+    0,
+    maxButtons,
+  )
   return {
     title: isWhole ? title : say`Tap to read all: ${title}`,
     message,
     priority: Math.max(...items.map(({ priority }) => priority)) as Notification['priority'],
     path: isOneLink ? first?.path : undefined,
-    ...(message === text && alarms.length > 0 && { buttons: buttonsFor(say, alarms) }),
+    ...(message === text && buttons.length > 0 && { buttons }),
   }
 }
 
@@ -119,6 +130,23 @@ function buttonsFor(
     ]
   const label = alarms.length === 1 ? say`Acknowledge` : say`Acknowledge these ${alarms.length}`
   return [{ id: 'acknowledge', label, claim: encodeClaim(alarms) }]
+}
+
+const actionLabels = {
+  clear: (say) => say`Mark as cleared`,
+  handBack: (say) => say`Hand back`,
+  shelve: (say) => say`Shelve for 1 h`,
+  help: (say) => say`I need help`,
+} satisfies Record<string, (say: Say) => string>
+
+function offeredButtons(say: Say, offers: Item['offers']): NonNullable<Notification['buttons']> {
+  if (offers === undefined) return []
+  return offers.actions.map((action) => {
+    const claim = encodeClaim([offers], action)
+    return action in actionLabels
+      ? { id: action, label: actionLabels[action as keyof typeof actionLabels](say), claim }
+      : { id: 'escalate', label: say`Escalate now`, claim, keeps: true }
+  })
 }
 
 const singles = new Renderings<Item, Notification>()

@@ -39,9 +39,9 @@ export function messageEvent(
   const text = `${head(event, 'message', pager.topic)},"sequence_id":"${sequenceId}",${shared}${click}`
   if (buttons === undefined) return `${text}}`
   let actions = ''
-  for (const { id, label, claim } of buttons) {
+  for (const { id, label, claim, keeps } of buttons) {
     const request = `"url":"${origin}/${pager.topic}/ack","method":"POST","headers":{"Authorization":"Bearer ${ackToken(pager, claim)}"}`
-    actions += `${actions && ','}{"id":"${id}","action":"http","label":${JSON.stringify(label)},"clear":true,${request}}`
+    actions += `${actions && ','}{"id":"${id}","action":"http","label":${JSON.stringify(label)},"clear":${!keeps},${request}}`
   }
   return `${text},"actions":[${actions}]}`
 }

@@ -7,7 +7,9 @@ import { type Alarm, helpId } from '../../../../state/alarms/alarm.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { accessTo, alarmRefOf, alarmText, mayManage } from '../../../../state/alarms/alarm-view.ts'
 import type { Directory } from '../../../../state/directory.ts'
+import { matches, subjectOf } from '../../../../state/duty/silences.ts'
 import { coreSupports } from '../../../../state/feature-gates.ts'
+import type { Roster } from '../../duty/roster.ts'
 import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
 import { waitsFor } from '../../runtime/alarm-repeats.ts'
@@ -16,6 +18,7 @@ import type { UnstoredAlarms } from '../../runtime/unstored/unstored-alarms.ts'
 import { english, type Say } from '../pager-languages.ts'
 import type { Items } from './items.ts'
 import type { Item } from './notifications.ts'
+import { PagerActions, type PagerActionsOptions } from './pager-actions.ts'
 import type { Page } from './pages.ts'
 
 /** An escalation's recipients may have no access to the channel of the all-clear, so they do not get its text. */
@@ -23,7 +26,8 @@ const allClearHint = (say: Say) => say`The all-clear in the alarm’s channel ma
 const helpPrefix = 'help:'
 export const helpItemId = (id: string): string => helpPrefix + id
 
-export interface PagerAlarmsOptions {
+export interface PagerAlarmsOptions extends Pick<PagerActionsOptions, 'clock'> {
+  roster: Pick<Roster, 'silences'>
   directory: Directory
   db: Database.Database
   alarmFeed: AlarmFeed
@@ -37,6 +41,7 @@ export interface PagerAlarmsOptions {
 }
 
 export class PagerAlarms {
+  readonly actions: PagerActions
   readonly #o: PagerAlarmsOptions
   readonly #items: Items
   readonly #rows: AlarmRows
@@ -46,6 +51,7 @@ export class PagerAlarms {
   constructor(options: PagerAlarmsOptions, items: Items) {
     this.#o = options
     this.#items = items
+    this.actions = new PagerActions(options)
     this.#rows = AlarmRows.of(options.db)
   }
 
@@ -98,7 +104,7 @@ export class PagerAlarms {
     const { liveAlarms } = this.#o
     const isHelp = id.startsWith(helpPrefix)
     const alarm = liveAlarms.overlay.get(isHelp ? id.slice(helpPrefix.length) : id)
-    if (alarm === undefined) return () => null
+    if (alarm === undefined || this.#hasReturned(alarm)) return () => null
     const ownText = liveAlarms.open.get(id)?.text ?? alarmText(liveAlarms.overlay.withContent(alarm).content)
     const isClearedCopy = alarm.escalates !== null && alarm.closed?.reason === 'all-clear'
     const textIn = (say: Say) => {
@@ -131,6 +137,8 @@ export class PagerAlarms {
       const outcome = isWithdrawn
         ? say`Request for help withdrawn`
         : (this.#standby(alarm, personNo, say) ?? this.#items.outcome(alarm, personNo, say))
+      const offers = isHelp ? undefined : this.actions.afterAnswer(alarm, personNo)
+      if (offers) return this.#items.notice(say, subject, textIn(say), outcome, offers)
       const byOutcome = byLanguage.get(say) ?? new Map<string, Item>()
       const item = byOutcome.get(outcome) ?? this.#items.notice(say, subject, textIn(say), outcome)
       byLanguage.set(say, byOutcome.set(outcome, item))
@@ -161,7 +169,7 @@ export class PagerAlarms {
     const { entry } = page
     if (entry.kind === 'edit' || (entry.seq === 0 && !opens(entry, alarm))) return []
     if (entry.data?.silenced || this.#standby(alarm, personNo, english) !== undefined) return []
-    if (this.#hasLaterStep(alarm.id, personNo)) return []
+    if (this.#hasLaterStep(alarm.id, personNo) || this.#hasReturned(alarm)) return []
     const outcomeIn = (say: Say) => this.#items.outcome(alarm, personNo, say)
     return [{ ...page, outcome: outcomeIn(english), outcomeIn }]
   }
@@ -172,11 +180,46 @@ export class PagerAlarms {
     return current !== undefined && waitsFor(current, personNo)
   }
 
+  /** Whether an alarm from the source of an all-clear still rings after it. */
+  outlasts({ channel, from, data }: Page['entry']): boolean {
+    const { directory, liveAlarms } = this.#o
+    const sender = directory.people.get(from)
+    const origin = { channelNo: directory.channels.get(channel)?.no ?? 0, senderNo: sender?.no ?? 0 }
+    const named = liveAlarms.overlay.latestWithKey(origin, data?.alarmKey ?? '')
+    if (
+      named?.closed === null &&
+      !named.fault?.summary &&
+      (named.clearedAt !== null || named.fault?.latching)
+    )
+      return true
+    // A panel's further reports join its roll call, whatever their keys.
+    return sender?.kind !== 'person' && liveAlarms.overlay.openCollector(origin, 'roll-call') !== undefined
+  }
+
+  /** A newer alarm rings for the same fault, so a notice of this one's end would say that the fault is over. */
+  #hasReturned(alarm: Alarm): boolean {
+    const { overlay, open } = this.#o.liveAlarms
+    if (alarm.state !== 'ended' || alarm.alarmKey === null) return false
+    const latest = overlay.latestWithKey(alarm, alarm.alarmKey)
+    return latest !== undefined && latest.id !== alarm.id && (latest.closed === null || open.has(latest.id))
+  }
+
   /** The reason why an open alarm does not ring the user. */
   #standby({ id }: Alarm, personNo: number, say: Say): string | undefined {
-    const routing = this.#o.liveAlarms.open.get(id)?.routing
-    if (routing === undefined || routing.isHeard || rings(routing, personNo)) return undefined
-    return routing.silencedUntil === null ? say`Handed over` : say`Silenced for maintenance`
+    const { liveAlarms, roster } = this.#o
+    const current = liveAlarms.open.get(id)
+    if (current === undefined || current.routing.isHeard || rings(current.routing, personNo)) return undefined
+    const { alarm, routing } = current
+    if (routing.silencedUntil === null)
+      return alarm.handedBack ? this.#items.handedBack(alarm.handedBack.personNo, say) : say`Handed over`
+    // An escalation shares the silence of its original.
+    const { alarm: silenced, ref } = liveAlarms.open.get(alarm.escalates ?? '') ?? current
+    const isShelved = roster
+      .silences(ref.channel)
+      .some(
+        (each) => each.shelved && each.until === routing.silencedUntil && matches(each, subjectOf(silenced)),
+      )
+    return isShelved ? say`Shelved` : say`Silenced for maintenance`
   }
 
   #mayRead(alarm: Alarm, personNo: number): boolean {

@@ -19,7 +19,7 @@ import type { UnstoredAlarms } from '../../runtime/unstored/unstored-alarms.ts'
 import { type CoreAccess, ForwardedPages } from '../forwarding/forwarded-pages.ts'
 import { PageForwarder } from '../forwarding/page-forwarder.ts'
 import { PagerLanguages, type PagerLanguagesOptions } from '../pager-languages.ts'
-import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
+import { isAnswer, type Pager, type PagerAnswer, type PagerRegistry } from '../pager-registry.ts'
 import { isSilenceRequest } from './ack-token.ts'
 import { AlarmDispatch } from './alarm-dispatch.ts'
 import { AlarmTray, alarmTrayLimits } from './alarm-tray.ts'
@@ -43,7 +43,7 @@ const maxCursorLeadMs = 366 * 86_400_000
 const pollReminderMs = 60_000
 
 export interface PagerFeedOptions
-  extends PagerAlarmsOptions,
+  extends Omit<PagerAlarmsOptions, 'clock'>,
     PagerLanguagesOptions,
     Pick<StateView, 'reader' | 'clock' | 'values'> {
   home: Pick<Home, 'pending' | 'state'> | null
@@ -112,10 +112,14 @@ export class PagerFeed implements Part {
     this.#languages = new PagerLanguages(options)
     const items = new Items(
       directory,
-      (alarm) => {
-        const remainingMs = options.liveAlarms.remainingMs(alarm)
-        // Overdue alarms go by age.
-        return remainingMs > 0 ? clock.now() + remainingMs : alarm.at
+      {
+        dueAt: (alarm) => {
+          const remainingMs = options.liveAlarms.remainingMs(alarm)
+          // Overdue alarms go by age.
+          return remainingMs > 0 ? clock.now() + remainingMs : alarm.at
+        },
+        offers: (current) => this.#context.alarms.actions.whileRinging(current),
+        outlasts: (allClear) => this.#context.alarms.outlasts(allClear),
       },
       (personNo) => this.#languages.of(personNo),
     )
@@ -207,7 +211,8 @@ export class PagerFeed implements Part {
     const needsHelp = alarm?.help.some(({ personNo }) => personNo === pager.personNo) ?? false
     const isUnchanged = answer.answer === undefined || needsHelp === (answer.answer === 'help')
     // A site's outbox accepts a replay without reporting it.
-    if (isUnchanged && liveAlarms.hasAcknowledged(id, pager.personNo)) return { duplicate: true }
+    if (isAnswer(answer.answer) && isUnchanged && liveAlarms.hasAcknowledged(id, pager.personNo))
+      return { duplicate: true }
     try {
       // During an outage, only the board knows of a queued correction. A request for help always counts.
       if (
@@ -219,7 +224,9 @@ export class PagerFeed implements Part {
           'conflict',
           'The alarm has changed. Read its current text and acknowledge that.',
         )
-      return await this.registry.acknowledge(pager, answer)
+      if (isAnswer(answer.answer)) return await this.registry.acknowledge(pager, answer)
+      const operation = this.#context.alarms.actions.operationOf(answer.answer, alarm, answer.shown)
+      return operation ? await this.registry.acknowledge(pager, answer, operation) : { duplicate: true }
     } catch (error) {
       if (error instanceof HoldfastError && error.code === 'conflict')
         this.#subscriptions.each(this.#streamsOf(pager), (each) => each.remind(id))

@@ -23,6 +23,8 @@ export interface Routing {
   readonly silencedUntil: number | null
   /** Monotonic time since which nobody on duty can be rung. */
   readonly unreachableSince?: number
+  /** The person who has handed the alarm back, and whom it does not ring. */
+  readonly spared?: number
   /** It is cleared and has rung, so it rings nobody. */
   readonly isHeard?: true
 }
@@ -31,8 +33,8 @@ export const everyone: Routing = { onDuty: null, silencedUntil: null }
 
 const heard: Routing = { ...everyone, isHeard: true }
 
-export const rings = ({ onDuty, silencedUntil, isHeard }: Routing, personNo: number): boolean =>
-  !isHeard && silencedUntil === null && (onDuty?.includes(personNo) ?? true)
+export const rings = ({ onDuty, silencedUntil, isHeard, spared }: Routing, personNo: number): boolean =>
+  !isHeard && silencedUntil === null && (onDuty?.includes(personNo) ?? personNo !== spared)
 
 export function routingFields(
   directory: Directory,
@@ -100,10 +102,9 @@ export class AlarmRouter {
   route(current: Routed, circumstances: Circumstances): Routing {
     const { alarm, data, recipients } = current
     const { previous } = circumstances
-    const routing = this.#byDuty(
-      current,
-      previous === heard ? { ...circumstances, previous: undefined } : circumstances,
-    )
+    const before = previous === heard ? undefined : previous?.spared === undefined ? previous : everyone
+    const byDuty = this.#byDuty(current, { ...circumstances, previous: before })
+    const routing = byDuty === everyone ? this.#afterHandBack(current, circumstances) : byDuty
     const mayBeCleared = isWaiting(alarm) && (alarm.alarmKey !== null || ringsOnce(alarm))
     // An edge node receives an alarm before its text.
     const isAudible = () =>
@@ -122,6 +123,7 @@ export class AlarmRouter {
     const { alarm, routing } = current
     const { onDuty, silencedUntil, unreachableSince = Infinity, isHeard } = routing
     const ends = [ringsOnce(alarm) && !isHeard ? remainingRingMs(ages, alarm) : Infinity]
+    if (routing.spared !== undefined) ends.push(remainingMs)
     if (silencedUntil !== null) ends.push(silencedUntil - clock.now())
     if (onDuty !== null) {
       ends.push(ringsOnce(alarm) ? Infinity : remainingMs, unreachableSince + reconnectMs - clock.monotonic())
@@ -129,6 +131,21 @@ export class AlarmRouter {
         ends.push(this.#dutyOf(role).until - clock.now())
     }
     return Math.min(...ends)
+  }
+
+  /** A handed-back alarm rings the others until its deadline, as long as 1 of them can be rung. */
+  #afterHandBack({ alarm, recipients }: Routed, { previous, isOverdue }: Circumstances): Routing {
+    const spared = alarm.handedBack?.personNo
+    if (spared === undefined || isOverdue || alarm.closed !== null || this.#o.presence.isIsolated)
+      return everyone
+    if (
+      !this.#reaches(
+        [...recipients].filter((no) => no !== spared),
+        alarm,
+      )
+    )
+      return everyone
+    return previous?.spared === spared ? previous : { ...everyone, spared }
   }
 
   #reaches(people: Iterable<number>, { channelNo }: Alarm): boolean {
@@ -157,14 +174,13 @@ export class AlarmRouter {
     if (current.unstored || presence.isIsolated) return everyone
     // An alarm never leaves people whom it has rung because nobody on duty answered.
     if (previous === everyone || isOverdue || alarm.ack.from === 'all') return everyone
+    const isAsked = (no: number) => recipients.has(no) && no !== alarm.handedBack?.personNo
     const holders = [
       ...new Set(this.#rolesOf(current, channelId).flatMap((role) => this.#dutyOf(role).holders)),
-    ].filter((no) => recipients.has(no))
+    ].filter(isAsked)
     const { people = [], groups, channel } = current.data?.mentions ?? {}
     if (holders.length === 0 || groups || channel) return everyone
-    const mentioned = people
-      .flatMap((id) => directory.people.get(id)?.no ?? [])
-      .filter((no) => recipients.has(no))
+    const mentioned = people.flatMap((id) => directory.people.get(id)?.no ?? []).filter(isAsked)
     const onDuty = [...new Set([...holders, ...mentioned])]
     const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
     const routing = { onDuty, silencedUntil }

@@ -28,7 +28,7 @@ import {
   type Operation,
   operationOf,
 } from '../../../../state/operations/codec.ts'
-import { isPagerSession } from '../../../../state/pager-session.ts'
+import { isPagerOperation, isPagerSession } from '../../../../state/pager-session.ts'
 import { hasRingingRule } from '../../../../state/site-alert-rules.ts'
 import { everyone } from '../../../identity/auth/revalidation.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
@@ -290,7 +290,7 @@ export class ForwardedWrites {
     const session = writer?.session ?? null
     const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
     const authorizes = (id: string) =>
-      !speaker?.devices.has(id) && (!speaker?.pagers.has(id) || operation.name === 'acknowledge')
+      !speaker?.devices.has(id) && (!speaker?.pagers.has(id) || isPagerOperation(operation))
     if (isOpen && [...(speaker?.proofs.keys() ?? [])].some(authorizes)) return false
     const isValid = isOpen || session === deviceSession
     if (isValid && (isAlarm(operation, person) || isEscalation(operation)) && sessions.admitsAlarms(person)) {
