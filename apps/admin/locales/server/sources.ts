@@ -21,7 +21,7 @@ export const memberSources = [
   'cluster/cluster-node#unfitBecause',
   // Errors
   'state/conversation',
-  'state/alarms/alarm-access',
+  'state/alarms/{alarm-access,alarm-operations}',
   'state/apply/preferences',
   'state/operations/target',
 ]

@@ -25,7 +25,10 @@ export const helpText = (count: number): string =>
   plural(count, { one: '# person needs help', other: '# people need help' })
 
 /** The reason why a revised alarm asks again. */
-export const revisionText = ({ reopened }: Alarm): string => (reopened ? t`Not cleared` : t`Alarm updated`)
+export function revisionText({ reopened, handedBackBy }: Alarm): string {
+  if (handedBackBy) return t`Handed back by ${{ name: isolated(handedBackBy.displayName) }}`
+  return reopened ? t`Not cleared` : t`Alarm updated`
+}
 
 /** The role `timer` keeps screen readers from announcing every tick. */
 export function Countdown({ alarm }: { alarm: Alarm }) {
@@ -68,6 +71,8 @@ const takenText = ({ displayName, at }: NonNullable<Alarm['takenBy']>) =>
   t`Taken by ${{ name: isolated(displayName) }} at ${{ time: shortTime(at) }}`
 
 function OwnAnswer({ alarm }: { alarm: Alarm }) {
+  if (alarm.seenSafeBy !== undefined && alarm.unsent === null)
+    return <span>{t`Seen safe by ${{ name: isolated(alarm.seenSafeBy) }}`}</span>
   if (alarm.unsent !== null) return <b>{t`Not sent yet: ${{ answer: answerLabel(alarm, alarm.unsent) }}`}</b>
   if (alarm.needsHelp) return <b>{t`You asked for help`}</b>
   // Of an alarm for anyone, "Taken by" says it all.
@@ -119,6 +124,9 @@ export function AlarmState({ alarm, origin }: { alarm: Fault; origin: ReactNode 
       )}
       {!isClosedByAllClear && clearedAt !== undefined && (
         <span>{t`All-clear at ${{ time: shortTime(clearedAt) }}`}</span>
+      )}
+      {closed === null && alarm.escalatedBy && (
+        <span>{t`Escalated by ${{ name: isolated(alarm.escalatedBy.displayName) }}`}</span>
       )}
       {canManage && helpRequests > 0 && <b>{helpText(helpRequests)}</b>}
       {canManage && ack.from === 'all' && (
