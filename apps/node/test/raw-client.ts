@@ -89,10 +89,16 @@ export class RawClient {
 
   async authenticate(
     token: string,
-    { proof, branch }: { proof?: string; branch?: string } = {},
+    { proof, branch, probes }: { proof?: string; branch?: string; probes?: true } = {},
   ): Promise<FrameOf<'ready'>> {
     await this.next('hello')
-    this.send({ t: 'auth', token, ...(proof && { proof }), ...(branch && { branch }) })
+    this.send({
+      t: 'auth',
+      token,
+      ...(proof && { proof }),
+      ...(branch && { branch }),
+      ...(probes && { probes }),
+    })
     return this.next('ready')
   }
 

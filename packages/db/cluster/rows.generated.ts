@@ -427,6 +427,13 @@ export interface Tables {
     at: number
     site: string | null
   }
+  alarm_event: {
+    alarmId: string
+    event: string
+    detail: string
+    lastAt: number
+    spans: string
+  }
   mark: {
     channelNo: number
     personNo: number

@@ -10,6 +10,9 @@ const panels: Record<string, ComponentType<{ channel: ChannelState | undefined }
   alarm: lazy(async () => ({
     default: (await import('../../features/alarms/list/board/recipients-panel.tsx')).RecipientsPanel,
   })),
+  timeline: lazy(async () => ({
+    default: (await import('../../features/alarms/timeline/timeline-panel.tsx')).TimelinePanel,
+  })),
   channel: lazy(async () => ({
     default: (await import('../../features/messaging/channel-panel/channel-panel.tsx')).ChannelPanel,
   })),

@@ -67,7 +67,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/alarms.ts')).acksCommand(),
   },
   alarms: {
-    summary: 'list unacknowledged alarms, or print the alarm report',
+    summary: 'list unacknowledged alarms, or print a timeline or the report',
     load: async () => (await import('./messages/alarms.ts')).alarmsCommand(),
   },
   faults: {

@@ -24,6 +24,8 @@ export interface Environment {
   debug: boolean
   /** Where the machine's own files begin (HOLDFAST_MACHINE_ROOT); another place than / in tests. */
   machineRoot: string
+  /** False only for the paging benchmark's comparison (HOLDFAST_BENCH_NO_TIMELINE). */
+  recordsTimelines: boolean
   /** All of it, for programs that the user could have started directly. */
   inherited: Record<string, string>
 }
@@ -33,7 +35,8 @@ type Variables = Readonly<Record<string, string | undefined>>
 const debugVariable = 'HOLDFAST_DEBUG'
 const machineVariable = 'HOLDFAST_MACHINE_ROOT'
 export const filesWaitVariable = 'HOLDFAST_FILES_WAIT'
-const notSettings = [debugVariable, machineVariable, filesWaitVariable]
+const noTimelineVariable = 'HOLDFAST_BENCH_NO_TIMELINE'
+const notSettings = [debugVariable, machineVariable, filesWaitVariable, noTimelineVariable]
 
 /** Kubernetes gives every pod such variables for a Service that is called `holdfast`. */
 const kubernetesServiceLink = /^HOLDFAST_(SERVICE_|PORT_\d)/
@@ -51,6 +54,7 @@ export function readEnvironment(variables: Variables = process.env): Environment
     noColor: text('NO_COLOR') !== null,
     debug: text(debugVariable) !== null,
     machineRoot: text(machineVariable) ?? '/',
+    recordsTimelines: text(noTimelineVariable) === null,
     inherited: Object.fromEntries(
       Object.entries(variables).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
     ),

@@ -56,11 +56,9 @@ export class AlarmFrames implements BoardListener {
     this.#counted.set(current.alarm.id, current)
   }
 
-  /** One frame stands for all of the user's alarms: the oldest urgent one, or else the oldest. */
   ring(personNo: number, alarms: readonly AlarmView[], cause: RingCause): void {
     const { fanOut, directory } = this.#o
-    const stored = alarms.filter(({ unstored }) => !unstored)
-    const alarm = stored.find(({ priority }) => priority === 'urgent') ?? stored[0]
+    const alarm = framedAlarm(alarms)
     const channel = alarm && directory.channels.get(alarm.channel)
     if (alarm === undefined || channel === undefined) return
     let frame: Buffer | undefined
@@ -98,6 +96,12 @@ export class AlarmFrames implements BoardListener {
       if (frame !== undefined) connection.sendFrame(frame)
     })
   }
+}
+
+/** In a repeat, one frame stands for all of the user's alarms: the oldest urgent one, or else the oldest. */
+export function framedAlarm(alarms: readonly AlarmView[]): AlarmView | undefined {
+  const stored = alarms.filter(({ unstored }) => !unstored)
+  return stored.find(({ priority }) => priority === 'urgent') ?? stored[0]
 }
 
 const frameOf = (frame: AlarmFrame): Buffer => textFrame(JSON.stringify(frame))

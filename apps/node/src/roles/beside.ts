@@ -17,6 +17,7 @@ import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
 import { SilenceList } from '../services/alarms/runtime/routing/silence-list.ts'
+import { TimelineQueries } from '../services/alarms/timeline/timeline-queries.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { devicesPart } from '../services/devices/registry/devices.ts'
 import { Files } from '../services/files/files.ts'
@@ -77,6 +78,8 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('messaging') && new AlarmQueries(shared),
     has('messaging') && new DutyService(shared),
     has('messaging') && new SilenceList(shared),
+    has('messaging') && new TimelineQueries(shared),
+    shared.timelineWriter,
     alarmRuntimePart(shared, { isWorker: true }),
     has('channels') && new ChannelsService(shared),
     has('channels') && new AlarmPolicyService(shared),

@@ -14,6 +14,7 @@ import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
 import { SilenceList } from '../services/alarms/runtime/routing/silence-list.ts'
+import { TimelineQueries } from '../services/alarms/timeline/timeline-queries.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { AuditForwarding } from '../services/audit/forwarding/audit-forwarding.ts'
 import { NodeRestart } from '../services/cluster/nodes/restart.ts'
@@ -122,6 +123,8 @@ export function coreParts(
     new DutyService(shared),
     new DutyAlerts(shared),
     new SilenceList(shared),
+    new TimelineQueries(shared),
+    shared.timelineWriter,
     alarmRuntimePart(shared),
     shared.heartbeats,
     shared.unstored,

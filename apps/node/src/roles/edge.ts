@@ -26,6 +26,7 @@ import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
 import { alarmRuntimePart } from '../services/alarms/runtime/alarm-runtime-part.ts'
 import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-policy.ts'
 import { SilenceList } from '../services/alarms/runtime/routing/silence-list.ts'
+import { TimelineQueries } from '../services/alarms/timeline/timeline-queries.ts'
 import { edgeCallsPart } from '../services/cluster/nodes/edge-calls.ts'
 import { NodeRestart } from '../services/cluster/nodes/restart.ts'
 import { edgeClock } from '../services/cluster/time/edge-clock.ts'
@@ -176,6 +177,8 @@ export async function edge(
     new AlarmQueries(shared),
     new DutyService(shared),
     new SilenceList(shared),
+    new TimelineQueries(shared),
+    shared.timelineWriter,
     alarmRuntimePart(shared),
     shared.heartbeats,
     shared.unstored,

@@ -6,6 +6,7 @@ import type { Authority } from '../data/authority.ts'
 import { Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import { AlarmFrames } from '../gateway/alarm-frames.ts'
+import { ConnectionRings } from '../gateway/connection-rings.ts'
 import { gatewayPart } from '../gateway/gateway-part.ts'
 import { LiveQueries } from '../gateway/live/live-queries.ts'
 import { sendUnstoredFrames } from '../gateway/unstored-frames.ts'
@@ -22,6 +23,8 @@ import { AlarmAges } from '../services/alarms/runtime/alarm-ages.ts'
 import { AlarmBoard } from '../services/alarms/runtime/alarm-board.ts'
 import { AlarmRinger } from '../services/alarms/runtime/alarm-ringer.ts'
 import { UnstoredAlarms } from '../services/alarms/runtime/unstored/unstored-alarms.ts'
+import { TimelineRecorder } from '../services/alarms/timeline/recorder.ts'
+import { TimelineWriter } from '../services/alarms/timeline/timeline-writer.ts'
 import { EdgeCalls } from '../services/cluster/nodes/edge-calls.ts'
 import { defaultSite, lastSiteReader } from '../services/devices/presence/last-sites.ts'
 import { Presence } from '../services/devices/presence/presence.ts'
@@ -100,6 +103,8 @@ export function sharedServices(
     presence,
     home,
   })
+  const alarmFeed = new AlarmRinger(machineClock)
+  const timeline = new TimelineRecorder(clock, environment.recordsTimelines)
   const overview = new Overview({ ...core, config, standing, parts, httpsPort, presence })
   const trial = new Trial()
   /** The one check of whether clients may come in; every way in asks it. */
@@ -181,7 +186,13 @@ export function sharedServices(
     unstored,
     alarmFrames: new AlarmFrames({ board: liveAlarms, fanOut: gateway.fanOut, directory, clock }),
     /** The `AlarmFeed` of this process. */
-    alarmFeed: new AlarmRinger(machineClock),
+    alarmFeed,
+    timeline,
+    timelineWriter: new TimelineWriter({
+      ...{ ...core, standing, presence, roster, liveAlarms, timeline, unstored },
+      isWorker: isWorker ?? false,
+    }),
+    connectionRings: new ConnectionRings({ liveAlarms, alarmFeed, timeline, fanOut: gateway.fanOut }),
     edgeCalls: new EdgeCalls(),
     edgeAlerts: new EdgeAlertChanges(standing.peers),
     snmpUsers: new SnmpUsers(core),

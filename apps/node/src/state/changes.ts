@@ -14,6 +14,7 @@ const sweepEvery = 4096
 const unnoted: ReadonlySet<RecordKind> = new Set([
   'checkpoint',
   'branch',
+  'alarm_event',
   'device_detail',
   'credential',
   'file_use',

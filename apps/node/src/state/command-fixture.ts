@@ -3,6 +3,7 @@
 import { memberRoles } from '@holdfast/api/contract/names'
 import fc from 'fast-check'
 import { alarmPolicyPayloads } from './alarm-policy-command-fixture.ts'
+import { spanOf } from './alarms/timeline-spans.ts'
 import { alertPayloads } from './alert-command-fixture.ts'
 import { auditPayloads } from './audit/command-fixture.ts'
 import { auditForwardingPayloads } from './audit/forwarding-fixture.ts'
@@ -173,6 +174,17 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'preference.setLanguage': fc.record({ language: fc.constantFrom(null, 'de' as const) }),
   'preference.setQuietHours': fc.record({
     quietHours: fc.constantFrom(null, { from: '22:00', to: '06:00', timeZone: 'UTC' }),
+  }),
+  'alarm.record': fc.record({
+    records: fc.array(
+      fc.record({
+        alarm: hash,
+        event: fc.constant('sent' as const),
+        detail: fc.constant({ node: 'node1' }),
+        spans: fc.array(fc.nat().map((at) => spanOf(at, [1]))),
+      }),
+      { maxLength: 2 },
+    ),
   }),
   'alarm.expire': fc.record({ ids: fc.array(hash, { maxLength: 2 }) }),
   'message.settle': fc.record({ ids: fc.array(hash, { maxLength: 3 }) }),

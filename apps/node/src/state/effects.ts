@@ -61,6 +61,8 @@ export type RecordKind =
   /** An alarm was opened, changed or removed; the id is its `alarmId`. Only the first acknowledgement changes it. */
   | 'alarm'
   | 'alarm_recipients'
+  /** Nodes have added to the timeline of the alarm with this ID. */
+  | 'alarm_event'
   /** The id is the user's number and the alarm's ID; see `acknowledgementOf`. */
   | 'acknowledgement'
   /** Rows of messages that changed without an entry that says so; the id is `FIRST-LAST`, their keys. */

@@ -1,4 +1,5 @@
 import { alarmPolicyHandlers } from './apply/alarm-policy.ts'
+import { alarmTimelineHandlers } from './apply/alarm-timeline.ts'
 import { alarmHandlers } from './apply/alarms.ts'
 import { alertHandlers } from './apply/alerts.ts'
 import { auditHandlers } from './apply/audit.ts'
@@ -72,6 +73,7 @@ const table = {
   ...profileHandlers,
   ...messageHandlers,
   ...alarmHandlers,
+  ...alarmTimelineHandlers,
   ...preferenceHandlers,
   ...fileHandlers,
   ...setAsideHandlers,

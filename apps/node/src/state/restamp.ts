@@ -39,6 +39,7 @@ export const pastTimes: readonly { table: string; kind?: RecordKind; columns: re
     columns: ['at', 'takenAt', 'firstTakenAt', 'closedAt', 'reportedAt', 'clearedAt'],
   },
   { table: 'acknowledgement', kind: 'acknowledgement', columns: ['at'] },
+  { table: 'alarm_event', columns: ['lastAt'] },
   { table: 'factor', columns: ['createdAt', 'usedAt'] },
   { table: 'identity', columns: ['linkedAt', 'signedInAt'] },
   { table: 'file', columns: ['at'] },

@@ -8,6 +8,7 @@ export const alarmAccess = {
   'alarms.health': { who: allButMembers, result: 'shows' },
   'alarms.delivery': { who: ['owner', 'security', 'operator'], result: 'shows' },
   'alarms.recipients': { who: talkers, result: 'talks' },
+  'alarms.timeline': { who: talkers, result: 'talks' },
   'alarms.unstored': { who: talkers, result: 'talks' },
   'alarms.unreachable': { who: talkers, result: 'talks' },
   'alarmPolicy.get': { who: talkers, result: 'shows' },

@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { AlarmHealthApi } from './alarm-health.ts'
 import type { AlarmRecipient, AlarmView, UnstoredFrame } from './alarm-state.ts'
+import type { AlarmTimeline } from './alarm-timeline.ts'
 import { type Caller, reference, references } from './calls.ts'
 import { type FaultPage, faultLimits, faultStates } from './fault-list.ts'
 import { limits } from './limits.ts'
@@ -82,4 +83,9 @@ export interface AlarmsApi extends AlarmHealthApi {
     query: UnreachableQuery,
     caller: Caller,
   ): Promise<{ recipients: number; total: number; people: { id: string; displayName: string }[] }>
+}
+
+export interface AlarmTimelineApi {
+  /** The events of an alarm and its escalations, for everyone who may read the alarm. */
+  get(target: AlarmTarget, caller: Caller): Promise<AlarmTimeline>
 }

@@ -98,6 +98,8 @@ export const features = {
   alarmStates: '0.5.0',
   /** A duty plan as a cycle of days, intended gaps, and overrides that name the person whom they replace. */
   dutyCycles: '0.5.0',
+  /** Nodes record rings and skipped people. An older core closes an edge node's link at a batch of them. */
+  alarmTimeline: '0.5.0',
   /** A node with the join key gets an invitation without an owner. */
   joinKey: '0.5.0',
 } as const

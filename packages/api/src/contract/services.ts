@@ -2,7 +2,7 @@
 
 import type { AlarmPolicyApi } from './alarm-policy.ts'
 import type { AlarmReportApi } from './alarm-report.ts'
-import type { AlarmsApi } from './alarms.ts'
+import type { AlarmsApi, AlarmTimelineApi } from './alarms.ts'
 import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuditForwardingApi } from './audit-forwarding.ts'
@@ -103,6 +103,7 @@ export interface Services {
   channels: ChannelsApi
   alarms: AlarmsApi
   alarmReport: AlarmReportApi
+  alarmTimeline: AlarmTimelineApi
   alarmPolicy: AlarmPolicyApi
   duty: DutyApi
   silences: SilencesApi

@@ -121,3 +121,10 @@ export type MatchedRule =
   | { origin: 'preset'; preset: string; position: number }
   /** No rule matched. `sender`: the input itself asks for acknowledgement or is an all-clear. */
   | { origin: 'sender' | 'alarm-rule' | 'default' }
+
+const position = z.int().min(1)
+export const matchedRule: z.ZodType<MatchedRule> = z.discriminatedUnion('origin', [
+  z.object({ origin: z.literal('source'), position }),
+  z.object({ origin: z.literal('preset'), preset: z.string(), position }),
+  z.object({ origin: z.enum(['sender', 'alarm-rule', 'default']) }),
+])

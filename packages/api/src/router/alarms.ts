@@ -19,6 +19,9 @@ export const alarms = router({
   recipients: procedure
     .input(alarmTarget)
     .query(({ ctx, input }) => ctx.services.alarms.recipients(input, ctx.caller)),
+  timeline: procedure
+    .input(alarmTarget)
+    .query(({ ctx, input }) => ctx.services.alarmTimeline.get(input, ctx.caller)),
   unreachable: procedure
     .input(unreachableQuery)
     .query(({ ctx, input }) => ctx.services.alarms.unreachable(input, ctx.caller)),

@@ -7,6 +7,7 @@ const titles: Record<string, string> = {
   'alarm-escalation': t`Alarm escalation`,
   'alarm-reopening': t`Reopening uncleared alarms`,
   'alarm-repeats': t`Alarm repeats`,
+  'alarm-timeline': t`Storing alarm timelines`,
   'alert-report': t`Alert report to the core`,
   'alert-rules': t`Alert notifications`,
   'audit-checkpoints': t`Audit checkpoints`,

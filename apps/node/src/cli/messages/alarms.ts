@@ -23,6 +23,7 @@ import {
 } from './alarm-actions.ts'
 import { type ReportFlags, reportRequest, showReport, withReportOptions } from './alarm-report.ts'
 import { alarmColumns, hasMoreText, onDutyText, stateText, wholeText } from './alarm-table.ts'
+import { showTimeline, type TimelineFlags, timelineRequest, withTimeline } from './alarm-timeline.ts'
 import { changeTimeoutMs, channelId } from './conversation.ts'
 import { channelText, findAlarm, locate, onAlarm, type TypedAlarm } from './find-alarm.ts'
 import type { TypedMessage } from './message-argument.ts'
@@ -67,10 +68,19 @@ export const acksCommand = (): Command =>
     )
 
 export const alarmsCommand = (): Command =>
-  withReportOptions(listCommand()).action(async (reference: string | undefined, flags: ReportFlags) => {
-    const report = await reportRequest(reference, flags)
-    await (report === null ? listAlarms(reference, flags) : showReport(report.channel, flags))
-  })
+  withTimeline(withReportOptions(listCommand())).action(
+    async (
+      reference: string | undefined,
+      rest: string[],
+      flags: ReportFlags & TimelineFlags,
+      command: Command,
+    ) => {
+      const alarm = timelineRequest(reference, rest, flags, command)
+      if (alarm !== null) return await showTimeline(alarm, flags)
+      const report = await reportRequest(reference, flags)
+      await (report === null ? listAlarms(reference, flags) : showReport(report.channel, flags))
+    },
+  )
 
 const listCommand = (): Command =>
   remoteCommand('alarms')

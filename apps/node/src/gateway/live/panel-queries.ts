@@ -106,6 +106,16 @@ export const panelQueries = {
     ],
     edgeIntervalMs: 3_000,
   },
+  'alarms.timeline': {
+    on: (call) => [
+      ...alarmTopics,
+      ...entriesOf(call, call.input.channel),
+      'alarm_event',
+      `memberships:${call.caller.personId}`,
+    ],
+    delayMs: busyListMs,
+    edgeIntervalMs: 5_000,
+  },
   'alarms.unreachable': {
     on: (call) => [
       `memberships:${call.caller.personId}`,

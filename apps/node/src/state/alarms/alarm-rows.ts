@@ -325,6 +325,7 @@ export function removeAlarms(rows: RowReader, channelNo: number, from: number, t
       "DELETE FROM change WHERE kind IN ('alarm', 'alarm_recipients') AND id = ?",
       'DELETE FROM acknowledgement WHERE alarmId = ?',
       'DELETE FROM alarm_recipients WHERE id = ?',
+      'DELETE FROM alarm_event WHERE alarmId = ?',
     ])
       rows.all(`${sql} RETURNING 1`, id)
   return removed

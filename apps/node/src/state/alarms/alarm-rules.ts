@@ -7,6 +7,7 @@ import {
   type Acknowledgement,
   type Alarm,
   type AlarmEdit,
+  type AlarmEnd,
   type AlarmMessage,
   type AlarmStore,
   type Fault,
@@ -96,7 +97,7 @@ export class AlarmRules extends OperatorActions {
     if (super.close(id, reason, at, by)) return true
     const alarm = this.store.get(id)
     const ends = reason === 'cancelled' || (reason === 'expired' && alarm?.state === 'cleared')
-    return ends && this.#end(alarm)
+    return ends && this.#end(alarm, reason)
   }
 
   /** People whose answers no longer count get the whole time again. A flapping panel cannot postpone a roll call that nobody answers. */
@@ -143,7 +144,7 @@ export class AlarmRules extends OperatorActions {
   #openFor(message: AlarmMessage, ack: AckRequest, match: Match | undefined): string {
     if (isForSummary(message))
       return this.open(message, { withinMs: ack.withinMs, from: 'any' }, { fault: { summary: true } })
-    this.#end(match?.alarm)
+    this.#end(match?.alarm, 'replaced')
     const { at, senderNo } = message
     const fault = faultOf(message)
     const resumed = match?.action === 'resume' && {
@@ -172,7 +173,7 @@ export class AlarmRules extends OperatorActions {
       // A fault that came and went during maintenance concerns nobody, even if it is latching.
       const wasTest = isSilenced === true && alarm.wasSilenced && alarm.help.length === 0
       this.recordAllClear(alarm, message, alarm.closed === null && (wasTest || this.endsAtAllClear(alarm)))
-      if (isSilenced) this.#end(this.store.get(alarm.id))
+      if (isSilenced) this.#end(this.store.get(alarm.id), 'ended')
     }
   }
 
@@ -186,9 +187,9 @@ export class AlarmRules extends OperatorActions {
   }
 
   /** @returns whether a taken or cleared alarm has ended */
-  #end(alarm: Alarm | undefined): boolean {
+  #end(alarm: Alarm | undefined, event: AlarmEnd): boolean {
     if (!alarm?.closed || stateOf(alarm) === 'ended') return false
-    this.update({ ...alarm, state: 'ended' }, 'ended')
+    this.update({ ...alarm, state: 'ended' }, event)
     return true
   }
 }

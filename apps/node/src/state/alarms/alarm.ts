@@ -177,6 +177,9 @@ export interface AlarmSource {
   countAcknowledged(id: string): number
 }
 
+/** The end of an alarm that was closed already. `ended`: by an all-clear during a silence. */
+export type AlarmEnd = 'ended' | 'replaced' | 'cancelled' | 'expired'
+
 export type AlarmEvent =
   | 'grouped'
   | 'escalated'
@@ -191,7 +194,7 @@ export type AlarmEvent =
   | 'seen-safe-undone'
   | 'cleared'
   | 'changed'
-  | 'ended'
+  | AlarmEnd
   | Answer
 
 export interface AlarmStore extends AlarmSource {

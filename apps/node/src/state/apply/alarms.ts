@@ -30,6 +30,7 @@ import { maySilence, withSilence } from '../duty/silences.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
+import { archiveAcknowledgements, recordChange } from './alarm-timeline.ts'
 import type { Stored } from './entries.ts'
 
 /** `@id, @channelNo, …`: a named parameter for each column of the table. */
@@ -39,11 +40,14 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
   readonly rules: Rules
   readonly #applying: Applying
   readonly #actor: Actor
+  readonly #at: number
 
-  constructor(applying: Applying, actor: Actor) {
+  /** @param at the time of the operation */
+  constructor(applying: Applying, actor: Actor, at = applying.at) {
     super(applying)
     this.#applying = applying
     this.#actor = actor
+    this.#at = at
     this.rules = rulesFor(this, applying.directory)
   }
 
@@ -55,8 +59,9 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
 
   removeAcknowledgements(id: string, only?: number): void {
     const sql = 'DELETE FROM acknowledgement WHERE alarmId = ? AND personNo = coalesce(?, personNo)'
-    for (const { personNo } of only === undefined ? this.acknowledgements(id) : [{ personNo: only }])
-      this.#applying.changed('acknowledgement', `${personNo} ${id}`)
+    const removed = this.acknowledgements(id).filter(({ personNo }) => personNo === (only ?? personNo))
+    for (const { personNo } of removed) this.#applying.changed('acknowledgement', `${personNo} ${id}`)
+    archiveAcknowledgements(this.#applying, id, removed)
     this.#applying.run(sql, id, only ?? null)
   }
 
@@ -68,6 +73,8 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
 
   update(alarm: Alarm, event: AlarmEvent, personNo = 0): void {
     this.#write(alarm)
+    const by = this.#applying.directory.people.get(this.#actor.id)?.no
+    recordChange(this.#applying, alarm.id, event, { at: this.#at, by, about: personNo || undefined })
     if (event === 'escalated') this.#audit('alarm.escalated', alarm, { step: alarm.step })
     else if (event === 'reminded') this.#audit('alarm.reminded', alarm)
     else if (event === 'revised') this.#audit('alarm.revised', alarm, { by: alarm.revisionSeq, ...alarm.ack })
@@ -130,7 +137,7 @@ export function withAlarm(
     : sent
   if (operation.data === undefined) return append(undefined)
   admitEscalation(applying.directory, operation)
-  const alarms = new StoredAlarms(applying, actorOf(person))
+  const alarms = new StoredAlarms(applying, actorOf(person), timeOf(applying, operation))
   const place = { seq: channel.head + 1, position: channel.head + 1, at: timeOf(applying, operation) }
   const message = alarmMessageOf(operation, place, alarms, applying.directory)
   if (message === null) return append(operation.data)
@@ -185,7 +192,7 @@ export function applyAlarmOperation(
   const { name, edge, data } = operation
   const { directory } = applying
   const seq = seqOf(by.row.key)
-  const alarms = new StoredAlarms(applying, actorOf(by.person))
+  const alarms = new StoredAlarms(applying, actorOf(by.person), timeOf(applying, operation))
   const target = alarms.ofMessage(by.channel.no, seq)
   if (target === undefined) throw notAnAlarm(seq)
   const alarm = coreSupports(directory, 'alarmLifecycle') ? shownAlarm(alarms, target, data?.shown) : target

@@ -29,6 +29,7 @@ export const actions: Coverage = {
     'alarms.list': 'alarms',
     'alarms.faults': 'faults',
     'alarms.report': 'alarmReport',
+    'alarms.timeline': 'alarmTimeline',
     'alarms.recipients': 'alarmRecipients',
     'files.list': 'fileList',
     'files.download': 'download',

@@ -233,6 +233,15 @@ export const probes = {
     read: (r) => readAlarmReport(r, call),
     expects: (r) => texts(history(r).filter(({ alarm }) => alarm)),
   },
+  alarmTimeline: {
+    uses: 'token',
+    read: (r) =>
+      each(
+        allMessages(r).filter(({ alarm }) => alarm),
+        ({ channel, seq }) => call(r, 'alarms.timeline', { channel: r.facility.id(channel), seq }),
+      ),
+    expects: (r) => texts(history(r).filter(({ alarm }) => alarm)),
+  },
   alarmRecipients: {
     uses: 'token',
     read: (r) =>

@@ -18,7 +18,10 @@ function queriesOf(f: Facility): Query[] {
     { path: 'alarms.list', input: { state: 'all' } },
     ...[{}, { state: 'ended' }].map((input) => ({ path: 'alarms.faults', input })),
     ...(alarm
-      ? [{ path: 'alarms.recipients', input: { channel: f.id(alarm.channel), seq: alarm.seq } }]
+      ? ['alarms.recipients', 'alarms.timeline'].map((path) => ({
+          path,
+          input: { channel: f.id(alarm.channel), seq: alarm.seq },
+        }))
       : []),
     ...(file ? [{ path: 'storedFiles.get', input: { id: file } }] : []),
     ...[...channels.keys()].map((name) => ({ path: 'files.list', input: { channel: f.id(name) } })),

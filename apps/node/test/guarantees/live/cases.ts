@@ -30,6 +30,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
       list: [{}],
       faults: [{}, { limit: 0 }, { state: 'ended' }],
       recipients: [{ channel, seq }],
+      timeline: [{ channel, seq }],
       unreachable: [{ channel }],
     },
     alerts: { list: none, resolved: none, config: none },

@@ -15,6 +15,7 @@ import { AlarmHistory } from './history/alarm-history.ts'
 import { type History, historyLimits, type Lookup } from './history/entry.ts'
 import { SiteHistory } from './history/site-history.ts'
 import { alarmFields, callerOf, delayNotes, inChannel, outdatedNote } from './message-fields.ts'
+import { postReport } from './post-report.ts'
 import { RequestPoster, type RequestPosterOptions } from './request-poster.ts'
 import type { Journal } from './spool/journal.ts'
 
@@ -239,7 +240,7 @@ export class AlarmPoster {
 
   async #store(message: MessagePost, alarm: Received): Promise<PostedView> {
     const startedAt = this.#o.clock.monotonic()
-    const posted = await this.#o.messages.post(message, callerOf(alarm))
+    const posted = await postReport(this.#o, alarm, message, callerOf(alarm))
     this.#currentAt = Math.max(this.#currentAt, startedAt)
     return posted
   }

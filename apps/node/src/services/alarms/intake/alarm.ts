@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { ackRequestSchema, faultSchema, formatSchema } from '@holdfast/api/contract/operations'
+import { matchedRule } from '@holdfast/api/contract/source-rules'
 import * as z from 'zod'
 import { newId } from '../../../platform/random.ts'
 import { digestOf } from '../../../state/alarms/alarm-message.ts'
@@ -79,6 +80,7 @@ const termsSchema = z.object({
   /** With `content`. */
   fault: faultSchema,
   isAlarmSource: z.boolean(),
+  rule: matchedRule.optional(),
   /** Only of a device. */
   former: z.object({ key: z.string(), alarmKey: z.string() }).optional(),
 })
@@ -200,7 +202,7 @@ export function spooledOf(
     subject: hashOf([key, priority, text.replaceAll(/\d+/g, '')]).slice(0, 11),
     ...(alarm.stamp && { stamp: hashOf([alarm.stamp]).slice(0, 11) }),
     terms: {
-      ...{ ack, occurrence, isAlarmSource },
+      ...{ ack, occurrence, isAlarmSource, rule: decision.rule },
       ...(hasKey && { alarmKey: isClear ? key : alarmKey }),
       fault: { ...decision.fault, ...(isEvent && hasKey && !isClear && { event: true }), content },
       ...(!request && { former: formerKeys([protocol, address, ownName], text, formerName) }),

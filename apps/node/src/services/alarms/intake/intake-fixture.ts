@@ -17,6 +17,7 @@ import { digestOf } from '../../../state/alarms/alarm-message.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { Budgets } from '../../messaging/budgets/budgets.ts'
+import { TimelineRecorder } from '../timeline/recorder.ts'
 import type { Alarm, ProtocolName } from './alarm.ts'
 import { Intake, type IntakeOptions } from './intake.ts'
 
@@ -158,6 +159,7 @@ export class TestFacility {
       liveAlarms: { overlay: { latestWithKey, openWithDigest, unclearedWithKey, ofRef: () => undefined } },
       hasAbsentMember: () => this.isolated.size > 0,
       roster: { silences: () => [] },
+      timeline: new TimelineRecorder(clock),
       alarmAges: { has: () => false },
       ...{ clock, logger, db, metrics, uploads, messages: { post } },
       budgets: new Budgets({ clock, logger, factorOf: () => 1 }),

@@ -51,7 +51,7 @@ const protocols = {
 
 export interface IntakeOptions
   extends InputPortsOptions,
-    Pick<AlarmPosterOptions, 'log' | 'liveAlarms' | 'roster' | 'alarmAges'>,
+    Pick<AlarmPosterOptions, 'log' | 'liveAlarms' | 'roster' | 'alarmAges' | 'timeline'>,
     Pick<SubmitterOptions, 'hasAbsentMember'>,
     Pick<SpoolAnnouncerOptions, 'disk' | 'unstored'> {
   standing: Pick<Standing, 'readOnly' | 'isRemoved'>

@@ -4,7 +4,7 @@
  */
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
-import type { MessagePost, MessagesApi, PostedView } from '@holdfast/api/contract/messages'
+import type { MessagePost, PostedView } from '@holdfast/api/contract/messages'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { ChannelRecord } from '../../../state/directory.ts'
@@ -23,13 +23,13 @@ import {
   inChannel,
   outdatedNote,
 } from './message-fields.ts'
+import { type PostReportOptions, postReport } from './post-report.ts'
 
 /** A note may have displaced the end of a text of this many characters. */
 const longText = 8000
 
-export interface RequestPosterOptions extends FieldContext {
+export interface RequestPosterOptions extends FieldContext, PostReportOptions {
   db: Database.Database
-  messages: Pick<MessagesApi, 'post'>
   liveAlarms: {
     readonly overlay: FieldContext['liveAlarms']['overlay'] & Pick<QueuedAlarms, 'ofRef' | 'withContent'>
   }
@@ -63,13 +63,13 @@ export class RequestPoster {
 
   /** @param defaultId the message's ID if neither the sender nor the history gives one */
   post(alarm: Requested, caller: Caller, defaultId?: string): Promise<PostedView> {
-    const store: Store = (id = defaultId) => this.#o.messages.post(this.#messageOf(alarm, id), caller)
+    const store: Store = (id = defaultId) => postReport(this.#o, alarm, this.#messageOf(alarm, id), caller)
     return this.#postOnce(alarm, store, false)
   }
 
   /** This node must have applied everything that the cluster has committed. @returns false if a retry has stored it already */
   async postSpooled(alarm: Requested, later: readonly SpooledAlarm[]): Promise<boolean> {
-    const { clock, messages } = this.#o
+    const { clock } = this.#o
     const waitedMs = clock.monotonic() - alarm.receivedAt
     const receivedAt = Math.round(clock.now() - waitedMs)
     const stored = this.#storedSince(alarm, receivedAt - copyLimits.orderMs)
@@ -89,7 +89,7 @@ export class RequestPoster {
         ...this.#messageOf({ ...alarm, request }, id, { later, isOutdated }),
         intake: { receivedAt },
       }
-      return messages.post(message, callerOf(alarm))
+      return postReport(this.#o, alarm, message, callerOf(alarm))
     }
     const { reply, files, ...bare } = alarm.request
     const store: Store = (id) =>

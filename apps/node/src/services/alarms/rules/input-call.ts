@@ -1,7 +1,7 @@
 /** Collects a source's latest inputs from the nodes that receive them. */
 import { priorities } from '@holdfast/api/contract/names'
 import { ackRequestSchema } from '@holdfast/api/contract/operations'
-import { ruleActions, severities, sourceRuleLimits } from '@holdfast/api/contract/source-rules'
+import { matchedRule, ruleActions, severities, sourceRuleLimits } from '@holdfast/api/contract/source-rules'
 import * as z from 'zod'
 import { nodeCall } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
@@ -17,7 +17,6 @@ const collectLimits = {
   replyBytes: 700_000,
 } as const
 
-const position = z.int().min(1)
 const loggedInput: z.ZodType<LoggedInput> = z.object({
   id: z.string(),
   at: z.number(),
@@ -34,11 +33,7 @@ const loggedInput: z.ZodType<LoggedInput> = z.object({
   }),
   outcome: z.object({
     outcome: z.enum(ruleActions),
-    rule: z.discriminatedUnion('origin', [
-      z.object({ origin: z.literal('source'), position }),
-      z.object({ origin: z.literal('preset'), preset: z.string(), position }),
-      z.object({ origin: z.enum(['sender', 'alarm-rule', 'default']) }),
-    ]),
+    rule: matchedRule,
     priority: z.enum(priorities),
     key: z.string().nullable(),
   }),

@@ -158,6 +158,10 @@ export class AlarmBoard {
     return this.#version
   }
 
+  get router(): Pick<AlarmRouter, 'dutiesOf'> {
+    return this.#router
+  }
+
   /** The watcher is called for each change of a single alarm, in any state. */
   watch(watcher: (alarm: Alarm) => void): void {
     this.#watchers.push(watcher)

@@ -33,6 +33,7 @@ interface AlarmRuntimeOptions
   alarmAges: AlarmAges
   alarmFeed: AlarmRinger
   alarmFrames: AlarmOutput
+  timelineWriter: { routing: BoardListener | null }
   standing: Standing
   clock: Clock
 }
@@ -43,7 +44,8 @@ interface AlarmRuntimeOptions
  */
 export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = false } = {}): Part {
   const { liveAlarms: board, alarmAges: ages, alarmFeed: ringer, alarmFrames: frames, standing } = options
-  const listeners = [frames, new AlarmRepeats({ board, ringer })]
+  const { routing } = options.timelineWriter
+  const listeners = [...(routing ? [routing] : []), frames, new AlarmRepeats({ board, ringer })]
   const repeat = () => {
     board.update()
     ringer.ringDue()

@@ -24,6 +24,7 @@ const unstoredSlots = Array.from(
   (_, n) => `unstored-${n % 2}-${n >> 1}`,
 )
 
+type TrayAlarms = Pick<PagerAlarms, 'item' | 'omittedFor' | 'sent' | 'deferred'>
 type Queue = Map<string, Ask>
 type Level = 'urgent' | 'other'
 const levels = ['urgent', 'other'] as const
@@ -42,7 +43,7 @@ const lane = () => ({ due: new Map() as Queue, budget: new RingBudget(alarmTrayL
 
 export class AlarmTray {
   readonly #writer: EventWriter
-  readonly #alarms: Pick<PagerAlarms, 'item' | 'omittedFor'>
+  readonly #alarms: TrayAlarms
   readonly #personNo: number
   /** Each has its own budget, so that a storm delays neither a correction nor a higher priority. */
   readonly #lanes = { replacement: lane(), urgent: lane(), other: lane() }
@@ -59,7 +60,7 @@ export class AlarmTray {
   /** The queues have changed since the overflow notification was built. */
   #isOverflowStale = false
 
-  constructor(writer: EventWriter, alarms: Pick<PagerAlarms, 'item' | 'omittedFor'>, personNo: number) {
+  constructor(writer: EventWriter, alarms: TrayAlarms, personNo: number) {
     this.#writer = writer
     this.#alarms = alarms
     this.#personNo = personNo
@@ -227,6 +228,8 @@ export class AlarmTray {
     const next = storm.next(count + carriedOver, strictestOf(deferred))
     for (const group of groupAlarms(this.#withItems(next.slice(0, count)), groupsPerRing))
       this.#show(group.reverse())
+    for (const { id, cause } of deferred)
+      if (cause !== 'reminder' && !this.isVisible(id)) this.#alarms.deferred(id, this.#personNo)
     const subjects = new Set(this.#visible().map(subjectOf))
     for (const alarm of next) {
       const isUnseen =
@@ -299,6 +302,7 @@ export class AlarmTray {
     const slot = pool.shift() as string
     this.#cards.push({ slot, pool, level: levelOf(notification), alarms })
     this.#writer.show(slot, notification, head)
+    for (const alarm of alarms) this.#alarms.sent(alarm, this.#personNo)
   }
 
   /** Evicts an old card, but never that of the strictest alarm. It prefers one whose subjects are also on other cards. */

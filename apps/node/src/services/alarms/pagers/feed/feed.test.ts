@@ -54,7 +54,7 @@ function phone(item: (id: string) => Item = alarm) {
   const events: NtfyEvent[] = []
   const send = (event: string) => events.push(JSON.parse(event))
   const writer = new EventWriter({ pager, origin: 'https://node', send }, new TestClock(), eventId(0, ''))
-  const alarms = new AlarmTray(writer, { item, omittedFor: () => 0 }, 1)
+  const alarms = new AlarmTray(writer, { item, omittedFor: () => 0, sent() {}, deferred() {} }, 1)
   const rings = () => events.filter(({ priority = 0 }) => priority > 2).map(({ message }) => message)
   return { events, writer, alarms, rings }
 }

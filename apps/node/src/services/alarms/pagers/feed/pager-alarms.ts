@@ -15,7 +15,9 @@ import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
 import { waitsFor } from '../../runtime/alarm-repeats.ts'
 import { rings } from '../../runtime/routing/alarm-router.ts'
 import type { UnstoredAlarms } from '../../runtime/unstored/unstored-alarms.ts'
+import type { TimelineRecorder } from '../../timeline/recorder.ts'
 import { english, type Say } from '../pager-languages.ts'
+import type { Ask } from './backlog.ts'
 import type { Items } from './items.ts'
 import type { Item } from './notifications.ts'
 import { PagerActions, type PagerActionsOptions } from './pager-actions.ts'
@@ -31,6 +33,7 @@ export interface PagerAlarmsOptions extends Pick<PagerActionsOptions, 'clock'> {
   directory: Directory
   db: Database.Database
   alarmFeed: AlarmFeed
+  timeline: Pick<TimelineRecorder, 'sent' | 'deferred'>
   liveAlarms: Pick<
     AlarmBoard,
     'hasAcknowledged' | 'overlay' | 'open' | 'get' | 'mayReceive' | 'remainingMs' | 'silenceUnstored'
@@ -67,6 +70,18 @@ export class PagerAlarms {
   /** The number of unstored alarms whose texts this node lacks. */
   omittedFor(personNo: number): number {
     return this.#o.unstored.omittedForPagersOf(personNo)
+  }
+
+  /** A notification with this alarm has been written to the user's pager. */
+  sent({ id, cause }: Pick<Ask, 'id' | 'cause'>, personNo: number): void {
+    if (id.startsWith(helpPrefix))
+      this.#o.timeline.sent(id.slice(helpPrefix.length), personNo, 'pager', 'help')
+    else this.#o.timeline.sent(id, personNo, 'pager', cause === 'reminder' ? 'again' : 'new')
+  }
+
+  /** The user's pager has no room for a new alarm now. */
+  deferred(id: string, personNo: number): void {
+    if (!id.startsWith(helpPrefix)) this.#o.timeline.deferred(id, personNo)
   }
 
   /** The channel ID of an open alarm; empty for any other. */

@@ -261,6 +261,8 @@ export class PagerFeed implements Part {
       ),
     }))
     deliver(writer, [...messageDeliveries(writer.say, messages, this.#context.items), ...alarms], missed)
+    for (const [id, { page }] of open)
+      if (shown.has(page)) this.#context.alarms.sent({ id, cause: 'reminder' }, pager.personNo)
     if (overflow.length > 0) writer.show(overflowSlot, overflowNotification(writer.say, overflow))
     const cursor = cursorOf(since)
     this.outage.polled(writer, cursor)

@@ -1,4 +1,5 @@
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import { type FallbackReason, fallbackReasons } from '@holdfast/api/contract/alarm-timeline'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Home } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
@@ -27,11 +28,17 @@ export interface Routing {
   readonly spared?: number
   /** It is cleared and has rung, so it rings nobody. */
   readonly isHeard?: true
+  /** Why it rings everyone instead of the people on duty, if the channel has any. */
+  readonly fallback?: FallbackReason
 }
 
 export const everyone: Routing = { onDuty: null, silencedUntil: null }
 
 const heard: Routing = { ...everyone, isHeard: true }
+
+const fallback = Object.fromEntries(
+  fallbackReasons.map((reason) => [reason, { ...everyone, fallback: reason }]),
+) as Record<FallbackReason, Routing>
 
 export const rings = ({ onDuty, silencedUntil, isHeard, spared }: Routing, personNo: number): boolean =>
   !isHeard && silencedUntil === null && (onDuty?.includes(personNo) ?? personNo !== spared)
@@ -102,9 +109,10 @@ export class AlarmRouter {
   route(current: Routed, circumstances: Circumstances): Routing {
     const { alarm, data, recipients } = current
     const { previous } = circumstances
-    const before = previous === heard ? undefined : previous?.spared === undefined ? previous : everyone
+    const before =
+      previous === heard ? undefined : previous?.fallback ? fallback[previous.fallback] : previous
     const byDuty = this.#byDuty(current, { ...circumstances, previous: before })
-    const routing = byDuty === everyone ? this.#afterHandBack(current, circumstances) : byDuty
+    const routing = byDuty.fallback ? this.#afterHandBack(current, circumstances, byDuty) : byDuty
     const mayBeCleared = isWaiting(alarm) && (alarm.alarmKey !== null || ringsOnce(alarm))
     // An edge node receives an alarm before its text.
     const isAudible = () =>
@@ -133,19 +141,26 @@ export class AlarmRouter {
     return Math.min(...ends)
   }
 
+  /** The duty roles that the alarm rings first, with their current holders. */
+  dutiesOf(current: Routed): { role: string; holders: number[] }[] {
+    const channelId = this.#o.directory.channelsByNo.get(current.alarm.channelNo)?.id ?? ''
+    return this.#rolesOf(current, channelId).map((role) => ({
+      role: role.name,
+      holders: this.#dutyOf(role).holders,
+    }))
+  }
+
   /** A handed-back alarm rings the others until its deadline, as long as 1 of them can be rung. */
-  #afterHandBack({ alarm, recipients }: Routed, { previous, isOverdue }: Circumstances): Routing {
+  #afterHandBack(
+    { alarm, recipients }: Routed,
+    { previous, isOverdue }: Circumstances,
+    all: Routing,
+  ): Routing {
     const spared = alarm.handedBack?.personNo
-    if (spared === undefined || isOverdue || alarm.closed !== null || this.#o.presence.isIsolated)
-      return everyone
-    if (
-      !this.#reaches(
-        [...recipients].filter((no) => no !== spared),
-        alarm,
-      )
-    )
-      return everyone
-    return previous?.spared === spared ? previous : { ...everyone, spared }
+    if (spared === undefined || isOverdue || alarm.closed !== null || this.#o.presence.isIsolated) return all
+    const others = [...recipients].filter((no) => no !== spared)
+    if (!this.#reaches(others, alarm)) return all
+    return previous?.spared === spared ? previous : { ...all, spared }
   }
 
   #reaches(people: Iterable<number>, { channelNo }: Alarm): boolean {
@@ -165,21 +180,25 @@ export class AlarmRouter {
   #byDuty(current: Routed, { previous, original, isOverdue }: Circumstances): Routing {
     const { directory, clock, home, presence } = this.#o
     const { alarm, recipients } = current
-    if (!isWaiting(alarm) || alarm.help.length > 0) return everyone
+    if (!isWaiting(alarm)) return everyone
+    if (alarm.help.length > 0) return previous?.fallback ? previous : fallback.help
     const channelId = directory.channelsByNo.get(alarm.channelNo)?.id ?? ''
     const silencedUntil = original?.silencedUntil ?? this.#silencedUntil(current, channelId)
     if (silencedUntil !== null)
       return previous?.silencedUntil === silencedUntil ? previous : { onDuty: null, silencedUntil }
-    // Nobody else would be rung later, because neither an unstored alarm nor a node without a quorum escalates.
-    if (current.unstored || presence.isIsolated) return everyone
     // An alarm never leaves people whom it has rung because nobody on duty answered.
-    if (previous === everyone || isOverdue || alarm.ack.from === 'all') return everyone
+    if (previous?.fallback) return previous
+    // Nobody else would be rung later, because neither an unstored alarm nor a node without a quorum escalates.
+    if (current.unstored || presence.isIsolated) return fallback.outage
+    if (alarm.ack.from === 'all') return fallback['for-everyone']
+    if (isOverdue) return alarm.escalatedEarly ? fallback.escalated : fallback.overdue
     const isAsked = (no: number) => recipients.has(no) && no !== alarm.handedBack?.personNo
     const holders = [
       ...new Set(this.#rolesOf(current, channelId).flatMap((role) => this.#dutyOf(role).holders)),
     ].filter(isAsked)
     const { people = [], groups, channel } = current.data?.mentions ?? {}
-    if (holders.length === 0 || groups || channel) return everyone
+    if (holders.length === 0) return alarm.handedBack ? fallback['handed-back'] : fallback['nobody-on-duty']
+    if (groups || channel) return fallback.mention
     const mentioned = people.flatMap((id) => directory.people.get(id)?.no ?? []).filter(isAsked)
     const onDuty = [...new Set([...holders, ...mentioned])]
     const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
@@ -189,7 +208,7 @@ export class AlarmRouter {
     if (holderIds.some((id) => presence.reachOf(id, served) !== null))
       return same !== undefined && same.unreachableSince === undefined ? same : routing
     // The holder may be on the other side of the outage.
-    if (previous === undefined && alarm.seq === 0 && home?.state.isLive === false) return everyone
+    if (previous === undefined && alarm.seq === 0 && home?.state.isLive === false) return fallback.outage
     // The holder may just have connected to another node, so a new alarm always waits for that report.
     const waitedMs = Math.min(
       reconnectMs - presence.lagMs,
@@ -197,8 +216,8 @@ export class AlarmRouter {
     )
     const now = clock.monotonic()
     if (same?.unreachableSince !== undefined)
-      return now - same.unreachableSince < reconnectMs ? same : everyone
-    return waitedMs < reconnectMs ? { ...routing, unreachableSince: now - waitedMs } : everyone
+      return now - same.unreachableSince < reconnectMs ? same : fallback.unreachable
+    return waitedMs < reconnectMs ? { ...routing, unreachableSince: now - waitedMs } : fallback.unreachable
   }
 
   #silencedUntil({ alarm }: Routed, channelId: string): number | null {

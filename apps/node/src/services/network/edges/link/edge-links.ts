@@ -76,6 +76,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   edgeCalls: EdgeCalls
   heartbeats: Pick<Heartbeats, 'exchange' | 'interrupted'>
   edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
+  timelineWriter: Parameters<typeof told>[0]['timelineWriter']
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
   alerts: Alerts
   logger: Logger
@@ -301,7 +302,7 @@ export class EdgeLinks implements Part {
       }
       const frame = parseEdgeFrame(String(data))
       if (frame === null) socket.terminate()
-      else if (frame.t === 'tell') told(this.#o, { edge, follower: line.follower }, frame)
+      else if (frame.t === 'tell') told(this.#o, { edge, line }, frame)
       else line.receive(frame)
     })
     socket.once('close', () => {

@@ -2,6 +2,7 @@ import type { TellFrame } from '../../../../edge/link/protocol.ts'
 import { heartbeatsKind } from '../../../../edge/link/protocol.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
 import type { Heartbeats } from '../../../alarms/heartbeats/heartbeats.ts'
+import { type CoreSubmission, timelineKind } from '../../../alarms/timeline/submission.ts'
 import { callKind } from '../../../cluster/nodes/call-protocol.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
@@ -10,7 +11,7 @@ import { alertsChangedKind, type EdgeAlertChanges } from '../../../operations/al
 import { type Loads, loadKind } from '../../../operations/overview/loads.ts'
 import { topologyKind } from '../../topology/reports.ts'
 import type { Topology } from '../../topology/topology.ts'
-import type { Replicator } from '../feed/replicator.ts'
+import type { EdgeLink } from './edge-link.ts'
 import type { TypingPeers } from './typing-peers.ts'
 
 interface Hearers {
@@ -21,18 +22,22 @@ interface Hearers {
   heartbeats: Pick<Heartbeats, 'exchange'>
   edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
   edgeCalls: Pick<EdgeCalls, 'heard'>
+  timelineWriter: { core: Pick<CoreSubmission, 'fromEdge'> }
 }
 
 /** An edge node tells how it reaches the nodes at home; who is there and who types, of people who have signed in there; a gateway its load. */
 export function told(
-  { presence, typing, topology, loads, edgeCalls, edgeAlerts, heartbeats }: Hearers,
-  { edge, follower }: { edge: EdgeRecord; follower: Replicator },
+  { presence, typing, topology, loads, edgeCalls, edgeAlerts, heartbeats, timelineWriter }: Hearers,
+  { edge, line }: { edge: EdgeRecord; line: Pick<EdgeLink, 'follower' | 'tell'> },
   { kind, payload }: Pick<TellFrame, 'kind' | 'payload'>,
 ): void {
+  const { follower } = line
   if (kind === topologyKind) topology.heard(edge.id, payload)
   else if (kind === callKind) edgeCalls.heard(edge.id, payload)
   else if (kind === alertsChangedKind) edgeAlerts.heard(edge.id)
   else if (kind === heartbeatsKind) heartbeats.exchange.fromEdge(edge.id, payload, (id) => follower.knows(id))
+  else if (kind === timelineKind)
+    timelineWriter.core.fromEdge(edge, payload, (answer) => line.tell(kind, answer))
   else if (kind === loadKind) {
     if (edge.isGateway) loads.heard(edge.id, payload)
   } else if (kind === typingKind) {

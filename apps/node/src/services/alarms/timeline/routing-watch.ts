@@ -1,0 +1,137 @@
+/** Records who was on duty, who was skipped and why, each time that an alarm asks or its routing changes. */
+import type { SilenceReason, SkipReason } from '@holdfast/api/contract/alarm-timeline'
+import type { Standing } from '../../../data/standing.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import { isWaiting } from '../../../state/alarms/alarm-states.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { matches, subjectOf } from '../../../state/duty/silences.ts'
+import type { Presence } from '../../devices/presence/presence.ts'
+import type { Roster } from '../duty/roster.ts'
+import type { AlarmBoard, BoardAlarm, BoardListener } from '../runtime/alarm-board.ts'
+import { rings } from '../runtime/routing/alarm-router.ts'
+import type { TimelineRecorder } from './recorder.ts'
+
+export interface RoutingWatchOptions {
+  directory: Directory
+  clock: Pick<Clock, 'now'>
+  standing: Pick<Standing, 'leads' | 'readOnly' | 'home' | 'isGateway'>
+  presence: Pick<Presence, 'unreachableReason' | 'connectionsOf' | 'version'>
+  roster: Pick<Roster, 'silences'>
+  liveAlarms: Pick<AlarmBoard, 'open' | 'router'>
+  timeline: TimelineRecorder
+}
+
+/** A moment whose recipients are examined after the delivery. */
+interface Moment {
+  current: BoardAlarm
+  at: number
+  silence: SilenceReason | null
+  presenceVersion: number
+  isLeader: boolean
+}
+
+const routingOf = ({ alarm, routing }: BoardAlarm): string =>
+  `${alarm.revision} ${routing.onDuty} ${routing.silencedUntil} ${routing.fallback} ${routing.spared} ${isWaiting(alarm)}`
+
+const isSubset = (a: ReadonlySet<number>, b: ReadonlySet<number>): boolean =>
+  a === b || [...a].every((each) => b.has(each))
+
+/** Every node routes alike, so only the leader records, and a node that is cut off from it. */
+export class RoutingWatch implements BoardListener {
+  readonly #o: RoutingWatchOptions
+  #moments: Moment[] = []
+  /** Undefined before the first update. */
+  #wasLeader: boolean | undefined
+
+  constructor(options: RoutingWatchOptions) {
+    this.#o = options
+  }
+
+  changed(current: BoardAlarm, previous: BoardAlarm | undefined): void {
+    const { standing, timeline } = this.#o
+    const { alarm, recipients } = current
+    if (!isWaiting(alarm) || !timeline.isOn) return
+    if (previous && routingOf(previous) === routingOf(current) && isSubset(recipients, previous.recipients))
+      return
+    const isCutOff = standing.home ? !standing.home.state.isLive : standing.readOnly() !== null
+    // A stored alarm that is new to a node without the leader comes from that node's start.
+    const isNews = previous !== undefined || alarm.seq === 0
+    if (standing.leads() || (isCutOff && isNews && !standing.isGateway)) this.#record(current, previous)
+  }
+
+  acknowledged(): void {}
+
+  /** Records the skipped people. A new leader first records the present, which its predecessor may not have stored. */
+  update(): void {
+    const { standing, liveAlarms, timeline } = this.#o
+    const isLeader = standing.leads()
+    if (isLeader && this.#wasLeader === false)
+      for (const current of liveAlarms.open.values()) this.#record(current, undefined)
+    this.#wasLeader = isLeader
+    for (const moment of this.#moments.splice(0)) {
+      const { alarm, recipients, acknowledged } = moment.current
+      const waiting = [...recipients].filter((personNo) => !acknowledged.has(personNo))
+      for (const [reason, people] of Map.groupBy(waiting, (personNo) => this.#skipReason(moment, personNo)))
+        if (reason !== null) timeline.note(alarm.id, { event: 'skipped', reason }, moment.at, people)
+    }
+  }
+
+  #record(current: BoardAlarm, previous: BoardAlarm | undefined): void {
+    const { timeline, liveAlarms, clock, presence, standing } = this.#o
+    const { alarm, routing } = current
+    if (routing.isHeard) return
+    const at = clock.now()
+    const silence = this.#recordSilence(current, at)
+    if (silence === null) {
+      if (previous?.routing.silencedUntil)
+        timeline.note(alarm.id, { event: 'silence-ended', reason: null }, at)
+      const duties = liveAlarms.router.dutiesOf(current)
+      for (const { role, holders } of duties)
+        timeline.note(alarm.id, { event: 'on-duty', reason: null, role }, at, holders)
+      if (duties.length > 0 && routing.fallback)
+        timeline.note(alarm.id, { event: 'fallback', reason: routing.fallback }, at)
+    }
+    this.#moments.push({
+      current,
+      at,
+      silence,
+      presenceVersion: presence.version,
+      isLeader: standing.leads(),
+    })
+  }
+
+  #recordSilence({ alarm, ref, routing }: BoardAlarm, at: number): SilenceReason | null {
+    const { roster, directory, timeline, liveAlarms } = this.#o
+    const endsAt = routing.silencedUntil
+    if (endsAt === null) return null
+    // An escalation shares the silence of its original.
+    const original = liveAlarms.open.get(alarm.escalates ?? '') ?? { alarm, ref }
+    const silence = roster
+      .silences(original.ref.channel)
+      .find((each) => each.until === endsAt && matches(each, subjectOf(original.alarm)))
+    const reason = silence?.shelved ? 'shelved' : 'maintenance'
+    const author = directory.people.get(silence?.by ?? '')
+    timeline.note(alarm.id, { event: 'silenced', reason, endsAt }, at, author ? [author.no] : [])
+    return reason
+  }
+
+  #skipReason(
+    { current, at, silence, presenceVersion, isLeader }: Moment,
+    personNo: number,
+  ): SkipReason | null {
+    const { directory, presence, timeline } = this.#o
+    const { alarm, routing } = current
+    if (!rings(routing, personNo))
+      return silence ?? (alarm.handedBack?.personNo === personNo ? 'handed-back' : 'off-duty')
+    // The leader reports on the devices that this node cannot see.
+    if (!isLeader && alarm.seq > 0) return null
+    const { id = '' } = directory.peopleByNo.get(personNo) ?? {}
+    const later = presence.version === presenceVersion ? [] : presence.connectionsOf(id)
+    const wasAbsent = later.length > 0 && later.every(({ since }) => since > at + 1)
+    if (!wasAbsent && timeline.hasRung(alarm.id, personNo, at)) return null
+    const reason = wasAbsent
+      ? 'not-connected'
+      : presence.unreachableReason(id, directory.channelsByNo.get(alarm.channelNo))
+    return !isLeader && (reason === 'not-connected' || reason === 'no-quorum') ? 'outage' : reason
+  }
+}
