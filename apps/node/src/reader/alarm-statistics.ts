@@ -2,7 +2,9 @@
 import { type AlarmFigures, alarmReportLimits } from '@holdfast/api/contract/alarm-report-view'
 import type Database from 'better-sqlite3'
 import type { Alarm } from '../state/alarms/alarm.ts'
+import { floodsOf } from './alarm-floods.ts'
 import { AlarmTally } from './alarm-tally.ts'
+import { longStandingFaults } from './long-standing-faults.ts'
 
 export interface AlarmStatisticsQuestion {
   /** The first readable sequence, by channel number. */
@@ -12,33 +14,42 @@ export interface AlarmStatisticsQuestion {
   /** The alarms that an edge node's queue has opened or changed, in any channel. They replace the stored rows. */
   queued: readonly Alarm[]
   maxAlarms: number
+  now: number
 }
 
 export interface AlarmStatistics {
   total: AlarmFigures
   days: AlarmFigures[]
   sources: (AlarmFigures & { senderNo: number })[]
+  floods: ReturnType<typeof floodsOf>
+  longStanding: ReturnType<typeof longStandingFaults>
 }
 
 type Counted = [
   at: number,
   senderNo: number,
   repeats: number,
-  takenAt: number | null,
+  ackMs: number | null,
   escalated: number,
   silenced: number | null,
+  priority: number,
 ]
 
 /**
  * `step` is reset when an alarm asks again, and copies can be missing because of their channel's retention or replication.
  * Either one therefore counts as an escalation.
  *
+ * The time to acknowledge starts at the receipt, which precedes `at` if the report waited in a spool.
+ *
  * `rowid IN` visits the rows in storage order. A join would read each page of the table once per channel.
  */
 const storedSql = `
-  SELECT a.at, a.senderNo, a.grouped, coalesce(a.firstTakenAt, a.takenAt),
+  SELECT a.at, a.senderNo, a.grouped,
+         coalesce(a.firstTakenAt, a.takenAt) - iif(
+           a.id IN (SELECT alarmId FROM alarm_event INDEXED BY alarm_event_spooled WHERE event = 'spooled' AND lastAt >= 0),
+           (SELECT min(a.at, min(spans ->> '$[0][0]')) FROM alarm_event WHERE alarmId = a.id AND event = 'spooled'), a.at),
          a.step > 0 OR EXISTS (SELECT 1 FROM alarm WHERE escalates = a.id)
-           OR a.id IN (SELECT value FROM json_each(@escalated)), a.wasSilenced
+           OR a.id IN (SELECT value FROM json_each(@escalated)), a.wasSilenced, a.priority
     FROM alarm a NOT INDEXED
    WHERE a.rowid IN (
            SELECT i.rowid FROM json_each(@firstSeqs) c CROSS JOIN alarm i INDEXED BY alarm_channelNo_at_seq_idx
@@ -50,15 +61,18 @@ export function alarmStatistics(
   db: Database.Database,
   question: AlarmStatisticsQuestion,
 ): AlarmStatistics | null {
-  const { boundaries, maxAlarms } = question
+  const { boundaries, maxAlarms, firstSeqs, now } = question
+  const [start = 0, end = 0] = [boundaries[0], boundaries.at(-1)]
+  const rangAt: number[] = []
   const total = new AlarmTally()
   const days = boundaries.slice(1).map(() => new AlarmTally())
   const sources = new Map<number, AlarmTally>()
-  for (const [at, senderNo, repeats, takenAt, escalated, silenced] of readableAlarms(db, question)) {
+  for (const [at, senderNo, repeats, ackMs, escalated, silenced, priority] of readableAlarms(db, question)) {
     if (total.alarms === maxAlarms) return null
     if (!sources.has(senderNo)) sources.set(senderNo, new AlarmTally())
     for (const tally of [total, days[dayIndex(boundaries, at)], sources.get(senderNo)])
-      tally?.add(repeats, takenAt === null ? null : takenAt - at, escalated === 1, silenced === 1)
+      tally?.add(priority, repeats, ackMs, escalated === 1, silenced === 1)
+    if (silenced !== 1) rangAt.push(at)
   }
   return {
     total: total.figures(),
@@ -67,6 +81,8 @@ export function alarmStatistics(
       .sort(([aNo, a], [bNo, b]) => b.alarms - a.alarms || b.repeats - a.repeats || aNo - bNo)
       .slice(0, alarmReportLimits.sources)
       .map(([senderNo, tally]) => ({ senderNo, ...tally.figures() })),
+    floods: floodsOf(rangAt),
+    longStanding: longStandingFaults(db, { firstSeqs, start, end, now }),
   }
 }
 
@@ -93,13 +109,15 @@ function* readableAlarms(
     const isReadable = firstSeq !== undefined && (seq === 0 || seq >= firstSeq)
     if (!isReadable || alarm.escalates !== null || at < start || at >= end) continue
     const isEscalated = alarm.step > 0 || escalated.has(id) || storedCopy.get(id) !== undefined
+    const takenAt = alarm.firstTakenAt ?? alarm.taken?.at
     yield [
       at,
       alarm.senderNo,
       alarm.grouped,
-      alarm.firstTakenAt ?? alarm.taken?.at ?? null,
+      takenAt === undefined ? null : takenAt - at,
       Number(isEscalated),
       Number(alarm.wasSilenced),
+      alarm.priority,
     ]
   }
 }

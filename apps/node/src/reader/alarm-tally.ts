@@ -1,4 +1,5 @@
 import type { AlarmFigures } from '@holdfast/api/contract/alarm-report-view'
+import { priorities } from '@holdfast/api/contract/names'
 
 /** Accumulates the figures of a set of alarms. */
 export class AlarmTally {
@@ -6,10 +7,18 @@ export class AlarmTally {
   repeats = 0
   #escalated = 0
   #acknowledged = 0
+  readonly #byPriority = priorities.map(() => 0)
   readonly #ackTimesMs: number[] = []
 
-  add(repeats: number, ackMs: number | null, isEscalated: boolean, wasSilenced = false): void {
+  add(
+    priority: number,
+    repeats: number,
+    ackMs: number | null,
+    isEscalated: boolean,
+    wasSilenced: boolean,
+  ): void {
     this.alarms += 1
+    this.#byPriority[priority] = (this.#byPriority[priority] ?? 0) + 1
     this.repeats += repeats
     if (ackMs !== null) this.#acknowledged += 1
     if (isEscalated) this.#escalated += 1
@@ -19,14 +28,17 @@ export class AlarmTally {
 
   figures(): AlarmFigures {
     const sorted = new Float64Array(this.#ackTimesMs).sort()
+    const shareOf = (count: number) => (this.alarms === 0 ? null : count / this.alarms)
+    const [normal, high, urgent] = this.#byPriority.map((alarms) => ({ alarms, share: shareOf(alarms) }))
     return {
       alarms: this.alarms,
       repeats: this.repeats,
       acknowledged: this.#acknowledged,
       escalated: this.#escalated,
-      escalatedShare: this.alarms === 0 ? null : this.#escalated / this.alarms,
+      escalatedShare: shareOf(this.#escalated),
       ackMedianMs: quantile(sorted, 0.5),
       ackP90Ms: quantile(sorted, 0.9),
+      priorities: { urgent: urgent!, high: high!, normal: normal! },
     }
   }
 }

@@ -11,15 +11,29 @@ const figureColumns = [
   'ackP90Ms',
 ] as const satisfies (keyof AlarmFigures)[]
 
+const priorities = ['urgent', 'high', 'normal'] as const
+/** They follow the columns of 0.4.0. Only the total has the last 3. */
+const laterColumns = [
+  ...priorities.map((priority) => `${priority}Share`),
+  'floods',
+  'floodAlarms',
+  'longStanding',
+]
+
 /** The report as 1 table. The column `kind` is `total`, `day` or `source`. */
-export function alarmReportCsv({ from, to, timeZone, partial, total, days, sources }: AlarmReport): string {
+export function alarmReportCsv(report: AlarmReport): string {
+  const { from, to, timeZone, partial, total, days, sources, floods, longStanding } = report
   const cells = (figures: AlarmFigures): CsvValue[] => [
     ...figureColumns.map((column) => figures[column]),
     timeZone,
     partial,
+    ...priorities.map((priority) => figures.priorities?.[priority].share ?? null),
+    ...[floods?.count, floods?.alarms, longStanding?.count].map((count) =>
+      figures === total ? (count ?? null) : null,
+    ),
   ]
   return csvLines([
-    ['kind', 'from', 'to', 'source', 'displayName', ...figureColumns, 'timeZone', 'partial'],
+    ['kind', 'from', 'to', 'source', 'displayName', ...figureColumns, 'timeZone', 'partial', ...laterColumns],
     ['total', from, to, null, null, ...cells(total)],
     ...days.map((day) => ['day', day.date, day.date, null, null, ...cells(day)]),
     ...sources.map((source) => ['source', from, to, source.name, source.displayName, ...cells(source)]),

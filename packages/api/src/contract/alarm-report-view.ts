@@ -1,11 +1,22 @@
 /** The alarm report's result and limits. The SDK and the chat import this file, so it has no schemas. */
+import type { Priority } from './names.ts'
 
 export const alarmReportLimits = {
   defaultDays: 30,
   days: 366,
   sources: 10,
+  /** Of the lists of floods and of long-standing faults. */
+  listed: 10,
   /** Limits the time for which 1 report occupies the search thread. */
   alarms: 500_000,
+} as const
+
+/** The thresholds of ISA-18.2. */
+export const alarmThresholds = {
+  /** A flood has more than `floodAlarms` alarms within `floodMs`. */
+  floodAlarms: 10,
+  floodMs: 600_000,
+  longStandingMs: 86_400_000,
 } as const
 
 export interface AlarmFigures {
@@ -19,10 +30,36 @@ export interface AlarmFigures {
   escalated: number
   /** From 0 to 1; null without alarms. */
   escalatedShare: number | null
-  /** Median time until the first acknowledgement; null without acknowledged alarms. */
+  /** Median time from the receipt to the first acknowledgement; null without acknowledged alarms. */
   ackMedianMs: number | null
   /** Its 90th percentile, interpolated like `PERCENTILE` in a spreadsheet. */
   ackP90Ms: number | null
+  /** By the highest priority that an alarm has had. `share` is from 0 to 1, or null without alarms. Absent before 0.5.0. */
+  priorities?: Record<Priority, { alarms: number; share: number | null }>
+}
+
+/** Overlapping windows with too many alarms are 1 flood. Alarms that began during a silence do not count. */
+export interface AlarmFlood {
+  /** The times of its first and its last alarm. */
+  from: number
+  to: number
+  alarms: number
+  /** The most alarms within 10 minutes. */
+  peak: number
+}
+
+/** A fault that rang again without an all-clear in between is 1 fault. */
+export interface LongStandingFault {
+  /** Its latest alarm. */
+  channel: string
+  channelName: string | null
+  seq: number
+  source: { id: string; name: string; displayName: string }
+  since: number
+  /** Null: it is still active. */
+  clearedAt: number | null
+  /** Until its all-clear, or until now. */
+  durationMs: number
 }
 
 export interface AlarmDay extends AlarmFigures {
@@ -49,4 +86,8 @@ export interface AlarmReport {
   days: AlarmDay[]
   /** The 10 sources with the most alarms, in descending order. */
   sources: AlarmSourceFigures[]
+  /** `alarms` counts those in all floods, and `largest` lists 10 floods. Absent before 0.5.0. */
+  floods?: { count: number; alarms: number; largest: AlarmFlood[] }
+  /** The faults of the period that were active for over 24 hours, also if they began before it. Absent before 0.5.0. */
+  longStanding?: { count: number; longest: LongStandingFault[] }
 }

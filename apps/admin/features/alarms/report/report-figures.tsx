@@ -3,7 +3,9 @@ import type { AlarmFigures, AlarmReport } from '@holdfast/api/contract/alarm-rep
 import { t } from '@lingui/core/macro'
 import { LiveChart } from '../../../components/live-chart.tsx'
 import { formatDate, formatDuration, formatNumber, formatPercent } from '../../../lib/format.ts'
+import { Floods, LongStanding, Priorities } from './alarm-load.tsx'
 import css from './report.module.css'
+import { ReportTable } from './report-table.tsx'
 
 const minuteMs = 60_000
 const chartHeightPx = 170
@@ -23,7 +25,8 @@ function ackTime(ms: number | null): string {
   return restMs === 0 ? formatDuration(rounded) : `${formatDuration(rounded)} ${formatDuration(restMs)}`
 }
 
-export function ReportFigures({ report: { total, days, sources } }: { report: AlarmReport }) {
+export function ReportFigures({ report }: { report: AlarmReport }) {
+  const { total, days, sources } = report
   const totals = [
     [t`Alarms`, formatNumber(total.alarms)],
     [t`Not acknowledged`, formatNumber(total.alarms - total.acknowledged)],
@@ -31,7 +34,7 @@ export function ReportFigures({ report: { total, days, sources } }: { report: Al
     [t`Escalated`, formatPercent(100 * (total.escalatedShare ?? 0))],
   ]
   const chart = { isDaily: true, heightPx: chartHeightPx, times: days.map(({ date }) => localMidnight(date)) }
-  const seriesOf = (figure: keyof AlarmFigures) => ({
+  const seriesOf = (figure: Exclude<keyof AlarmFigures, 'priorities'>) => ({
     values: days.map((day) => day[figure]),
     overall: total[figure],
   })
@@ -69,6 +72,11 @@ export function ReportFigures({ report: { total, days, sources } }: { report: Al
           steps={durationSteps}
         />
       </div>
+      <div className={css.charts}>
+        <Priorities report={report} />
+        <Floods report={report} />
+      </div>
+      <LongStanding report={report} />
       <div>
         <h3>{t`Noisiest sources`}</h3>
         <FigureTable
@@ -103,32 +111,5 @@ function FigureTable({ title, heading, rows }: FigureTableProps) {
     [t`Median time to acknowledge`, (row) => ackTime(row.ackMedianMs)],
     [t`90th percentile`, (row) => ackTime(row.ackP90Ms)],
   ]
-  return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a wide table
-    <section className={css.table} aria-label={title} tabIndex={0}>
-      <table>
-        <thead>
-          <tr>
-            {[heading, ...columns.map(([name]) => name)].map((name) => (
-              <th key={name} scope="col">
-                {name}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map((row) => (
-            <tr key={row.id}>
-              <th scope="row">
-                <bdi>{row.label}</bdi>
-              </th>
-              {columns.map(([name, value]) => (
-                <td key={name}>{value(row)}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </section>
-  )
+  return <ReportTable title={title} heading={heading} columns={columns} rows={rows} />
 }

@@ -19,6 +19,7 @@ import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import frame from '../../messaging/panes/frame.module.css'
 import { Loading } from '../../messaging/panes/nothing-open.tsx'
+import { LongStanding } from './alarm-load.tsx'
 import css from './report.module.css'
 import { ReportFigures } from './report-figures.tsx'
 import { localTimeZone, ReportFilters } from './report-filters.tsx'
@@ -78,6 +79,9 @@ export function ReportPage() {
           </div>
         ) : (
           report && <ReportFigures report={report} />
+        )}
+        {report?.total.alarms === 0 && Boolean(report.longStanding?.count) && (
+          <LongStanding report={report} />
         )}
       </div>
     </>

@@ -4,15 +4,17 @@ import { reportDate, reportTimeZone } from '@holdfast/api/contract/alarm-report'
 import {
   type AlarmDay,
   type AlarmFigures,
+  type AlarmFlood,
   type AlarmReport,
   type AlarmSourceFigures,
   alarmReportLimits,
+  type LongStandingFault,
 } from '@holdfast/api/contract/alarm-report-view'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { ZodType } from 'zod'
 import { integer } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
-import { type Column, facts, note, print, printExact, printJson, table } from '../output.ts'
+import { type Column, dateTime, facts, note, print, printExact, printJson, table } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { channelId, knownChannel } from './conversation.ts'
 
@@ -52,7 +54,8 @@ const reportOptions = (): Option[] => [
 ]
 
 const help = `
-"holdfast alarms report" shows alarms per day, time to acknowledge, escalations and the noisiest sources.
+"holdfast alarms report" shows alarms per day, time to acknowledge, escalations, priorities, floods,
+long-standing faults and the noisiest sources.
 If you are in a channel named "report", it lists that channel's alarms; use --report instead.`
 
 export function withReportOptions(command: Command): Command {
@@ -117,9 +120,47 @@ const figureColumns: Column<AlarmFigures>[] = [
   { title: 'p90', value: (row) => durationText(row.ackP90Ms), right: true },
 ]
 
-function reportLines({ from, to, timeZone, total, days, sources }: AlarmReport): string[] {
+const percent = (share: number | null): string => `${(100 * (share ?? 0)).toFixed(1)} %`
+
+const prioritiesText = ({ priorities }: AlarmFigures): string | null =>
+  priorities
+    ? Object.entries(priorities)
+        .map(([name, { alarms, share }]) => `${name} ${alarms} (${percent(share)})`)
+        .join(', ')
+    : null
+
+const floodLines = ({ floods }: AlarmReport): string[] =>
+  floods?.count
+    ? [
+        '',
+        ...table<AlarmFlood>(floods.largest, [
+          { title: 'flood', value: (row) => dateTime(row.from) },
+          { title: 'duration', value: (row) => durationText(row.to - row.from), right: true },
+          { title: 'alarms', value: (row) => row.alarms, right: true },
+          { title: 'most in 10 min', value: (row) => row.peak, right: true },
+        ]),
+      ]
+    : []
+
+const longStandingLines = ({ longStanding }: AlarmReport): string[] =>
+  longStanding?.count
+    ? [
+        '',
+        ...table<LongStandingFault>(longStanding.longest, [
+          { title: 'long-standing fault', value: (row) => row.source.name },
+          { title: 'channel', value: (row) => row.channelName ?? row.channel },
+          { title: 'seq', value: (row) => row.seq, right: true },
+          { title: 'since', value: (row) => dateTime(row.since) },
+          { title: 'duration', value: (row) => durationText(row.durationMs), right: true },
+          { title: 'cleared', value: (row) => (row.clearedAt === null ? 'no' : dateTime(row.clearedAt)) },
+        ]),
+      ]
+    : []
+
+function reportLines(report: AlarmReport): string[] {
+  const { from, to, timeZone, total, days, sources, floods, longStanding } = report
   const period = `${from} to ${to} (${timeZone})`
-  if (total.escalatedShare === null) return [`There are no alarms from ${period}.`]
+  if (total.alarms === 0) return [`There are no alarms from ${period}.`, ...longStandingLines(report)]
   const [median, p90] = [durationText(total.ackMedianMs), durationText(total.ackP90Ms)]
   return [
     ...facts([
@@ -127,8 +168,13 @@ function reportLines({ from, to, timeZone, total, days, sources }: AlarmReport):
       ['Alarms', total.alarms],
       ['Acknowledged', total.acknowledged],
       ['Time to acknowledge', median && `median ${median}, 90th percentile ${p90}`],
-      ['Escalated', `${total.escalated} (${(100 * total.escalatedShare).toFixed(1)} %)`],
+      ['Escalated', `${total.escalated} (${percent(total.escalatedShare)})`],
+      ['Priorities', prioritiesText(total)],
+      ['Floods', floods ? `${floods.count} (more than 10 alarms in 10 minutes)` : null],
+      ['Long-standing faults', longStanding ? `${longStanding.count} (active for over 24 hours)` : null],
     ]),
+    ...floodLines(report),
+    ...longStandingLines(report),
     '',
     ...table<AlarmSourceFigures>(sources, [{ title: 'source', value: (row) => row.name }, ...figureColumns]),
     '',

@@ -43,7 +43,9 @@ test('the command reports on readable channels, and a channel named "report" kee
   expect(await asAnn('alarms', '--report')).toMatch(/Alarms: +3\n/)
   expect(
     await asAnn('alarms', 'report', '--csv', '--channel', own, '--days', '2', '--time-zone', 'Asia/Tokyo'),
-  ).toMatch(/^kind,.*\r\ntotal,.*,,,2,0,0,0,0,,,Asia\/Tokyo,false\r\n(day,.*\r\n){2}source,.*\r\n$/)
+  ).toMatch(
+    /^kind,.*\r\ntotal,.*,,,2,0,0,0,0,,,Asia\/Tokyo,false,1,0,0,0,0,0\r\n(day,.*\r\n){2}source,.*\r\n$/,
+  )
 })
 
 test('both SDKs report to a program that may read', async () => {

@@ -43,7 +43,7 @@ export class AlarmReportService implements Part, AlarmReportApi {
     const { from, to, dates, boundaries } = periodOf(query, clock.now())
     budgets.spend('searching', caller.personId, performance.now() - startedAt)
     const firstSeqs = this.#firstSeqs(query, caller)
-    const { total, days, sources } = await this.#count(firstSeqs, boundaries, caller)
+    const { total, days, sources, floods, longStanding } = await this.#count(firstSeqs, boundaries, caller)
     const current = this.#firstSeqs(query, caller)
     if ([...firstSeqs].some(([no, seq]) => (current.get(no) ?? Infinity) > seq))
       throw new HoldfastError('busy', 'The history that you may read has just changed. Try again.')
@@ -54,11 +54,22 @@ export class AlarmReportService implements Part, AlarmReportApi {
       partial: standing.home !== null,
       total,
       days: days.map((figures, index) => ({ date: dates[index]!, ...figures })),
-      sources: sources.map(({ senderNo, ...figures }) => {
-        const { id = '', name = '', displayName = '' } = directory.peopleByNo.get(senderNo) ?? {}
-        return { id, name, displayName, ...figures }
-      }),
+      sources: sources.map(({ senderNo, ...figures }) => ({ ...this.#source(senderNo), ...figures })),
+      floods,
+      longStanding: {
+        count: longStanding.count,
+        longest: longStanding.longest.map(({ channelNo, senderNo, ...fault }) => {
+          const { id = '', name = null, kind } = directory.channelsByNo.get(channelNo) ?? {}
+          const channelName = kind === 'direct' ? null : name
+          return { channel: id, channelName, source: this.#source(senderNo), ...fault }
+        }),
+      },
     }
+  }
+
+  #source(senderNo: number) {
+    const { id = '', name = '', displayName = '' } = this.#o.directory.peopleByNo.get(senderNo) ?? {}
+    return { id, name, displayName }
   }
 
   /** The first sequence that the caller may read, by channel number. */
@@ -84,7 +95,7 @@ export class AlarmReportService implements Part, AlarmReportApi {
     liveAlarms.update()
     const queued = [...liveAlarms.overlay.alarms.values()]
     const maxAlarms = alarmReportLimits.alarms
-    const question = { firstSeqs, boundaries, queued, maxAlarms }
+    const question = { firstSeqs, boundaries, queued, maxAlarms, now: this.#o.clock.now() }
     const { statistics, ms } = await searcher.askFor(personId, 'alarmStatistics', question)
     budgets.spend('searching', personId, ms)
     if (statistics !== null) return statistics
