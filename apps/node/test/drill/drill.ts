@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { Browser } from '@playwright/test'
 import { check } from '../guarantees/checker.ts'
 import type { Tally } from '../guarantees/tally.ts'
+import { compareTimelines, recordTimelines } from '../guarantees/timelines.ts'
 import type { FailoverEvent } from '../lab/failover-cluster.ts'
 import { prepareDuty } from './duty.ts'
 import { Failovers } from './failovers.ts'
@@ -19,6 +20,8 @@ import { Staff } from './staff.ts'
 const msPerAlarm = 900
 /** A hang guard for the answers to the last alarms. */
 const settleMs = 120_000
+/** A node cuts a pager's dead connection within 2 minutes. */
+const tolerances = { delayMs: 5000, deadConnectionMs: 120_000, crashMs: 2000 }
 
 export interface DrillOptions {
   seed: number
@@ -79,6 +82,9 @@ export async function drill(
       run.errors.push(`still open in ${channelName}: ${text}`)
     await failovers?.recordLinesInFlight()
     await recordFinalStates(run, setup)
+    await recordTimelines(run.ledger, [setup.endpoints[0].owner.api], {
+      retry: (request) => run.retry(request),
+    })
   })
 
   save('trace.log', run.trace)
@@ -87,10 +93,15 @@ export async function drill(
     run.ledger.entries.map(({ kind, entry }) => JSON.stringify([kind, entry])),
   )
   const { tally, breaches } = check(run.ledger, { graceMs })
+  const timelines = compareTimelines(run.ledger, tolerances)
+  console.log(
+    `${name}: the timelines state ${timelines.matched} of the rings, with ${timelines.differences.length} differences`,
+  )
   const failures = [
     ...(tally.sent < count ? [`only ${tally.sent} of ${count} alarms were sent`] : []),
     ...(tally.missed > 0 ? [`${tally.missed} missed`] : []),
     ...new Set(run.errors),
+    ...timelines.differences,
     ...breaches.map(
       ({ guarantee, rule, subject, detail }) => `guarantee ${guarantee}, ${rule}: ${subject} ${detail}`,
     ),

@@ -97,7 +97,7 @@ export class Failovers {
     run.announce(`${event} of ${node.host}`)
     await using _fault = await this.#cluster.apply(event, node)
     const startedAt = Date.now()
-    run.ledger.record('outage', { name: 'move', isDown: true }, startedAt)
+    run.ledger.record('outage', { name: 'move', isDown: true, isCrash: true }, startedAt)
     run.ledger.record('outage', { name: 'move', isDown: false }, startedAt + addressPauseMs)
     run.ledger.record('pause', { name: event, device: staff.screen.name, lengthMs: browserPauseMs })
     for (const { name } of staff.pagers)

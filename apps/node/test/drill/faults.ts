@@ -41,7 +41,7 @@ async function kill(facility: Facility, victim: Senders) {
   const { name, place } = victim.endpoint
   const node = nodeOf(victim)
   await victim.rsyslog.pauseFor(() => node.kill('SIGKILL'))
-  const end = recordOutage(run, { name, place })
+  const end = recordOutage(run, { name, place, isCrash: true })
   return async () => {
     await node.startAgain()
     await setup.cluster?.whole()

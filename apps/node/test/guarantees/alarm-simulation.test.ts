@@ -9,6 +9,7 @@ import type { Ledger } from './ledger.ts'
 import { playDutyNight } from './model/duty-night.ts'
 import { playNightShift } from './model/night-shift.ts'
 import { formatTally } from './tally.ts'
+import { compareTimelines } from './timelines.ts'
 
 const seeds = seedRange(cases(5))
 /** A hang guard. */
@@ -21,6 +22,13 @@ function expectGuarantees(name: string, ledger: Ledger, errors: string[] = []): 
   mkdirSync(results, { recursive: true })
   writeFileSync(file, ledger.entries.map((each) => JSON.stringify(each)).join('\n'))
   expect([...breaches, ...errors], `${formatTally(tally)}; ledger: ${file}`).toEqual([])
+  const { matched, differences } = compareTimelines(ledger, {
+    delayMs: 1500,
+    deadConnectionMs: 0,
+    crashMs: 0,
+  })
+  expect(differences, `ledger: ${file}`).toEqual([])
+  expect(matched).toBeGreaterThanOrEqual(tally.rung)
   expect(tally.rung).toBeGreaterThan(0)
   expect(tally).toMatchObject({ missed: 0, needless: 0, refused: 0 })
 }

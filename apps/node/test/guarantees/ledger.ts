@@ -91,9 +91,15 @@ interface Observations {
   device: { device: string; person: string; isConnected: boolean; place?: string | undefined }
   /**
    * The start or end of an outage: of the link to `place`, or else of the core. `alert` is the start of the alert code that it
-   * must raise.
+   * must raise. `isCrash`: it begins with a killed node.
    */
-  outage: { name: string; isDown: boolean; place?: string | undefined; alert?: string | undefined }
+  outage: {
+    name: string
+    isDown: boolean
+    place?: string | undefined
+    alert?: string | undefined
+    isCrash?: true
+  }
   /**
    * The node of a device that must fail over has failed. The device is excused for `lengthMs`, its stated pause. Its own
    * disconnections then excuse nothing.
@@ -106,6 +112,15 @@ interface Observations {
   /** A node reported the person as reachable. */
   reachable: { person: string }
   final: FinalState
+  /** A timeline states `times` rings within `lengthMs`. `markers` are those of all the alarm's texts. */
+  recorded: {
+    alarm: string
+    markers: readonly string[]
+    person: string
+    isPager: boolean
+    times: number
+    lengthMs: number
+  }
   audience: Audience
   /** The clock of a node was set wrong, or corrected. */
   clock: { isWrong: boolean }

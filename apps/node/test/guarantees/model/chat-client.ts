@@ -18,17 +18,19 @@ export class ChatClient {
     return this.#raw?.closedWith === null
   }
 
-  async connect(): Promise<RawClient> {
+  /** @param canSound it answers the node's probes, like the browser UI */
+  async connect({ canSound = false } = {}): Promise<RawClient> {
     const raw = await RawClient.open(this.account.node.port, this.account.node.ca)
     this.#raw = raw
     raw.socket.on('message', (data) => {
       for (const frame of [JSON.parse(String(data))].flat() as ServerFrame[]) {
         const isReply = frame.t === 'ack' || frame.t === 'pending' || frame.t === 'error'
         if (isReply) this.#replies.get(frame.id)?.(frame.t !== 'error')
+        if (frame.t === 'probe') raw.send({ t: 'sound', state: 'ready' })
         this.#onFrame(frame)
       }
     })
-    await raw.authenticate(this.account.token)
+    await raw.authenticate(this.account.token, canSound ? { probes: true } : {})
     return raw
   }
 

@@ -12,6 +12,7 @@ import type { Night } from '../duty/plans.ts'
 import { type Scenario, settingOf } from '../duty/scenario.ts'
 import { type Actor, absentee, crew, type Stage } from '../duty/stage.ts'
 import { Ledger } from '../ledger.ts'
+import { recordTimelines } from '../timelines.ts'
 import type { Device } from './device.ts'
 import { type Account, type ModelNode, password, signIn, startFacility } from './facility.ts'
 import { Phone } from './phone.ts'
@@ -117,7 +118,13 @@ export async function playDutyNight<T>(
     plays.push(() => stage.sleep(startAt - stage.now()).then(play))
   }
   await advanceDuring(...plays.map((play) => play()))
-  if (!hasAllScenarios) return inspect(stage.ledger, errors)
+  const finish = async () => {
+    // The site's last rings are on their way to the core.
+    await time.sleep(reconnectMs)
+    await time.run(recordTimelines(stage.ledger, [owner.api]))
+    return inspect(stage.ledger, errors)
+  }
+  if (!hasAllScenarios) return await finish()
 
   const playOutage = await time.run(takenOnBothSides(settingOf(stage, 'outage', source)))
   const playClock = await time.run(wrongClock(settingOf(stage, 'clock', source)))
@@ -129,5 +136,5 @@ export async function playDutyNight<T>(
       await stage.sleep(30_000)
     }),
   )
-  return inspect(stage.ledger, errors)
+  return await finish()
 }

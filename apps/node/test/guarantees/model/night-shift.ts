@@ -213,5 +213,6 @@ export async function playNightShift<T>(seed: number, inspect: (ledger: Ledger) 
   await time.run(plant.setUp())
   await new NightShift(plant, seed).play(time)
   await time.run(plant.recordFinalStates())
+  await time.run(plant.recordTimelines())
   return inspect(plant.ledger)
 }

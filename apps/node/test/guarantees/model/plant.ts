@@ -1,6 +1,7 @@
 /** The people, programs and channels of the model. Each action goes through a node's public interface and into the ledger. */
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { Ledger, type Sent } from '../ledger.ts'
+import { recordTimelines } from '../timelines.ts'
 import { ChatClient } from './chat-client.ts'
 import type { Buttons, Device } from './device.ts'
 import { type Account, ownerName, password, signIn, type startFacility } from './facility.ts'
@@ -216,6 +217,11 @@ export class Plant implements Disposable {
             })
           }
         }
+  }
+
+  /** The programs are in all channels, and the owner manages the roll calls. */
+  recordTimelines(): Promise<void> {
+    return recordTimelines(this.ledger, [this.#accounts.plc.api, this.#facility.owner.api])
   }
 
   [Symbol.dispose](): void {

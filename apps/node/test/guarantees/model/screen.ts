@@ -27,7 +27,7 @@ export class Screen implements Device {
   }
 
   async connect(): Promise<void> {
-    const { closed } = await this.#client.connect()
+    const { closed } = await this.#client.connect({ canSound: true })
     recordConnection(this.#ledger, this.#name, this.account, true)
     void closed.then(() => recordConnection(this.#ledger, this.#name, this.account, false))
     await this.look()
