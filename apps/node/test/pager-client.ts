@@ -35,6 +35,10 @@ export const basic = (user: string, password: string) => ({
   authorization: `Basic ${btoa(`${user}:${password}`)}`,
 })
 
+/** The buttons that answer or silence an alarm, without the operator's actions such as "Hand back". */
+export const answerButtons = (actions: NtfyEvent['actions'] = []) =>
+  actions.filter(({ label }) => /^(Acknowledge|I am safe|I need help|Silence)/.test(label))
+
 export const parseEvents = (lines: string): NtfyEvent[] =>
   lines.split('\n').flatMap((line) => (line === '' ? [] : JSON.parse(line)))
 

@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline'
 import type { Browser } from '@playwright/test'
 import type { Entry } from '../guarantees/ledger.ts'
 import type { HttpsCaller } from '../https-caller.ts'
-import type { Credential, NtfyEvent } from '../pager-client.ts'
+import { answerButtons, type Credential, type NtfyEvent } from '../pager-client.ts'
 import { repoRoot } from '../source-files.ts'
 import { AndroidSubscription } from './android-subscription.ts'
 import type { Random } from './random.ts'
@@ -161,12 +161,12 @@ export class Pager {
           ? 'reminder'
           : 'alarm',
       rings: priority >= 4 && !isUpdate,
-      hasButton: actions.length > 0,
+      hasButton: answerButtons(actions).length > 0,
       priority: priority === 5 ? 'urgent' : 'high',
     })
     this.#tray.set(sequence, {
       shown,
-      actions: actions as Action[],
+      actions: answerButtons(actions) as Action[],
       readAt: Date.now() + random.between(300, 3000),
     })
   }

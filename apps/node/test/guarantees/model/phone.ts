@@ -1,7 +1,7 @@
 /** The ntfy app on Android, as described in services/alarms/pagers/feed/DESIGN.md. */
 import { once } from 'node:events'
 import { WebSocket } from 'ws'
-import { basic, type Credential, type NtfyEvent, parseEvents } from '../../pager-client.ts'
+import { answerButtons, basic, type Credential, type NtfyEvent, parseEvents } from '../../pager-client.ts'
 import type { Ledger } from '../ledger.ts'
 import { type Buttons, type Device, recordConnection } from './device.ts'
 import type { Account } from './facility.ts'
@@ -76,7 +76,7 @@ export class Phone implements Device {
   #notify(sequenceId: string, { id, title = '', message = '', priority = 3, actions = [] }: NtfyEvent): void {
     const isUpdate = this.#tray.has(sequenceId)
     if (!isUpdate && this.#tray.size >= maxNotifications) return
-    const buttons = actions.filter(({ method }) => method === 'POST')
+    const buttons = answerButtons(actions)
     const text = `${title}\n${message}`
     const { id: shown } = this.#ledger.record('shown', {
       id: `${this.#name} ${id}`,
