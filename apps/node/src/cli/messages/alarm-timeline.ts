@@ -96,10 +96,7 @@ const remarks = ({ partial, isOwnOnly, truncated }: AlarmTimeline): string[] => 
 ]
 
 /** 1 line per person. */
-function jsonLines(
-  { at, event, reason, people, by, ...details }: TimelineEvent,
-  timeline: AlarmTimeline,
-): object[] {
+function jsonLines({ at, event, reason, people, by, ...details }: TimelineEvent, timeline: AlarmTimeline) {
   const named = people.flatMap((index) => timeline.people[index] ?? [])
   return (named.length === 0 ? [undefined] : named).map((person) => ({
     ...{ at, event, person: person?.name ?? null, reason },

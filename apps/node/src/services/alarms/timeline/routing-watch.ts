@@ -21,6 +21,13 @@ export interface RoutingWatchOptions {
   timeline: TimelineRecorder
 }
 
+const watchLimits = {
+  /** After a start or a failover, the skips of an older alarm are taken to be stored. */
+  restatedMs: 60_000,
+  /** Recipients per update, so that a storm in a large channel does not block the main thread. */
+  examined: 20_000,
+} as const
+
 /** A moment whose recipients are examined after the delivery. */
 interface Moment {
   current: BoardAlarm
@@ -68,8 +75,11 @@ export class RoutingWatch implements BoardListener {
     if (isLeader && this.#wasLeader === false)
       for (const current of liveAlarms.open.values()) this.#record(current, undefined)
     this.#wasLeader = isLeader
-    for (const moment of this.#moments.splice(0)) {
+    for (let examined = 0; examined < watchLimits.examined; ) {
+      const moment = this.#moments.shift()
+      if (moment === undefined) return
       const { alarm, recipients, acknowledged } = moment.current
+      examined += recipients.size
       const waiting = [...recipients].filter((personNo) => !acknowledged.has(personNo))
       for (const [reason, people] of Map.groupBy(waiting, (personNo) => this.#skipReason(moment, personNo)))
         if (reason !== null) timeline.note(alarm.id, { event: 'skipped', reason }, moment.at, people)
@@ -91,6 +101,8 @@ export class RoutingWatch implements BoardListener {
       if (duties.length > 0 && routing.fallback)
         timeline.note(alarm.id, { event: 'fallback', reason: routing.fallback }, at)
     }
+    const isRestated = previous === undefined && standing.leads() && !this.#wasLeader && alarm.seq > 0
+    if (isRestated && at - (alarm.reportedAt ?? alarm.at) > watchLimits.restatedMs) return
     this.#moments.push({
       current,
       at,
