@@ -87,7 +87,7 @@ test('an alarm can be raised offline, and a bar shows it until it is sent or its
     const fields = { channel: office.id, from: 'p', sender: 'Boiler', at: Date.now(), rings: true }
     const alarms = [1, 2, 3, 4, 5, 6].map((i) => ({ ...fields, id: `a${i}`, text: `Burner ${i} fault` }))
     inject({ t: 'unstored', alarms, omitted: 0 })
-    await expect(bar('6 equipment alarms')).toBeVisible()
+    await expect(bar('6 alarms not yet stored')).toBeVisible()
     await setOffline(true)
     await raise('Flood')
     const acknowledge = bar('to acknowledge').getByRole('button', { name: 'Acknowledge', exact: true })

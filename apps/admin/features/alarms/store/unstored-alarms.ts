@@ -41,7 +41,14 @@ export function unstoredView(report: UnstoredAlarm, channelName: string | null |
     ...{ channel, from, id, at, text, priority, state, ...(earlierTexts && { earlierTexts }) },
     ...{ key: alarmId(report), seq: 0, channelName: channelName ?? null, senderName: sender },
     ...{ unstored: true, actions: [], mine: 'waiting', canManage: false, ...(!rings && { standby: true }) },
-    ...{ ack: { withinMs: 0, from: 'any' }, remainingMs: 0, dueAt: 0, step: 0, grouped: 0, closed: null },
+    ...{
+      ack: { withinMs: 0, from: 'any' },
+      remainingMs: 0,
+      dueAt: Number.MAX_SAFE_INTEGER,
+      step: 0,
+      grouped: 0,
+      closed: null,
+    },
     ...{ recipients: 0, acknowledged: 0, takenBy: null, unsent: null, newHelpRequests: 0 },
   }
 }
