@@ -102,8 +102,9 @@ test('an alarm can be raised offline, and a bar shows it until it is sent or its
       ])
         await expect(each).toBeInViewport({ ratio: 0.99 })
     }
-    await resize(page, { width: 640, height: 320 })
+    await resize(page, { width: 320, height: 240 })
     const more = page.locator('[popover] > p').getByRole('button', { name: 'Show more' })
+    await expect(more).toBeVisible()
     await more.click()
     await expect(bar('to acknowledge')).toBeInViewport({ ratio: 0.9 })
     await resize(page, { width: 1280, height: 720 })
