@@ -12,6 +12,8 @@ import { Roster } from '../duty/roster.ts'
 import { AlarmAges } from './alarm-ages.ts'
 import { AlarmAlerts } from './alarm-alerts.ts'
 import { AlarmBoard } from './alarm-board.ts'
+import { AlarmRepeats } from './alarm-repeats.ts'
+import { AlarmRinger } from './alarm-ringer.ts'
 import { Escalator } from './escalator.ts'
 import { Reopener } from './reopening/reopener.ts'
 import { AlarmRouter } from './routing/alarm-router.ts'
@@ -68,8 +70,9 @@ async function runtime() {
       (Kind) => new Kind({ ...options, board }),
     )
     ages.load()
-    await board.start({ changed() {}, acknowledged() {} })
-    return { ...options, board, escalator, reopener, checker }
+    const ringer = new AlarmRinger(clock)
+    await board.start(new AlarmRepeats({ board, ringer }))
+    return { ...options, ringer, board, escalator, reopener, checker }
   }
   let node = await start()
   /** Runs the jobs before and after the time passes. @returns the unacknowledged alarms */
@@ -117,6 +120,18 @@ async function runtime() {
       }
       node.presence.connected(connection)
       return () => node.presence.disconnected(connection)
+    },
+    isolate: () => node.presence.setIsolated(true),
+    /** The alarms that ring a user. */
+    ringing: (personNo) => node.ringer.waitingIds(personNo).map((id) => node.board.get(id)),
+    spool(...terms) {
+      const report = { channel, from: idOf('p', olga), at: clock.now(), text: 'Pump' }
+      const alarms = terms.map((each, n) => ({
+        ...report,
+        id: `s${n}`,
+        terms: { alarmKey: 'pump', ...each },
+      }))
+      node.board.setSpooled({ alarms, omitted: [] })
     },
     unanswered: () => node.alerts.list().filter(({ code }) => code.startsWith('alarm-unanswered')).length,
     async crash() {
@@ -242,6 +257,54 @@ test('a holder whose sound is blocked counts as disconnected, and a restarted no
   connect(anna, 'sound-blocked')
   send(hour)
   expect(await around(20 * second, onDuty)).toEqual([[anna], null])
+})
+
+test('a node without a quorum rings everyone', async () => {
+  const { addRole, perform, connect, send, after, isolate } = await runtime()
+  addRole()
+  perform(anna, { t: 'takeDuty', role })
+  connect(anna)
+  send(hour)
+  expect(onDuty(await after(second))).toEqual([anna])
+  isolate()
+  expect(onDuty(await after(0))).toBeNull()
+})
+
+const spooledFault = { priority: 'urgent', ack: { withinMs: second, from: 'any' } }
+
+test('an unstored alarm rings everyone from the end of a silence, and does not escalate', async () => {
+  const { addRole, setPolicy, perform, connect, spool, after, around, ringing } = await runtime()
+  setPolicy({ steps: [step(0)] })
+  addRole()
+  perform(anna, { t: 'takeDuty', role })
+  connect(anna)
+  perform(olga, { t: 'silence', key: 'pump', forMs: 20 * second, reason: 'Repair' })
+  spool(spooledFault)
+  expect(await around(20 * second, () => ringing(cara).length)).toEqual([0, 1])
+  expect(await after(hour)).toEqual([])
+  spool()
+  expect(ringing(cara)).toEqual([])
+})
+
+test('an unstored alarm that is over rings until someone at the isolated node could hear it', async () => {
+  const { connect, spool, after, around, ringing, isolate } = await runtime()
+  isolate()
+  spool(spooledFault, { priority: 'normal', allClear: true })
+  await after(hour)
+  connect(anna)
+  expect(await around(15 * second, () => ringing(anna).length)).toEqual([1, 0])
+})
+
+test('a user is rung only for the last step of an alarm that waits for them', async () => {
+  const { setPolicy, send, after, ringing } = await runtime()
+  setPolicy({ steps: [0, 10 * second].map((afterMs) => ({ afterMs, people: [], channels: [channel] })) })
+  send(10 * second)
+  const steps = []
+  for (const ms of [0, 10 * second, 10 * second]) {
+    await after(ms)
+    steps.push(ringing(anna).map(({ alarm }) => (alarm.escalates === null ? 'original' : alarm.step)))
+  }
+  expect(steps).toEqual([['original'], [1], [2]])
 })
 
 test('a taken alarm rings again after its time to clear', async () => {
