@@ -1,5 +1,4 @@
 /** The alarm report's result and limits. The SDK and the chat import this file, so it has no schemas. */
-import type { Priority } from './names.ts'
 
 export const alarmReportLimits = {
   defaultDays: 30,
@@ -35,7 +34,7 @@ export interface AlarmFigures {
   /** Its 90th percentile, interpolated like `PERCENTILE` in a spreadsheet. */
   ackP90Ms: number | null
   /** By the highest priority that an alarm has had. `share` is from 0 to 1, or null without alarms. Absent before 0.5.0. */
-  priorities?: Record<Priority, { alarms: number; share: number | null }>
+  priorities?: Record<'urgent' | 'high' | 'normal', { alarms: number; share: number | null }>
 }
 
 /** Overlapping windows with too many alarms are 1 flood. Alarms that began during a silence do not count. */
