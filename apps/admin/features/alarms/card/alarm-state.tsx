@@ -15,6 +15,10 @@ import { useSilenceOf } from './state-label.tsx'
 export const shortTime = (at: number): string =>
   dayKey(at) === dayKey(nodeNow()) ? formatTime(at) : formatDateTime(at)
 
+/** Beside an alarm's own time, a time on the same day needs no date. */
+const timeIn = (alarm: Alarm, at: number): string =>
+  dayKey(at) === dayKey(alarm.at) ? formatTime(at) : formatDateTime(at)
+
 /** Isolates a name, which may be written in the other direction. */
 export const isolated = (name: string) => `\u2068${name}\u2069`
 
@@ -49,12 +53,12 @@ function headline(alarm: Alarm): string | null {
   const { closed, ack, takenBy } = alarm
   if (closed === null && isRollCall(alarm)) return t`Roll call`
   if (closed === null) return ack.from === 'all' ? t`Waiting for everyone to acknowledge` : null
-  const time = shortTime(closed.at)
+  const time = timeIn(alarm, closed.at)
   switch (closed.reason) {
     case 'acknowledged': {
       const by = takenBy ?? closed.by
       if (ack.from === 'all' || by === null) return t`Acknowledged at ${time}`
-      return takenText(by)
+      return takenText(alarm, by)
     }
     case 'all-clear':
       return t`All-clear at ${time}`
@@ -67,8 +71,8 @@ function headline(alarm: Alarm): string | null {
   }
 }
 
-const takenText = ({ displayName, at }: NonNullable<Alarm['takenBy']>) =>
-  t`Taken by ${{ name: isolated(displayName) }} at ${{ time: shortTime(at) }}`
+const takenText = (alarm: Alarm, { displayName, at }: NonNullable<Alarm['takenBy']>) =>
+  t`Taken by ${{ name: isolated(displayName) }} at ${{ time: timeIn(alarm, at) }}`
 
 function OwnAnswer({ alarm }: { alarm: Alarm }) {
   if (alarm.seenSafeBy !== undefined && alarm.unsent === null)
@@ -120,10 +124,10 @@ export function AlarmState({ alarm, origin }: { alarm: Fault; origin: ReactNode 
         <span>{t`Rings again at ${{ time: shortTime(reopensAt) }} unless cleared`}</span>
       )}
       {isClosedByAllClear && ack.from === 'any' && (takenBy || !alarm.reopened) && (
-        <span>{takenBy ? takenText(takenBy) : t`Not acknowledged`}</span>
+        <span>{takenBy ? takenText(alarm, takenBy) : t`Not acknowledged`}</span>
       )}
       {!isClosedByAllClear && clearedAt !== undefined && (
-        <span>{t`All-clear at ${{ time: shortTime(clearedAt) }}`}</span>
+        <span>{t`All-clear at ${{ time: timeIn(alarm, clearedAt) }}`}</span>
       )}
       {closed === null && alarm.escalatedBy && (
         <span>{t`Escalated by ${{ name: isolated(alarm.escalatedBy.displayName) }}`}</span>

@@ -8,7 +8,7 @@ import { useMessaging } from '../../../live/use-messaging.tsx'
 import { useSpokenText } from '../../messaging/rich-text/use-tree.ts'
 import { type Alarm, type AlarmMessage, isOpen, isRevised } from '../store/alarm.ts'
 import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
-import { messageUrl, showRecipients } from './addresses.ts'
+import { messageUrl } from './addresses.ts'
 import { AlarmCard } from './alarm-card.tsx'
 import { AlarmText } from './alarm-text.tsx'
 import css from './alarms.module.css'
@@ -125,15 +125,7 @@ function LiveAlarm({ entry, tabIndex, children }: MessageAlarmProps) {
       )}
     </>
   )
-  return (
-    <AlarmCard alarm={alarm} text={content} tabIndex={tabIndex}>
-      {alarm.canManage && (
-        <button type="button" tabIndex={tabIndex} onClick={() => showRecipients(alarm)}>
-          {t`Recipients`}
-        </button>
-      )}
-    </AlarmCard>
-  )
+  return <AlarmCard alarm={alarm} text={content} tabIndex={tabIndex} />
 }
 
 /** Of an alarm's messages, only the one with its current text has the card. */

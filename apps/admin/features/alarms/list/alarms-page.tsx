@@ -6,6 +6,7 @@ import { useCallback, useContext, useEffect, useRef, useState } from 'react'
 import layout from '../../../components/chat/messages.module.css'
 import { TextButton } from '../../../components/chat/text-button.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { useIsPhone } from '../../../components/hooks/use-media.ts'
 import { formatNumber } from '../../../lib/format.ts'
 import { BackButton } from '../../messaging/panes/back-button.tsx'
 import frame from '../../messaging/panes/frame.module.css'
@@ -26,17 +27,15 @@ import type { OnScreenListener } from './use-on-screen.ts'
 
 const pageRows = faultLimits.defaultRows
 
-function openWall(): void {
-  changeList({
-    wall: 1,
-    ...(new URLSearchParams(location.search).get('state') === 'ended' && { state: undefined }),
-  })
+function showWall({ state }: ListAddress): void {
+  changeList({ wall: 1, state: state === 'ended' ? undefined : state })
   void document.documentElement.requestFullscreen?.().catch(() => {})
 }
 
 /** The operator's list: the faults of the user's channels, and their history. */
 export function AlarmsPage({ onBack }: { onBack: () => void }) {
   const address = useListAddress()
+  const isPhone = useIsPhone()
   const { state, page, before } = address
   const place = state === 'ended' ? { before } : { offset: (page - 1) * pageRows }
   const list = useFaults({ ...filtersOf(address), ...place, limit: pageRows, withSources: true })
@@ -60,7 +59,7 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
         <div className={layout.topText}>
           <h2>{t`Alarms`}</h2>
         </div>
-        <TextButton onClick={openWall}>{t`Wall view`}</TextButton>
+        {!isPhone && <TextButton onClick={() => showWall(address)}>{t`Wall view`}</TextButton>}
         <ReportLink />
       </header>
       <StateTabs address={address} counts={list.counts} />
@@ -165,7 +164,7 @@ function Batch({ faults, onDone }: { faults: readonly Fault[]; onDone: () => voi
   }
   return (
     <footer className={`${css.batch} ${buttons.buttons}`}>
-      <p>{t`Alarms that wait for anyone are closed in your name, and do not escalate.`}</p>
+      <p>{t`Alarms that wait for anyone are taken in your name, and do not escalate.`}</p>
       <button type="button" data-kind="primary" aria-disabled={faults.length === 0} onClick={acknowledge}>
         {t`Acknowledge all on screen (${{ count: formatNumber(faults.length) }})`}
       </button>

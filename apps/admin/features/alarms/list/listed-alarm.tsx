@@ -2,7 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { MenuItem } from '../../../components/chat/menu.tsx'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
-import { messageUrl, showRecipients } from '../card/addresses.ts'
+import { messageUrl } from '../card/addresses.ts'
 import { AlarmCard } from '../card/alarm-card.tsx'
 import { shortTime } from '../card/alarm-state.tsx'
 import { AlarmText } from '../card/alarm-text.tsx'
@@ -26,7 +26,6 @@ export const OriginText = ({ alarm }: { alarm: Fault }) => (
 /** An alarm outside its conversation. */
 export function ListedAlarm({ alarm, position }: ListedAlarmProps) {
   const isRow = position !== undefined
-  const isForEveryone = alarm.ack.from === 'all'
   const origin = alarm.unstored ? (
     <span>
       <OriginText alarm={alarm} />
@@ -43,9 +42,6 @@ export function ListedAlarm({ alarm, position }: ListedAlarmProps) {
   )
   const menuItems = isRow && (
     <>
-      {alarm.canManage && !isForEveryone && (
-        <MenuItem onSelect={() => showRecipients(alarm)}>{t`Recipients`}</MenuItem>
-      )}
       <AlarmMaintenanceItem alarm={alarm} />
       <MenuItem onSelect={() => changeQuery(messageUrl(alarm))}>{t`Open message`}</MenuItem>
     </>
@@ -55,10 +51,6 @@ export function ListedAlarm({ alarm, position }: ListedAlarmProps) {
       {...{ alarm, position, origin, menuItems }}
       variant={isRow ? 'compact' : 'full'}
       text={<AlarmText alarm={alarm} />}
-    >
-      {isRow && alarm.canManage && isForEveryone && (
-        <button type="button" onClick={() => showRecipients(alarm)}>{t`Recipients`}</button>
-      )}
-    </AlarmCard>
+    />
   )
 }
