@@ -9,7 +9,7 @@ export const stateNames: Record<FaultState, string> = {
   ringing: t({ message: 'Ringing', context: 'alarm state' }),
   cleared: t({ message: 'Cleared', context: 'alarm state' }),
   taken: t({ message: 'Taken', context: 'alarm state' }),
-  silenced: t`Shelved`,
+  silenced: t({ message: 'Shelved', context: 'alarm state' }),
   ended: t({ message: 'Ended', context: 'alarm state' }),
 }
 
