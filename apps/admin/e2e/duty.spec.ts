@@ -51,8 +51,9 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
     // Another manager's change while the dialog is open is no conflict.
     await mutate(ana.request, pier, 'duty.update', { role: 'Electrician', timeZone: 'Europe/Oslo' })
     await press(dialog, 'Save')
-    await expect(ana.getByText('You are on duty')).toBeVisible()
+    await expect(ana.getByRole('button', { name: 'You are on duty Electrician' })).toBeVisible()
     await ana.getByRole('region', { name: 'Calendar' }).getByRole('listitem').last().click()
+    await press(dialog, 'Add override')
     await press(dialog, 'Add Ben Dahl')
     await press(dialog, 'Save')
     await expect(ana.getByRole('button', { name: /Ben Dahl.*Override/ })).toBeVisible()
@@ -84,8 +85,13 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
   const handover = ben.getByRole('region', { name: 'Your alarms' })
 
   await test.step('handover', async () => {
-    await press(ben, 'On duty')
+    await expect(ben.getByRole('button', { name: /^Next shift: .* Electrician$/ })).toBeVisible()
+    await press(ben, 'Duty')
     await press(ben, 'Take duty')
+    await expect(ben.getByRole('dialog')).toContainText(/You will be on duty until .*You replace .Ana Keller/)
+    await press(ben.getByRole('dialog'), 'Take duty')
+    await expect(ben.getByRole('button', { name: /^You are on duty until/ })).toBeVisible()
+    await expect(ben.getByRole('region', { name: 'My shifts' })).toContainText('Electrician')
     await expect(banner(ben)).toBeVisible()
     await expect(banner(ana)).toHaveCount(0)
     await expect(status).toContainText(/Electrician: .Ben Dahl/)

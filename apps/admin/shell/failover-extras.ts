@@ -18,7 +18,9 @@ const essentials = [
   () => import('../features/alarms/list/board/recipients-panel.tsx'),
   () => import('../features/alarms/policy/raise-dialog.tsx'),
   () => import('../features/alarms/duty-page/duty-page.tsx'),
+  () => import('../features/alarms/duty-page/take-dialog.tsx'),
   () => import('../features/alarms/duty/channel-bar.tsx'),
+  () => import('../features/alarms/duty/duty-status.tsx'),
   () => import('../features/alarms/maintenance/start-dialog.tsx'),
 ]
 

@@ -441,6 +441,13 @@ export interface Tables {
     read: number
     index: number
   }
+  duty_period: {
+    roleId: string
+    startedAt: number
+    endedAt: number
+    holders: string
+    head: number
+  }
   audit_event: {
     seq: number
     at: number

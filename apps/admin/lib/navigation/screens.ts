@@ -6,8 +6,7 @@ export function screenOf(search: string): Screen {
   const query = new URLSearchParams(search)
   if ((query.has('report') || query.has('wall')) && !query.has('panel')) return 'conversation'
   const panel = query.get('panel')
-  // The On duty page has no tab, so it opens like a conversation.
-  const isOpened = query.has('id') || query.has('person') || query.get('view') === 'duty'
+  const isOpened = query.has('id') || query.has('person')
   const base = isOpened ? 'conversation' : query.has('view') ? 'tab' : 'list'
   if (panel === null) return query.has('role') ? 'panel' : base
   return base === 'list' && (panel === 'mentions' || panel === 'saved') ? 'tab' : 'panel'

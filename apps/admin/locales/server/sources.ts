@@ -11,6 +11,7 @@ export const memberSources = [
   'state/apply/{escalation-notices,lost-edges}#body',
   'state/apply/members#notice',
   'state/apply/duty-operations',
+  'services/alarms/duty/notices/notice-text',
   `${contract}/policy#roleTitles`,
   'services/alarms/runtime/escalation-text',
   'services/alarms/heartbeats/heartbeat-text',

@@ -147,7 +147,7 @@ function Chat() {
           ref={conversation}
           className={css.conversation}
           aria-label={
-            channel ? channelTitle(channel) : isAlarms ? t`Alarms` : isDuty ? t`On duty` : t`Conversation`
+            channel ? channelTitle(channel) : isAlarms ? t`Alarms` : isDuty ? t`Duty` : t`Conversation`
           }
         >
           {channel !== undefined ? (

@@ -2,9 +2,8 @@
 import { t } from '@lingui/core/macro'
 import { AtIcon } from '@patternfly/react-icons/dist/esm/icons/at-icon'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
-import { BookmarkIcon } from '@patternfly/react-icons/dist/esm/icons/bookmark-icon'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
-import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
+import { UserClockIcon } from '@patternfly/react-icons/dist/esm/icons/user-clock-icon'
 import { usePathname } from 'next/navigation'
 import type { ReactNode } from 'react'
 import { confirmLeave } from '../../components/dialogs/unsaved-changes.ts'
@@ -18,14 +17,12 @@ import { paths } from '../../lib/paths.ts'
 import { allUnread } from '../../live/channels/preferences.ts'
 import { unreadText } from '../../live/live-state.ts'
 import { useLiveOr } from '../../live/use-messaging.tsx'
-import { useAllowed } from '../../session/use-session.ts'
 import css from './tab-bar.module.css'
 
 /** The bottom navigation of a phone, in the chat, Presence and My account. */
 export const TabBar = () => useIsPhone() && <Tabs />
 
 function Tabs() {
-  const may = useAllowed()
   const router = useRouter()
   const pathname = usePathname()
   const query = usePageQuery()
@@ -52,16 +49,13 @@ function Tabs() {
         {...to('chats', chat)}
       />
       <Tab label={t`Alarms`} icon={<BellIcon />} {...alarms} isWarning {...to('alarms', paths.alarms())} />
+      <Tab label={t`Duty`} icon={<UserClockIcon />} {...to('duty', paths.duty())} />
       <Tab
         label={t`Mentions`}
         icon={<AtIcon />}
         count={mentions}
         {...to('mentions', `${chat}?panel=mentions`)}
       />
-      <Tab label={t`Saved`} icon={<BookmarkIcon />} {...to('saved', `${chat}?panel=saved`)} />
-      {may('presence.list') && (
-        <Tab label={t`Presence`} icon={<UserCheckIcon />} {...to(paths.presence(), paths.presence())} />
-      )}
     </nav>
   )
 }

@@ -5,7 +5,7 @@ import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check
 import { memo } from 'react'
 import { SidebarLink } from '../../components/chat/sidebar-link.tsx'
 import { useIsPhone } from '../../components/hooks/use-media.ts'
-import { DutyLink } from '../../features/alarms/duty/entry-points.tsx'
+import { OwnDuty } from '../../features/alarms/duty/entry-points.tsx'
 import { RaiseAlarmButton } from '../../features/alarms/policy/entry-points.tsx'
 import { SwitcherButton } from '../../features/messaging/find/switcher-button.tsx'
 import { BlockedHint } from '../../features/messaging/notifications/blocked-hint.tsx'
@@ -47,9 +47,9 @@ export const Sidebar = memo(function Sidebar({ className, selectedId, onOpen, on
       <div className={css.search}>
         <SwitcherButton openChannel={selectedId} onOpen={onEnter} />
       </div>
+      <OwnDuty />
       <nav className={css.list} aria-label={t`Channels`}>
         {isPhone ? <RaiseAlarmButton /> : <SidebarLinks />}
-        {isPhone && <DutyLink />}
         {!isPhone && may('presence.list') && (
           <SidebarLink icon={<UserCheckIcon />} onClick={() => router.push(paths.presence())}>
             {t`Presence`}

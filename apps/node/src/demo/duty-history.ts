@@ -68,6 +68,10 @@ async function createRoles(history: History): Promise<void> {
       people: shift.people.map((each) => history.person(each).id),
     }))
     await history.control('duty.update', ownerName, { role: id, changes: { shifts: planned } })
+    // The node fills in the calendar's past from the end of this record.
+    const [from, until] = [history.clock.now(), history.clock.now()]
+    const current = { name, from, until, people: [], source: 'plan' as const }
+    await history.control('duty.record', ownerName, { role: id, version: 0, ended: [], current })
   }
 }
 

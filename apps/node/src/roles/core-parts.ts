@@ -5,6 +5,7 @@ import { presencePart } from '../gateway/presence-frames.ts'
 import { profilesPart } from '../gateway/profiles-part.ts'
 import { DutyAlerts } from '../services/alarms/duty/duty-alerts.ts'
 import { DutyService } from '../services/alarms/duty/duty-service.ts'
+import { Handovers } from '../services/alarms/duty/notices/handovers.ts'
 import type { Intake } from '../services/alarms/intake/intake.ts'
 import type { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
@@ -121,6 +122,7 @@ export function coreParts(
     new AlarmReportService(shared),
     new AlarmQueries(shared),
     new DutyService(shared),
+    new Handovers(shared),
     new DutyAlerts(shared),
     new SilenceList(shared),
     new TimelineQueries(shared),

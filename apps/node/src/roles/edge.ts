@@ -15,6 +15,7 @@ import { ReadyNodes } from '../http/server/ready-nodes.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
 import { DutyService } from '../services/alarms/duty/duty-service.ts'
+import { Handovers } from '../services/alarms/duty/notices/handovers.ts'
 import { HeartbeatAlarms } from '../services/alarms/heartbeats/heartbeat-alarms.ts'
 import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
 import { siteIntake } from '../services/alarms/intake/site-intake.ts'
@@ -176,6 +177,7 @@ export async function edge(
     new AlarmReportService(shared),
     new AlarmQueries(shared),
     new DutyService(shared),
+    !isGateway && new Handovers(shared),
     new SilenceList(shared),
     new TimelineQueries(shared),
     shared.timelineWriter,

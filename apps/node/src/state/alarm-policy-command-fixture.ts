@@ -7,6 +7,7 @@ const few = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 2 })
 const role = pick('dr', 1)
 const people = fc.array(pick('p', 2), { minLength: 1, maxLength: 2 })
 const shift = people.map((ids) => ({ days: ['mon'], from: '22:00', to: '06:00', people: ids }))
+const period = fc.record({ from: fc.nat(), until: fc.nat(), people, source: fc.constant('plan') })
 
 export const alarmPolicyPayloads = {
   'duty.create': fc.record({
@@ -39,6 +40,13 @@ export const alarmPolicyPayloads = {
   'duty.remove': fc.record({ role }),
   'duty.addOverride': fc.record({ role, id: pick('do', 1), people, from: fc.nat(), until: fc.maxSafeNat() }),
   'duty.removeOverride': fc.record({ role, id: pick('do', 1) }),
+  'duty.record': fc.record({
+    role,
+    version: fc.nat(1),
+    ended: few(period),
+    current: fc.option(period.map((each) => ({ ...each, name: 'Duty' }))),
+  }),
+  'duty.expire': fc.record({ role, before: fc.nat() }),
   'alarmPolicy.set': fc.record(
     {
       channel: channelId,

@@ -1,4 +1,5 @@
 /** The programs in whose name the nodes post alerts and escalations. */
+import { type DutyNoticeKind, dutyNoticeKind } from '@holdfast/api/contract/duty-notices'
 import { refuse } from './applying.ts'
 import type { Directory, PersonRecord } from './directory.ts'
 import { coreSupports } from './feature-gates.ts'
@@ -10,6 +11,12 @@ export const builtInPrograms = ({ settings, people }: Directory): PersonRecord[]
 
 export const isBuiltIn = (directory: Directory, personId: string): boolean =>
   builtInPrograms(directory).some(({ id }) => id === personId)
+
+/** Undefined for any other message. */
+export const dutyNoticeOf = (
+  { settings }: Directory,
+  { id, from }: { id: string; from: string },
+): DutyNoticeKind | undefined => (from === settings.get('alarms.sender') ? dutyNoticeKind(id) : undefined)
 
 export const alertSenderName = 'holdfast-alerts'
 

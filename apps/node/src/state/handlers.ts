@@ -15,6 +15,7 @@ import { defaultChannelHandlers } from './apply/default-channels.ts'
 import { deviceHandlers } from './apply/devices.ts'
 import { diskHandlers } from './apply/disks.ts'
 import { dutyHandlers } from './apply/duty.ts'
+import { dutyHistoryHandlers } from './apply/duty-history.ts'
 import { edgeHandlers } from './apply/edges.ts'
 import { erasedNameHandlers } from './apply/erased-names.ts'
 import { factorHandlers } from './apply/factors.ts'
@@ -70,6 +71,7 @@ const table = {
   ...defaultChannelHandlers,
   ...alarmPolicyHandlers,
   ...dutyHandlers,
+  ...dutyHistoryHandlers,
   ...profileHandlers,
   ...messageHandlers,
   ...alarmHandlers,

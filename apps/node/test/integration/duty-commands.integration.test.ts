@@ -55,7 +55,13 @@ test('the commands plan a role at the core, and take, silence and clear at a sit
   expect(await run('duty', 'show', role)).toMatch(
     new RegExp(`08:00-12:00 +${manager.name} \\(override\\).*daily 06:00-06:00 ${member.name}`, 's'),
   )
+  expect(await run('duty', 'shifts')).toMatch(new RegExp(`${role} +${day} 08:00 +${day} 12:00 +Asia/Tokyo`))
   await run('duty', 'override', role, '--remove', override.id)
+  await expect.poll(() => run('duty', 'history', role)).toMatch(new RegExp(` now +${member.name} `))
+  const elsewhere = await node.newChannel([manager])
+  expect((await run.result('send', elsewhere, `@duty-${trade} please come`)).err).toContain(
+    `No holder of ${role} is in this conversation`,
+  )
 
   const escalation = ['channel', 'escalation', channel]
   expect(

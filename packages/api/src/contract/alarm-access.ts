@@ -16,6 +16,7 @@ export const alarmAccess = {
   'alarmPolicy.templates': { who: talkers, result: 'talks' },
   'duty.list': { who: talkers, result: 'talks' },
   'duty.mine': { who: talkers, result: 'own' },
+  'duty.shifts': { who: talkers, result: 'own' },
   'duty.calendar': { who: talkers, result: 'talks' },
   'duty.plan': { who: talkers, result: 'talks' },
   'duty.preview': { who: talkers, result: 'talks' },

@@ -21,6 +21,8 @@ export const dutyLimits = {
   overrideMs: maxOverrideMs,
   /** Also the range in which the next handover is sought. */
   calendarDays: 42,
+  /** Past periods are kept for this long, or for their channel's retention if that is shorter. */
+  historyDays: 731,
   /** The roles that one channel rings first. */
   ringFirst: 10,
   /** The notice period for a gap in the plan, and for a holder who cannot be rung. */

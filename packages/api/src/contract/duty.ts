@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import { type Caller, reference } from './calls.ts'
 import { dutyLimits } from './duty-limits.ts'
+import type { OwnDuty, OwnShift, OwnShiftsQuery } from './duty-shifts.ts'
 import { limits } from './limits.ts'
 import { idSchema, lineSchema } from './names.ts'
 import { isTimeZone } from './notifications.ts'
@@ -127,6 +128,8 @@ export const dutyOverrideRef = dutyRef.extend({ id: idSchema })
 export const dutyCalendarQuery = dutyRef.extend({
   from: date.optional(),
   days: z.int().min(1).max(dutyLimits.calendarDays).default(7),
+  /** Includes the recorded holders of the time that has passed. */
+  past: z.boolean().optional(),
 })
 export type DutyCalendarQuery = z.infer<typeof dutyCalendarQuery>
 
@@ -147,6 +150,10 @@ export interface DutyPeriod {
   until: number
   people: DutyPerson[]
   source: DutySource
+  /** Only with `past`: the period before it was cut at midnight, up to 1 day beyond the calendar's range. */
+  whole?: { from: number; until: number }
+  /** Only with `past`: the names of the plan's groups that these people mostly are, by today's members. */
+  crews?: string[]
 }
 
 export type DutyWarning =
@@ -196,8 +203,10 @@ export interface DutyCalendar {
     replaces?: DutyPerson
     canRemove: boolean
   }[]
-  /** Each day's periods are cut at midnight. Time that has passed has none, because the plan may have changed since. */
+  /** Each day's periods are cut at midnight. Time that has passed has only recorded ones, and only with `past`. */
   days: { date: string; from: number; until: number; periods: DutyPeriod[] }[]
+  /** Only with `past`: the end of a take without a duration that began now. Null: it would last until released. */
+  takeUntil?: number | null
 }
 
 export interface DutyPlanView {
@@ -235,8 +244,10 @@ export interface DutyPreview extends Pick<DutyPlanView, 'version' | 'notes'> {
 export interface DutyApi {
   /** Every role of the facility, by name. `now` is the node's time. */
   list(caller: Caller): Promise<{ roles: DutyRoleView[]; now: number }>
-  /** Whether the caller holds a role now. */
-  mine(caller: Caller): { isOnDuty: boolean }
+  /** The roles that the caller holds now, and the caller's next shift. */
+  mine(caller: Caller): OwnDuty
+  /** The caller's recorded and planned shifts that overlap a range, by their start. */
+  shifts(query: OwnShiftsQuery, caller: Caller): { shifts: OwnShift[] }
   /** For the members of the role's channel. */
   calendar(query: DutyCalendarQuery, caller: Caller): Promise<DutyCalendar>
   /** For the members of the role's channel. */

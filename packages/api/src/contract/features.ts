@@ -100,6 +100,8 @@ export const features = {
   dutyCycles: '0.5.0',
   /** Nodes record rings and skipped people. An older core closes an edge node's link at a batch of them. */
   alarmTimeline: '0.5.0',
+  /** The holders of duty roles are recorded, and told of every change. */
+  dutyHistory: '0.5.0',
   /** A node with the join key gets an invitation without an owner. */
   joinKey: '0.5.0',
 } as const

@@ -382,6 +382,7 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'alarmPolicy.templates',
   'duty.list',
   'duty.mine',
+  'duty.shifts',
   'duty.calendar',
   'duty.plan',
   'silences.list',

@@ -7,12 +7,17 @@ import {
   dutyRef,
   dutyUpdate,
 } from '../contract/duty.ts'
+import { ownShiftsQuery } from '../contract/duty-shifts.ts'
 import { procedure, router } from './trpc.ts'
 
 export const duty = router({
   list: procedure.query(({ ctx }) => ctx.services.duty.list(ctx.caller)),
-  /** Whether the caller holds a role now. */
+  /** The roles that the caller holds now, and the caller's next shift. */
   mine: procedure.query(({ ctx }) => ctx.services.duty.mine(ctx.caller)),
+  /** The caller's past and future shifts in all roles. */
+  shifts: procedure
+    .input(ownShiftsQuery)
+    .query(({ ctx, input }) => ctx.services.duty.shifts(input, ctx.caller)),
   calendar: procedure
     .input(dutyCalendarQuery)
     .query(({ ctx, input }) => ctx.services.duty.calendar(input, ctx.caller)),

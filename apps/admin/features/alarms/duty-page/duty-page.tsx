@@ -19,6 +19,7 @@ import { Loading } from '../../messaging/panes/nothing-open.tsx'
 import css from '../duty/duty.module.css'
 import { isHeldBy } from '../duty/roles.ts'
 import { reloadDuty, useDutyRoles } from '../duty/use-duty-roles.ts'
+import { MyShifts } from './calendar/my-shifts.tsx'
 import { Handover } from './handover.tsx'
 import { createRole } from './plan/actions.tsx'
 import { RoleCard } from './role-card.tsx'
@@ -44,7 +45,7 @@ export function DutyPage({ onBack }: { onBack: () => void }) {
         )}
         <div className={layout.topText}>
           <h2>
-            <bdi>{role?.name ?? t`On duty`}</bdi>
+            <bdi>{role?.name ?? t`Duty`}</bdi>
           </h2>
         </div>
         {!role && !isOutage && <TextButton onClick={createRole}>{t`Create role`}</TextButton>}
@@ -62,7 +63,10 @@ export function DutyPage({ onBack }: { onBack: () => void }) {
       {roles.length > 0 && (
         <div key={role?.id} className={css.page}>
           {isOutage && (
-            <p className="hf-callout">{t`The link to the core is down. You can take and release roles for this site, but not change plans or overrides.`}</p>
+            <p className="hf-callout">
+              {t`The link to the core is down. You can take and release roles for this site, but not change plans or overrides.`}{' '}
+              {t`The calendar’s past is not available.`}
+            </p>
           )}
           {role ? <RolePage role={role} isOutage={isOutage} /> : <Roles roles={roles} />}
           <p className={css.subtle}>
@@ -91,6 +95,7 @@ function Roles({ roles }: { roles: DutyRoleView[] }) {
     <>
       {cards(roles.filter(({ channel }) => channel !== null))}
       {held.length > 0 && <Handover roles={held} />}
+      {roles.some(({ channel }) => channel !== null) && <MyShifts />}
       {others && (
         <section>
           <h3 className={css.heading}>{t`Roles of other channels`}</h3>

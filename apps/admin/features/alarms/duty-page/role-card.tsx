@@ -2,9 +2,9 @@
 import type { DutyRoleView } from '@holdfast/api/contract/duty'
 import { t } from '@lingui/core/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
-import { Menu, MenuItem } from '../../../components/chat/menu.tsx'
+import { lazy } from 'react'
+import { showDialog } from '../../../components/chat/dialogs.tsx'
 import { Tag } from '../../../components/chat/tag.tsx'
-import { formatDuration } from '../../../lib/format.ts'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { AuthorDisc } from '../../../live/people/author.tsx'
@@ -17,7 +17,7 @@ import { holderNames, nextText, sourceTitles, untilText, warningText } from '../
 import { isHeldBy } from '../duty/roles.ts'
 import { reloadDuty } from '../duty/use-duty-roles.ts'
 
-const durationsMs = [1, 2, 4, 8, 12, 24].map((hours) => hours * 3_600_000)
+const TakeDialog = lazy(async () => ({ default: (await import('./take-dialog.tsx')).TakeDialog }))
 
 /** @param isDetail on the role's own page, whose times are in the role's time zone */
 export function RoleCard({ role, isDetail = false }: { role: DutyRoleView; isDetail?: boolean }) {
@@ -67,7 +67,7 @@ export function RoleCard({ role, isDetail = false }: { role: DutyRoleView; isDet
       </div>
       {channel && (
         <div className={buttons.buttons}>
-          <TakeButtons role={role} channel={channel.id} isMine={isMine} />
+          <TakeButtons role={role} channel={channel.id} isMine={isMine} timeZone={timeZone} />
           {!isDetail && (
             <button type="button" onClick={() => changeQuery(paths.duty(role.id))}>{t`Calendar`}</button>
           )}
@@ -77,37 +77,31 @@ export function RoleCard({ role, isDetail = false }: { role: DutyRoleView; isDet
   )
 }
 
-function TakeButtons({ role, channel, isMine }: { role: DutyRoleView; channel: string; isMine: boolean }) {
+interface TakeProps {
+  role: DutyRoleView
+  channel: string
+  isMine: boolean
+  timeZone: string | undefined
+}
+
+function TakeButtons({ isMine, ...props }: TakeProps) {
+  const { role, channel } = props
   const perform = useOperation(reloadDuty)
-  const target = { channel, role: role.id }
-  const take = (forMs?: number) => perform({ t: 'takeDuty', ...target, ...(forMs && { forMs }) })
+  const take = () => showDialog((close) => <TakeDialog {...props} onClose={close} />)
   const release = () =>
-    perform({ t: 'releaseDuty', ...target, ...(!isMine && { holder: role.holders[0]?.id }) })
+    perform({ t: 'releaseDuty', channel, role: role.id, ...(!isMine && { holder: role.holders[0]?.id }) })
   return (
     <>
-      {/* 1 button for both actions keeps the focus, and its guard stops a double tap from undoing the first. */}
-      {(isMine ? role.canRelease : role.canTake) && (
-        <GuardedButton
-          position={Number(isMine)}
-          data-kind={isMine ? undefined : 'primary'}
-          onClick={() => (isMine ? release() : take())}
-        >
-          {isMine ? t`Release duty` : t`Take duty`}
+      {role.canTake && (
+        <button type="button" data-kind={isMine ? undefined : 'primary'} onClick={take}>
+          {isMine ? t`Take for…` : t`Take duty`}
+        </button>
+      )}
+      {role.canRelease && (
+        <GuardedButton position={Number(isMine)} onClick={release}>
+          {isMine ? t`Release duty` : t`Release holder`}
         </GuardedButton>
       )}
-      {role.canTake && (
-        <Menu
-          label={t`Duration`}
-          trigger={(props) => <button type="button" {...props}>{t`Take for…`}</button>}
-        >
-          {durationsMs.map((ms) => (
-            <MenuItem key={ms} onSelect={() => take(ms)}>
-              {formatDuration(ms)}
-            </MenuItem>
-          ))}
-        </Menu>
-      )}
-      {role.canRelease && !isMine && <GuardedButton onClick={release}>{t`Release holder`}</GuardedButton>}
     </>
   )
 }

@@ -1,30 +1,21 @@
 'use client'
 import type { DutyRoleView } from '@holdfast/api/contract/duty'
 import { t } from '@lingui/core/macro'
-import { AngleLeftIcon } from '@patternfly/react-icons/dist/esm/icons/angle-left-icon'
-import { AngleRightIcon } from '@patternfly/react-icons/dist/esm/icons/angle-right-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
-import { IconButton } from '../../../components/chat/icon-button.tsx'
-import { TextButton } from '../../../components/chat/text-button.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
-import { nodeNow } from '../../../lib/clock.ts'
 import { useSession } from '../../../session/use-session.ts'
 import { Loading } from '../../messaging/panes/nothing-open.tsx'
 import buttons from '../card/alarms.module.css'
 import css from '../duty/duty.module.css'
 import { isHeldBy } from '../duty/roles.ts'
 import { reloadDuty } from '../duty/use-duty-roles.ts'
-import { addDays, localDate } from '../duty/zoned-time.ts'
+import { Navigation, useRange } from './calendar/navigation.tsx'
+import { RoleCalendar } from './calendar/role-calendar.tsx'
 import { Handover } from './handover.tsx'
 import { addOverride, editRole, removeRole } from './plan/actions.tsx'
 import { Overrides, Shifts } from './plan/plan-lists.tsx'
 import { RoleCard } from './role-card.tsx'
-import { Week } from './week.tsx'
-
-const weekDays = 7
-const mirrored = 'pf-v6-m-mirror-inline-rtl'
 
 interface RoleProps {
   role: DutyRoleView
@@ -46,12 +37,10 @@ export function RolePage({ role, isOutage }: RoleProps) {
   )
 }
 
-/** Weeks start today, because the node keeps no past periods. */
 function Calendar({ role, isOutage }: RoleProps) {
-  const [week, setWeek] = useState(0)
-  const from = week === 0 ? undefined : addDays(localDate(nodeNow(), role.timeZone), week * weekDays)
+  const range = useRange(role.timeZone)
   const { data: calendar, error } = useQuery({
-    ...trpc.duty.calendar.queryOptions({ role: role.id, from, days: weekDays }),
+    ...trpc.duty.calendar.queryOptions({ role: role.id, from: range.from, days: range.days, past: true }),
     placeholderData: keepPreviousData,
   })
   const failure = <FailureAlert error={error} onRetry={reloadDuty} />
@@ -61,27 +50,12 @@ function Calendar({ role, isOutage }: RoleProps) {
   return (
     <>
       <section aria-label={t`Calendar`}>
-        <div className={css.heading}>
-          <h3>
-            {t`Calendar`} <small className={css.subtle}>{t`Time zone: ${{ zone: role.timeZone }}`}</small>
-          </h3>
-          <IconButton
-            icon={<AngleLeftIcon className={mirrored} />}
-            label={t`Previous week`}
-            disabled={week === 0}
-            onClick={() => setWeek(week - 1)}
-          />
-          <TextButton onClick={() => setWeek(0)}>{t`Today`}</TextButton>
-          <IconButton
-            icon={<AngleRightIcon className={mirrored} />}
-            label={t`Next week`}
-            onClick={() => setWeek(week + 1)}
-          />
-        </div>
+        <Navigation title={t`Calendar`} zone={role.timeZone} range={range} />
         {failure}
-        <Week
+        <RoleCalendar
           calendar={calendar}
-          onSelect={canOverride ? (period) => addOverride(role, period) : undefined}
+          range={range}
+          onOverride={canOverride ? (period) => addOverride(role, period) : undefined}
         />
       </section>
       <div className={css.cards}>

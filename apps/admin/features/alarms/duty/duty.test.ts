@@ -1,6 +1,6 @@
-import type { DutyPeriod, DutyRoleView } from '@holdfast/api/contract/duty'
+import type { DutyRoleView } from '@holdfast/api/contract/duty'
 import { expect, test } from 'vitest'
-import { wholePeriod } from '../duty-page/periods.ts'
+import { rangeOf, shiftsOn, step } from '../duty-page/calendar/layout.ts'
 import { firstRung } from './roles.ts'
 import { addDays, localDateTime } from './zoned-time.ts'
 
@@ -19,25 +19,35 @@ test('a week across a clock change has 7 dates', () => {
   expect(addDays('2027-10-25', 7)).toBe('2027-11-01')
 })
 
-test('a night shift is selected across midnight, and a full day alone', () => {
-  const period = (from: number, until: number, id: string): DutyPeriod => ({
-    from,
-    until,
-    people: [person(id)],
-    source: 'plan',
-  })
-  const days = [
-    [period(0, 22, 'ana'), period(22, 24, 'bo')],
-    [period(24, 30, 'bo'), period(30, 48, 'ana')],
-    [period(48, 72, 'ana')],
-  ].map((periods, day) => ({ date: '', from: day * 24, until: day * 24 + 24, periods }))
-  const spans = days.flatMap(({ periods }) => periods.map((each) => wholePeriod(days, each)))
-  expect(spans.map(({ from, until }) => `${from}-${until}`)).toEqual([
-    '0-22',
-    '22-30',
-    '22-30',
-    '30-48',
-    '48-72',
+test('a night shift is listed whole on the day of its start, and a long turn on each day', () => {
+  const hour = 3_600_000
+  const shifts = [
+    [-2, 6],
+    [6, 22],
+    [22, 30],
+    [30, 80],
+  ].map(([from = 0, until = 0]) => ({ from: from * hour, until: until * hour }))
+  const listed = [0, 1, 2, 3].map((day) =>
+    shiftsOn({ date: '', from: day * 24 * hour, until: (day + 1) * 24 * hour }, shifts, day === 0).map(
+      ({ part, span }) => `${part} ${span.from / hour} ${span.until / hour}`,
+    ),
+  )
+  expect(listed).toEqual([
+    ['end -2 6', 'whole 6 22', 'whole 22 30'],
+    ['start 30 48'],
+    ['middle 48 72'],
+    ['end 72 80'],
+  ])
+})
+
+test('a month fills whole weeks from Monday', () => {
+  expect(['2027-02-14', '2027-05-31'].map((date) => rangeOf('month', date))).toEqual([
+    { from: '2027-02-01', days: 28 },
+    { from: '2027-04-26', days: 42 },
+  ])
+  expect([step('month', '2027-01-31', 1), step('month', '2027-01-31', -1)]).toEqual([
+    '2027-02-01',
+    '2026-12-01',
   ])
 })
 

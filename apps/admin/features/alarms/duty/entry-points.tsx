@@ -9,11 +9,12 @@ import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts
 import { paths } from '../../../lib/paths.ts'
 import { useSilences } from '../store/use-silences.ts'
 import { servesChannel } from './roles.ts'
-import { useDutyRoles } from './use-duty-roles.ts'
+import { useDutyRoles, useOwnDuty } from './use-duty-roles.ts'
 
 const loadBar = () => import('./channel-bar.tsx')
 const ChannelBar = lazy(async () => ({ default: (await loadBar()).ChannelBar }))
 const RingsFirstLine = lazy(async () => ({ default: (await loadBar()).RingsFirstLine }))
+const DutyStatus = lazy(async () => ({ default: (await import('./duty-status.tsx')).DutyStatus }))
 
 export function DutyLink() {
   return (
@@ -21,7 +22,18 @@ export function DutyLink() {
       icon={<UserClockIcon />}
       isCurrent={usePageQuery().get('view') === 'duty'}
       onClick={() => changeQuery(paths.duty())}
-    >{t`On duty`}</SidebarLink>
+    >{t`Duty`}</SidebarLink>
+  )
+}
+
+/** The user's current duty or next shift, if they have one. */
+export function OwnDuty() {
+  const { current = [], next = null } = useOwnDuty()
+  if (current.length === 0 && next === null) return null
+  return (
+    <OnDemand>
+      <DutyStatus current={current} next={next} />
+    </OnDemand>
   )
 }
 

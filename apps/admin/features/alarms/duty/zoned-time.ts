@@ -21,6 +21,10 @@ export const zonedDay = (at: number, timeZone?: string): string => formatOf({ ..
 export const zonedDateTime = (at: number, timeZone?: string): string =>
   `${zonedDay(at, timeZone)}, ${zonedTime(at, timeZone)}`
 export const dateTitle = (date: string): string => zonedDay(Date.parse(date), 'UTC')
+export const datesTitle = (first: string, last: string): string =>
+  formatOf({ dateStyle: 'medium', timeZone: 'UTC' }).formatRange(Date.parse(first), Date.parse(last))
+export const monthTitle = (date: string): string =>
+  formatOf({ month: 'long', year: 'numeric', timeZone: 'UTC' }).format(Date.parse(date))
 
 /** @param index 0 for Monday, as 1 January 2024 was */
 export const weekdayTitle = (index: number): string =>

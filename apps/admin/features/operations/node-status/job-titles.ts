@@ -43,6 +43,8 @@ const titles: Record<string, string> = {
   'disk-encryption': t`Disk encryption check`,
   'disk-space': t`Disk space check`,
   'duty-alerts': t`Duty plan check`,
+  'duty-history': t`Duty history retention`,
+  'duty-notices': t`Duty notices`,
   'erased-names': t`Removing erased names`,
   'file-cache': t`File cache maintenance`,
   'file-cleanup': t`File cleanup`,

@@ -8,6 +8,7 @@ import { print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { explainOlderNode, findRole, listRoles, roleCommand } from './common.ts'
 import { holdersText, nextText, noteWarnings, wallTime } from './duty-text.ts'
+import { historyCommand, shiftsCommand } from './history.ts'
 import { overrideCommand } from './override.ts'
 import { planCommand, showCommand } from './plan.ts'
 import { releaseCommand, takeCommand } from './take.ts'
@@ -27,6 +28,8 @@ export const dutyCommand = (): Command =>
         .action(list),
     )
     .addCommand(showCommand())
+    .addCommand(historyCommand())
+    .addCommand(shiftsCommand())
     .addCommand(takeCommand())
     .addCommand(releaseCommand())
     .addCommand(

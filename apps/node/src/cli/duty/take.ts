@@ -60,6 +60,8 @@ async function take(
   print(
     `You hold ${role.name} until ${role.until === null ? 'further notice' : zonedTime(role.until, role)}.`,
   )
+  const relieved = before.holders.filter(({ id }) => id !== personId)
+  if (relieved.length > 0) print(`You relieve ${peopleText(relieved)}.`)
   if (pending) print(siteOnlyText)
   if (openAlarms.length + takenAlarms.length === 0) print('There are no alarms to take over.')
   printAlarms('Open alarms', openAlarms)

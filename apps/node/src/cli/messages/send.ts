@@ -24,6 +24,7 @@ import { channelId, demandStore, printSent } from './conversation.ts'
 import { uploadFile } from './files.ts'
 import { readableFile, uploadName } from './local-file.ts'
 import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
+import { tellOfUnreachedRoles } from './role-mentions.ts'
 import { sendTextFirst, type UrgentMessage } from './send-text-first.ts'
 import { WaitingEntries } from './waiting-entries.ts'
 
@@ -194,6 +195,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     if (error instanceof HoldfastError && isRefusal) await withdraw()
     throw error
   }
+  await tellOfUnreachedRoles(remote.api, to, body)
   if (ack && !ack.rollCall && flags.ackFrom === undefined) await hintAtRingFirst(remote.api, to)
   if (ack) await tellOfUnreachable(remote.api, { channel: to, priority: options.priority })
 }

@@ -245,7 +245,7 @@ interface ExcludedTables {
   administration: 'edge' | 'edge_person' | 'device_connection' | 'offline_alert' | 'last_site'
   audit: 'audit_event' | 'checkpoint'
   checkedByCore: 'former_name' | 'settled_message' | 'file_sum'
-  fetchedOnDemand: 'file' | 'notice' | 'alarm_event'
+  fetchedOnDemand: 'file' | 'notice' | 'alarm_event' | 'duty_period'
   resolvedInMemberLists: 'channel_group' | 'closed_past'
   derivedFromEntries: 'file_use'
 }

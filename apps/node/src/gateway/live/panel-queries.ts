@@ -1,7 +1,7 @@
 /** The dependencies of the chat's panels, dialogs and pages. Any member may open them, so topics name records where they can. */
 import { allowed } from '@holdfast/api/contract/policy'
 import { mayRead } from '../../state/conversation.ts'
-import { channelId, dutyChanges, entriesOf } from './chat-queries.ts'
+import { channelId, dutyChanges, entriesOf, handovers } from './chat-queries.ts'
 import type { Call, Declarations } from './declaration.ts'
 import type { Topic } from './topics.ts'
 
@@ -131,6 +131,7 @@ export const panelQueries = {
     on: ({ caller }) => ['duty', `memberships:${caller.personId}`, 'person', 'group', 'edge'],
     at: dutyChanges,
   },
+  'duty.shifts': { on: ({ caller }) => ['duty', `memberships:${caller.personId}`], at: handovers },
   'duty.calendar': {
     on: ({ caller }) => ['duty', 'setting:alarms.policy.', `memberships:${caller.personId}`, 'person'],
     at: (call) => [

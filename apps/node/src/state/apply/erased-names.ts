@@ -9,6 +9,9 @@ import { storeSetting } from '../store-setting.ts'
 import { scrubExpiredFiles } from './erased-files.ts'
 import { addedNoticeSql, parseAddedNotice } from './members.ts'
 
+/** The list of names in a handover notice (services/alarms/duty/notices/notice-text.ts). */
+const handoverNames = /(?<=^(?:You relieve|Now on duty:) ).+(?=\.$)/m
+
 /** A display name, and the audit events between which the person had it. */
 interface HeldName {
   name: string
@@ -34,6 +37,7 @@ export function scrubNames(
   const erased = people.map((person) => formerNames(applying, person))
   const nos = people.map(({ no }) => no)
   scrubChannelNotices(applying, erased)
+  scrubHandoverNotices(applying, erased)
   scrubUndelivered(applying, erased, [...fileNames, ...scrubExpiredFiles(applying, nos)])
   for (const login of erased.flatMap(({ logins }) => logins)) scrubLogin(applying, login)
   const before = applying.directory.settings.get('scrubbed-people')
@@ -102,6 +106,23 @@ function scrubbedNotice(
     .filter(({ fromSeq, untilSeq }) => fromSeq <= auditSeq && auditSeq < untilSeq)
     .map(({ name }) => name)
   return before + replaceItems(names, held, erasedPersonName) + after
+}
+
+/** These notices do not identify the people whom they name, so a namesake loses the name there too. */
+function scrubHandoverNotices(applying: Applying, erased: readonly FormerNames[]): void {
+  const { people, settings } = applying.directory
+  const names = erased.flatMap(({ displayNames }) => displayNames.map(({ name }) => name))
+  for (const { key, body } of applying.all<{ key: number; body: string }>(
+    `SELECT key, body FROM message WHERE sender = ? AND clientId > 'handover-' AND clientId < 'handover.'
+     AND EXISTS (SELECT 1 FROM json_each(?) WHERE instr(body, value) > 0) ORDER BY clientId`,
+    people.get(settings.get('alarms.sender') ?? '')?.no ?? 0,
+    JSON.stringify(names),
+  )) {
+    const scrubbed = body.replace(handoverNames, (list) => replaceItems(list, names, erasedPersonName))
+    if (scrubbed === body) continue
+    applying.run('UPDATE message SET body = ? WHERE key = ?', scrubbed, key)
+    applying.changed('messages', `${key}-${key}`)
+  }
 }
 
 /** Replaces whole items of a comma-separated list. An item may itself contain commas, as "Berg, Ida" does. */

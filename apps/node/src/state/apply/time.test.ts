@@ -76,6 +76,9 @@ test('every column of the state that holds a time is known to the way back, or s
     'message.at',
     'message.writtenAt',
     'applied.at',
+    // The next `duty.record` deletes the later periods.
+    'duty_period.startedAt',
+    'duty_period.endedAt',
   ]
   const known = [
     ...pastTimes.flatMap(({ table, columns }) => columns.map((column) => `${table}.${column}`)),

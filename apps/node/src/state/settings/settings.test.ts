@@ -37,6 +37,7 @@ test('edge nodes receive only these settings', () => {
     'alarms.sender',
     'duty.roles',
     'duty.role.',
+    'duty.holders.',
   ])
   expect(keysOf('derived')).toEqual(['alerts.site', 'program.routes.'])
   expect(keysOf('channel')).toEqual(['alarms.policy.', 'alarms.silences.'])

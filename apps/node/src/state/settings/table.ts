@@ -16,6 +16,7 @@ import { drawingSchema, topologySetPicture } from '@holdfast/api/contract/topolo
 import * as z from 'zod'
 import { snmpCredentials } from '../../trust/snmp-keys.ts'
 import { alertConfigSchema, deferredMailSchema, notifiedSchema } from '../alert-settings.ts'
+import { dutyRecordSchema } from '../duty/record.ts'
 import { dutyRoleSchema } from '../duty/roles.ts'
 import { ldapSyncSchema, neverSynced } from '../identities/ldap-sync-state.ts'
 import { rolloutSchema } from '../rollout.ts'
@@ -117,7 +118,7 @@ export const settingsByKey = {
     sealedSecret: null,
   }),
 
-  /** The ID of the program "Holdfast alarms"; null until the first escalation step, time to clear or silence is saved. */
+  /** The ID of the program "Holdfast alarms"; null until the first escalation step, time to clear, silence or duty role is saved. */
   'alarms.sender': optional(text, 'all'),
   /** The IDs of the duty roles. */
   'duty.roles': setting(ids, [], 'all'),
@@ -231,6 +232,8 @@ export const settingsByPrefix = {
   ),
   /** By duty role. */
   'duty.role.': optional(dutyRoleSchema, 'all'),
+  /** By duty role: its last recorded holders. It outlasts a removed role until they have been told. */
+  'duty.holders.': optional(dutyRecordSchema, 'all'),
   /** By program. A removed rule is stored as null, so that edge nodes learn of it. */
   'alarms.rule.': optional(deviceRule, 'program'),
   /** By program. Its default is that of a source that was created before 0.5.0. */

@@ -60,7 +60,7 @@ export const actions: Coverage = {
       messages.marks alarms.unreachable presence.list presence.live presence.here presence.states
       frame.presence frame.sound frame.watch frame.typing frame.ping`),
     'ends or pauses subscriptions': words('frame.unsubscribe frame.visibility'),
-    'returns the caller’s own duty roles': words('duty.mine'),
+    'returns the caller’s own duty roles and shifts': words('duty.mine duty.shifts'),
     'returns the settings and members of channels and groups': words(`
       channels.list channels.listAll channels.get channels.create channels.direct channels.directGroup channels.setDefault
       channels.update channels.archive channels.unarchive channels.addMembers channels.removeMembers channels.setMemberRole

@@ -54,6 +54,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
     duty: {
       list: none,
       mine: none,
+      shifts: [{}],
       plan: [{ role: `duty-${deviceChannel}` }],
       calendar: [{ role: `duty-${deviceChannel}`, days: 2 }],
     },

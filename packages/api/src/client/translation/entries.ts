@@ -1,4 +1,5 @@
 /** Finds and translates the parts of a message that the node wrote. Any client may use the node's client IDs, so the sender must match too. */
+import { dutyNoticeKind } from '../../contract/duty-notices.ts'
 import type { LastMessage } from '../../contract/frames.ts'
 import { limits } from '../../contract/limits.ts'
 import type { PersonView } from '../../contract/people.ts'
@@ -28,7 +29,9 @@ const addedText = /^(Joined by|By) the role .* reads from here on\.$/
 const maxLines = 200
 
 export const mayBeServerWritten = ({ id = '', kind }: TextOrigin): boolean =>
-  kind === 'notice' || alertId.test(id) || addedId.test(id) || escalationId.test(id) || heartbeatId.test(id)
+  kind === 'notice' ||
+  [alertId, addedId, escalationId, heartbeatId].some((pattern) => pattern.test(id)) ||
+  dutyNoticeKind(id) !== undefined
 
 function isServerWritten(text: string, { id = '', kind, sender }: ResolvedOrigin): boolean {
   if (kind === 'notice') return true

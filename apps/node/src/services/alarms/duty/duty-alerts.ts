@@ -6,7 +6,7 @@ import type { Alerts } from '../../../platform/alerts.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { DutyRole } from '../../../state/duty/roles.ts'
 import { DutyViews, type DutyViewsOptions } from './duty-views.ts'
-import { zonedTime } from './zoned-time.ts'
+import { zonedText } from './notices/notice-text.ts'
 
 /** A phone may change its network, and all of them reconnect after a restart. */
 const reconnectMs = 45_000
@@ -52,7 +52,7 @@ function* findings(
 ): Generator<Finding> {
   const gap = warnings.find((each) => each.kind === 'gap')
   if (gap !== undefined) {
-    const start = `${zonedTime(gap.from, timeZone).toString().slice(0, 16).replace('T', ' ')} (${timeZone})`
+    const start = zonedText(gap.from, { name, timeZone })
     const message =
       gap.from <= now
         ? `Nobody holds the duty role "${name}". Add a shift or an override.`

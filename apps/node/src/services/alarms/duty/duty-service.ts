@@ -11,6 +11,7 @@ import type {
   DutyRoleView,
   DutyUpdate,
 } from '@holdfast/api/contract/duty'
+import type { OwnDuty, OwnShiftsQuery } from '@holdfast/api/contract/duty-shifts'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -21,6 +22,7 @@ import type { PersonRecord } from '../../../state/directory.ts'
 import { demandRole } from '../../../state/duty/admit.ts'
 import { type DutyRole, handleOf } from '../../../state/duty/roles.ts'
 import { DutyViews, type DutyViewsOptions } from './duty-views.ts'
+import { DutyHistory, type DutyHistoryOptions } from './history/duty-history.ts'
 import { Planner } from './planner.ts'
 import { canonicalZone } from './zoned-time.ts'
 
@@ -28,6 +30,7 @@ import { canonicalZone } from './zoned-time.ts'
 const listedProblems = 50
 
 interface DutyServiceOptions extends DutyViewsOptions {
+  db: DutyHistoryOptions['db']
   proposer: Pick<Proposer, 'propose'>
 }
 
@@ -39,11 +42,13 @@ export class DutyService implements Part, DutyApi {
   readonly #o: DutyServiceOptions
   readonly #views: DutyViews
   readonly #planner: Planner
+  readonly #history: DutyHistory
 
   constructor(options: DutyServiceOptions) {
     this.#o = options
     this.#views = new DutyViews(options)
     this.#planner = new Planner(options)
+    this.#history = new DutyHistory(options)
   }
 
   async list(caller: Caller): ReturnType<DutyApi['list']> {
@@ -56,13 +61,21 @@ export class DutyService implements Part, DutyApi {
     return { roles: visible.sort((a, b) => a.name.localeCompare(b.name)), now: this.#o.clock.now() }
   }
 
-  mine({ personId }: Caller): { isOnDuty: boolean } {
-    const { roster } = this.#o
-    return { isOnDuty: roster.roles().some((role) => roster.upcoming(role)[0].people.includes(personId)) }
+  mine({ personId }: Caller): OwnDuty {
+    return this.#history.mine(personId)
+  }
+
+  shifts(query: OwnShiftsQuery, caller: Caller): ReturnType<DutyApi['shifts']> {
+    return { shifts: this.#history.shifts(this.#me(caller), query) }
   }
 
   async calendar(query: DutyCalendarQuery, caller: Caller): Promise<DutyCalendar> {
-    return this.#views.calendar(this.#readable(query.role, caller), this.#me(caller), query)
+    const [role, me] = [this.#readable(query.role, caller), this.#me(caller)]
+    if (!query.past) return this.#views.calendar(role, me, query)
+    return {
+      ...this.#views.calendar(role, me, { ...query, days: 0 }),
+      ...this.#history.calendar(role, me, query),
+    }
   }
 
   async plan({ role }: { role: string }, caller: Caller): Promise<DutyPlanView> {

@@ -177,7 +177,11 @@ export class Roster implements DutyContext {
   }
 
   #endOfTake(role: DutyRole, { data }: Operation, at: number): number | null {
-    if (typeof data?.forMs === 'number') return at + data.forMs
+    return typeof data?.forMs === 'number' ? at + data.forMs : this.endOfTake(role, at)
+  }
+
+  /** Of a take without a duration. Null: it lasts until it is released. */
+  endOfTake(role: DutyRole, at: number): number | null {
     const overrides = role.overrides.filter(({ isTaken }) => !isTaken)
     const [handover] = afterHandover(this.periods({ ...role, overrides }, at, at + horizonMs))
     // An override or a turn may start beyond the horizon.

@@ -35,8 +35,9 @@ export async function openDirect(
 ): Promise<string> {
   const { role = 'member', can } = directory.people.get(actor.id) ?? {}
   // A forwarded write or an undelivered message has not passed the API's check for this procedure.
+  // The alarm program opens a conversation for its first duty notice.
   const refusal = refusalOf('channels.direct', { role, ...(can && { can }) })
-  if (refusal !== null) throw refusal
+  if (refusal !== null && actor.id !== directory.settings.get('alarms.sender')) throw refusal
   return (await proposer.propose('channel.direct', actor, {
     id: directChannelId(actor.id, peerId),
     people: [actor.id, peerId],

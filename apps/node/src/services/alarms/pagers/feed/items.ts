@@ -3,12 +3,13 @@
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import { translateEntry } from '@holdfast/api/client/translation/entries'
 import type { CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { DutyNoticeKind } from '@holdfast/api/contract/duty-notices'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { type Alarm, isReopened, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
 import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
-import { isBuiltInSender } from '../../../../state/built-in-programs.ts'
+import { dutyNoticeOf, isBuiltInSender } from '../../../../state/built-in-programs.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { BoardAlarm } from '../../runtime/alarm-board.ts'
@@ -21,6 +22,12 @@ const outcomes: Record<CloseReason, (say: Say, by: string | null) => string> = {
   'all-clear': (say) => say`All clear`,
   cancelled: (say, by) => (by === null ? say`Cancelled` : say`Cancelled by ${by}`),
   expired: (say) => say`Expired`,
+}
+
+const dutyTitles: Record<DutyNoticeKind, (say: Say) => string> = {
+  on: (say) => say`You are on duty`,
+  off: (say) => say`Your duty has ended`,
+  plan: (say) => say`Your shifts have changed`,
 }
 
 const priorityOf = (priority: Priority | undefined, isAlarm: boolean): Item['priority'] =>
@@ -200,10 +207,12 @@ export class Items {
     const allClear = () =>
       this.#facts.outlasts?.(entry) ? say`Source reset, alarm still open` : say`All clear`
     const outcome = isAllClear ? allClear() : ended
-    const isSilent = isAllClear ? entry.priority !== 'urgent' : ended !== undefined
+    const duty = dutyNoticeOf(this.#directory, entry)
+    const isSilent = isAllClear ? entry.priority !== 'urgent' : ended !== undefined || (duty ?? 'on') !== 'on'
     const kind = isAlarm ? say`Alarm` : entry.priority === 'urgent' ? say`Urgent message` : say`New message`
     const source = this.#source(entry, say)
-    const title = !this.#hasText() ? kind : isAlarm ? say`Alarm from ${source}` : source
+    const heading = !this.#hasText() ? kind : isAlarm ? say`Alarm from ${source}` : source
+    const title = duty === undefined ? heading : dutyTitles[duty](say)
     const text =
       this.translate(messagePlainText(entry).trim(), entry, say) ||
       entry.files?.map(({ name }) => name).join(', ')

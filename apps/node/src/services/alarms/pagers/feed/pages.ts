@@ -7,6 +7,7 @@ import { priorities } from '@holdfast/api/contract/names'
 import { notifies } from '@holdfast/api/contract/notifications'
 import type { ChannelPreferences } from '@holdfast/api/contract/preferences'
 import type Database from 'better-sqlite3'
+import { dutyNoticeOf } from '../../../../state/built-in-programs.ts'
 import { firstReadable, mayRead } from '../../../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
 import type { EntriesEffect, PendingEffect } from '../../../../state/effects.ts'
@@ -162,7 +163,10 @@ export class PageRules {
       isMentioned,
       isDirect: channel.kind === 'direct' && channel.members.size <= 2,
       level: this.#read<ChannelPreferences>(personId, channel.id).notify,
-      quietHours: this.#read<AccountPreferences>(personId, accountScope).quietHours,
+      // Alarms ring a holder during quiet hours, so the holder must know. The other duty notices are silent.
+      quietHours: dutyNoticeOf(this.#directory, entry)
+        ? null
+        : this.#read<AccountPreferences>(personId, accountScope).quietHours,
     }
     return notifies(entry, recipient, entry.at)
   }

@@ -1,5 +1,6 @@
 import { writtenDigest } from '@holdfast/api/client/signed'
 import { refusalOf } from '@holdfast/api/contract/access'
+import { dutyNoticeKind } from '@holdfast/api/contract/duty-notices'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { heartbeatAlarmKey, heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
 import { operations } from '@holdfast/api/contract/operations'
@@ -293,7 +294,11 @@ export class ForwardedWrites {
       !speaker?.devices.has(id) && (!speaker?.pagers.has(id) || isPagerOperation(operation))
     if (isOpen && [...(speaker?.proofs.keys() ?? [])].some(authorizes)) return false
     const isValid = isOpen || session === deviceSession
-    if (isValid && (isAlarm(operation, person) || isEscalation(operation)) && sessions.admitsAlarms(person)) {
+    if (
+      isValid &&
+      (isAlarm(operation, person) || isOfAlarmProgram(operation)) &&
+      sessions.admitsAlarms(person)
+    ) {
       this.#speakerOf(person.id)
       return false
     }
@@ -459,8 +464,9 @@ export class ForwardedWrites {
   }
 }
 
-const isEscalation = ({ name, data }: Operation): boolean =>
-  name === 'reopenAlarm' || (name === 'send' && data?.escalates !== undefined)
+const isOfAlarmProgram = ({ name, data, clientId }: Operation): boolean =>
+  name === 'reopenAlarm' ||
+  (name === 'send' && (data?.escalates !== undefined || dutyNoticeKind(clientId) !== undefined))
 
 const isAlarm = ({ name }: Operation, { can }: PersonRecord): boolean =>
   name === 'send' && (can?.includes('device') ?? false)
