@@ -1,6 +1,8 @@
 /** The demo's duty roles, follow-through and maintenance silence. */
+import { planFromTemplate } from '@holdfast/api/client/duty-plan/templates'
 import { type DutyShift, weekdays } from '@holdfast/api/contract/duty'
 import { newId } from '../platform/random.ts'
+import { CellNames } from '../services/alarms/duty/cell-names.ts'
 import { newAlarmSender } from '../state/alarm-policy.ts'
 import { demandRole } from '../state/duty/admit.ts'
 import { handleOf } from '../state/duty/roles.ts'
@@ -22,8 +24,16 @@ const daily = (from: string, to: string, people: string[], everyDays?: number): 
   ...(everyDays && { rotation: { startsOn: monday, everyDays } }),
 })
 
+interface DemoRole {
+  name: string
+  channel: string
+  shifts?: DutyShift[]
+  /** They follow the continental pattern. */
+  crews?: string[]
+}
+
 /** The plans have no gaps and name only simulated people, so that they raise no alert. */
-const roles = {
+const roles: Record<'electrician' | 'watch' | 'pilot', DemoRole> = {
   electrician: {
     name: 'Duty electrician',
     channel: 'maintenance',
@@ -32,11 +42,7 @@ const roles = {
   watch: {
     name: 'Watch officer',
     channel: 'traffic',
-    shifts: [
-      daily('06:00', '14:00', ['sigrid']),
-      daily('14:00', '22:00', ['jonas']),
-      daily('22:00', '06:00', ['rashid']),
-    ],
+    crews: ['sigrid', 'jonas', 'rashid', 'lucia'],
   },
   pilot: {
     name: 'Duty pilot',
@@ -47,7 +53,10 @@ const roles = {
 const reliefPilot = 'oksana'
 
 export const dutyHolders: ReadonlySet<string> = new Set([
-  ...Object.values(roles).flatMap(({ shifts }) => shifts.flatMap(({ people }) => people)),
+  ...Object.values(roles).flatMap(({ shifts = [], crews = [] }) => [
+    ...crews,
+    ...shifts.flatMap(({ people }) => people),
+  ]),
   reliefPilot,
 ])
 
@@ -59,7 +68,8 @@ export const dutySteps = (now: number): Step[] => [
 ]
 
 async function createRoles(history: History): Promise<void> {
-  for (const { name, channel, shifts } of Object.values(roles)) {
+  const { directory } = history.core
+  for (const { name, channel, shifts = [], crews } of Object.values(roles)) {
     const id = newId('dr', history.clock.now())
     const role = { id, name, handle: handleOf(name), channel: history.channel(channel).id, timeZone }
     await history.control('duty.create', ownerName, { ...role, ringFirst: true })
@@ -67,7 +77,14 @@ async function createRoles(history: History): Promise<void> {
       ...shift,
       people: shift.people.map((each) => history.person(each).id),
     }))
-    await history.control('duty.update', ownerName, { role: id, changes: { shifts: planned } })
+    const cycle =
+      crews &&
+      new CellNames(directory, demandRole(directory, id)).read(planFromTemplate('continental', crews, monday))
+        .cycle
+    await history.control(cycle ? 'duty.updateCycle' : 'duty.update', ownerName, {
+      role: id,
+      changes: cycle ? { cycle } : { shifts: planned },
+    })
     // The node fills in the calendar's past from the end of this record.
     const [from, until] = [history.clock.now(), history.clock.now()]
     const current = { name, from, until, people: [], source: 'plan' as const }

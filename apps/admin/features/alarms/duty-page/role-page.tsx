@@ -14,7 +14,7 @@ import { Navigation, useRange } from './calendar/navigation.tsx'
 import { RoleCalendar } from './calendar/role-calendar.tsx'
 import { Handover } from './handover.tsx'
 import { addOverride, editRole, removeRole } from './plan/actions.tsx'
-import { Overrides, Shifts } from './plan/plan-lists.tsx'
+import { Overrides, Plan } from './plan/plan-lists.tsx'
 import { RoleCard } from './role-card.tsx'
 
 interface RoleProps {
@@ -58,10 +58,8 @@ function Calendar({ role, isOutage }: RoleProps) {
           onOverride={canOverride ? (period) => addOverride(role, period) : undefined}
         />
       </section>
-      <div className={css.cards}>
-        <Shifts calendar={calendar} canEdit={canPlan} />
-        <Overrides calendar={calendar} canEdit={canOverride} />
-      </div>
+      <Overrides calendar={calendar} canEdit={canOverride} />
+      <Plan calendar={calendar} canEdit={canPlan} />
       {canPlan && (
         <div className={buttons.buttons}>
           <button type="button" onClick={() => editRole(calendar)}>{t`Edit role`}</button>

@@ -1,6 +1,6 @@
 'use client'
 /** Opens the dialogs that change a role. They load on demand. */
-import type { DutyCalendar, DutyPeriod, DutyRoleView } from '@holdfast/api/contract/duty'
+import type { DutyCalendar, DutyPeriod, DutyPlanView, DutyRoleView } from '@holdfast/api/contract/duty'
 import { t } from '@lingui/core/macro'
 import { lazy } from 'react'
 import { Confirm } from '../../../../components/chat/confirm.tsx'
@@ -13,7 +13,7 @@ import { reloadDuty } from '../../duty/use-duty-roles.ts'
 const loadRoleDialogs = () => import('./role-dialogs.tsx')
 const CreateDialog = lazy(async () => ({ default: (await loadRoleDialogs()).CreateDialog }))
 const EditDialog = lazy(async () => ({ default: (await loadRoleDialogs()).EditDialog }))
-const ShiftDialog = lazy(async () => ({ default: (await import('./shift-dialog.tsx')).ShiftDialog }))
+const PlanDialog = lazy(async () => ({ default: (await import('./plan-dialog.tsx')).PlanDialog }))
 const OverrideDialog = lazy(async () => ({ default: (await import('./override-dialog.tsx')).OverrideDialog }))
 
 export const createRole = (): void => showDialog((close) => <CreateDialog onClose={close} />)
@@ -21,8 +21,8 @@ export const createRole = (): void => showDialog((close) => <CreateDialog onClos
 export const editRole = (calendar: DutyCalendar): void =>
   showDialog((close) => <EditDialog calendar={calendar} onClose={close} />)
 
-export const editShift = (calendar: DutyCalendar, index: number): void =>
-  showDialog((close) => <ShiftDialog calendar={calendar} index={index} onClose={close} />)
+export const editPlan = (role: DutyRoleView, view: DutyPlanView): void =>
+  showDialog((close) => <PlanDialog role={role} view={view} onClose={close} />)
 
 export const addOverride = (role: DutyRoleView, period?: DutyPeriod): void =>
   showDialog((close) => <OverrideDialog role={role} period={period} onClose={close} />)

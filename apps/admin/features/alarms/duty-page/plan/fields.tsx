@@ -4,7 +4,6 @@ import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { foldText } from '@holdfast/api/contract/name-match'
 import { t } from '@lingui/core/macro'
 import { TextInput } from '@patternfly/react-core'
-import { ArrowUpIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-up-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -23,14 +22,16 @@ export const peopleSchema = z
   .min(1, t`Choose at least 1 person.`)
   .max(dutyLimits.people)
 
-export function TimeField({
-  type,
-  ...props
-}: FieldProps<string> & { type: 'time' | 'date' | 'datetime-local' }) {
+export function TimeField(props: FieldProps<string>) {
   return (
     <CustomField {...props}>
       {({ control, value, onChange }) => (
-        <TextInput {...control} type={type} value={value} onChange={(_event, text) => onChange(text)} />
+        <TextInput
+          {...control}
+          type="datetime-local"
+          value={value}
+          onChange={(_event, text) => onChange(text)}
+        />
       )}
     </CustomField>
   )
@@ -38,12 +39,10 @@ export function TimeField({
 
 interface PeopleFieldProps extends FieldProps<DutyPerson[]> {
   role: DutyRoleView
-  /** Makes the list ordered, and describes each place. */
-  turnText?: ((index: number) => string) | undefined
 }
 
 /** Members of the role's channel. In the search box, Enter adds the first match. */
-export function PeopleField({ role, turnText, ...props }: PeopleFieldProps) {
+export function PeopleField({ role, ...props }: PeopleFieldProps) {
   const { data, error } = useQuery(trpc.channels.get.queryOptions({ id: role.channel?.id ?? '' }))
   const [text, setText] = useState('')
   const wanted = foldText(text.trim())
@@ -63,7 +62,7 @@ export function PeopleField({ role, turnText, ...props }: PeopleFieldProps) {
         }
         return (
           <>
-            <Chosen people={value} turnText={turnText} onChange={onChange} />
+            <Chosen people={value} onChange={onChange} />
             <TextInput
               {...control}
               type="search"
@@ -99,32 +98,19 @@ export function PeopleField({ role, turnText, ...props }: PeopleFieldProps) {
   )
 }
 
-function Chosen({
-  people,
-  turnText,
-  onChange,
-}: Pick<PeopleFieldProps, 'turnText'> & { people: DutyPerson[]; onChange: (people: DutyPerson[]) => void }) {
+function Chosen({ people, onChange }: { people: DutyPerson[]; onChange: (people: DutyPerson[]) => void }) {
   return (
-    <ol>
-      {[...people.entries()].map(([index, person]) => {
-        const [name, others] = [person.displayName, people.toSpliced(index, 1)]
-        return (
-          <li key={index} className={css.chosen}>
-            <span>
-              {turnText && `${index + 1}. `}
-              {personName(person)} <small className={css.subtle}>{turnText?.(index)}</small>
-            </span>
-            {turnText && index > 0 && (
-              <IconButton
-                icon={<ArrowUpIcon />}
-                label={t`Move ${name} up`}
-                onClick={() => onChange(others.toSpliced(index - 1, 0, person))}
-              />
-            )}
-            <IconButton icon={<TimesIcon />} label={t`Remove ${name}`} onClick={() => onChange(others)} />
-          </li>
-        )
-      })}
-    </ol>
+    <ul>
+      {people.map((person) => (
+        <li key={person.id} className={css.chosen}>
+          <span>{personName(person)}</span>
+          <IconButton
+            icon={<TimesIcon />}
+            label={t`Remove ${{ name: person.displayName }}`}
+            onClick={() => onChange(people.filter((each) => each !== person))}
+          />
+        </li>
+      ))}
+    </ul>
   )
 }

@@ -1,19 +1,22 @@
 'use client'
 import type { DutyPeriod, DutyPerson, DutyRoleView } from '@holdfast/api/contract/duty'
 import { t } from '@lingui/core/macro'
+import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import * as z from 'zod'
+import { SelectField } from '../../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
-import { api } from '../../../../lib/api.ts'
+import { api, trpc } from '../../../../lib/api.ts'
 import { nodeNow } from '../../../../lib/clock.ts'
 import { useSession } from '../../../../session/use-session.ts'
 import { reloadDuty } from '../../duty/use-duty-roles.ts'
 import { dayMs, localDateTime } from '../../duty/zoned-time.ts'
 import { PeopleField, peopleSchema, TimeField } from './fields.tsx'
+import { LivePreview } from './preview.tsx'
 
 const dateTime = z.string().min(1, t`Enter a date and time.`)
-const schema = z.object({ people: peopleSchema, from: dateTime, until: dateTime })
+const schema = z.object({ people: peopleSchema, from: dateTime, until: dateTime, replaces: z.string() })
 
 /** @param period the calendar's period to cover; by default the next 24 h */
 export function OverrideDialog({
@@ -31,36 +34,47 @@ export function OverrideDialog({
   // A local time is ambiguous in the hour that a clock change repeats, so an unchanged field sends its instant.
   const exact = (typed: string, at: number) => (typed === local(at) ? new Date(at).toISOString() : typed)
   const preset: DutyPerson[] = role.canManage ? [] : [{ id, name, displayName }]
+  const overrideOf = ({ people, from, until, replaces }: z.infer<typeof schema>) => ({
+    people: people.map((person) => person.id),
+    from: exact(from, span.from),
+    until: exact(until, span.until),
+    ...(replaces !== '' && { replaces }),
+  })
+  const members = useQuery(trpc.channels.get.queryOptions({ id: role.channel?.id ?? '' })).data?.members ?? []
+  // The holders of the period come first.
+  const replaceable = new Map(
+    [...(period?.people ?? role.holders), ...members.filter(({ isProgram }) => !isProgram)].map((each) => [
+      each.id,
+      each.displayName,
+    ]),
+  )
   const form = useSchemaForm({
     schema,
-    values: { people: preset, from: local(span.from), until: local(span.until) },
-    send: async ({ people, from, until }) => {
-      await api.duty.addOverride.mutate({
-        role: role.id,
-        people: people.map((person) => person.id),
-        from: exact(from, span.from),
-        until: exact(until, span.until),
-      })
+    values: { people: preset, from: local(span.from), until: local(span.until), replaces: '' },
+    send: async (values) => {
+      await api.duty.addOverride.mutate({ role: role.id, ...overrideOf(values) })
       await reloadDuty()
       onClose()
       return undefined
     },
   })
+  const typed = schema.safeParse(form.watch()).data
   return (
     <FormDialog form={form} title={t`Add override`} confirm={t`Save`} onClose={onClose}>
-      <p>
-        {role.canManage
-          ? t`These people replace the planned holders. If overrides overlap, the newest applies.`
-          : t`You replace the planned holders. Only the channel’s managers can name other people.`}
-      </p>
-      <TimeField
-        type="datetime-local"
-        field={form.field('from')}
-        label={t`Start time`}
-        help={role.timeZone}
+      {!role.canManage && <p>{t`You will be on duty. Only the channel’s managers can name other people.`}</p>}
+      <SelectField
+        field={form.field('replaces')}
+        label={t`Replaces`}
+        help={t`A cover for 1 person leaves the rest of the crew and the other shifts alone.`}
+        options={[
+          { value: '', label: t`Everyone on duty` },
+          ...[...replaceable].map(([value, label]) => ({ value, label })),
+        ]}
       />
-      <TimeField type="datetime-local" field={form.field('until')} label={t`End time`} />
+      <TimeField field={form.field('from')} label={t`Start time`} help={role.timeZone} />
+      <TimeField field={form.field('until')} label={t`End time`} />
       {role.canManage && <PeopleField field={form.field('people')} label={t`People`} role={role} />}
+      <LivePreview role={role} change={typed ? { override: overrideOf(typed) } : null} />
     </FormDialog>
   )
 }

@@ -1,75 +1,86 @@
 'use client'
 import type { DutyCalendar } from '@holdfast/api/contract/duty'
-import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { plural, t } from '@lingui/core/macro'
+import { useQuery } from '@tanstack/react-query'
 import { TextButton } from '../../../../components/chat/text-button.tsx'
-import { api } from '../../../../lib/api.ts'
+import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
+import { api, trpc } from '../../../../lib/api.ts'
+import { nodeNow } from '../../../../lib/clock.ts'
 import css from '../../duty/duty.module.css'
 import { holderNames, personName } from '../../duty/duty-text.ts'
 import { reloadDuty } from '../../duty/use-duty-roles.ts'
-import { dateTitle, zonedDateTime } from '../../duty/zoned-time.ts'
-import { addOverride, confirmRemoval, editShift } from './actions.tsx'
-import { changeShift, type Shift, shiftTitle } from './shifts.ts'
+import { dateTitle, localDate, weekdayTitle, zonedDateTime } from '../../duty/zoned-time.ts'
+import { addOverride, confirmRemoval, editPlan } from './actions.tsx'
+import { hoursText } from './grid/layout.ts'
+import { PlanTable } from './grid/plan-table.tsx'
+import { Notes } from './preview.tsx'
 
 interface ListProps {
   calendar: DutyCalendar
   canEdit: boolean
 }
 
-export function Shifts({ calendar, canEdit }: ListProps) {
-  const { shifts } = calendar
+export function Plan({ calendar: { role, shifts }, canEdit }: ListProps) {
+  const { data: view, error } = useQuery(trpc.duty.plan.queryOptions({ role: role.id }))
+  const days = view?.plan?.rows[0]?.cells.length ?? 0
+  const isEmpty = view?.plan?.rows.length === 0
   return (
-    <section aria-label={t`Weekly plan`}>
+    <section aria-label={t`Plan`}>
       <div className={css.heading}>
-        <h3>{t`Weekly plan`}</h3>
-        {canEdit && shifts.length < dutyLimits.shifts && (
-          <TextButton
-            isPrimary={shifts.length === 0}
-            onClick={() => editShift(calendar, shifts.length)}
-          >{t`Add shift`}</TextButton>
+        <h3>
+          {t`Plan`}{' '}
+          <small className={css.subtle}>
+            {days > 0 && plural(days, { one: 'Repeats every day', other: 'Repeats every # days' })}
+          </small>
+        </h3>
+        {canEdit && view && (
+          <TextButton isPrimary={isEmpty} onClick={() => editPlan(role, view)}>
+            {isEmpty ? t`Create plan` : view.plan ? t`Edit plan` : t`Replace plan`}
+          </TextButton>
         )}
       </div>
-      {shifts.length === 0 && <p className={css.subtle}>{t`No shifts. Members can still take the role.`}</p>}
-      <ul>
-        {[...shifts.entries()].map(([index, shift]) => {
-          const name = shiftTitle(shift)
-          const remove = () => confirmRemoval(t`Remove this shift?`, name, () => changeShift(calendar, index))
-          return (
-            <li key={index} className={css.row}>
-              <div>
-                <b>{name}</b>
-                <ShiftPeople {...shift} />
-              </div>
-              {canEdit && (
-                <span>
-                  <TextButton
-                    aria-label={t`Edit ${name}`}
-                    onClick={() => editShift(calendar, index)}
-                  >{t`Edit`}</TextButton>
-                  <TextButton aria-label={t`Remove ${name}`} onClick={remove}>{t`Remove`}</TextButton>
-                </span>
-              )}
-            </li>
-          )
-        })}
-      </ul>
+      <FailureAlert error={error} onRetry={reloadDuty} />
+      {isEmpty && <p className={css.subtle}>{t`No shifts. Members can still take the role.`}</p>}
+      {view?.plan && !isEmpty && <PlanTable plan={view.plan} today={localDate(nodeNow(), role.timeZone)} />}
+      {view?.plan === null && (
+        <p className={css.subtle}>
+          {t`These shifts fit no grid, because their common cycle is too long or they begin on different days. The command line can edit them.`}
+        </p>
+      )}
+      {(error || view?.plan === null) && <WeeklyShifts shifts={shifts} />}
+      {view?.allowsGaps && <p className={css.subtle}>{t`Times without a shift are intended`}</p>}
+      <Notes notes={view?.notes ?? []} />
     </section>
   )
 }
 
-function ShiftPeople({ people, rotation }: Shift) {
-  if (rotation === undefined) return <p>{holderNames(people)}</p>
-  const [days, date] = [rotation.everyDays, dateTitle(rotation.startsOn)]
+/** The contract's list would load zod with the page. */
+const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun']
+
+function WeeklyShifts({ shifts }: Pick<DutyCalendar, 'shifts'>) {
   return (
-    <>
-      <p>{people.map((person, index) => `${index + 1}.\u00a0${personName(person)}`).join(', ')}</p>
-      <p className={css.subtle}>
-        {plural(days, {
-          one: `Turns of # day, starting ${date}`,
-          other: `Turns of # days, starting ${date}`,
-        })}
-      </p>
-    </>
+    <ul>
+      {[...shifts.entries()].map(([index, { people, rotation, ...shift }]) => {
+        const [days, date] = [rotation?.everyDays ?? 0, rotation ? dateTitle(rotation.startsOn) : '']
+        return (
+          <li key={index} className={css.row}>
+            <div>
+              <b>
+                {shift.days.map((day) => weekdayTitle(weekdays.indexOf(day))).join(', ')} · {hoursText(shift)}
+              </b>
+              <p>{holderNames(people)}</p>
+              <p className={css.subtle}>
+                {rotation &&
+                  plural(days, {
+                    one: `Turns of # day, starting ${date}`,
+                    other: `Turns of # days, starting ${date}`,
+                  })}
+              </p>
+            </div>
+          </li>
+        )
+      })}
+    </ul>
   )
 }
 
@@ -86,7 +97,7 @@ export function Overrides({ calendar: { role, overrides }, canEdit }: ListProps)
       <ul>
         {overrides
           .toSorted((a, b) => a.from - b.from)
-          .map(({ id, from, until, people, canRemove }) => {
+          .map(({ id, from, until, people, replaces, canRemove }) => {
             const name = `${zonedDateTime(from, role.timeZone)} – ${zonedDateTime(until, role.timeZone)}`
             const remove = () =>
               confirmRemoval(t`Remove this override?`, `${holderNames(people)}: ${name}`, () =>
@@ -96,7 +107,11 @@ export function Overrides({ calendar: { role, overrides }, canEdit }: ListProps)
               <li key={id} className={css.row}>
                 <div>
                   <b>{name}</b>
-                  <p>{holderNames(people)}</p>
+                  <p>
+                    {replaces
+                      ? t`${{ names: holderNames(people) }} instead of ${{ name: personName(replaces) }}`
+                      : holderNames(people)}
+                  </p>
                 </div>
                 {canEdit && canRemove && (
                   <TextButton aria-label={t`Remove ${name}`} onClick={remove}>{t`Remove`}</TextButton>

@@ -12,6 +12,7 @@ import { paths } from '../../../../lib/paths.ts'
 import { useLive } from '../../../../live/use-messaging.tsx'
 import { reloadDuty } from '../../duty/use-duty-roles.ts'
 import { browserTimeZone } from '../../duty/zoned-time.ts'
+import { LivePreview } from './preview.tsx'
 
 const editSchema = dutyCreate.pick({ name: true, timeZone: true })
 const createSchema = editSchema.extend({
@@ -73,6 +74,7 @@ export function EditDialog({ calendar: { role }, onClose }: { calendar: DutyCale
       return undefined
     },
   })
+  const timeZone = form.watch('timeZone')
   return (
     <FormDialog form={form} title={t`Edit role`} confirm={t`Save`} onClose={onClose}>
       <TextField field={form.field('name')} label={t`Name`} autoFocus />
@@ -82,6 +84,7 @@ export function EditDialog({ calendar: { role }, onClose }: { calendar: DutyCale
         help={t`Shifts keep their times of day in the new zone.`}
         options={zoneOptions(role.timeZone)}
       />
+      <LivePreview role={role} change={timeZone === role.timeZone ? null : { timeZone }} />
     </FormDialog>
   )
 }
