@@ -194,8 +194,10 @@ export const alertCodes = [
   },
   {
     codes: ['duty-gap'],
-    cause: 'The plan of a duty role has no holder at some time in the next 3 days.',
-    action: '[Add a shift or an override](../using/duty.md).',
+    cause:
+      'A duty role has an unintended gap in the next 3 days, or its last override is about to end without a plan.',
+    action:
+      '[Add a shift or an override, fill the group, or mark the gaps as intended](../using/duty-plans.md#gaps).',
   },
   {
     codes: ['duty-unreachable:ROLE', 'duty-unreachable:ROLE:PERSON_ID'],

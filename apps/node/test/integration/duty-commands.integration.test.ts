@@ -79,13 +79,27 @@ test('the commands plan a role at the core, and take, silence and clear at a sit
   await program.send(channel, 'Pump 4 is dry', { ...fault, alarmKey: 'pump-4' })
 
   const edge = await shared.edge()
+  const { duty, groups } = node.owner.api
+  const group = await groups.create.mutate({ name: uniqueName('crew'), members: [manager.id] })
+  const shift = await duty.create.mutate({
+    name: uniqueName('Shift'),
+    channel,
+    timeZone: 'UTC',
+    ringFirst: false,
+  })
+  const rows = [{ name: '', from: '00:00', to: '00:00', cells: [group.name] }]
+  await duty.update.mutate({ role: shift.id, plan: { startsOn: '2024-01-01', rows } })
+  await groups.addMembers.mutate({ id: group.id, members: [member.id] })
   const atSite = await terminal(edge.node, manager.name, '--no-device')
   await cutLink(edge)
   expect(await atSite('duty', 'take', role, '--for=8h')).toMatch(
     /until \d.*at this site.*Open alarms.*Pump 4.*Taken but not cleared.*reopens.*Pump 3/s,
   )
-  expect(await atSite.json('duty', 'list')).toContainEqual(
-    expect.objectContaining({ name: role, people: [manager.name] }),
+  expect(await atSite.json('duty', 'list')).toEqual(
+    expect.arrayContaining([
+      expect.objectContaining({ name: role, people: [manager.name] }),
+      expect.objectContaining({ id: shift.id, people: expect.arrayContaining([manager.name, member.name]) }),
+    ]),
   )
   await atSite('acks', channel, seq, '--clear')
   expect(await atSite.json('alarms', '--taken')).toEqual([])

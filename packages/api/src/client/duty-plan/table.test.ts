@@ -20,6 +20,7 @@ test.each([
   '\t\t1/4/27\t1/5/27\n\t\tMon\tTue\nDay\t6 AM – 6 PM\tanna, Bo\t\nNight\t1800-0600\tCrew A\tcem',
   'Shift;Mo 4.1.;Di 5.1.\nDay (06:00-18:00);anna, Bo;\nNight 18-6;Crew A;cem',
   'Date\tDay 06:00-18:00\tNight 18:00-06:00\n4-Jan-27\tanna, Bo\tCrew A\n5-Jan-27\t\tcem\n',
+  ',2027-01-04,,2027-01-05\nDay 6-18,"anna, Bo",,\nNight 18-6,Crew A,,cem',
   ',,,46391,46392\nDay, 06:00, 18:00,"anna, Bo"\nNight, 18:00, 06:00, "Crew A", cem',
 ])('reads %j', (text) => expect(read(text)).toMatchObject({ plan: expected, lacksStart: false }))
 

@@ -129,7 +129,17 @@ function readSheet(
   options: { today: string; startsOn?: string | undefined },
 ): PlanTable | { problems: TableProblem[] } {
   const { rows, cellOf, hoursColumn, firstDayColumn } = sheet
-  const daysOf = (row: readonly string[]) => filled(row.slice(firstDayColumn))
+  const tooLong = {
+    problems: [{ cell: null, message: `A cycle can have at most ${dutyLimits.cycleDays} days.` }],
+  }
+  // An empty column, such as one between 2 weeks, is no day of a table with a header.
+  const used = new Set(
+    rows.flatMap((row) => [...row.keys()].filter((at) => at >= firstDayColumn && row[at] !== '')),
+  )
+  if (used.size > dutyLimits.cycleDays) return tooLong
+  let columns = [...used].sort((a, b) => a - b)
+  const daysOf = (row: readonly string[]) =>
+    row.length > firstDayColumn ? filled(columns.map((at) => row[at] ?? '')) : []
   const firstShift = rows.findIndex((row) => hoursOf(row, sheet) && daysOf(row).length > 0)
   const headers = rows
     .slice(0, Math.min(firstShift, marginCells))
@@ -148,8 +158,8 @@ function readSheet(
   const problems: TableProblem[] = []
   const report = (row: number, column: number, message: string) =>
     problems.push({ cell: cellOf(row, column), message })
-  if (days > dutyLimits.cycleDays)
-    return { problems: [{ cell: null, message: `A cycle can have at most ${dutyLimits.cycleDays} days.` }] }
+  if (days > dutyLimits.cycleDays) return tooLong
+  if (header === null) columns = Array.from({ length: days }, (_, day) => firstDayColumn + day)
   const shifts = [...rows.entries()].flatMap(([index, row]) => {
     const [hours, cells] = [hoursOf(row, sheet), daysOf(row)]
     if (index <= headerRow || headers[index] || (hours === null && cells.length === 0)) return []
@@ -160,7 +170,7 @@ function readSheet(
       return []
     }
     if (cells.length > titled)
-      report(index, firstDayColumn + cells.length - 1, 'This cell has no day in the header.')
+      report(index, columns[cells.length - 1] ?? 0, 'This cell has no day in the header.')
     const name = [...row.slice(0, hoursColumn), hours.label ?? '']
       .join(' ')
       .replaceAll(/[\s\p{Cc}]+/gu, ' ')
@@ -179,7 +189,7 @@ function readSheet(
   return {
     plan: { startsOn, rows: shifts.map(({ row }) => row) },
     lacksStart,
-    cellOf: (row, day) => cellOf(shifts[row]?.index ?? 0, firstDayColumn + day),
+    cellOf: (row, day) => cellOf(shifts[row]?.index ?? 0, columns[day] ?? 0),
   }
 }
 
