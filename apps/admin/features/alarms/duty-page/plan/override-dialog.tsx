@@ -13,6 +13,7 @@ import { useSession } from '../../../../session/use-session.ts'
 import { reloadDuty } from '../../duty/use-duty-roles.ts'
 import { dayMs, localDateTime } from '../../duty/zoned-time.ts'
 import { PeopleField, peopleSchema, TimeField } from './fields.tsx'
+import css from './grid/grid.module.css'
 import { LivePreview } from './preview.tsx'
 
 const dateTime = z.string().min(1, t`Enter a date and time.`)
@@ -60,7 +61,7 @@ export function OverrideDialog({
   })
   const typed = schema.safeParse(form.watch()).data
   return (
-    <FormDialog form={form} title={t`Add override`} confirm={t`Save`} onClose={onClose}>
+    <FormDialog variant="medium" form={form} title={t`Add override`} confirm={t`Save`} onClose={onClose}>
       {!role.canManage && <p>{t`You will be on duty. Only the channel’s managers can name other people.`}</p>}
       <SelectField
         field={form.field('replaces')}
@@ -71,8 +72,10 @@ export function OverrideDialog({
           ...[...replaceable].map(([value, label]) => ({ value, label })),
         ]}
       />
-      <TimeField field={form.field('from')} label={t`Start time`} help={role.timeZone} />
-      <TimeField field={form.field('until')} label={t`End time`} />
+      <div className={css.times}>
+        <TimeField field={form.field('from')} label={t`Start time`} help={role.timeZone} />
+        <TimeField field={form.field('until')} label={t`End time`} />
+      </div>
       {role.canManage && <PeopleField field={form.field('people')} label={t`People`} role={role} />}
       <LivePreview role={role} change={typed ? { override: overrideOf(typed) } : null} />
     </FormDialog>

@@ -53,7 +53,9 @@ export function PlanDialog({
       needsClick
       isPending={submission.isPending}
       error={submission.error}
-      onSubmit={() => submission.mutate()}
+      isReady={panel === null}
+      // The second click of a double click must not save before the preview has been read.
+      onSubmit={(event) => (event.nativeEvent as UIEvent).detail > 1 || submission.mutate()}
       onClose={() => confirmLeave(onClose)}
     >
       <div className={css.tools}>

@@ -62,7 +62,7 @@ export function CycleFields({ draft, onChange }: FieldsProps) {
           onChange={(startsOn) => onChange({ ...draft, startsOn })}
         />
       </FormGroup>
-      <FormGroup label={t`Days until it repeats`} fieldId={`${id}-days`}>
+      <FormGroup label={t`Cycle (days)`} fieldId={`${id}-days`}>
         <CheckedInput
           id={`${id}-days`}
           type="number"
@@ -76,11 +76,13 @@ export function CycleFields({ draft, onChange }: FieldsProps) {
 }
 
 export function ShiftFields({ draft, timeZone, onChange }: FieldsProps & { timeZone: string }) {
-  const id = useId()
+  // The hours of an existing plan rarely change, and would push its cells out of sight.
+  const [isOpen] = useState(() => draft.rows.every(({ cells }) => cells.length === 0))
   const replace = (index: number, ...row: PlanRow[]) =>
     onChange({ ...draft, rows: draft.rows.toSpliced(index, 1, ...row) })
   return (
-    <FormGroup role="group" label={t`Shifts`} fieldId={id}>
+    <details className={css.shifts} open={isOpen}>
+      <summary>{t`Shifts and their hours`}</summary>
       {[...draft.rows.entries()].map(([index, row]) => {
         const number = index + 1
         return (
@@ -122,6 +124,6 @@ export function ShiftFields({ draft, timeZone, onChange }: FieldsProps & { timeZ
           {t`Times are in ${timeZone}. A shift across midnight belongs to the day on which it starts.`}
         </span>
       </div>
-    </FormGroup>
+    </details>
   )
 }
