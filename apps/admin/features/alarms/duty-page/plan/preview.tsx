@@ -37,7 +37,7 @@ export function Preview({ preview, timeZone }: { preview: DutyPreview; timeZone:
     <section aria-label={t`Preview`} aria-live="polite">
       <strong className={movesNow ? text.changed : undefined}>
         {movesNow
-          ? t`Saving changes who is on duty now.`
+          ? t`This changes who is on duty now.`
           : firstChange === null
             ? t`The holders stay the same for the next ${{ days: dutyLimits.calendarDays }} days.`
             : t`First change: ${{ after: holderNames(firstChange.after) }} instead of ${{ before: holderNames(firstChange.before) }} from ${{ time: time(firstChange.from) }}.`}
