@@ -16,7 +16,7 @@ const maxGrowth = 1.1
 const maxTimelineCost = 1.05
 
 const options = parseArgs({
-  options: { pagers: { type: 'string', default: '2000' }, alarms: { type: 'string', default: '11' } },
+  options: { pagers: { type: 'string', default: '2000' }, alarms: { type: 'string', default: '31' } },
 }).values
 const [pagers, alarms] = [Number(options.pagers), Number(options.alarms)]
 if (!Number.isInteger(pagers) || pagers < sizeRatio || !Number.isInteger(alarms) || alarms < 1)

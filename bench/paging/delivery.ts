@@ -16,7 +16,7 @@ import { startNtfy } from './ntfy-server.ts'
 
 const drivers = 2
 /** With 3 servers in turn, each sends an alarm at most every 5 s, which stays below the rate at which a node groups notifications. */
-const pauseMs = 2_000
+const pauseMs = 1_200
 /** A node stores its timeline within this time after the last pager has the alarm. */
 const storingMs = 600
 
@@ -37,8 +37,8 @@ interface Target {
   pid: number
   port: number
   subscribers: Listener[]
-  /** @returns a function that closes the alarm */
-  raise(text: string): Promise<() => Promise<unknown>>
+  /** @returns a function that closes the alarm, and after the last one checks its timeline */
+  raise(text: string): Promise<(isLast: boolean) => Promise<unknown>>
 }
 
 /** From the scheduler's own counters, because /proc/PID/stat counts in ticks of 10 ms. */
@@ -88,7 +88,7 @@ export async function measureDelivery(pagers: number, alarms: number): Promise<D
       allMs.push((heard[n]! - sentAt) / 1_000)
       await sleep(storingMs)
       cpuMs.push(cpuMsOf(target.pid) - cpuBefore)
-      await close()
+      await close(n === alarms - 1)
     }
   return runs.map(({ target, allMs, cpuMs }) => ({
     system: target.system,
@@ -127,12 +127,13 @@ async function holdfastTarget(
         body,
         ack: { withinMs: 600_000, from: 'all', rollCall: true },
       })
-      return async () => {
+      return async (isLast) => {
+        await sender.perform({ t: 'cancelAlarm', channel, seq })
+        if (!isLast) return
         const { events } = await api.query<AlarmTimeline>('alarms.timeline', { channel, seq })
         const rung = events.flatMap(({ event, people }) => (event === 'sent' ? people : [])).length
         if (rung !== (recordsTimelines ? pagers : 0))
           throw new BenchError(`the timeline states ${rung} rings for ${pagers} pagers`)
-        await sender.perform({ t: 'cancelAlarm', channel, seq })
       }
     },
   }

@@ -36,9 +36,13 @@ export const detailText = (detail: RecordDetail): string => JSON.stringify(detai
 /** Adds spans to those of a record. An occurrence within one that the record has is a retry, and is ignored. */
 export function mergeSpans({ event, detail, spans }: TimelineRecord, added: readonly Span[]): Span[] {
   const limit = event === 'received' || detail.reason === 'repeat' ? 1 : timelineLimits.occurrences
+  const all = [...spans, ...added]
+  // The usual case: nobody occurs twice.
+  const people = all.flatMap((span) => span[3])
+  if (new Set(people).size === people.length) return all.sort((a, b) => a[0] - b[0])
   const byPerson = new Map<number, Occurrence[]>()
-  for (const [at, lastAt, times, people] of [...spans, ...added])
-    for (const personNo of people) {
+  for (const [at, lastAt, times, named] of all)
+    for (const personNo of named) {
       const own = byPerson.get(personNo)
       if (own === undefined) byPerson.set(personNo, [[at, lastAt, times]])
       else addOccurrence(own, [at, lastAt, times], limit)

@@ -6,6 +6,8 @@ import { spanOf, type TimelineRecord } from '../../../state/alarms/timeline-span
 const recorderLimits = {
   /** Rings within this time share a span, and so its time. */
   spanMs: 100,
+  /** Without a ring for this long, a delivery is over. */
+  pauseMs: 20,
   /** The alarms whose rung people are remembered. A forgotten person's next ring does not count as a repeat. */
   alarms: 20_000,
 } as const
@@ -22,6 +24,9 @@ export class TimelineRecorder {
   #records: TimelineRecord[] = []
   /** Those of them that collect people one by one, by alarm ID. */
   readonly #open = new Map<string, TimelineRecord[]>()
+  /** The one that was used last. A roll call adds thousands of people to it in a row. */
+  #latest: TimelineRecord | undefined
+  #lastRingAt = 0
   /** By alarm ID and device, the time of each person's latest ring. */
   readonly #rung = new Map<string, Partial<Record<RungDevice, Map<number, number>>>>()
 
@@ -33,17 +38,14 @@ export class TimelineRecorder {
   /** This process has written the alarm to a device of the person. */
   sent(id: string, personNo: number, device: RungDevice, kind: RingKind): void {
     if (!this.isOn) return
-    const now = Math.floor(this.#clock.now())
-    const rung = this.#rungBy(id, device)
-    const reason = kind === 'help' ? kind : kind === 'again' && rung.has(personNo) ? 'repeat' : undefined
-    if (kind !== 'help') rung.set(personNo, now)
-    this.#add(this.#openRecord(id, 'sent', device, reason), personNo, now)
+    const isRepeat = kind === 'again' && this.#rung.get(id)?.[device]?.has(personNo)
+    const reason = kind === 'help' ? kind : isRepeat ? 'repeat' : undefined
+    this.#add(this.#openRecord(id, 'sent', device, reason), personNo)
   }
 
   /** The person's pager has put the alarm into its backlog. */
   deferred(id: string, personNo: number): void {
-    if (this.isOn)
-      this.#add(this.#openRecord(id, 'skipped', 'pager', 'backlog'), personNo, Math.floor(this.#clock.now()))
+    if (this.isOn) this.#add(this.#openRecord(id, 'skipped', 'pager', 'backlog'), personNo)
   }
 
   note(id: string, facts: TimelineKind & TimelineDetails, at: number, people: readonly number[] = []): void {
@@ -53,10 +55,16 @@ export class TimelineRecorder {
     this.#records.push({ alarm: id, event, detail, spans: [spanOf(at, people)] })
   }
 
-  /** Whether this process has rung the person from this time on. */
+  /** Whether this process has rung the person from this time on, and `take` has returned that ring. */
   hasRung(id: string, personNo: number, since: number): boolean {
     const { pager, browser, terminal } = this.#rung.get(id) ?? {}
-    return [pager, browser, terminal].some((people) => (people?.get(personNo) ?? -1) >= Math.floor(since))
+    const at = Math.max(pager?.get(personNo) ?? 0, browser?.get(personNo) ?? 0, terminal?.get(personNo) ?? 0)
+    return at >= Math.floor(since)
+  }
+
+  /** Whether a delivery to many people is in progress. */
+  get isBusy(): boolean {
+    return Math.abs(this.#clock.now() - this.#lastRingAt) < recorderLimits.pauseMs
   }
 
   /** The alarm has ended. */
@@ -69,6 +77,12 @@ export class TimelineRecorder {
     const records = this.#records
     this.#records = []
     this.#open.clear()
+    this.#latest = undefined
+    for (const { alarm, event, detail, spans } of records) {
+      if (event !== 'sent' || detail.reason === 'help' || detail.device === undefined) continue
+      const rung = this.#rungBy(alarm, detail.device)
+      for (const [at, , , people] of spans) for (const personNo of people) rung.set(personNo, at)
+    }
     return records
   }
 
@@ -83,7 +97,9 @@ export class TimelineRecorder {
     return devices[device]
   }
 
-  #add({ spans }: TimelineRecord, personNo: number, now: number): void {
+  #add({ spans }: TimelineRecord, personNo: number): void {
+    const now = this.#clock.now()
+    this.#lastRingAt = now
     const span = spans.at(-1)
     if (span !== undefined && Math.abs(now - span[0]) < recorderLimits.spanMs) span[3].push(personNo)
     else spans.push(spanOf(now, [personNo]))
@@ -96,9 +112,12 @@ export class TimelineRecorder {
     device: RungDevice,
     reason: string | undefined,
   ): TimelineRecord {
+    const latest = this.#latest
+    if (latest?.alarm === id && latest.detail.device === device && latest.detail.reason === reason)
+      return latest
     const records = this.#open.get(id) ?? []
-    for (const record of records)
-      if (record.detail.device === device && record.detail.reason === reason) return record
+    this.#latest = records.find(({ detail }) => detail.device === device && detail.reason === reason)
+    if (this.#latest !== undefined) return this.#latest
     const record: TimelineRecord = {
       alarm: id,
       event,

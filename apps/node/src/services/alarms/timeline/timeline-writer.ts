@@ -22,7 +22,7 @@ import {
   type Submission,
 } from './submission.ts'
 
-/** A crash loses the rings of at most this time, plus that of 1 commit. */
+/** A crash loses the rings of at most 2 ticks and 1 commit. */
 const tickMs = 250
 const retryMs = 2000
 
@@ -51,6 +51,7 @@ export class TimelineWriter implements Part {
   /** Monotonic. Infinity: a batch is in flight. */
   #submitAt = Number.NEGATIVE_INFINITY
   #isRunning = false
+  #hasWaited = false
 
   constructor(options: TimelineWriterOptions) {
     const { standing, isWorker, clock, values, liveAlarms } = options
@@ -83,6 +84,9 @@ export class TimelineWriter implements Part {
 
   #tick(): void {
     this.#submission.expire?.()
+    // A tick lets a delivery finish, but not twice in a row.
+    this.#hasWaited = !this.#hasWaited && this.#o.timeline.isBusy
+    if (this.#hasWaited) return
     // Before the new records, so that only those are saved that 1 attempt has not stored.
     if (this.#canSubmit) this.#pending.save()
     this.#collect()
@@ -97,10 +101,12 @@ export class TimelineWriter implements Part {
 
   #collect(): void {
     const { timeline, directory, nodeCalls, standing, logger } = this.#o
+    // The watch needs the rings so far, and adds the skips.
+    const rings = timeline.take()
     this.routing?.update()
     for (const id of this.#ended) timeline.forget(id)
     this.#ended.clear()
-    const records = timeline.take()
+    const records = [...rings, ...timeline.take()]
     if (records.length === 0 || !coreSupports(directory, 'alarmTimeline')) return
     const { name } = nodeCalls.find(undefined)
     const place = standing.home === null ? { node: name } : placeOf({ name, isGateway: standing.isGateway })
