@@ -13,7 +13,7 @@ import { useSession } from '../../../session/use-session.ts'
 import buttons from '../card/alarms.module.css'
 import { GuardedButton } from '../card/guarded-button.tsx'
 import css from '../duty/duty.module.css'
-import { holderNames, nextText, sourceTitles, untilText, warningText } from '../duty/duty-text.ts'
+import { holderNames, nextText, sourceTitles, untilText, warningTexts } from '../duty/duty-text.ts'
 import { isHeldBy } from '../duty/roles.ts'
 import { reloadDuty } from '../duty/use-duty-roles.ts'
 
@@ -49,8 +49,8 @@ export function RoleCard({ role, isDetail = false }: { role: DutyRoleView; isDet
           </span>
         </div>
         <div className={css.holder} aria-live="polite">
-          {holders[0] && <AuthorDisc author={holders[0]} small />}
-          <strong>{holderNames(holders)}</strong>
+          {holders[0] && holders.length === 1 && <AuthorDisc author={holders[0]} small />}
+          <strong data-crew={holders.length > 2}>{holderNames(holders)}</strong>
           <span className={css.subtle}>{untilText(role, timeZone)}</span>
           {isMine && <Tag>{t`You are on duty`}</Tag>}
           {!isMine && source !== 'plan' && <Tag>{sourceTitles[source]}</Tag>}
@@ -59,7 +59,7 @@ export function RoleCard({ role, isDetail = false }: { role: DutyRoleView; isDet
           <p className={css.subtle}>{t`With nobody on duty, the whole channel rings.`}</p>
         )}
         <p className={css.subtle}>{nextText(role, timeZone)}</p>
-        {[...new Set(role.warnings.map((each) => warningText(each, timeZone)))].map((text) => (
+        {warningTexts(role.warnings, timeZone).map((text) => (
           <p key={text} className={css.warning}>
             <ExclamationTriangleIcon /> {text}
           </p>

@@ -34,7 +34,23 @@ export const nextText = ({ next }: DutyRoleView, timeZone?: string): string =>
     ? t`No handover planned`
     : t`Next: ${{ names: holderNames(next.people) }} from ${{ time: momentText(next.from, timeZone) }}`
 
-export function warningText(warning: DutyWarning, timeZone?: string): string {
+/** The unreachable people of a shift share 1 sentence, because a crew can have 20. */
+export function warningTexts(warnings: readonly DutyWarning[], timeZone?: string): string[] {
+  const texts = warnings.map((warning) => {
+    if (warning.kind !== 'unreachable') return warningText(warning, timeZone)
+    const people = warnings.flatMap((each) =>
+      each.kind === 'unreachable' && each.from === warning.from ? each.person : [],
+    )
+    if (people.length === 1) return warningText(warning, timeZone)
+    const names = holderNames(people)
+    return warning.from === null
+      ? t`These holders cannot be rung: ${names}.`
+      : t`These holders from ${{ from: momentText(warning.from, timeZone) }} cannot be rung: ${names}.`
+  })
+  return [...new Set(texts)]
+}
+
+function warningText(warning: DutyWarning, timeZone?: string): string {
   if (warning.kind === 'clock')
     return t`The node’s clock may be wrong. Alarms ignore the plan and ring the whole channel, unless the role is taken.`
   const from = momentText(warning.from ?? 0, timeZone)

@@ -50,8 +50,9 @@ export function Grid({ range, days, shifts, emptyText }: GridProps) {
             </span>
           ))}
         {days.map((day, index) => {
-          const placed = shiftsOn(day, shifts, index === 0)
-          const isEmpty = !shifts.some(({ from, until }) => from < day.until && until > day.from)
+          const starting = shiftsOn(day, shifts, index === 0 && !isMonth)
+          // The morning after a night shift is not a free day.
+          const placed = starting.length > 0 ? starting : shiftsOn(day, shifts, true)
           return (
             <div
               key={day.date}
@@ -63,7 +64,7 @@ export function Grid({ range, days, shifts, emptyText }: GridProps) {
                 <span>{isMonth ? formatNumber(Number(day.date.slice(8))) : dateTitle(day.date)}</span>{' '}
                 {!isMonth && day.until - day.from !== dayMs && <small>{t`Clock change`}</small>}
               </h4>
-              {isEmpty && !isMonth && <p>{emptyText}</p>}
+              {placed.length === 0 && !isMonth && <p>{emptyText}</p>}
               <ul>
                 {placed.map((each) => (
                   <li key={`${each.shift.group} ${each.span.from}`}>

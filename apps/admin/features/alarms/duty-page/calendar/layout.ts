@@ -38,11 +38,14 @@ export interface Placed<Shift> {
   part: 'whole' | 'start' | 'middle' | 'end'
 }
 
-/** A shift of up to 1 day is listed whole on the day of its start, or on the first shown day. A longer one has a part on each day. */
+/**
+ * A shift of up to 1 day is listed whole on the day of its start. A longer one has a part on each day.
+ * @param listsEnds also lists the short shifts that began on the previous day
+ */
 export function shiftsOn<Shift extends Span>(
   day: Day,
   shifts: readonly Shift[],
-  isFirst: boolean,
+  listsEnds: boolean,
 ): Placed<Shift>[] {
   return shifts.flatMap((shift): Placed<Shift>[] => {
     const span = { from: Math.max(shift.from, day.from), until: Math.min(shift.until, day.until) }
@@ -51,7 +54,7 @@ export function shiftsOn<Shift extends Span>(
     const startsToday = shift.from >= day.from
     if (shift.until - shift.from > longestShiftMs)
       return [{ shift, span, part: startsToday ? 'start' : 'end' }]
-    if (!startsToday && !isFirst) return []
+    if (!startsToday && !listsEnds) return []
     return [{ shift, span: { from: shift.from, until: shift.until }, part: startsToday ? 'whole' : 'end' }]
   })
 }

@@ -85,10 +85,12 @@ export class DutyHistory {
 
   /** Every open chat subscribes to this, so it reads only the cached periods. */
   mine(personId: string): OwnDuty {
-    const { roster, clock } = this.#o
-    const now = clock.now()
+    const { roster, clock, directory } = this.#o
+    const [now, personNo] = [clock.now(), directory.people.get(personId)?.no ?? 0]
     const shifts = roster
       .roles()
+      // A site may lack the channel.
+      .filter(({ channel }) => directory.channels.get(channel)?.members.has(personNo) ?? true)
       .flatMap((role) =>
         upcomingShifts(roster.upcoming(role), personId).map((shift) => ({ role: roleOf(role), ...shift })),
       )

@@ -9,10 +9,12 @@ import { dayMs } from '../zoned-time.ts'
 
 /** Downtime beyond this stays without a record. */
 const backfillMs = dutyLimits.calendarDays * dayMs
+/** A new role has no holders until its second record, which is not worth an entry in the calendar. */
+const shortestGapMs = 5000
 
-export const holdersOf = ({ people, source }: RecordedHolders): RecordedHolders => ({ people, source })
+const holdersOf = ({ people, source }: RecordedHolders): RecordedHolders => ({ people, source })
 
-export const hasSameHolders = (a: RecordedHolders, b: RecordedHolders): boolean =>
+const hasSameHolders = (a: RecordedHolders, b: RecordedHolders): boolean =>
   isDeepStrictEqual(holdersOf(a), holdersOf(b))
 
 /** Joins neighbours that have the same holders. */
@@ -49,14 +51,14 @@ export function nextRecord(
   record: DutyRecord | null,
   now: number,
 ): { ended: RecordedPeriod[]; current: DutyRecord } {
-  const upcoming = joinPeriods(roster.upcoming(role))
+  const upcoming = roster.upcoming(role)
   const all = joinPeriods([
     ...(record === null ? [] : sinceRecord(roster, role, record, now)),
-    { ...(upcoming[0] as Period), from: now },
+    { ...upcoming[0], from: now },
   ]).map((each) => ({ ...holdersOf(each), from: each.from, until: each.until }))
   const current = all.pop() as RecordedPeriod
   return {
-    ended: all,
+    ended: all.filter(({ people, from, until }) => people.length > 0 || until - from >= shortestGapMs),
     current: { ...current, name: role.name, until: upcoming.length > 1 ? current.until : null },
   }
 }

@@ -58,7 +58,8 @@ test('both sides are told once of every change, whatever its cause, and the cale
     timeZone: 'UTC',
   }
   await anna.api.messages.setQuietHours.mutate({ quietHours })
-  const phone = await phoneOf(core, anna)
+  await cem.api.auth.setLanguage.mutate({ language: 'de' })
+  const [phone, germanPhone] = [await phoneOf(core, anna), await phoneOf(core, cem)]
   const head = async () => (await api.messages.page.query({ channel })).head
   const headBefore = await head()
 
@@ -71,7 +72,9 @@ test('both sides are told once of every change, whatever its cause, and the cale
 
   await api.duty.addOverride.mutate({ role, people: [ben.id], from: iso(7 * dayMs), until: iso(8 * dayMs) })
   await expectTold(people, ['on plan', 'plan', ''])
-  expect(await lastText(ben)).toMatch(/^Your shifts as .* have changed\.\nOn duty: .* – .* \(UTC\)\.$/)
+  expect(await lastText(ben)).toMatch(
+    /^Your shifts as .* have changed\.\nOn duty: .* – .*\.\nTime zone: UTC\.$/,
+  )
   expect(await lastText(anna)).toContain('No longer on duty: ')
   expect(await ben.api.duty.mine.query()).toMatchObject({
     isOnDuty: false,
@@ -88,6 +91,9 @@ test('both sides are told once of every change, whatever its cause, and the cale
     message: `You are no longer on duty as "${name}".\nNow on duty: ${cem.displayName}.`,
     priority: 2,
   })
+  expect((await germanPhone.until(({ title }) => title === 'Sie sind im Dienst')).message).toContain(
+    `Sie lösen ${anna.displayName} ab.`,
+  )
   expect(await head()).toBe(headBefore)
 
   const atBen = await core.connect(ben)

@@ -49,9 +49,10 @@ export interface ShiftChange extends Omit<Span, 'until'> {
 
 export function replannedText(role: Role, changes: readonly ShiftChange[]): string {
   const lines = changes.slice(0, textLimits.changes).map(({ from, until, isAdded }) => {
-    const times = `${wallTime(from, role)} – ${until === null ? '…' : wallTime(until, role)} (${role.timeZone})`
+    const [start, end] = [wallTime(from, role), until === null ? '…' : wallTime(until, role)]
+    const times = `${start} – ${end.replace(start.slice(0, 'YYYY-MM-DD '.length), '')}`
     return isAdded ? `On duty: ${times}.` : `No longer on duty: ${times}.`
   })
   if (changes.length > lines.length) lines.push('The calendar has further changes.')
-  return [`Your shifts as "${role.name}" have changed.`, ...lines].join('\n')
+  return [`Your shifts as "${role.name}" have changed.`, ...lines, `Time zone: ${role.timeZone}.`].join('\n')
 }
