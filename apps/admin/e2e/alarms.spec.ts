@@ -199,6 +199,19 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await shelved.getByRole('button', { name: 'Unshelve' }).press('Enter')
     await expect(banner(page)).toContainText('1 alarm to acknowledge')
   })
+
+  await test.step('a taken alarm is handed back to the others, who escalate it', async () => {
+    await rows('Active').getByRole('button', acknowledge).press('Enter')
+    await expect(banner(page)).toHaveCount(0)
+    await message(sigrid.page, 'Freezer is warm').getByText('Taken by').waitFor()
+    await tab('History').click()
+    await rows('History').first().getByRole('button', { name: 'More' }).click()
+    await page.getByRole('menuitem', { name: 'Hand back' }).click()
+    await expect(banner(sigrid.page)).toContainText(/Handed back by .Ingrid Holm/)
+    await banner(sigrid.page).getByRole('button', { name: 'Escalate now' }).click()
+    await tab('Active').click()
+    await expect(rows('Active')).toHaveText([/^Ringing.*Overdue.*Escalated by .Sigrid Berg/])
+  })
 })
 
 test('a photo and a voice note are in their alarm, and a late voice note asks again', async ({

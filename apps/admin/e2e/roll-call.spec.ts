@@ -40,8 +40,17 @@ test('a roll call fills a phone, and a request for help rings its sender', async
   await message(sigrid.page, 'Ammonia').getByRole('button', { name: 'Recipients' }).click()
   const group = (name: string) => sigrid.page.getByRole('list', { name })
   await expect(group('Missing')).toContainText('Ingrid Holm')
+  await test.step('the leader marks a person as safe, and undoes it', async () => {
+    await group('Missing')
+      .getByRole('button', { name: /^Mark as safe: .Ingrid/ })
+      .click()
+    await expect(group('Safe')).toContainText(/Ingrid Holm.*Seen safe by .Sigrid Berg/)
+    await expect(message(page, 'Ammonia')).toContainText(/Seen safe by .Sigrid Berg/)
+    await expect(banner(page)).toHaveCount(0)
+    await group('Safe').getByRole('button', { name: /^Undo/ }).click()
+    await expect(group('Missing')).toContainText('Ingrid Holm')
+  })
 
-  await choose(page, 'Show alarm')
   await choose(page, 'I need help')
   await expect(alert(sigrid.page, '1 person needs help')).toBeVisible()
   await expect.poll(() => playedTones(sigrid.page)).toBeGreaterThanOrEqual(4)

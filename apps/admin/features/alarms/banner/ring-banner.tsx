@@ -9,7 +9,6 @@ import { SoundBlocked } from '../../messaging/urgent/banners.tsx'
 import css from '../../messaging/urgent/urgent.module.css'
 import { useOpen } from '../../messaging/urgent/use-open.ts'
 import { AlarmActions } from '../card/alarm-actions.tsx'
-import { AnswerButtons } from '../card/answer-buttons.tsx'
 import { GuardedButton } from '../card/guarded-button.tsx'
 import type { AlarmItem, MessageItem, RingItem } from '../ringer/ring-list.ts'
 import { returnsAfterSilence } from '../ringer/ringer.ts'
@@ -157,13 +156,7 @@ function Actions({ item, items, layout }: { item: Item; items: readonly Item[]; 
   }
   return (
     <>
-      {item.kind === 'alarm' &&
-        // The full screen would cover a menu or a dialog.
-        (layout.size === 'full-screen' ? (
-          <AnswerButtons alarm={item.alarm} />
-        ) : (
-          <AlarmActions alarm={item.alarm} variant="compact" />
-        ))}
+      {item.kind === 'alarm' && <AlarmActions alarm={item.alarm} variant="banner" />}
       <GuardedButton onClick={layout.silence}>
         {isSilenced && layout.size === 'banner' ? t`Silenced` : silenceLabel}
       </GuardedButton>

@@ -9,8 +9,11 @@ import { type Command, useAlarmCommands } from './use-alarm-commands.tsx'
 
 interface AlarmActionsProps {
   alarm: AlarmView
-  /** `compact`: only the next step is a button, which is to answer or to mark as cleared. The other actions are in a menu. */
-  variant?: 'compact' | 'full'
+  /**
+   * - `compact`: only the next step is a button, which is to answer or to mark as cleared. The other actions are in a menu.
+   * - `banner`: only the answers and Escalate now, because on a phone the banner covers every menu and dialog.
+   */
+  variant?: 'compact' | 'banner' | 'full'
   tabIndex?: number | undefined
   /** The alarm's index in a list whose rows can move. */
   position?: number | undefined
@@ -22,9 +25,10 @@ interface AlarmActionsProps {
 /** The actions that the node offers, as sibling buttons. The caller styles them, for example with `buttons` of alarms.module.css, and must show the alarm's whole text. */
 export function AlarmActions({ variant = 'compact', children, menuItems, ...props }: AlarmActionsProps) {
   const { alarm, tabIndex, position } = props
-  const commands = useAlarmCommands(alarm, { confirmsInLabel: variant === 'full' })
+  const offered = useAlarmCommands(alarm, { confirmsInLabel: variant === 'full' })
+  const commands = variant === 'banner' ? offered.filter(({ action }) => action === 'escalate') : offered
   const isButton = ({ action }: Command) =>
-    variant === 'full' || (action === 'clear' && alarm.closed !== null)
+    variant !== 'compact' || (action === 'clear' && alarm.closed !== null)
   const inMenu = commands.filter((each) => !isButton(each))
   return (
     <>

@@ -49,11 +49,11 @@ export function offeredActions(
   if (mine !== null && ack.from === 'all' && isAnswerable(alarm) && coreSupports(directory, 'alarmLifecycle'))
     actions.push('help')
   if (facts.canClear) actions.push('clear')
-  if (coreSupports(directory, 'alarmActions')) {
-    if (offersHandBack(context, alarm, { channel, person })) actions.push('handBack')
-    if (offersEscalation(context, alarm, facts)) actions.push('escalate')
-    if (canManage && acceptsSightings(alarm)) actions.push('markSafe')
-  }
+  const interventions: AlarmAction[] = []
+  if (offersHandBack(context, alarm, { channel, person })) interventions.push('handBack')
+  if (offersEscalation(context, alarm, facts)) interventions.push('escalate')
+  if (canManage && acceptsSightings(alarm)) interventions.push('markSafe')
+  if (interventions.length > 0 && coreSupports(directory, 'alarmActions')) actions.push(...interventions)
   if (facts.shelveKey !== undefined && closed?.reason !== 'cancelled' && isMember(channel, alarm.senderNo)) {
     const silences = directory.settings.get(`alarms.silences.${channel.id}`)
     const isSilenced = silences.some((each) => each.until > now && matches(each, subjectOf(alarm)))
@@ -87,8 +87,5 @@ function offersEscalation({ source, directory }: OfferContext, alarm: Alarm, fac
   const channelId = directory.channelsByNo.get(original.channelNo)?.id
   const { steps, repeat } = directory.settings.get(`alarms.policy.${channelId}`)
   const dueStep = Math.max(dueStepOf(original), facts.isOverdue ? 1 : 0)
-  return (
-    dueStep === 0 ||
-    (dueStep <= Math.max(1, alarm.step) && dueStep < steps.length * (1 + (repeat?.times ?? 0)))
-  )
+  return dueStep === 0 || (dueStep <= alarm.step && dueStep < steps.length * (1 + (repeat?.times ?? 0)))
 }

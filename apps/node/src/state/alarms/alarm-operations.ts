@@ -127,7 +127,7 @@ const markSafe: Perform = ({ data }, alarm, { source, directory, person: leader,
     throw conflict('This roll call has ended.')
   if (help !== undefined && (!endsHelp || help.at > at))
     throw conflict(`${person.displayName} has asked for help, and was not marked as safe.`)
-  if (sighting !== undefined) rules.unmarkSafe(alarm, sighting)
+  if (sighting !== undefined) rules.unmarkSafe(alarm, sighting, at)
   else rules.markSafe(alarm, { personNo: person.no, by: leader.no, at }, site)
   return true
 }

@@ -148,8 +148,8 @@ describe('seen safe', () => {
     expect(markSafe(sent, ben, { endsHelp: true, writtenAt: at - 1 }).code).toBe('conflict')
     markSafe(sent, ben, { endsHelp: true })
     expect(alarm(sent).help).toEqual([])
-    markSafe(sent, ben, { remove: true })
-    expect(alarm(sent).help).toEqual([{ personNo: ben, at }])
+    const undone = markSafe(sent, ben, { remove: true })
+    expect(alarm(sent).help).toEqual([{ personNo: ben, at: undone.at }])
   })
 
   test.each(['safe', 'help'])('is replaced by the person’s own answer %s', (own) => {

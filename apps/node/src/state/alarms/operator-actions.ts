@@ -37,7 +37,8 @@ export abstract class OperatorActions extends AlarmActions {
     this.answer(marked, { personNo, at, site, recordedBy: by }, true)
   }
 
-  unmarkSafe(alarm: Alarm, sighting: Sighting): void {
+  /** A request for help that nobody had taken returns as a new one, so that it escalates again. */
+  unmarkSafe(alarm: Alarm, sighting: Sighting, at: number): void {
     const { personNo, help } = sighting
     if (help === undefined) this.store.removeAcknowledgements(alarm.id, personNo)
     const [first] = this.store
@@ -48,7 +49,7 @@ export abstract class OperatorActions extends AlarmActions {
       ...alarm,
       closed: null,
       taken: alarm.taken?.personNo === personNo ? remaining : alarm.taken,
-      help: help ? [...alarm.help, help] : alarm.help,
+      help: help ? [...alarm.help, help.takenBy === undefined ? { personNo, at } : help] : alarm.help,
       seenSafe: alarm.seenSafe.filter((each) => each !== sighting),
     }
     this.update(unmarked, 'seen-safe-undone', personNo)

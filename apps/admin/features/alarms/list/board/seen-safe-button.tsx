@@ -39,7 +39,7 @@ export function SeenSafeButton({ person, position }: { person: AlarmRecipient; p
   const confirm = (close: () => void) => (
     <Confirm
       title={t`Is ${name} safe?`}
-      confirm={t`Seen safe`}
+      confirm={t`Mark as safe`}
       run={() => mark({ endsHelp: true })}
       onClose={close}
     >
@@ -54,10 +54,10 @@ export function SeenSafeButton({ person, position }: { person: AlarmRecipient; p
   return (
     <GuardedButton
       position={position}
-      aria-label={isMarked ? t`Undo “Seen safe” for ${name}` : t`Seen safe: ${name}`}
+      aria-label={isMarked ? t`Undo “Seen safe” for ${name}` : t`Mark as safe: ${name}`}
       onClick={run}
     >
-      {isMarked ? t`Undo` : t`Seen safe`}
+      {isMarked ? t`Undo` : t`Mark as safe`}
     </GuardedButton>
   )
 }
