@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test'
 import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { holdfast, nodeName, owner, runHoldfast, startNode } from './node.ts'
+import { renewSession } from './renew-session.ts'
 import { addChannel, write } from './talk.ts'
 
 /** The facility's domain, as it is made from its name. */
@@ -126,6 +127,8 @@ test('a passkey signs in at every name of the facility, also as the only way, an
   await page.getByRole('button', { name: 'Remove Laptop' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click()
   await expect(page.getByText('You could not sign in without this passkey')).toBeVisible()
+  await page.keyboard.press('Escape')
+  await renewSession(page, (dialog) => dialog.getByRole('button', { name: 'Use your passkey' }).click())
 
   const other = await context.newPage()
   await takeAlong(device, other)

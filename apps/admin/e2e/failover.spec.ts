@@ -8,6 +8,7 @@ import { expect, expectAccessible, test } from './fixtures.ts'
 import { formCluster } from './form-cluster.ts'
 import { clusterAddress, startNode, type TestNode } from './node.ts'
 import { nextResult, queryOverHttp } from './queries.ts'
+import { renewSession } from './renew-session.ts'
 import { addChannel, chooseAccountItem, message, openChannel, write } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 
@@ -112,6 +113,18 @@ test('a chat continues at another node, returns, and warns when no node is left'
     await expect.poll(port, slow).toBe(first.port)
     await write(page, quay.name, 'Back again')
     await expect(message(page, 'Pump 3 is leaking')).toHaveCount(1)
+  })
+
+  await test.step('another tab renews the session, and the page gets a failover token for the new one', async () => {
+    await using tab = await context.newPage()
+    await tab.goto(`${first.url}/account`)
+    const renewed = nextResult(page, 'auth.failover')
+    await renewSession(tab, async (dialog) => {
+      await dialog.getByRole('textbox', { name: 'Your password' }).fill(ana.password)
+      await dialog.getByRole('button', { name: 'Renew session' }).click()
+    })
+    await renewed
+    await write(page, quay.name, 'Still signed in')
   })
 
   // Without a service worker, lazy code is lost with the page's node.

@@ -2,6 +2,9 @@ import type { Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { owner, startNode } from './node.ts'
+import { renewSession } from './renew-session.ts'
+import { addChannel, message, openChannel } from './talk.ts'
+import { countTones, playedTones } from './tones.ts'
 
 async function enter(page: Page, name: string, password: string) {
   await page.getByRole('textbox', { name: 'Login name' }).fill(name)
@@ -106,24 +109,52 @@ test('a session ended by somebody else leads to the login, with the reason and t
 }) => {
   const person = await addPerson(node, { role: 'operator' })
   await signIn(context, node, person)
+  await page.addInitScript(countTones)
   await page.goto(node.url)
-  await expect(page.getByText('Live', { exact: true })).toBeVisible()
+  await page.getByText('Live', { exact: true }).click()
+  await expect.poll(() => page.evaluate(() => localStorage.getItem('holdfast-alarm-session'))).not.toBeNull()
   await asOwner(node, (call) => call('people.endSessions', { id: person.id }))
   await expect(page.getByText('Your session has ended')).toBeVisible()
+  await expect(page.getByText('Alarms cannot reach this screen')).toBeVisible()
+  await expect.poll(() => playedTones(page)).toBeGreaterThan(0)
   await expectAccessible(page)
   await enter(page, person.name, person.password)
   await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
 })
 
-test('signing out ends the session', async ({ page, context, node }) => {
+test('renewing replaces the session in every tab, and signing out ends it without a warning', async ({
+  page,
+  context,
+  node,
+}) => {
   const person = await addPerson(node)
+  const channel = await addChannel(node, { members: [person.id] })
   await signIn(context, node, person)
-  await page.goto(`${node.url}/settings`)
+  const chat = await context.newPage()
+  await openChannel(chat, node, channel)
+  const draft = chat.getByRole('textbox', { name: `Message ${channel.name}` })
+  await draft.fill('Half a thought')
+  await page.goto(`${node.url}/account`)
+  await renewSession(page, async (dialog) => {
+    await dialog.getByRole('textbox', { name: 'Your password' }).fill('not the password')
+    await dialog.getByRole('button', { name: 'Renew session' }).click()
+    await expect(dialog.getByText('The password is incorrect.')).toBeVisible()
+    await expectAccessible(page)
+    await dialog.getByRole('textbox', { name: 'Your password' }).fill(person.password)
+    await dialog.getByRole('button', { name: 'Renew session' }).click()
+  })
+  await asOwner(node, (call) => call('messages.post', { channel: channel.id, text: 'Still there?' }))
+  await expect(message(chat, 'Still there?')).toBeVisible()
+  await expect(draft).toHaveValue('Half a thought')
+
   await page.getByRole('button', { name: `Account menu for ${person.name}` }).click()
   await page.getByRole('menuitem', { name: 'Sign out' }).click()
   await expect(page).toHaveURL(/\/login/)
   await page.goto(`${node.url}/settings`)
-  await expect(page).toHaveURL(/\/login/)
+  for (const each of [page, chat]) {
+    await expect(each.getByLabel('Login name')).toBeVisible()
+    await expect(each.getByText('Alarms cannot reach this screen')).toHaveCount(0)
+  }
 })
 
 test('a change of language does not reload a page whose node is down', { tag: '@cold' }, async ({

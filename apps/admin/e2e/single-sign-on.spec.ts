@@ -10,6 +10,7 @@ import { startSlapd } from '../../node/test/identity/slapd.ts'
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode, type TestNode } from './node.ts'
+import { renewSession } from './renew-session.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -156,6 +157,8 @@ test('a local user links the account, and approves a terminal', async ({ page, c
   await page.getByRole('link', { name: 'Back to my account' }).click()
   await expect(page.getByText('You sign in with Harbour ID.')).toBeVisible()
   await expect(mutate(context.request, node, 'auth.login', person)).rejects.toThrow('wrong-credentials')
+  // The provider still knows the user, so its window closes by itself.
+  await renewSession(page, () => providerButton(page).click())
 
   await context.clearCookies()
   const { code, secret } = await mutate<{ code: string; secret: string }>(request, node, 'terminals.ask')

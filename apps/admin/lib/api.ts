@@ -1,6 +1,7 @@
 import './zod-without-eval.ts'
 import { LiveQueries } from '@holdfast/api/client/live-queries'
 import { withinBudget } from '@holdfast/api/client/patience'
+import type { Caller } from '@holdfast/api/contract/calls'
 import type { AppRouter } from '@holdfast/api/router'
 import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query'
 import {
@@ -15,7 +16,7 @@ import {
 import { createTRPCOptionsProxy } from '@trpc/tanstack-react-query'
 import { signingKey } from './auth/call-proof.ts'
 import { proofLink } from './auth/proof-link.ts'
-import { reportSessionEnd } from './auth/session-end.ts'
+import { afterSignIn, reportSessionEnd } from './auth/session-end.ts'
 import { learnNodeTime } from './clock.ts'
 import { followQueryCache, isKeptCurrent } from './connection/live-cache.ts'
 import { liveLink } from './connection/live-link.ts'
@@ -40,15 +41,52 @@ const pingIntervalMs = 5_000
 const pongTimeoutMs = 3_000
 const reconnectMinMs = 500
 const reconnectMaxMs = 5_000
+/** The longest waits for another tab's sign-in, and then for the node to confirm the new session. */
+const signInWaitMs = 15_000
+const renewalCheckMs = 5_000
 
 /** Every failure passes here once: it may mean that the node is gone, or that the session is. */
 export function noteFailure(error: unknown): void {
   const failure = failureOf(error)
   if (failure.code === 'unreachable') markUnreachable()
-  else if (signedOutCodes.has(failure.code)) {
-    void loadFailover().then((failover) => failover?.forget())
-    reportSessionEnd(failure.code, error instanceof TRPCClientError ? error.data?.cutoffs : undefined)
-  } else if (failure.code === 'no-quorum') noteReadOnly(failure.text)
+  else if (signedOutCodes.has(failure.code)) void isSessionRenewed(error)
+  else if (failure.code === 'no-quorum') noteReadOnly(failure.text)
+}
+
+/** Ignores a failover, because only the page's own node gets a new cookie. */
+const ownNode = createTRPCUntypedClient({ links: [httpLink<AppRouter>({ url: endpoint })] })
+let renewalCheck: Promise<boolean> | null = null
+
+/** After a refusal of the session: whether a tab has replaced it with another of the same user. If not, this reports its end. */
+export function isSessionRenewed(refusal: unknown): Promise<boolean> {
+  renewalCheck ??= checkRenewal(refusal).finally(() => {
+    renewalCheck = null
+  })
+  return renewalCheck
+}
+
+async function checkRenewal(refusal: unknown): Promise<boolean> {
+  const known = queryClient.getQueryData(trpc.auth.me.queryKey())
+  const forgetCredential = async () => await (await loadFailover())?.forget()
+  let error = refusal
+  if (known !== undefined) {
+    await afterSignIn(AbortSignal.timeout(signInWaitMs))
+    try {
+      const me = (await ownNode.query('auth.me', undefined, {
+        signal: AbortSignal.timeout(renewalCheckMs),
+      })) as Caller
+      if (me.personId === known.personId) {
+        if (me.sessionId !== known.sessionId)
+          void forgetCredential().finally(() => queryClient.invalidateQueries())
+        return true
+      }
+    } catch (failure) {
+      if (signedOutCodes.has(failureOf(failure).code)) error = failure
+    }
+  }
+  void forgetCredential()
+  reportSessionEnd(failureOf(error).code, error instanceof TRPCClientError ? error.data?.cutoffs : undefined)
+  return false
 }
 
 const overHttp = httpLink<AppRouter>({

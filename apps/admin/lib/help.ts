@@ -78,6 +78,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   clock: 'operating/clock',
   copy: 'operating/disaster-recovery#two-copies-of-a-node',
   'device-offline': 'operating/people-and-devices#offline-devices',
+  'device-session-ending': 'operating/unattended-screen#keep-it-signed-in',
   'devices-offline': 'operating/people-and-devices#offline-devices',
   'directory-sync-failing': 'operating/directory-sync#failures',
   'directory-sync-held': 'operating/directory-sync#confirm-a-held-sync',

@@ -21,10 +21,11 @@ export const paths = {
   security: () => '/security',
   /** `replaced`: for somebody who was signed in at this address, to another node. */
   setup: (reason?: 'replaced') => (reason === undefined ? '/setup' : `/setup?reason=${reason}`),
-  login: (options: { next?: string; reason?: string } = {}) => {
+  login: (options: { next?: string; reason?: string; hasLostAlarms?: boolean } = {}) => {
     const query = new URLSearchParams()
     if (options.next !== undefined && options.next !== '/') query.set('next', options.next)
     if (options.reason !== undefined) query.set('reason', options.reason)
+    if (options.hasLostAlarms) query.set('alarms', 'stopped')
     return query.size > 0 ? `/login?${query}` : '/login'
   },
   messages: (channel?: string) => withId('/messages', channel),

@@ -11,6 +11,8 @@ export interface Session extends Caller {
   role: Role
   /** The cluster's other members. */
   others: readonly OtherNode[]
+  /** The session's end, once it is near. Absent at a node before 0.5.0. */
+  endsSoonAt?: number | null
 }
 
 export const SessionContext = createContext<Session | null>(null)

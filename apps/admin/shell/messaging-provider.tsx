@@ -14,6 +14,7 @@ import { SignOutQuestion } from '../features/identity/sign-out/sign-out-question
 import { UrgentInbox } from '../features/messaging/urgent/urgent-inbox.ts'
 import { UrgentContext } from '../features/messaging/urgent/use-urgent.ts'
 import { api, liveQueries, queryClient, trpc } from '../lib/api.ts'
+import { setAlarmSession } from '../lib/auth/alarm-session.ts'
 import { onRecovery } from '../lib/connection/reachability.ts'
 import { setUnthrottledTimer } from '../lib/unthrottled-timer.ts'
 import type { LiveState } from '../live/live-state.ts'
@@ -82,7 +83,7 @@ function Connection({
   onChange: (stores: Stores | null) => void
   onAdmitted: () => void
 }) {
-  const { personId } = useSession()
+  const { personId, sessionId } = useSession()
   const key = useApprovedKey()
   const isAway = useIsAway()
   const messaging = useContext(MessagingContext)
@@ -164,7 +165,9 @@ function Connection({
     useLiveOr(false, (state) => state.link.state === 'stopped'),
     isAway,
   )
-  useServiceWorker(useLiveOr(false, (state) => state.link.state === 'live'))
+  const isLive = useLiveOr(false, (state) => state.link.state === 'live')
+  useServiceWorker(isLive)
+  useEffect(() => (isLive ? setAlarmSession(sessionId) : undefined), [isLive, sessionId])
   const isStored = useStoreStatus() === 'on'
   // Without a connection, waiting would not help a stored message. Attachments are kept in the tab only.
   const isSafe = ({ link, sends }: LiveState) =>

@@ -4,9 +4,12 @@ import { Client, type ClientOptions } from '@holdfast/api/client'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { NodeList } from '@holdfast/api/client/node-list'
 import type { SocketLike } from '@holdfast/api/client/socket'
-import { liveQueries, queryClient, trpc } from '../lib/api.ts'
+import { keepRunning } from '../features/alarms/reach/keep-running.ts'
+import { reportSound } from '../features/alarms/reach/report-sound.ts'
+import { isSessionRenewed, liveQueries, queryClient, trpc } from '../lib/api.ts'
 import { setNodeTime } from '../lib/clock.ts'
 import { markReachable, onRecovery } from '../lib/connection/reachability.ts'
+import { signedOutCodes } from '../lib/errors.ts'
 import type { Failover } from '../lib/failover/failover.ts'
 import { realmFor } from '../lib/failover/realms.ts'
 import { setUnthrottledTimer } from '../lib/unthrottled-timer.ts'
@@ -39,6 +42,7 @@ export function createPageClient({
 }: Options): Dialled & { end(): void } {
   const nodes = new NodeList([window.location.origin], { backoff })
   let isOnDuty = false
+  let renewal: { refusal: Error; isRenewed: Promise<boolean> } | null = null
   const client = new Client({
     ...options,
     urls: nodes,
@@ -46,6 +50,18 @@ export function createPageClient({
       const { token, deviceKey } = failover()?.access(key, url) ?? {}
       return token && deviceKey ? { token, deviceKey } : null
     },
+    // A renewal closes the connection of the previous session. The client keeps its state, and returns with the new cookie.
+    renew: (refusal) => {
+      if (refusal === renewal?.refusal || !signedOutCodes.has(refusal.code)) return false
+      renewal = { refusal, isRenewed: isSessionRenewed(refusal) }
+      return true
+    },
+    // The cookie may now be another user's, in whose name the outbox must not be sent.
+    token: async () => {
+      if (renewal !== null && !(await renewal.isRenewed)) throw renewal.refusal
+      return undefined
+    },
+    probes: !options.queriesOnly,
     openSocket: (url) => new (realmFor(url).WebSocket)(url) as unknown as SocketLike,
     timing: { clusterIdleMs },
     // A node before 0.5.0 does not say who is on duty.
@@ -87,7 +103,11 @@ export function createPageClient({
     }),
   ]
   if (!options.queriesOnly)
-    endings.push(liveQueries.subscribe('duty.mine', undefined, { onData: onDuty, isBackground: true }))
+    endings.push(
+      liveQueries.subscribe('duty.mine', undefined, { onData: onDuty, isBackground: true }),
+      reportSound(client),
+      keepRunning(),
+    )
   const end = () => {
     for (const each of endings) each()
   }

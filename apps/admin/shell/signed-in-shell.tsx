@@ -11,6 +11,7 @@ import { OtherNodesLinks } from '../components/failures/other-nodes-links.tsx'
 import { UnreachableBanner } from '../components/failures/unreachable-banner.tsx'
 import { ProofDialog } from '../features/identity/sign-in/proof/proof-dialog.tsx'
 import { liveQueries, queryClient, trpc } from '../lib/api.ts'
+import { alarmSession } from '../lib/auth/alarm-session.ts'
 import { browserKeyOptions } from '../lib/auth/call-proof.ts'
 import { onSessionEnd } from '../lib/auth/session-end.ts'
 import { rememberNodes } from '../lib/connection/other-nodes.ts'
@@ -80,6 +81,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
           router,
           paths.login({
             next: here(),
+            hasLostAlarms: alarmSession() !== null,
             ...(reason === 'session-ended' || hadSession.current ? { reason: 'session-ended' } : {}),
           }),
         )
@@ -91,7 +93,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   useEffect(() => {
     if (!mustChange) return
     setLeaving(true)
-    router.replace(paths.login({ next: here() }))
+    router.replace(paths.login({ next: here(), hasLostAlarms: alarmSession() !== null }))
   }, [mustChange, router])
   useAccountLanguage(leaving || mustChange ? undefined : me.data)
   // What the last person saw is forgotten once their pages are gone.

@@ -13,3 +13,14 @@ export function onSessionEnd(listener: Listener): () => void {
   listeners.add(listener)
   return () => listeners.delete(listener)
 }
+
+const signInLock = 'holdfast sign-in'
+
+/** A sign-in ends this browser's previous session before the new cookie arrives, so no tab may judge the session meanwhile. */
+export const whileSigningIn = async <T>(signIn: () => Promise<T>): Promise<T> =>
+  await (navigator.locks?.request(signInLock, signIn) ?? signIn())
+
+/** Resolves when no tab is signing in, or when the signal aborts. */
+export async function afterSignIn(signal: AbortSignal): Promise<void> {
+  await navigator.locks?.request(signInLock, { mode: 'shared', signal }, () => {}).catch(() => {})
+}

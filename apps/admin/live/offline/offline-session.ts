@@ -2,6 +2,7 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { matchQuery, type QueryCacheNotifyEvent } from '@tanstack/react-query'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { setAlarmSession } from '../../lib/auth/alarm-session.ts'
 import { onSessionEnd, reportSessionEnd } from '../../lib/auth/session-end.ts'
 import { reachability } from '../../lib/connection/reachability.ts'
 import { failureOf, signedOutCodes } from '../../lib/errors.ts'
@@ -88,6 +89,7 @@ async function finishSignOut(): Promise<void> {
 
 /** Deletes everything that this browser stores of the person, then ends the session. Works without a connection. */
 export async function signOut(sessionId: string): Promise<void> {
+  setAlarmSession(null)
   // Its response would be reported as a session that ended unexpectedly.
   void queryClient.cancelQueries(trpc.auth.me.pathFilter())
   // Removing the stored session first makes room for the marker.

@@ -3,6 +3,7 @@
 import type { ReactNode } from 'react'
 import { UnreachableBanner } from '../../components/failures/unreachable-banner.tsx'
 import { NoticeBar } from '../../components/notice/notice.tsx'
+import { ReachNotices } from '../../features/alarms/reach/reach-notices.tsx'
 import { QuorumBanner } from '../../features/cluster/membership/quorum-banner.tsx'
 import { FactorBanner } from '../../features/identity/factors/factor-banner.tsx'
 import { NewCaBanner } from '../../features/network/trust/new-ca-banner.tsx'
@@ -19,6 +20,7 @@ export function Banners({
   return (
     <NoticeBar>
       {unreachable}
+      <ReachNotices />
       <QuorumBanner />
       <OfflineBanner />
       <NewCaBanner />

@@ -80,6 +80,7 @@ function fakeServices(seen: Seen): Services {
       languages: () => ({}),
       signedInAt: () => null,
       storeUntil: () => null,
+      endsSoonAt: () => null,
       logout: async () => {
         seen.logouts++
       },

@@ -140,8 +140,13 @@ export const alertCodes = [
   {
     codes: ['device-offline:ID'],
     cause:
-      'A device with an offline alert has been offline for longer than its limit. API calls count as being online. After a node starts, devices have 2 minutes to reconnect.',
+      'A device with an offline alert has been offline, or connected but unable to sound, for longer than its limit. API calls count as being online. After a node starts, devices have 2 minutes to reconnect.',
     action: '[Check the device](../operating/people-and-devices.md#offline-devices).',
+  },
+  {
+    codes: ['device-session-ending:ID'],
+    cause: 'The session on a device with an offline alert ends within 1 day.',
+    action: '[Renew the session](../operating/unattended-screen.md#keep-it-signed-in) on that device.',
   },
   {
     codes: ['devices-offline'],

@@ -12,5 +12,7 @@ export const legacyAlertKey = ({ node, code }: Subject): string =>
   legacyFacilityCodes.test(code) ? code : `${node} ${code}`
 
 /** The key of a mute or notification record. All core nodes must agree on it. */
-export const storedAlertKey = (directory: Directory, alert: Subject): string =>
-  coreSupports(directory, 'alertAlarms') ? alertKey(alert) : legacyAlertKey(alert)
+export function storedAlertKey(directory: Directory, alert: Subject): string {
+  const feature = alert.code.startsWith('device-session-ending:') ? 'sessionAlerts' : 'alertAlarms'
+  return coreSupports(directory, feature) ? alertKey(alert) : legacyAlertKey(alert)
+}

@@ -37,8 +37,16 @@ export function sessionLife(
   return lifeOf(session, { sessionDays: settings.sessionDays, sessionIdleDays: Number.POSITIVE_INFINITY })
 }
 
+/** From this time a session's end is announced: 1 day before it, or after half of a shorter lifetime or idle limit. */
+export function sessionWarningAt(directory: Directory, session: SessionRecord): number {
+  const lives = [sessionLife(directory, session), sessionLife(directory, session, { mayIdle: false })]
+  return Math.min(
+    ...lives.map(({ createdAt, expiresAt }) => expiresAt - Math.min(dayMs, (expiresAt - createdAt) / 2)),
+  )
+}
+
 /**
- * The same for somebody who has signed in, by how long a session may live and how long it may be unused. One that is bound to
+ * `sessionLife` for somebody who has signed in, by how long a session may live and how long it may be unused. One that is bound to
  * a device may rest: its token alone is worth nothing.
  */
 export function lifeOf(

@@ -35,6 +35,7 @@ const facilityCodes: ReadonlySet<string> = new Set([
   'built-in-program',
   'certificate-expiry',
   'device-offline',
+  'device-session-ending',
   'devices-offline',
   'directory-sync-failing',
   'directory-sync-held',

@@ -100,6 +100,8 @@ export interface AuthApi {
   logout(caller: Caller): Promise<void>
   /** Until when a browser may store the caller's messages: the session's expiry, in ms since 1970. Null if policy forbids it. */
   storeUntil(caller: Caller): number | null
+  /** The session's end, once it is near enough for a warning; otherwise null. */
+  endsSoonAt(caller: Caller): number | null
   /** When the caller's session was created, in ms since 1970. */
   signedInAt(caller: Caller): number | null
   /** Identity providers that the caller's account is linked to; empty for a local account. */

@@ -43,6 +43,8 @@ export const auth = router({
     /** The cluster member that answers, which `others` omits. */
     answeredBy: ctx.services.memberName?.() ?? null,
     storeUntil: ctx.services.auth.storeUntil(ctx.caller),
+    /** The session's end, from 1 day before it or from half of a shorter limit; otherwise null. */
+    endsSoonAt: ctx.services.auth.endsSoonAt(ctx.caller),
     signedInAt: ctx.services.auth.signedInAt(ctx.caller),
     /** The client protocol admits this user only with the proof of an approved device. */
     needsDevice: ctx.services.auth.needsDevice(ctx.caller),

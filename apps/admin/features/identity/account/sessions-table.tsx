@@ -12,12 +12,14 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { describeUserAgent } from '../../../lib/user-agent.ts'
+import { RenewDialog } from '../sign-in/renew-dialog.tsx'
 
-/** Every place where one is signed in, with a way to end each but this one. */
+/** Every place where one is signed in, with a way to renew this session and to end each other one. */
 export function SessionsTable() {
   const toasts = useToasts()
   const sessions = useQuery(trpc.auth.sessions.queryOptions())
   const [ending, setEnding] = useState<SessionView | null>(null)
+  const [isRenewing, setIsRenewing] = useState(false)
   const columns: Column<SessionView>[] = [
     {
       key: 'program',
@@ -66,7 +68,11 @@ export function SessionsTable() {
       title: t`End session`,
       isTitleHidden: true,
       cell: (row) =>
-        !row.current && (
+        row.current ? (
+          <Button variant="link" isInline aria-label={t`Renew session`} onClick={() => setIsRenewing(true)}>
+            <Trans>Renew</Trans>
+          </Button>
+        ) : (
           <Button
             variant="link"
             isInline
@@ -91,6 +97,7 @@ export function SessionsTable() {
         initialSort={{ key: 'created', direction: 'desc' }}
         empty={{ title: t`No sessions`, body: t`You are not signed in anywhere.` }}
       />
+      {isRenewing && <RenewDialog onClose={() => setIsRenewing(false)} />}
       {ending !== null && (
         <ConfirmDialog
           title={t`End this session?`}

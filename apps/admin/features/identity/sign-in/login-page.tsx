@@ -15,6 +15,7 @@ import { watchReachability } from '../../../lib/connection/reachability.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { isOwnPath, paths } from '../../../lib/paths.ts'
 import { useNodeName } from '../../../session/use-node-name.ts'
+import { AlarmsStoppedAlert } from './alarms-stopped-alert.tsx'
 import { type FactorNeeded, LoginFactor } from './login-factor.tsx'
 import { LoginMustChange } from './login-must-change.tsx'
 import { LoginPassword } from './login-password.tsx'
@@ -71,9 +72,11 @@ export function LoginPage() {
     setMode({ step })
   }
 
+  const alarmsStopped = query.has('alarms') && <AlarmsStoppedAlert onSignedIn={enter} />
   if (state.data === undefined || mustSetUp)
     return (
       <EntryFrame title={t`Sign in`}>
+        {alarmsStopped}
         {state.error !== null && failureOf(state.error).code !== 'unreachable' ? (
           <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
         ) : (
@@ -110,6 +113,7 @@ export function LoginPage() {
         </span>
       }
     >
+      {alarmsStopped}
       {mode.step === 'password' && <RestoredNote restored={state.data.restored} />}
       {mode.step === 'password' && hadSession && !isFresh(state.data.restored) && (
         <Alert variant="info" isInline title={t`Your session has ended`} className="hf-gap-below">

@@ -2,6 +2,7 @@ import type { LoginResult } from '@holdfast/api/contract/auth'
 import type { FactorProof } from '@holdfast/api/contract/factors'
 import type { PasskeyResponse } from '@holdfast/api/contract/passkeys'
 import { api } from '../../../lib/api.ts'
+import { whileSigningIn } from '../../../lib/auth/session-end.ts'
 import { onSignIn } from '../../../live/offline/retention.ts'
 
 /** Name and password, as they were typed. */
@@ -13,22 +14,25 @@ export interface Typed {
 /** Signs this browser in. */
 export async function signIn(typed: Typed, factor?: FactorProof): Promise<LoginResult> {
   const shown = { cookie: true, ...(await shownBrowser('auth.login')) }
-  return entered(await api.auth.login.mutate({ ...typed, ...shown, ...(factor && { factor }) }))
+  return await enter(() => api.auth.login.mutate({ ...typed, ...shown, ...(factor && { factor }) }))
 }
 
 /** The passkey says who it is. */
 export async function signInWithPasskey(passkey: PasskeyResponse): Promise<LoginResult> {
   const shown = { cookie: true, ...(await shownBrowser('auth.loginWithPasskey')) }
-  return entered(await api.auth.loginWithPasskey.mutate({ ...shown, factor: { kind: 'passkey', passkey } }))
+  return await enter(() =>
+    api.auth.loginWithPasskey.mutate({ ...shown, factor: { kind: 'passkey', passkey } }),
+  )
 }
 
 /** @param ticket from `oidc.finish` */
 export async function signInWithTicket(ticket: string, factor?: FactorProof): Promise<LoginResult> {
   const shown = { cookie: true, ...(await shownBrowser('oidc.login')) }
-  return entered(await api.oidc.login.mutate({ ticket, ...shown, ...(factor && { factor }) }))
+  return await enter(() => api.oidc.login.mutate({ ticket, ...shown, ...(factor && { factor }) }))
 }
 
-function entered(result: LoginResult): LoginResult {
+async function enter(signIn: () => Promise<LoginResult>): Promise<LoginResult> {
+  const result = await whileSigningIn(signIn)
   onSignIn(result.person.id)
   return result
 }

@@ -18,6 +18,8 @@ function audio(): AudioContext | null {
   return context
 }
 
+export const isSoundEnabled = (): boolean => context?.state === 'running'
+
 /** Resolves to whether sound can be played. Browsers allow it only after a click or key press in the page. */
 export async function enableSound(): Promise<boolean> {
   const output = audio()
@@ -27,13 +29,17 @@ export async function enableSound(): Promise<boolean> {
   return output.state === 'running'
 }
 
-/** Calls `listener` whenever sound becomes possible; returns the function that ends this. */
-export function onSoundEnabled(listener: () => void): () => void {
+/** Calls `listener` whenever the browser allows or suspends sound; returns the function that ends this. */
+export function onSoundChange(listener: (isEnabled: boolean) => void): () => void {
   const output = audio()
-  const onChange = () => output?.state === 'running' && listener()
+  const onChange = () => listener(output?.state === 'running')
   output?.addEventListener('statechange', onChange)
   return () => output?.removeEventListener('statechange', onChange)
 }
+
+/** Calls `listener` whenever sound becomes possible; returns the function that ends this. */
+export const onSoundEnabled = (listener: () => void): (() => void) =>
+  onSoundChange((isEnabled) => isEnabled && listener())
 
 function vibrate(): void {
   if (navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(vibrationMs)

@@ -8,30 +8,21 @@ import { Notice, NoticeButton } from '../../../components/notice/notice.tsx'
 import { requestPermission, turn, useIsOn, usePermission } from './browser-settings.ts'
 import css from './hint.module.css'
 import { openNotificationsDialog } from './notifications-item.tsx'
-import { hasOwnSound } from './system-notifications.ts'
-import { useIsSoundBlocked } from './use-sound-blocked.ts'
 
-/** Most users click the page within this time, which allows sound. */
-const soundDelayMs = 5_000
-
-/** Says that the browser blocks notifications or sound, until the user dismisses it in this browser. */
+/** Says that the browser blocks notifications, until the user dismisses it in this browser. */
 export const BlockedHint = memo(function BlockedHint({ isNotice = false }: { isNotice?: boolean }) {
   return useIsOn('hint') ? <Hint isNotice={isNotice} /> : null
 })
 
 function Hint({ isNotice }: { isNotice: boolean }) {
   const permission = usePermission()
-  const [wantsNotifications, wantsSound] = [useIsOn('notifications'), useIsOn('sound')]
-  const isSoundBlocked = useIsSoundBlocked(soundDelayMs)
+  const wantsNotifications = useIsOn('notifications')
   const hint =
     wantsNotifications && permission === 'default'
       ? { text: t`Notifications are off.`, action: t`Turn on`, onClick: () => void requestPermission() }
       : wantsNotifications && permission === 'denied'
         ? { text: t`Notifications are blocked.`, action: t`How to allow`, onClick: openNotificationsDialog }
-        : wantsSound && isSoundBlocked && hasOwnSound()
-          ? // Any click allows it.
-            { text: t`Sound is blocked.`, action: t`Allow sound`, onClick: () => {} }
-          : null
+        : null
   if (hint === null) return null
   const dismiss = () => turn('hint', false)
   if (isNotice)

@@ -1,6 +1,6 @@
 'use client'
 import { useEffect, useState } from 'react'
-import { enableSound, onSoundEnabled } from './alarm-sound.ts'
+import { enableSound, onSoundChange } from './alarm-sound.ts'
 
 /** Whether the browser's autoplay policy blocks sound. Opening the audio device is slow, so it is first tried after `delayMs`. */
 export function useIsSoundBlocked(delayMs: number): boolean {
@@ -8,7 +8,7 @@ export function useIsSoundBlocked(delayMs: number): boolean {
   useEffect(() => {
     let stopListening = () => {}
     const timer = setTimeout(() => {
-      stopListening = onSoundEnabled(() => setIsBlocked(false))
+      stopListening = onSoundChange((isEnabled) => setIsBlocked(!isEnabled))
       void enableSound().then((isEnabled) => setIsBlocked(!isEnabled))
     }, delayMs)
     return () => {

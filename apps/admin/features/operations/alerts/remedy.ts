@@ -45,6 +45,7 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'copy':
       return { label: t`Open overview`, path: paths.overview() }
     case 'device-offline':
+    case 'device-session-ending':
       return { label: t`Open device`, path: paths.devices(code.split(':')[1]) }
     case 'devices-offline':
       return { label: t`Open devices`, path: `${paths.devices()}?filter=offline` }

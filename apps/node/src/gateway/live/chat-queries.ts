@@ -1,7 +1,7 @@
 /** The dependencies of the queries that every open chat holds. Thousands of clients subscribe, so topics name records, not kinds. */
 import { proofMs } from '@holdfast/api/contract/access'
 import { knownNames } from '../../state/ca-change.ts'
-import { sessionLife } from '../../state/session-life.ts'
+import { sessionLife, sessionWarningAt } from '../../state/session-life.ts'
 import type { Call, Declarations } from './declaration.ts'
 import type { Topic } from './topics.ts'
 
@@ -60,7 +60,8 @@ export const chatQueries = {
       const session = directory.sessions.get(caller.sessionId)
       if (session === undefined) return []
       const provenAt = session.provenAt ?? session.createdAt
-      return [sessionLife(directory, session).expiresAt, provenAt + proofMs, caller.factorDue?.until]
+      const { expiresAt } = sessionLife(directory, session)
+      return [sessionWarningAt(directory, session), expiresAt, provenAt + proofMs, caller.factorDue?.until]
     },
   },
   'setup.state': {

@@ -4,11 +4,10 @@ import { proveInput } from '@holdfast/api/contract/auth'
 import { type FactorView, typedFactor } from '@holdfast/api/contract/factors'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, Content } from '@patternfly/react-core'
+import { Button, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import { type ReactNode, useEffect, useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import * as z from 'zod'
-import { ActionDialog } from '../../../../components/dialogs/action-dialog.tsx'
 import { useOnTop } from '../../../../components/dialogs/use-on-top.ts'
 import { FormDialog } from '../../../../components/forms/form-dialog.tsx'
 import { PasswordField } from '../../../../components/forms/password-field.tsx'
@@ -17,8 +16,7 @@ import { useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
 import { api, trpc } from '../../../../lib/api.ts'
 import { showPasskey } from '../../../../lib/auth/passkeys.ts'
 import { NodeTime } from '../../factors/node-time.tsx'
-import { onReauthenticated, openReauthentication } from '../provider/reauthentication-window.ts'
-import { useProviderLabel } from '../provider/use-provider-label.ts'
+import { ProviderDialog } from '../provider/provider-dialog.tsx'
 
 interface ProofProps {
   onClose: (isProven: boolean) => void
@@ -83,36 +81,15 @@ function PasswordProof({ onClose, isDirectory }: ProofProps & { isDirectory: boo
 }
 
 function ProviderProof({ onClose }: ProofProps) {
-  const provider = useProviderLabel() ?? t`single sign-on`
-  const [popup, setPopup] = useState<'opened' | 'blocked' | null>(null)
-  useEffect(() => onReauthenticated(() => onClose(true)), [onClose])
   return (
-    <ActionDialog
+    <ProviderDialog
       title={t`Re-authenticate`}
-      confirm={t`Sign in with ${provider}`}
-      isPending={false}
-      error={null}
-      onSubmit={(event) => {
-        event.preventDefault()
-        setPopup(openReauthentication() ? 'opened' : 'blocked')
-      }}
+      purpose="reauthenticate"
+      onDone={() => onClose(true)}
       onClose={() => onClose(false)}
     >
       <Why needs={t`Sign in again at your identity provider to continue.`} />
-      {popup !== null && (
-        <Alert
-          variant={popup === 'opened' ? 'info' : 'warning'}
-          isInline
-          role="status"
-          component="p"
-          title={
-            popup === 'opened'
-              ? t`Finish signing in in the new window.`
-              : t`The browser blocked the sign-in window. Allow pop-ups for this site and try again.`
-          }
-        />
-      )}
-    </ActionDialog>
+    </ProviderDialog>
   )
 }
 

@@ -2,7 +2,7 @@
 
 import { t } from '@lingui/core/macro'
 import { Alert, Button, Spinner, Stack } from '@patternfly/react-core'
-import { useEffect, useRef, useState } from 'react'
+import { useCallback, useEffect, useRef, useState } from 'react'
 import { EntryFrame } from '../../../../components/page/entry-frame.tsx'
 import { isOwnPath, paths } from '../../../../lib/paths.ts'
 import { LoginFactor } from '../login-factor.tsx'
@@ -10,7 +10,7 @@ import { signInWithTicket } from '../sign-in.ts'
 import { completeFlow, type FlowResult } from './complete-flow.ts'
 import type { FlowIntent } from './pending-flow.ts'
 import { ProviderFailure } from './provider-failure.tsx'
-import { reauthenticationQuery, reportReauthenticated } from './reauthentication-window.ts'
+import { isPopupPurpose, popupQuery, reportReauthenticated } from './reauthentication-window.ts'
 
 const enter = (next: string = paths.overview()) =>
   window.location.replace(isOwnPath(next) ? next : paths.overview())
@@ -19,19 +19,20 @@ const enter = (next: string = paths.overview()) =>
 export function CallbackPage() {
   const [result, setResult] = useState<FlowResult | null>(null)
   const isStarted = useRef(false)
+  const show = useCallback((completed: FlowResult) => {
+    if (completed.step === 'redirecting') return
+    if (completed.step === 'done' && completed.purpose === 'sign-in') return enter(completed.next)
+    setResult(completed)
+    if (completed.step === 'done' && isPopupPurpose(completed.purpose)) {
+      reportReauthenticated()
+      window.close()
+    }
+  }, [])
   useEffect(() => {
     if (isStarted.current) return
     isStarted.current = true
-    void completeFlow().then((completed) => {
-      if (completed.step === 'redirecting') return
-      if (completed.step === 'done' && completed.purpose === 'sign-in') return enter(completed.next)
-      setResult(completed)
-      if (completed.step === 'done' && completed.purpose === 'reauthenticate') {
-        reportReauthenticated()
-        window.close()
-      }
-    })
-  }, [])
+    void completeFlow().then(show)
+  }, [show])
 
   if (result?.step === 'factor')
     return (
@@ -43,9 +44,13 @@ export function CallbackPage() {
           needed={result.needed}
           send={async (factor) => {
             await signInWithTicket(result.ticket, factor)
-            enter(result.next)
+            show({ ...result, step: 'done' })
           }}
-          onBack={() => window.location.replace(paths.login({ next: result.next }))}
+          onBack={() =>
+            result.purpose === 'renew'
+              ? window.close()
+              : window.location.replace(paths.login({ next: result.next }))
+          }
         />
       </EntryFrame>
     )
@@ -82,7 +87,8 @@ function WayBack({ purpose, next }: FlowIntent) {
     'sign-in': { href: paths.login({ next }), text: t`Back to sign-in` },
     link: { href: paths.account(), text: t`Back to my account` },
     terminal: { href: '/terminal?method=sso', text: t`Try again` },
-    reauthenticate: { href: reauthenticationQuery, text: t`Try again` },
+    reauthenticate: { href: popupQuery('reauthenticate'), text: t`Try again` },
+    renew: { href: popupQuery('renew'), text: t`Try again` },
   }[purpose]
   return (
     <Button component="a" href={href} isBlock>

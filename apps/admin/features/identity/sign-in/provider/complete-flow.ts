@@ -6,7 +6,7 @@ import { failureOf } from '../../../../lib/errors.ts'
 import type { FactorNeeded } from '../login-factor.tsx'
 import { signInWithTicket } from '../sign-in.ts'
 import { type FlowIntent, goToProvider, takePendingFlow } from './pending-flow.ts'
-import { reauthenticationQuery } from './reauthentication-window.ts'
+import { isPopupPurpose } from './reauthentication-window.ts'
 
 type Step =
   | { step: 'redirecting' }
@@ -21,9 +21,10 @@ export async function completeFlow(): Promise<FlowResult> {
   const query = window.location.search
   let intent: FlowIntent = { purpose: 'sign-in' }
   try {
-    if (query === reauthenticationQuery) {
-      intent = { purpose: 'reauthenticate' }
-      goToProvider(await api.oidc.begin.mutate({ purpose: 'reauthenticate' }), intent)
+    const start = new URLSearchParams(query).get('start')
+    if (isPopupPurpose(start)) {
+      intent = { purpose: start }
+      goToProvider(await api.oidc.begin.mutate({ purpose: start === 'renew' ? 'sign-in' : start }), intent)
       return { ...intent, step: 'redirecting' }
     }
     const pending = takePendingFlow()

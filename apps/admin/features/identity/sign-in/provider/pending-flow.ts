@@ -1,10 +1,11 @@
 /** The flow that this tab started, stored while the tab is at the provider. The steps are in contract/oidc.ts. */
 import type { OidcFinished, OidcRedirect } from '@holdfast/api/contract/oidc'
+import { isPopupPurpose, type PopupPurpose } from './reauthentication-window.ts'
 
 const storageKey = 'holdfast.sso'
 
 export interface FlowIntent {
-  purpose: OidcFinished['purpose']
+  purpose: OidcFinished['purpose'] | PopupPurpose
   /** The page to open after signing in. */
   next?: string
 }
@@ -16,7 +17,7 @@ export interface PendingFlow extends FlowIntent {
 export function goToProvider({ url, flow }: OidcRedirect, intent: FlowIntent): void {
   window.sessionStorage.setItem(storageKey, JSON.stringify({ ...intent, flow }))
   // The pop-up's first page starts the flow, so Back must not return to it.
-  if (intent.purpose === 'reauthenticate') window.location.replace(url)
+  if (isPopupPurpose(intent.purpose)) window.location.replace(url)
   else window.location.assign(url)
 }
 

@@ -5,13 +5,16 @@
 import { oidcCallbackPath } from '@holdfast/api/contract/oidc'
 
 const channelName = 'holdfast.reauthenticated'
-export const reauthenticationQuery = '?start=reauthenticate'
+
+/** `renew` is a complete sign-in, which replaces the session. */
+export type PopupPurpose = 'reauthenticate' | 'renew'
+export const isPopupPurpose = (purpose: string | null): purpose is PopupPurpose =>
+  purpose === 'reauthenticate' || purpose === 'renew'
+export const popupQuery = (purpose: PopupPurpose): string => `?start=${purpose}`
 
 /** @returns false if the browser blocked the window */
-export function openReauthentication(): boolean {
-  return (
-    window.open(oidcCallbackPath + reauthenticationQuery, '_blank', 'popup,width=560,height=720') !== null
-  )
+export function openReauthentication(purpose: PopupPurpose): boolean {
+  return window.open(oidcCallbackPath + popupQuery(purpose), '_blank', 'popup,width=560,height=720') !== null
 }
 
 export function reportReauthenticated(): void {

@@ -232,6 +232,12 @@ export class Presence {
     return commonObstacle(this.reportedOf(personId).map((each) => obstacleOf(this.directory, each, channel)))
   }
 
+  /** Whether a device is connected, but reports that it cannot sound or does not respond. */
+  isSilent({ id, personId }: { id: string; personId: string }): boolean {
+    const connections = this.reportedOf(personId).filter((each) => each.id === id)
+    return connections.length > 0 && connections.every(({ silent }) => silent !== undefined)
+  }
+
   /** How long an unreachable person has been so, at most since this node started. */
   unreachableForMs(personId: string): number {
     return this.losses.msSinceLoss(personId)

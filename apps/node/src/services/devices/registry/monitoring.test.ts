@@ -7,7 +7,7 @@ import type { Proposer } from '../../../log/proposer.ts'
 import { Alerts } from '../../../platform/alerts.ts'
 import { JobRunner } from '../../../platform/jobs/job-runner.ts'
 import { createLogger } from '../../../platform/logger.ts'
-import { Directory, type EdgeRecord } from '../../../state/directory.ts'
+import { Directory, type EdgeRecord, type SessionRecord } from '../../../state/directory.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { lastSiteReader } from '../presence/last-sites.ts'
 import { Presence } from '../presence/presence.ts'
@@ -192,6 +192,53 @@ test('the leader alone alerts after the limit, and clears the alert on return', 
   await pass(5000)
   expect(node.codes()).toHaveLength(1)
   node.connect()
+  await pass(5000)
+  expect(node.codes()).toEqual([])
+})
+
+test('a watched device that cannot sound raises the same alert, which a return without sound does not clear', async () => {
+  machine.control('device.setOfflineAlert', { id: radio, minutes: 1 })
+  const node = startNode()
+  const tab = { personId: ben, deviceId: radio, client: 'tab', away: false, openedAt: 0 }
+  const blocked = { ...tab, silent: 'sound-blocked' } as const
+  node.presence.connected(blocked)
+  await pass(55_000)
+  expect(node.codes()).toEqual([])
+  await pass(15_000)
+  expect(node.alerts.list()).toMatchObject([
+    { code: `device-offline:${radio}`, message: expect.stringContaining('cannot sound') },
+  ])
+  node.presence.connected(tab)
+  await pass(5000)
+  expect(node.codes()).toEqual([])
+  for (const each of [tab, blocked]) node.presence.disconnected(each)
+  await pass(startupGraceMs)
+  node.presence.connected(blocked)
+  await pass(10_000)
+  expect(node.codes()).toEqual([`device-offline:${radio}`])
+})
+
+test('a watched device raises an alert 1 day before its last session ends', async () => {
+  machine.control('device.setOfflineAlert', { id: radio, minutes: 5 })
+  const node = startNode()
+  node.connect()
+  const day = 86_400_000
+  const signIn = (n: number, expiresAt: number) => {
+    const session = { id: idOf('s', n), personId: ben, tokenHash: `hash${n}`, deviceId: null, expiresAt }
+    const times = { createdAt: expiresAt - 30 * day, usedAt: Date.now() }
+    node.directory.sessions.set(session.id, {
+      ...session,
+      ...times,
+      userAgent: '',
+      shownOn: `${radio} `,
+    } as SessionRecord)
+  }
+  signIn(8, Date.now() + day + 20_000)
+  await pass(15_000)
+  expect(node.codes()).toEqual([])
+  await pass(10_000)
+  expect(node.codes()).toEqual([`device-session-ending:${radio}`])
+  signIn(9, Date.now() + 30 * day)
   await pass(5000)
   expect(node.codes()).toEqual([])
 })

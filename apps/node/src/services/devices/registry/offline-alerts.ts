@@ -4,6 +4,9 @@ import type { AlertCode } from '../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
+import { wasShownOn } from '../../../state/apply/places.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { sessionWarningAt } from '../../../state/session-life.ts'
 import type { Presence } from '../presence/presence.ts'
 import { startupGraceMs } from './connection-recorder.ts'
 
@@ -19,19 +22,25 @@ interface Watched extends Row<'device', 'id' | 'personId' | 'name' | 'lastSeenAt
 
 interface OfflineAlertsOptions {
   db: Database
-  presence: Pick<Presence, 'ofDevice' | 'deviceSeenAt'>
+  presence: Pick<Presence, 'ofDevice' | 'deviceSeenAt' | 'isSilent'>
+  directory: Directory
   alerts: Pick<Alerts, 'raise' | 'clear'>
   clock: Clock
   leads: () => boolean
 }
 
-/** On the leader, raises `device-offline:ID` for each device that has been offline for longer than its limit. */
+/**
+ * On the leader, watches the devices that have an offline alert, because nobody may be there to read their screens. It raises
+ * `device-offline:ID` when one has been offline or unable to sound for longer than its limit, and `device-session-ending:ID` before its session ends.
+ */
 export class OfflineAlerts {
   readonly name = 'offline-alerts'
   readonly #o: OfflineAlertsOptions
   readonly #watched: Statement<[], Watched>
   #raised = new Set<AlertCode>()
   #startedAt = 0
+  /** By device ID: the monotonic time since which it is connected but cannot sound. */
+  #silentSince = new Map<string, number>()
   readonly jobs = [new Job({ name: 'offline-devices', everyMs: checkMs, run: () => this.#check() })]
 
   constructor(options: OfflineAlertsOptions) {
@@ -52,12 +61,21 @@ export class OfflineAlerts {
     const codeOf = ({ id }: Watched): AlertCode => `device-offline:${id}`
     const isRaised = (device: Watched) => Number(this.#raised.has(codeOf(device)))
     // Raised alerts keep their place, because clearing one would report that the device is back.
-    const overdue = leads() ? this.#overdue().sort((a, b) => isRaised(b) - isRaised(a)) : []
+    const watched = leads() ? this.#watched.all() : []
+    this.#noteSilent(watched)
+    const overdue = watched.filter((each) => this.#isOverdue(each)).sort((a, b) => isRaised(b) - isRaised(a))
     const messages = new Map<AlertCode, string>()
     for (const device of overdue.slice(0, maxOfflineAlerts))
       messages.set(
         codeOf(device),
-        `The device ${device.name} of ${device.owner} has been offline for more than ${device.minutes} min.`,
+        this.#silentSince.has(device.id)
+          ? `The device ${device.name} of ${device.owner} is connected, but cannot sound alarms. Click its page, or restart its browser.`
+          : `The device ${device.name} of ${device.owner} has been offline for more than ${device.minutes} min.`,
+      )
+    for (const device of watched.filter((each) => this.#isSessionEnding(each)).slice(0, maxOfflineAlerts))
+      messages.set(
+        `device-session-ending:${device.id}`,
+        `The session on the device ${device.name} of ${device.owner} ends within 1 day. Renew it there, or alarms will not reach the device.`,
       )
     if (overdue.length > maxOfflineAlerts)
       messages.set(
@@ -69,16 +87,33 @@ export class OfflineAlerts {
     this.#raised = new Set(messages.keys())
   }
 
-  #overdue(): Watched[] {
+  #noteSilent(watched: readonly Watched[]): void {
     const { presence, clock } = this.#o
-    const now = clock.now()
+    // A device that returns without sound has not recovered.
+    const sinceOf = ({ id }: Watched) =>
+      this.#raised.has(`device-offline:${id}`) ? -Infinity : (this.#silentSince.get(id) ?? clock.monotonic())
+    this.#silentSince = new Map(
+      watched.filter((each) => presence.isSilent(each)).map((each) => [each.id, sinceOf(each)]),
+    )
+  }
+
+  #isOverdue(device: Watched): boolean {
+    const { presence, clock } = this.#o
+    const limitMs = device.minutes * 60_000
+    if (presence.ofDevice(device) !== 'offline')
+      return clock.monotonic() - (this.#silentSince.get(device.id) ?? Infinity) >= limitMs
+    const offlineMs = clock.now() - (presence.deviceSeenAt(device) ?? device.decidedAt)
     const uptimeMs = clock.monotonic() - this.#startedAt
-    return this.#watched.all().filter((device) => {
-      if (presence.ofDevice(device) !== 'offline') return false
-      const offlineMs = now - (presence.deviceSeenAt(device) ?? device.decidedAt)
-      // The device may have been offline only because this node was.
-      if (uptimeMs < startupGraceMs && offlineMs > uptimeMs) return false
-      return offlineMs >= device.minutes * 60_000
-    })
+    // The device may have been offline only because this node was.
+    if (uptimeMs < startupGraceMs && offlineMs > uptimeMs) return false
+    return offlineMs >= limitMs
+  }
+
+  #isSessionEnding({ id, personId }: Watched): boolean {
+    const { directory, clock } = this.#o
+    const sessions = directory
+      .sessionsOf(personId)
+      .filter((each) => each.deviceId === id || wasShownOn(each, id))
+    return sessions.length > 0 && sessions.every((each) => sessionWarningAt(directory, each) <= clock.now())
   }
 }

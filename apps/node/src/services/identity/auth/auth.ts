@@ -231,6 +231,10 @@ export class AuthService implements AuthApi {
     return this.lifecycle.storeUntil(caller)
   }
 
+  endsSoonAt(caller: Caller): number | null {
+    return this.lifecycle.endsSoonAt(caller)
+  }
+
   needsDevice({ personId }: Caller): boolean {
     return lacksProof(this.o.directory, { personId, deviceId: null })
   }

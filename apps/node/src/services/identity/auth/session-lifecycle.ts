@@ -9,7 +9,7 @@ import type { ShownFactor } from '../../../state/apply/session-payload.ts'
 import { type Actor, callerActor } from '../../../state/commands.ts'
 import type { DeviceRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
-import { sessionLife } from '../../../state/session-life.ts'
+import { sessionLife, sessionWarningAt } from '../../../state/session-life.ts'
 import { loginResult, newSession } from './new-session.ts'
 import type { ProofsHere } from './proofs-here.ts'
 import { sessionViews } from './session-views.ts'
@@ -89,6 +89,13 @@ export class SessionLifecycle {
     const { directory } = this.#o
     const session = directory.sessions.get(sessionId)
     if (session === undefined || !facilitySettings(directory).browserStorage) return null
+    return sessionLife(directory, session).expiresAt
+  }
+
+  endsSoonAt({ sessionId }: Caller): number | null {
+    const { directory, clock } = this.#o
+    const session = directory.sessions.get(sessionId)
+    if (session === undefined || clock.now() < sessionWarningAt(directory, session)) return null
     return sessionLife(directory, session).expiresAt
   }
 

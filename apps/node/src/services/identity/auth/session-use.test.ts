@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, test, vi } from 'vitest'
 import { TestLog } from '../../../log/log-fixture.ts'
+import type { SessionRecord } from '../../../state/directory.ts'
 import { idOf } from '../../../state/machine-fixture.ts'
 import { SessionUse } from './session-use.ts'
 
@@ -15,4 +16,28 @@ test("a token's first use without a quorum is recorded afterwards", async () => 
   use.used(directory.sessions.get(token.id)!)
   await use.write()
   expect(directory.sessions.get(token.id)?.usedAt).toBeGreaterThan(0)
+})
+
+test('the use of a rested session is recorded at once, before its idle limit can end it', async () => {
+  await using log = await TestLog.start({ isSetUp: true })
+  const { directory, proposer, logger } = log
+  const session = {
+    id: idOf('s', 9),
+    personId: idOf('p', 1),
+    deviceId: null,
+    userAgent: '',
+    createdAt: 0,
+    usedAt: 0,
+  } as SessionRecord
+  let restedMs = 3600_000
+  const clock = { now: () => restedMs, monotonic: () => 0 }
+  const use = new SessionUse({ directory, proposer, clock, logger, open: () => [], untracked: null })
+  const propose = vi.spyOn(proposer, 'propose')
+  use.used(session)
+  expect(propose).not.toHaveBeenCalled()
+  restedMs = 23 * 3600_000
+  use.used(session)
+  use.used(session)
+  expect(propose.mock.calls).toMatchObject([['session.used', {}, { ids: [session.id] }]])
+  await propose.mock.results[0]?.value
 })

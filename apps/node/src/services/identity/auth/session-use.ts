@@ -12,6 +12,8 @@ import type { UntrackedSessions } from './untracked-sessions.ts'
 /** How often the use of sessions is written down, and how exactly: they end after days without any. */
 const writeEveryMs = 10 * 60_000
 const exactToMs = 3600_000
+/** Half of the shortest idle limit: a session that has rested for longer may be about to end. */
+const restedMs = 12 * 3600_000
 /** Sessions in one command. */
 const maxSessions = 1000
 
@@ -31,7 +33,7 @@ export class SessionUse implements Part {
   readonly name = 'session-use'
   readonly #o: SessionUseOptions
   #used = new Set<string>()
-  /** What was told the log a short while ago: SESSION DEVICE, or a token alone. */
+  /** What was told the log a short while ago: SESSION DEVICE, or a session alone. */
   readonly #told = new Set<string>()
   readonly jobs = [
     new Job({ name: 'session-activity', everyMs: writeEveryMs, runsAtStart: true, run: () => this.write() }),
@@ -41,16 +43,20 @@ export class SessionUse implements Part {
     this.#o = options
   }
 
-  /** The first use of a token is written down at once, so that who made it sees that it works. */
+  /**
+   * The first use of a token is recorded at once, so that its creator sees that it works. So is the use of a rested session, which
+   * could otherwise reach its idle limit while it is connected.
+   */
   used(session: SessionRecord): void {
-    const { id, usedAt } = session
+    const { id, usedAt, createdAt } = session
+    const { directory, clock, proposer } = this.#o
     this.#used.add(id)
-    if (usedAt > 0 || !isToken(this.#o.directory, session) || this.#told.has(id)) return
+    const isDue = isToken(directory, session)
+      ? usedAt === 0
+      : session.deviceId === null && clock.now() - Math.max(createdAt, usedAt) > restedMs
+    if (!isDue || this.#told.has(id)) return
     this.#told.add(id)
-    this.#propose(
-      this.#o.proposer.propose('session.used', systemActor, { ids: [id] }),
-      'first use of a token',
-    )
+    this.#propose(proposer.propose('session.used', systemActor, { ids: [id] }), 'use of a session')
   }
 
   /** The session brought a proof of the device's key: it ends with the device. */
