@@ -50,7 +50,7 @@ export function warningTexts(warnings: readonly DutyWarning[], timeZone?: string
   return [...new Set(texts)]
 }
 
-function warningText(warning: DutyWarning, timeZone?: string): string {
+export function warningText(warning: DutyWarning, timeZone?: string): string {
   if (warning.kind === 'clock')
     return t`The node’s clock may be wrong. Alarms ignore the plan and ring the whole channel, unless the role is taken.`
   const from = momentText(warning.from ?? 0, timeZone)
