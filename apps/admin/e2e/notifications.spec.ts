@@ -150,6 +150,6 @@ test('the chat says that notifications are blocked, until the hint is dismissed'
   await page.getByRole('button', { name: 'Cancel' }).click()
   await page.getByRole('button', { name: 'Dismiss hint' }).click()
   await page.reload()
-  await expect(page.getByRole('button', { name: 'Saved', exact: true })).toBeVisible()
+  await expect(page.getByRole('button', { name: 'Chats', exact: true })).toBeVisible()
   await expect(page.getByText('Notifications are blocked.')).toHaveCount(0)
 })

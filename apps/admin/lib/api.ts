@@ -49,44 +49,56 @@ const renewalCheckMs = 5_000
 export function noteFailure(error: unknown): void {
   const failure = failureOf(error)
   if (failure.code === 'unreachable') markUnreachable()
-  else if (signedOutCodes.has(failure.code)) void isSessionRenewed(error)
+  else if (signedOutCodes.has(failure.code))
+    void recheckSession().then((verdict) => verdict === 'unknown' && endSession(error))
   else if (failure.code === 'no-quorum') noteReadOnly(failure.text)
 }
 
 /** Ignores a failover, because only the page's own node gets a new cookie. */
 const ownNode = createTRPCUntypedClient({ links: [httpLink<AppRouter>({ url: endpoint })] })
-let renewalCheck: Promise<boolean> | null = null
+const forgetCredential = async () => await (await loadFailover())?.forget()
+const knownSession = () => queryClient.getQueryData(trpc.auth.me.queryKey())
 
-/** After a refusal of the session: whether a tab has replaced it with another of the same user. If not, this reports its end. */
-export function isSessionRenewed(refusal: unknown): Promise<boolean> {
-  renewalCheck ??= checkRenewal(refusal).finally(() => {
-    renewalCheck = null
-  })
-  return renewalCheck
+function endSession(refusal: unknown): void {
+  void forgetCredential()
+  reportSessionEnd(
+    failureOf(refusal).code,
+    refusal instanceof TRPCClientError ? refusal.data?.cutoffs : undefined,
+  )
 }
 
-async function checkRenewal(refusal: unknown): Promise<boolean> {
-  const known = queryClient.getQueryData(trpc.auth.me.queryKey())
-  const forgetCredential = async () => await (await loadFailover())?.forget()
-  let error = refusal
-  if (known !== undefined) {
-    await afterSignIn(AbortSignal.timeout(signInWaitMs))
-    try {
-      const me = (await ownNode.query('auth.me', undefined, {
-        signal: AbortSignal.timeout(renewalCheckMs),
-      })) as Caller
-      if (me.personId === known.personId) {
-        if (me.sessionId !== known.sessionId)
-          void forgetCredential().finally(() => queryClient.invalidateQueries())
-        return true
-      }
-    } catch (failure) {
-      if (signedOutCodes.has(failureOf(failure).code)) error = failure
+/** `valid`: the browser has a session of the same user. `unknown`: the page had none, or its own node does not respond. */
+type Verdict = 'valid' | 'ended' | 'unknown'
+let rechecking: Promise<Verdict> | null = null
+
+/** Asks again after a refusal, because a tab may have renewed the session. It reports the verdict `ended` itself. */
+export function recheckSession(): Promise<Verdict> {
+  rechecking ??= askOwnNode().finally(() => {
+    rechecking = null
+  })
+  return rechecking
+}
+
+async function askOwnNode(): Promise<Verdict> {
+  const personId = knownSession()?.personId
+  if (personId === undefined) return 'unknown'
+  await afterSignIn(AbortSignal.timeout(signInWaitMs))
+  try {
+    const signal = AbortSignal.timeout(renewalCheckMs)
+    const me = (await ownNode.query('auth.me', undefined, { signal })) as Caller
+    if (me.personId !== personId) {
+      reportSessionEnd('session-ended')
+      return 'ended'
     }
+    // A page that already knows the new session has requested a failover token for it.
+    if (me.sessionId !== knownSession()?.sessionId)
+      void forgetCredential().finally(() => queryClient.invalidateQueries())
+    return 'valid'
+  } catch (error) {
+    if (!signedOutCodes.has(failureOf(error).code)) return 'unknown'
+    endSession(error)
+    return 'ended'
   }
-  void forgetCredential()
-  reportSessionEnd(failureOf(error).code, error instanceof TRPCClientError ? error.data?.cutoffs : undefined)
-  return false
 }
 
 const overHttp = httpLink<AppRouter>({

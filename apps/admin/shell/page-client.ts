@@ -6,7 +6,7 @@ import { NodeList } from '@holdfast/api/client/node-list'
 import type { SocketLike } from '@holdfast/api/client/socket'
 import { keepRunning } from '../features/alarms/reach/keep-running.ts'
 import { reportSound } from '../features/alarms/reach/report-sound.ts'
-import { isSessionRenewed, liveQueries, queryClient, trpc } from '../lib/api.ts'
+import { liveQueries, queryClient, recheckSession, trpc } from '../lib/api.ts'
 import { setNodeTime } from '../lib/clock.ts'
 import { markReachable, onRecovery } from '../lib/connection/reachability.ts'
 import { signedOutCodes } from '../lib/errors.ts'
@@ -42,8 +42,18 @@ export function createPageClient({
 }: Options): Dialled & { end(): void } {
   const nodes = new NodeList([window.location.origin], { backoff })
   let isOnDuty = false
-  let renewal: { refusal: Error; isRenewed: Promise<boolean> } | null = null
-  const client = new Client({
+  /** After a refusal the cookie may be another user's, in whose name the outbox must not be sent. */
+  let isSessionInDoubt = false
+  const resume = async () => {
+    isSessionInDoubt = true
+    const verdict = await recheckSession()
+    if (verdict === 'ended') return
+    isSessionInDoubt = false
+    if (verdict !== 'valid') return
+    nodes.answered(window.location.origin)
+    client.start()
+  }
+  const client: Client = new Client({
     ...options,
     urls: nodes,
     credentialsAt: (url) => {
@@ -51,18 +61,15 @@ export function createPageClient({
       return token && deviceKey ? { token, deviceKey } : null
     },
     // A renewal closes the connection of the previous session. The client keeps its state, and returns with the new cookie.
-    renew: (refusal) => {
-      if (refusal === renewal?.refusal || !signedOutCodes.has(refusal.code)) return false
-      renewal = { refusal, isRenewed: isSessionRenewed(refusal) }
-      return true
-    },
-    // The cookie may now be another user's, in whose name the outbox must not be sent.
-    token: async () => {
-      if (renewal !== null && !(await renewal.isRenewed)) throw renewal.refusal
-      return undefined
+    renew: ({ code }) => {
+      if (signedOutCodes.has(code)) void resume()
+      return signedOutCodes.has(code)
     },
     probes: !options.queriesOnly,
-    openSocket: (url) => new (realmFor(url).WebSocket)(url) as unknown as SocketLike,
+    openSocket: (url) => {
+      if (isSessionInDoubt) throw new Error('The session is being checked.')
+      return new (realmFor(url).WebSocket)(url) as unknown as SocketLike
+    },
     timing: { clusterIdleMs },
     // A node before 0.5.0 does not say who is on duty.
     idleMs: () => (document.hidden && !isOnDuty && liveQueries.isLive ? hiddenIdleMs : undefined),

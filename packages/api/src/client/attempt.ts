@@ -21,7 +21,7 @@ export interface Credentials {
    * Session token; without one the browser's session cookie speaks. A function is asked at every attempt, with the node's
    * address; a ConnectionStoppedError of it ends the connection for good.
    */
-  token?: string | ((url: string) => string | Promise<string | undefined>)
+  token?: string | ((url: string) => string | Promise<string>)
   /** Told when the nodes refuse the credentials; true: the next attempt has others. */
   renew?: (refusal: ConnectionStoppedError) => boolean
   /** Key of this device; demanded when the session is bound to it. */

@@ -1,7 +1,7 @@
 'use client'
 /**
  * Renews a session by a complete sign-in, so that the directory or identity provider vouches for the user again and a copied cookie
- * stops working. The node replaces this browser's previous session, and every tab reconnects (`isSessionRenewed`).
+ * stops working. The node replaces this browser's previous session, and every tab reconnects (`recheckSession`).
  */
 import { loginInput } from '@holdfast/api/contract/auth'
 import { t } from '@lingui/core/macro'
