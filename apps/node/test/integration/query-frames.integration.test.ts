@@ -60,12 +60,18 @@ test('a hidden tab learns that its user is on duty', async () => {
   const tab = await core.connect(bo)
   tab.send({ t: 'visibility', hidden: true })
   const duty = subscribe(tab, 'duty.mine', undefined, { background: true })
-  expect((await duty.next()).data).toEqual({ isOnDuty: false })
+  expect((await duty.next()).data).toEqual({ isOnDuty: false, current: [], next: null })
   const { id: role } = await core.owner.api.duty.create.mutate({ name: 'Pilot', channel, timeZone: 'UTC' })
   // No commit marks the start.
   const [from, until] = [1500, 3_600_000].map((ms) => new Date(Date.now() + ms).toISOString())
   await core.owner.api.duty.addOverride.mutate({ role, people: [bo.id], from, until: until! })
-  expect((await duty.next()).data).toEqual({ isOnDuty: true })
+  // A result with the next shift comes first, unless the shift has begun by then.
+  const first = (await duty.next()).data
+  expect(first.isOnDuty ? first : (await duty.next()).data).toEqual({
+    isOnDuty: true,
+    current: [{ role: { id: role, name: 'Pilot', timeZone: 'UTC' }, until: Date.parse(until!) }],
+    next: null,
+  })
 })
 
 test('a large result, and a query beyond the limit, are left to HTTP', async () => {
