@@ -131,7 +131,7 @@ async function plan(reference: string, flags: PlanFlags): Promise<void> {
 
 async function printPlan(api: Api, role: DutyRoleView, { json }: PlanFlags): Promise<void> {
   const calendar = await api.duty.calendar.query({ role: role.id, days: 1 })
-  const view = await loadPlan(api, role.id)
+  const view = calendar.shifts.length === 0 ? await loadPlan(api, role.id) : null
   if (!json) print(planLines(calendar, view).join('\n') || `${role.name} has no shifts.`)
   else if (calendar.shifts.length === 0 && view?.plan?.rows.length) printJson(view)
   else for (const shift of calendar.shifts) printJson(shift)

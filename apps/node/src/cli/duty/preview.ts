@@ -2,6 +2,7 @@
 import type { Api } from '@holdfast/api/client/api'
 import type { DutyOutlook, DutyPlanView, DutyPreview, DutyRoleView } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
 import { CommandError } from '../errors.ts'
 import { isMissingProcedure } from '../node-admin/missing-procedure.ts'
@@ -23,8 +24,11 @@ export function nullAtOlderNode(error: Error): null {
   throw error
 }
 
+const needsCore = (error: Error): boolean => error instanceof HoldfastError && isTransient(error.code)
+
+/** During an outage, an edge node before 0.5.0 answers the calendar, but tries to forward this query. */
 export const loadPlan = (api: Api, role: string): Promise<DutyPlanView | null> =>
-  api.duty.plan.query({ role }).catch(nullAtOlderNode)
+  api.duty.plan.query({ role }).catch((error: Error) => (needsCore(error) ? null : nullAtOlderNode(error)))
 
 export function previewLines({ before, after, firstChange }: DutyPreview, role: DutyRoleView): string[] {
   const now = (outlook: DutyOutlook) =>
