@@ -124,6 +124,7 @@ export class EdgeLog implements Log {
       onCut: () => this.#cut(),
       onRefused: (reason) => this.#refuse(reason),
     })
+    this.#line.said.told.onStale = () => this.peers.opened()
     const requests = new CoreRequests({ link: this.#line, credentials: this.#credentials, quota, isLive })
     this.requests = requests
     this.#receipts = new Receipts({ store, requests, queue: this.#line.said, isLive, tell })

@@ -3,11 +3,10 @@ import type { MarkRow } from '../../state/mark-row.ts'
 import { encodeOperation, isUrgent, type Operation } from '../../state/operations/codec.ts'
 import type { LinkSource } from './paced-link.ts'
 import type { EdgeFrame, Forwarded, TellFrame, TellOptions } from './protocol.ts'
+import { TellQueue } from './tell-queue.ts'
 
 /** Entries in one frame, at most: so many of the largest texts are within what home takes. */
 const saidAtOnce = 20
-/** Signs of presence that wait; nobody misses what is left out. */
-const mostTold = 100
 
 export type ForwardedEntry = Forwarded<Operation>
 
@@ -19,8 +18,8 @@ export class SendQueue implements LinkSource {
   #said: ForwardedEntry[] = []
   /** The highest marks, by channel and person. */
   readonly #marks = new Map<string, MarkRow>()
-  #told: TellFrame[] = []
-  #urgentTold: TellFrame[] = []
+  readonly told = new TellQueue()
+  readonly #urgentTold = new TellQueue()
   readonly #wake: () => void
 
   /** @param wake there is something to say */
@@ -59,8 +58,8 @@ export class SendQueue implements LinkSource {
   }
 
   tell(frame: TellFrame, { isUrgent }: TellOptions = {}): void {
-    const queue = isUrgent ? this.#urgentTold : this.#told
-    if (queue.length < mostTold) queue.push(frame)
+    const queue = isUrgent ? this.#urgentTold : this.told
+    queue.add(frame)
     this.#wake()
   }
 
@@ -75,19 +74,19 @@ export class SendQueue implements LinkSource {
     this.#urgent = []
     this.#said = []
     this.#marks.clear()
-    this.#told = []
-    this.#urgentTold = []
+    this.told.clear()
+    this.#urgentTold.clear()
   }
 
   #next(kind: LineClass, room: number): EdgeFrame | null {
-    const asked = kind === 'urgent' ? (this.#asked.shift() ?? this.#urgentTold.shift()) : undefined
+    const asked = kind === 'urgent' ? (this.#asked.shift() ?? this.#urgentTold.take()) : undefined
     if (asked !== undefined) return asked
     if (kind === 'urgent' || kind === 'text') {
       const said = take(kind === 'urgent' ? this.#urgent : this.#said, room)
       return said.length === 0 ? null : { t: 'say', said }
     }
     if (kind !== 'marks') return null
-    const told = this.#told.shift()
+    const told = this.told.take()
     if (told !== undefined) return told
     if (this.#marks.size === 0) return null
     const marks = [...this.#marks.values()]

@@ -11,14 +11,8 @@ import type { LinkStreams } from '../../../../edge/link/link-streams.ts'
 import type { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import { type LineSocket, PacedLink } from '../../../../edge/link/paced-link.ts'
 import { type PagerLink, pagerRequestSchema } from '../../../../edge/link/pager-requests.ts'
-import type {
-  Answer,
-  CoreFrame,
-  EdgeFrame,
-  Place,
-  TellFrame,
-  TellOptions,
-} from '../../../../edge/link/protocol.ts'
+import type { Answer, CoreFrame, EdgeFrame, Place, TellOptions } from '../../../../edge/link/protocol.ts'
+import { TellQueue } from '../../../../edge/link/tell-queue.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { Logger } from '../../../../platform/logger.ts'
@@ -29,8 +23,6 @@ import type { UnstoredFeed } from './unstored-feed.ts'
 
 /** Frames of the edge that wait, before nothing more is read from its socket. */
 const mostIncoming = 100
-/** Signs of presence that wait; nobody misses what is left out. */
-const mostTold = 100
 
 /** What a line needs of its socket: a WebSocket, or a file that somebody carries. */
 export interface EdgeSocket extends LineSocket {
@@ -66,8 +58,8 @@ export class EdgeLink {
   readonly #paced: PacedLink
   /** What the edge node goes by until it hears something else. */
   #toldSettings = JSON.stringify(lineSettings.parse({}))
-  readonly #told: TellFrame[] = []
-  readonly #urgentTold: TellFrame[] = []
+  readonly told = new TellQueue()
+  readonly #urgentTold = new TellQueue()
   readonly #incoming: EdgeFrame[] = []
   #isTaking = false
   #isOpen = true
@@ -125,19 +117,18 @@ export class EdgeLink {
     this.#paced.wake()
   }
 
-  /** Says something that nobody misses. */
   tell(kind: string, payload: unknown, { isUrgent }: TellOptions = {}): void {
-    const queue = isUrgent ? this.#urgentTold : this.#told
-    if (queue.length < mostTold) queue.push({ t: 'tell', kind, payload })
+    const queue = isUrgent ? this.#urgentTold : this.told
+    queue.add({ t: 'tell', kind, payload })
     this.wake()
   }
 
   #next(kind: LineClass): CoreFrame | null {
-    if (kind === 'marks') return this.#told.shift() ?? null
+    if (kind === 'marks') return this.told.take() ?? null
     const settings = this.#o.settings()
     const known = JSON.stringify(settings)
     if (kind !== 'urgent') return null
-    if (this.#toldSettings === known) return this.#urgentTold.shift() ?? null
+    if (this.#toldSettings === known) return this.#urgentTold.take() ?? null
     this.#toldSettings = known
     return { t: 'line', settings }
   }

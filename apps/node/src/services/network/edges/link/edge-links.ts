@@ -319,7 +319,9 @@ export class EdgeLinks implements Part {
     line.begin(place)
     for (const id of line.follower.sessions.unrecorded) this.#unrecorded.add(edge.id, id)
     this.#o.edgeCalls.attach(edge.id, { line, socket })
-    presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))
+    const sendPresence = () => presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))
+    line.told.onStale = sendPresence
+    sendPresence()
     this.#o.heartbeats.exchange.follow(edge.id, (payload) =>
       line.tell(heartbeatsKind, payload, { isUrgent: true }),
     )
