@@ -128,9 +128,12 @@ export class FaultIndex {
     const { clock, directory, liveAlarms } = this.#o
     if (archivedAt !== null) return new Map()
     const queued = liveAlarms.overlay.alarms
+    // The search for escalations reads the taken alarms of all channels, so only their targets do it.
+    const senderNo = directory.people.get(directory.settings.get('alarms.sender') ?? '')?.no ?? 0
+    const isTarget = this.#rows.hasAny({ channelNo: no, senderNo })
     const stored = [
       ...this.#rows.newestTaken(no, alarmLimits.openAlarms),
-      ...this.#rows.escalationsOfTaken(no),
+      ...(isTarget ? this.#rows.escalationsOfTaken(no) : []),
       // The rows of 0.4.0 have no state. A missing heartbeat counts however old it is, because the node knows that it lasts.
       ...this.#rows.takenBetween(no, clock.now() - limits.ackDeadlineMs, Infinity),
       ...directory
