@@ -14,6 +14,7 @@ import {
   messageCounts,
   nextAlarm,
   nextRing,
+  ringsOf,
 } from '../../src/services/alarms/runtime/runtime-fixture.ts'
 import { rewriteHistory } from '../../src/services/audit/cluster-fixture.ts'
 import { codeOf } from '../../src/services/identity/factors/factors-fixture.ts'
@@ -312,6 +313,15 @@ const escalation: Scenario = async ({ cluster, leader, second, third }) => {
     await cluster.settled()
     await nextRing(await leader.connect(anna))
     for (const node of cluster.nodes) expect(await messageCounts(node, chief, targets)).toEqual([1, 1])
+    const api = third.api(anna.token)
+    const [{ seq }] = (await api.alarms.list.query({ channel })).alarms
+    const rungAt = async () => new Set((await ringsOf(api, { channel, seq })).map(({ node }) => node)).size
+    await expect.poll(rungAt).toBe(3)
+    // The new leader has restated the routing, which must not show twice.
+    const { events } = await api.alarms.timeline.query({ channel, seq })
+    expect(events.filter(({ event }) => event === 'skipped').flatMap(({ people }) => people)).toSatisfy(
+      (people) => people.length > 0 && new Set(people).size === people.length,
+    )
   }
 }
 

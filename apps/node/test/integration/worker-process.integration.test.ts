@@ -13,6 +13,7 @@ import {
   messageCounts,
   nextAlarm,
   nextRing,
+  ringsOf,
 } from '../../src/services/alarms/runtime/runtime-fixture.ts'
 import { startEdge } from '../edge-harness.ts'
 import { breakDiskSpaceJob } from '../failing-job.ts'
@@ -57,9 +58,12 @@ test('a worker process rings its connections, and the log process escalates', as
     text: 'Flooding',
     ack: { withinMs: 1000, from: 'any' },
   })
-  await nextAlarm(client, ({ step }) => step === 2)
+  const { seq } = await nextAlarm(client, ({ step }) => step === 2)
   await nextRing(client)
   expect(await messageCounts(node, chief, targets)).toEqual([1, 1])
+  await expect
+    .poll(() => ringsOf(anna.api, { channel, seq }))
+    .toContainEqual({ person: anna.id, device: 'browser', node: expect.any(String) })
 })
 
 test('a pager works through a relay and at a gateway', async () => {
@@ -85,6 +89,10 @@ test('a pager works through a relay and at a gateway', async () => {
   expect(await atGateway.press(fire)).toMatchObject({ status: 200, duplicate: false })
   expect(await phone.press(fire)).toMatchObject({ status: 200, duplicate: true })
   await live.until(({ event, sequence_id }) => event === 'message_clear' && sequence_id === fire.sequence_id)
+  const [{ seq }] = (await person.api.alarms.list.query({ channel, state: 'all' })).alarms
+  const nodes = async () =>
+    new Set((await ringsOf(person.api, { channel, seq })).map(({ node }) => node)).size
+  await expect.poll(nodes).toBe(2)
 })
 
 test('the command sets heartbeats, and every kind of sender beats', async () => {

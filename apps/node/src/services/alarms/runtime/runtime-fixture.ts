@@ -1,4 +1,5 @@
 /** Helpers for the integration tests of the alarm runtime. */
+import type { Api } from '@holdfast/api/client/api'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Person, TestNode } from '../../../../test/harness.ts'
 import { nextId, type RawClient } from '../../../../test/raw-client.ts'
@@ -29,4 +30,12 @@ export const nextRing = async (client: RawClient) =>
 /** Addresses a queued alarm by its sender and client ID. */
 export function perform(client: RawClient, t: string, { channel, seq, from, id }: AlarmView): void {
   client.send({ t, channel, id: nextId(), seq, ...(seq === 0 && { queued: { from, id } }) })
+}
+
+/** The `sent` events of an alarm's timeline, with person IDs. */
+export async function ringsOf(api: Api, target: { channel: string; seq: number }) {
+  const { events, people } = await api.alarms.timeline.query(target)
+  return events.flatMap(({ event, device, node, people: named }) =>
+    event === 'sent' ? named.map((index) => ({ person: people[index]?.id, device, node })) : [],
+  )
 }
