@@ -27,6 +27,8 @@ test('a member filters the alarm report and exports it', async ({ contexts, node
     '–',
     '–',
   ])
+  await expect(page.getByRole('row', { name: 'Urgent' }).getByRole('cell')).toHaveText(['2', /^100\s?%$/])
+  await expect(page.getByText('There were never more than 10 alarms in 10 minutes.')).toBeVisible()
 
   await page.getByRole('combobox', { name: 'Time zone' }).selectOption('Asia/Tokyo')
   await page.getByRole('combobox', { name: 'Period' }).selectOption('Last 7 days')
@@ -36,7 +38,7 @@ test('a member filters the alarm report and exports it', async ({ contexts, node
   const download = page.waitForEvent('download')
   await page.getByRole('button', { name: 'Export CSV' }).click()
   expect(readFileSync(await (await download).path(), 'utf8')).toContain(
-    `,"'=Ana Keller",2,0,0,0,0,,,Asia/Tokyo,false\r\n`,
+    `,"'=Ana Keller",2,0,0,0,0,,,Asia/Tokyo,false,1,0,0,,,\r\n`,
   )
 
   await page.getByRole('combobox', { name: 'Channel' }).selectOption(quiet.id)
