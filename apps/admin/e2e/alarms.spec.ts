@@ -84,6 +84,20 @@ test('an alarm for everyone rings until it is acknowledged, and its sender follo
   await sigrid.page.getByRole('dialog').getByRole('button', { name: 'Cancel alarm' }).click()
   await openChannel(page, node, channel)
   await expect(message(page, 'Evacuate')).toContainText(/Cancelled by .Sigrid Berg. at/)
+
+  await panel.getByRole('button', { name: 'Close panel' }).click()
+  await message(sigrid.page, 'Evacuate').getByRole('button', { name: 'Timeline' }).click()
+  const timeline = sigrid.page.getByRole('region', { name: 'Timeline' })
+  const event = (title: string) => timeline.getByRole('listitem').filter({ hasText: title })
+  await expect(event('Not rung').filter({ hasText: 'Maximiliane' })).toContainText(
+    'No pager or chat is connected',
+  )
+  await expect(event('Acknowledged')).toContainText('Ingrid Holm')
+  await expectAccessible(sigrid.page)
+  await timeline.getByRole('searchbox').fill('maxi')
+  await expect(event('Acknowledged')).toHaveCount(0)
+  await timeline.getByRole('checkbox', { name: 'Only me' }).check()
+  await expect(timeline.getByRole('status')).toContainText('no ring for you')
 })
 
 test('several alarms share one banner, and each is taken or cleared', async ({ contexts, node }) => {
