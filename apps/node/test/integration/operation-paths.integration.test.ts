@@ -116,7 +116,8 @@ async function resultOf({ channel }: Script) {
   const notices = entries.filter(({ id }) => /^(duty|silence)-/.test(id)).map(({ body }) => body)
   const result = { ...state, notices, entries: own, alarms: alarms.toSorted((a, b) => a.seq - b.seq) }
   const text = JSON.stringify(result, (field, value) => {
-    if (/^(at|\w+At|remainingMs|channelName|site|revision)$/.test(field)) return undefined
+    // `actions` depends on the remaining time, and `standby` on who is connected.
+    if (/^(at|\w+At|remainingMs|actions|standby|channelName|site|revision)$/.test(field)) return undefined
     return /^(seq|\w+Seq|target|joins|root)$/.test(field)
       ? entries.find(({ seq }) => seq === value)?.id
       : value
