@@ -29,6 +29,8 @@ test('the list has 1 row per fault, by state and priority, with counts and filte
   const [channel, other] = [await node.newChannel([anna]), await node.newChannel([anna])]
   const [{ program, post }, second] = [await addSource(channel), await addSource(other)]
   const client = node.sdk(anna)
+  // The overview also counts the faults that other tests have left in this facility.
+  const { taken: takenBefore = 0 } = await node.owner.api.alarms.health.query()
   const take = async (text: string) =>
     client.perform({ t: 'acknowledge', channel, seq: (await post(text)).seq })
   await take('Gauge is silent')
@@ -74,7 +76,7 @@ test('the list has 1 row per fault, by state and priority, with counts and filte
   expect(await rows(anna, { state: 'ended' })).toEqual(['ended Crane is hot'])
   await expect(rows(anna, { source: 'nobody' })).rejects.toThrow('There is no program or user "nobody"')
   await expect(rows(await node.newPerson(), { channels: [channel] })).rejects.toThrow('not a member')
-  expect((await node.owner.api.alarms.health.query()).taken).toBe(1)
+  expect((await node.owner.api.alarms.health.query()).taken).toBe(takenBefore + 1)
 
   const before = await rows(anna)
   await node.restart()
