@@ -148,7 +148,10 @@ export class TestFacility {
     const path = join(this.folder, String(no))
     const intake = new Intake({
       heartbeats: { heard: () => {} },
-      standing: { isRemoved: () => this.removed.has(no) },
+      standing: {
+        isRemoved: () => this.removed.has(no),
+        readOnly: () => (this.isolated.has(no) ? 'There is no quorum.' : null),
+      },
       ...{
         alerts,
         isEdge,

@@ -55,6 +55,8 @@ export const isAlarm = ({ terms, kind, priority }: SpooledAlarm): boolean =>
 export class RequestPoster {
   readonly #o: RequestPosterOptions
   readonly #history: History
+  /** By report ID, the first attempts without an answer. An outage may have spooled their reports meanwhile. */
+  readonly #writing = new Map<string, Promise<void>>()
 
   constructor(options: RequestPosterOptions, history: History) {
     this.#o = options
@@ -64,12 +66,16 @@ export class RequestPoster {
   /** @param defaultId the message's ID if neither the sender nor the history gives one */
   post(alarm: Requested, caller: Caller, defaultId?: string): Promise<PostedView> {
     const store: Store = (id = defaultId) => postReport(this.#o, alarm, this.#messageOf(alarm, id), caller)
-    return this.#postOnce(alarm, store, false)
+    const posting = this.#postOnce(alarm, store, false)
+    const forget = () => void this.#writing.delete(alarm.id)
+    this.#writing.set(alarm.id, posting.then(forget, forget))
+    return posting
   }
 
   /** This node must have applied everything that the cluster has committed. @returns false if a retry has stored it already */
   async postSpooled(alarm: Requested, later: readonly SpooledAlarm[]): Promise<boolean> {
     const { clock } = this.#o
+    await this.#writing.get(alarm.id)
     const waitedMs = clock.monotonic() - alarm.receivedAt
     const receivedAt = Math.round(clock.now() - waitedMs)
     const stored = this.#storedSince(alarm, receivedAt - copyLimits.orderMs)

@@ -269,3 +269,21 @@ test('an alarm whose attempt timed out after its commit is not stored again', as
   await node.drained()
   expect(facility.texts()).toEqual(['Fire'])
 })
+
+test('a request whose write hangs when the quorum is lost is spooled, and stored once', async () => {
+  const facility = new TestFacility()
+  const node = facility.start()
+  const stall = Promise.withResolvers<void>()
+  facility.stall = stall.promise
+  const posting = request(node, facility, { text: 'Fire', priority: 'urgent' })
+  await new Promise(setImmediate)
+  facility.isolated.add(1)
+  facility.clock.advance(5000)
+  await expect(posting).rejects.toMatchObject({ code: 'no-quorum' })
+  expect(node.intake.spool.alarms().map(({ text }) => text)).toEqual(['Fire'])
+  facility.isolated.clear()
+  stall.resolve()
+  facility.clock.advance(1000)
+  await node.drained()
+  expect(facility.texts()).toEqual(['Fire'])
+})

@@ -6,11 +6,14 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { PostedView } from '@holdfast/api/contract/messages'
+import type { Standing } from '../../../data/standing.ts'
+import { noChanges } from '../../../log/settle.ts'
 import { newId } from '../../../platform/random.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { type Decision, decide, outcomeOf, type Source, sourceOf } from '../rules/decide.ts'
 import type { InputLog } from '../rules/input-log.ts'
 import type { Report } from '../rules/report.ts'
+import { outageAfterMs } from '../runtime/unstored/spool-list.ts'
 import {
   type Alarm,
   type Context,
@@ -31,9 +34,11 @@ import type { Spool } from './spool/spool.ts'
 
 /** The devices whose latest input is remembered. */
 const maxDevices = 20_000
+const outageCheckMs = 250
 const withoutRules: Source = { rules: [], presets: [], keysSpanTopics: true, alarmRule: null }
 
 export interface SubmitterOptions extends FieldContext {
+  standing: Pick<Standing, 'readOnly'>
   poster: Pick<AlarmPoster, 'channelsOf' | 'requests'>
   dispatcher: Pick<Dispatcher, 'add' | 'flush'>
   spool: Pick<Spool, 'laneFor'>
@@ -152,16 +157,29 @@ export class Submitter {
     const alarm = { ...spooled, request, program, receivedAt: clock.monotonic(), isRetry: false }
     try {
       // A report must not overtake an earlier one about the same fault.
-      if (isAlarm(alarm)) await dispatcher.flush(alarm)
-      return {
-        ...(await poster.requests.post(alarm, caller, defaultId)),
-        ...(isTruncated && { truncated: true }),
-      }
+      if (isAlarm(alarm)) await this.#untilOutage(dispatcher.flush(alarm), alarm)
+      const posting = poster.requests.post(alarm, caller, defaultId)
+      const posted = await (isAlarm(alarm) ? this.#untilOutage(posting, alarm) : posting)
+      return { ...posted, ...(isTruncated && { truncated: true }) }
     } catch (error) {
       if (isAlarm(alarm) && isMember && isTemporary(error))
         await dispatcher.add({ ...spooled, run: 'continues' }, null, true, error)
       throw error
     }
+  }
+
+  /**
+   * The log answers a write that was on its way when the quorum was lost only after the outage. The alarm must not wait for that:
+   * it rings from the spool, which later finds the stored message.
+   */
+  #untilOutage<Result>(writing: Promise<Result>, { receivedAt }: { receivedAt: number }): Promise<Result> {
+    const { standing, clock } = this.#o
+    const outage = Promise.withResolvers<never>()
+    const timer = setInterval(() => {
+      const reason = clock.monotonic() - receivedAt >= outageAfterMs ? standing.readOnly() : null
+      if (reason !== null) outage.reject(noChanges(reason))
+    }, outageCheckMs)
+    return Promise.race([writing, outage.promise]).finally(() => clearInterval(timer))
   }
 
   /** Whether a repeat may be left out, if a message about it is recent. */
