@@ -265,9 +265,12 @@ test('a node without a quorum rings everyone', async () => {
   perform(anna, { t: 'takeDuty', role })
   connect(anna)
   send(hour)
-  expect(onDuty(await after(second))).toEqual([anna])
+  expect(onDuty(await after(5 * second))).toEqual([anna])
   isolate()
   expect(onDuty(await after(0))).toBeNull()
+  // An alarm from the spool is stored before the node has noticed its recovery.
+  send(hour, { alarmKey: 'fan' })
+  expect(onDuty((await after(250)).slice(1))).toEqual([anna])
 })
 
 const spooledFault = { priority: 'urgent', ack: { withinMs: second, from: 'any' } }

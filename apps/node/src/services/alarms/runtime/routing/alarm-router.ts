@@ -3,7 +3,7 @@ import { type FallbackReason, fallbackReasons } from '@holdfast/api/contract/ala
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Home } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
-import type { Alarm } from '../../../../state/alarms/alarm.ts'
+import { type Alarm, revisionId } from '../../../../state/alarms/alarm.ts'
 import { isWaiting, ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
@@ -11,6 +11,7 @@ import { matches, subjectOf } from '../../../../state/duty/silences.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import type { Roster } from '../../duty/roster.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
+import { outageAfterMs } from '../unstored/spool-list.ts'
 import { hasBeenHeard, remainingRingMs } from './hearing.ts'
 
 /** A holder whose Wi-Fi drops for a moment must not wake the whole channel. The wait counts from the disconnection. */
@@ -189,7 +190,7 @@ export class AlarmRouter {
     // An alarm never leaves people whom it has rung because nobody on duty answered.
     if (previous?.fallback) return previous
     // Nobody else would be rung later, because neither an unstored alarm nor a node without a quorum escalates.
-    if (current.unstored || presence.isIsolated) return fallback.outage
+    if (current.unstored || this.#isStranded(alarm)) return fallback.outage
     if (alarm.ack.from === 'all') return fallback['for-everyone']
     if (isOverdue) return alarm.escalatedEarly ? fallback.escalated : fallback.overdue
     const isAsked = (no: number) => recipients.has(no) && no !== alarm.handedBack?.personNo
@@ -218,6 +219,12 @@ export class AlarmRouter {
     if (same?.unreachableSince !== undefined)
       return now - same.unreachableSince < reconnectMs ? same : fallback.unreachable
     return waitedMs < reconnectMs ? { ...routing, unreachableSince: now - waitedMs } : fallback.unreachable
+  }
+
+  /** An alarm that has just arrived shows that the outage is over, although the node may not have noticed yet. */
+  #isStranded(alarm: Alarm): boolean {
+    const { presence, ages } = this.#o
+    return presence.isIsolated && ages.ageMs(revisionId(alarm)) >= outageAfterMs
   }
 
   #silencedUntil({ alarm }: Routed, channelId: string): number | null {
