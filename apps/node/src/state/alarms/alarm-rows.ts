@@ -133,6 +133,11 @@ export class AlarmRows implements AlarmSource {
     return this.#select(where, JSON.stringify(channelNos), at, at, channelNo, seq, limit)
   }
 
+  previousWithKey({ channelNo, senderNo, alarmKey, seq }: Alarm): Alarm | undefined {
+    const where = 'channelNo = +? AND senderNo = +? AND alarmKey = +? AND seq < +? ORDER BY seq DESC LIMIT 1'
+    return this.#select(where, channelNo, senderNo, alarmKey, seq || Number.MAX_SAFE_INTEGER)[0]
+  }
+
   nextWithKey({ channelNo, senderNo, alarmKey, seq }: Alarm): Alarm | undefined {
     const where = 'channelNo = +? AND senderNo = +? AND alarmKey = +? AND seq > +? ORDER BY seq LIMIT 1'
     return this.#select(where, channelNo, senderNo, alarmKey, seq)[0]

@@ -124,14 +124,27 @@ export class AlarmDispatch implements AlarmListener {
     const step = this.#step(ask)
     this.#o.forwarder.alarmChanged(ask, asked)
     plan(subscriptions.of(ended.length === 0 ? asked : new Set([...asked, ...ended])), step)
+    // The escalation of a request for help replaces the notification that a manager has of it.
+    if (alarm?.escalatedHelp && alarm.escalates) {
+      const help = helpItemId(alarm.escalates)
+      plan(subscriptions.of(asked), ({ alarms: tray, pager }) => {
+        if (alarms.item(help, pager.personNo) === null) tray.end(help)
+      })
+    }
     const isCorrected = asked.length + ended.length === 0 && (alarm?.closed !== null || alarm.ack.rollCall)
-    // The taker's notice has buttons, which end when the alarm rings again.
-    if (!isCorrected && !(alarm?.closed === null && alarm.handedBack)) return
-    const planned = new Set([...asked, ...ended])
-    const noticed = subscriptions
-      .of()
-      .filter(({ notices, pager }) => notices.has(id) && !planned.has(pager.personNo))
-    if (noticed.length > 0) plan(noticed, step)
+    const outdated = isCorrected ? [id] : asked.length > 0 ? alarms.outdatedBy(id) : []
+    for (const each of outdated) {
+      const noticed = subscriptions.of().filter(({ notices }) => notices.has(each))
+      if (noticed.length > 0) plan(noticed, this.#correction(each))
+    }
+  }
+
+  /** Renews a notice that a phone still has. */
+  #correction(id: string): Step {
+    const noticeFor = this.#o.alarms.notices(id)
+    return ({ notices, pager }) => {
+      if (notices.has(id)) notices.update(id, noticeFor(pager.personNo))
+    }
   }
 
   /** Brings 1 alarm on a phone up to date. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type NtfyEvent, Phone } from '../../../../../test/pager-client.ts'
+import { type NtfyEvent, Phone, visibleAfter } from '../../../../../test/pager-client.ts'
 import { sharedFacility, uniqueName } from '../../../../../test/shared-facility.ts'
 import { nextAlarm } from '../../runtime/runtime-fixture.ts'
 
@@ -136,6 +136,43 @@ test('a pager escalates, takes, hands back and clears an alarm', async () => {
   await node.sdk(anna).perform({ t: 'acknowledge', channel, seq })
   await phone.pressButton(taken, 'Mark as cleared')
   expect(labels(await live.until(({ title }) => title === 'Taken and cleared'))).toEqual([])
+})
+
+test('the notice of an escalation leaves a pager when its fault rings again', async () => {
+  const { node, anna, channel: target, phone } = await setUp()
+  const { anna: ben, channel, post } = await setUp()
+  await node.owner.api.alarmPolicy.set.mutate({ channel, steps: [{ channels: [target] }] })
+  const [live, atBen] = [await phone.stream(), node.sdk(ben)]
+  const hasNotice = () =>
+    visibleAfter(live.events).some(({ title }) => /^(Taken|All clear)/.test(title ?? ''))
+  const { seq } = await post('Boiler hot', { ack })
+  const escalateAndTake = async () => {
+    await atBen.perform({ t: 'escalateAlarm', channel, seq })
+    await expect.poll(async () => (await anna.api.alarms.list.query({})).alarms).toHaveLength(1)
+    await atBen.perform({ t: 'acknowledge', channel, seq })
+    await expect.poll(hasNotice).toBe(true)
+  }
+  await escalateAndTake()
+  await atBen.perform({ t: 'handBackAlarm', channel, seq })
+  await expect.poll(hasNotice).toBe(false)
+  await escalateAndTake()
+  await post('Boiler normal', { allClear: true })
+  await post('Boiler hot', { ack })
+  await expect.poll(hasNotice).toBe(false)
+})
+
+test('a manager whom a request for help escalates to has 1 notification of it', async () => {
+  const { node, anna, channel, phone } = await setUp()
+  const ben = await node.newPerson()
+  await node.owner.api.channels.addMembers.mutate({ id: channel, members: [ben.id] })
+  await node.owner.api.alarmPolicy.set.mutate({ channel, steps: [{ people: [anna.id] }] })
+  const live = await phone.stream()
+  const rollCall = { ...ack, from: 'all', rollCall: true } as const
+  const { seq } = await anna.api.messages.post.mutate({ channel, text: 'Fire', ack: rollCall })
+  await node.sdk(ben).perform({ t: 'acknowledge', channel, seq, answer: 'help' })
+  await live.until(({ message }) => message?.includes('escalation step 1') === true)
+  const aboutHelp = () => visibleAfter(live.events).filter(({ message }) => message?.includes('needs help'))
+  await expect.poll(aboutHelp).toMatchObject([{ message: expect.stringContaining('escalation step 1') }])
 })
 
 test('a pager shelves a fault once, and says so', async () => {

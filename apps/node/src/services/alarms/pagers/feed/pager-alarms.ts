@@ -101,8 +101,18 @@ export class PagerAlarms {
       return this.#o.forwardedTo?.(personNo)?.get(id)?.item ?? null
     const say = this.#items.sayTo(personNo)
     if (!isHelp) return alarmFeed.isWaiting(id, personNo) ? this.#items.of(current, say) : null
-    const isOfOthers = current.alarm.help.some((each) => each.personNo !== personNo)
-    return isOfOthers && mayManage(directory, current.alarm, personNo) ? this.#items.help(current, say) : null
+    const isTold =
+      mayManage(directory, current.alarm, personNo) && this.#hasUntoldHelp(current.alarm, personNo)
+    return isTold ? this.#items.help(current, say) : null
+  }
+
+  /** Whether someone else needs help, and no escalation of that request rings the user. */
+  #hasUntoldHelp({ id, help }: Alarm, personNo: number): boolean {
+    const { liveAlarms, alarmFeed } = this.#o
+    const escalated = liveAlarms.overlay
+      .escalationsOf(id, 'open')
+      .flatMap((each) => (alarmFeed.isWaiting(each.id, personNo) ? each.escalatedHelp : []))
+    return help.some((each) => each.personNo !== personNo && !escalated.includes(helpId(each)))
   }
 
   /** Records an alarm's requests for help. @returns whether they have changed */
@@ -211,12 +221,27 @@ export class PagerAlarms {
     return sender?.kind !== 'person' && liveAlarms.overlay.openCollector(origin, 'roll-call') !== undefined
   }
 
-  /** A newer alarm rings for the same fault, so a notice of this one's end would say that the fault is over. */
-  #hasReturned(alarm: Alarm): boolean {
+  /** Whether the fault of a closed alarm or escalation rings again, so that a notice of its end would be untrue. */
+  #hasReturned(ended: Alarm): boolean {
     const { overlay, open } = this.#o.liveAlarms
+    const alarm = ended.escalates === null ? ended : overlay.get(ended.escalates)
+    if (alarm === undefined || ended.closed === null) return false
+    if (alarm.closed === null) return alarm.ack.from === 'any' && ended.closed.reason === 'acknowledged'
     if (alarm.state !== 'ended' || alarm.alarmKey === null) return false
     const latest = overlay.latestWithKey(alarm, alarm.alarmKey)
     return latest !== undefined && latest.id !== alarm.id && (latest.closed === null || open.has(latest.id))
+  }
+
+  /** The IDs whose notices may be untrue once an alarm asks: its own, its predecessor's, and those of their escalations. */
+  outdatedBy(id: string): string[] {
+    const { open, overlay } = this.#o.liveAlarms
+    const alarm = open.get(id)?.alarm
+    if (alarm === undefined || alarm.escalates !== null) return []
+    const previous = alarm.alarmKey === null ? undefined : this.#rows.previousWithKey(alarm)
+    return [...(alarm.revision === null ? [] : [id]), ...(previous ? [previous.id] : [])].flatMap((each) => [
+      each,
+      ...overlay.escalationsOf(each).map((escalation) => escalation.id),
+    ])
   }
 
   /** The reason why an open alarm does not ring the user. */
