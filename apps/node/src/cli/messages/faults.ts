@@ -18,6 +18,7 @@ import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { hasMoreText, stateText, wholeText } from './alarm-table.ts'
 import { channelId } from './conversation.ts'
 import { channelText } from './find-alarm.ts'
+import { unstoredLine } from './unstored-lines.ts'
 
 const [defaultLimit, maxLimit] = [100, 100_000]
 const excerptLength = 50
@@ -81,6 +82,7 @@ async function listFaults(reference: string | undefined, flags: FaultsFlags): Pr
     empty: isFiltered ? `No ${kind} fault matches.` : `There are no ${kind} faults.`,
     columns,
   })
+  await noteUnstored(remote.api, channels)
   if (hasMore) note(`holdfast: These are the first ${faults.length} faults. For more, raise --limit.`)
   if (flags.json || faults.length === 0) return
   for (const fault of faults.filter(hasMoreText))
@@ -89,6 +91,14 @@ async function listFaults(reference: string | undefined, flags: FaultsFlags): Pr
     print(
       `\n${counts.ringing} ringing, ${counts.cleared} cleared, ${counts.taken} taken, ${counts.silenced} silenced`,
     )
+}
+
+/** The list has only stored faults, and must not look complete without the others. */
+async function noteUnstored(api: Api, channels: readonly string[] | undefined): Promise<void> {
+  const { alarms, omitted } = await api.alarms.unstored.query()
+  for (const alarm of alarms)
+    if (channels?.includes(alarm.channel) ?? true) note(unstoredLine(alarm, alarm.sender))
+  if (omitted > 0) note(`holdfast: Further alarms that are not yet stored: ${omitted}.`)
 }
 
 async function load(
