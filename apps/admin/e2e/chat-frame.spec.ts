@@ -38,6 +38,8 @@ test('10 messages fit a laptop screen, and the sidebar shows unread channels wit
   await post(ben, tides.id, 'High water at 6')
   const { page } = ana
   await openChannel(page, node, watch)
+  // A conversation that loads after the messages would open at the first unread one.
+  await expect(page.getByText('This is the start of the conversation.')).toBeVisible()
   for (let i = 1; i <= 14; i++) await post(i % 2 ? ana : ben, watch.id, `Line ${i} is fast.`)
   for (let i = 5; i <= 14; i++) await expect(message(page, `Line ${i} is`)).toBeInViewport({ ratio: 1 })
   await expect(row(page, watch.name)).toHaveAccessibleDescription(/^Ben ?: Line 14 is fast\.$/)
