@@ -7,6 +7,7 @@ import {
   type AlarmSource,
   queuedPositions,
 } from '../../../../state/alarms/alarm.ts'
+import { canAnswer } from '../../../../state/alarms/alarm-access.ts'
 import { AlarmOverlay } from '../../../../state/alarms/alarm-overlay.ts'
 import { AlarmRules } from '../../../../state/alarms/alarm-rules.ts'
 import { isWaiting } from '../../../../state/alarms/alarm-states.ts'
@@ -43,7 +44,9 @@ export function unstoredAlarms(
     const { channel, from, id } = report
     const forwarded = list.forwarded?.find((each) => each.id === channel)
     const record = directory.channels.get(channel)
-    const readers = [...(record?.members.keys() ?? [])].filter((no) => mayRead(record, no))
+    const readers = [...(record?.members.keys() ?? [])].filter(
+      (no) => mayRead(record, no) && canAnswer(directory.peopleByNo.get(no)),
+    )
     alarms.set(alarmId(report), {
       alarm: detached(alarm, report),
       ref: { channel, from, id },
