@@ -208,8 +208,10 @@ export class AlarmRouter {
     const holderIds = holders.map((no) => directory.peopleByNo.get(no)?.id ?? '')
     if (holderIds.some((id) => presence.reachOf(id, served) !== null))
       return same !== undefined && same.unreachableSince === undefined ? same : routing
-    // The holder may be on the other side of the outage.
-    if (previous === undefined && alarm.seq === 0 && home?.state.isLive === false) return fallback.outage
+    // The holder may be on the other side of the outage, which an earlier alarm has met before the site noticed it.
+    const { isLive = true, since = null } = home?.state ?? {}
+    if (alarm.seq === 0 && !isLive && (previous === undefined || alarm.at < (since ?? 0)))
+      return fallback.outage
     // The holder may just have connected to another node, so a new alarm always waits for that report.
     const waitedMs = Math.min(
       reconnectMs - presence.lagMs,
