@@ -5,11 +5,15 @@ import { stateOf } from '../../../state/alarms/alarm-states.ts'
 import { spanOf, type TimelineRecord } from '../../../state/alarms/timeline-spans.ts'
 import { acknowledgementRecords } from '../../../state/apply/alarm-timeline.ts'
 
-/** @param stored the alarm's stored records, which take precedence */
+/**
+ * @param stored the alarm's stored records, which take precedence
+ * @param isStep it is an escalation within the timeline of its original, which names the taker
+ */
 export function derivedRecords(
   alarm: Alarm,
   acknowledgements: readonly Acknowledgement[],
   stored: readonly TimelineRecord[],
+  isStep: boolean,
 ): TimelineRecord[] {
   const { id, senderNo, grouped, reportedAt, closed, taken } = alarm
   const record = (
@@ -27,11 +31,7 @@ export function derivedRecords(
   if (grouped > 0 && reportedAt !== null)
     records.push({ ...record('repeated', 0, null), spans: [[reportedAt, reportedAt, grouped, [senderNo]]] })
   // The person who took an escalation need not be a recipient.
-  if (
-    taken &&
-    alarm.escalates === null &&
-    !acknowledgements.some(({ personNo }) => personNo === taken.personNo)
-  )
+  if (taken && !isStep && !acknowledgements.some(({ personNo }) => personNo === taken.personNo))
     records.push(record('acknowledged', taken.at, taken.personNo))
   const isClosedByAllClear = closed?.reason === 'all-clear'
   const clearedAt = alarm.clearedAt ?? (isClosedByAllClear ? closed.at : null)

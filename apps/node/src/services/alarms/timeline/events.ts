@@ -43,10 +43,10 @@ function withoutSightings(events: TimelineEvent[]): TimelineEvent[] {
   )
 }
 
-/** A node that was cut off cannot know whom the others rang. */
+/** A node that was cut off cannot know whom the others rang, and they learn of its recovery after it has rung again. */
 function withoutRungElsewhere(events: TimelineEvent[]): TimelineEvent[] {
   return events.flatMap((skip) => {
-    if (skip.event !== 'skipped' || skip.reason !== 'outage') return skip
+    if (skip.event !== 'skipped' || (skip.reason !== 'outage' && skip.reason !== 'no-quorum')) return skip
     const rings = events.filter(({ event, at }) => event === 'sent' && Math.abs(at - skip.at) <= sameMomentMs)
     const rung = new Set(rings.flatMap(({ people }) => people))
     return withPeople(skip, (personNo) => !rung.has(personNo))

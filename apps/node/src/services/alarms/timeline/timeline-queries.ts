@@ -101,10 +101,18 @@ export class TimelineQueries implements Part, AlarmTimelineApi {
     return original && timelineAccess(reader, original) !== null ? original : alarm
   }
 
-  #recordsOf(alarm: Alarm, unstored: ReadonlyMap<string, TimelineRecord[]>): TimelineRecord[] {
+  #recordsOf(
+    alarm: Alarm,
+    unstored: ReadonlyMap<string, TimelineRecord[]>,
+    isStep = false,
+  ): TimelineRecord[] {
     const stored = storedRecords(this.#rows, alarm.id)
     const acknowledgements = this.#o.liveAlarms.overlay.acknowledgements(alarm.id)
-    return [...stored, ...(unstored.get(alarm.id) ?? []), ...derivedRecords(alarm, acknowledgements, stored)]
+    return [
+      ...stored,
+      ...(unstored.get(alarm.id) ?? []),
+      ...derivedRecords(alarm, acknowledgements, stored, isStep),
+    ]
   }
 
   #stepEvents(
@@ -118,7 +126,7 @@ export class TimelineQueries implements Part, AlarmTimelineApi {
     const posted: TimelineEvent = { at, event: 'escalated', reason, step, people: [] }
     if (timelineAccess(reader, escalation, original) === null) return [posted]
     const channel = this.#nameOf(channelNo)
-    const events = eventsOf(this.#recordsOf(escalation, unstored)).filter(isStepEvent)
+    const events = eventsOf(this.#recordsOf(escalation, unstored, true)).filter(isStepEvent)
     return [{ ...posted, ...(channel && { channel }) }, ...events.map((each) => ({ ...each, step }))]
   }
 
