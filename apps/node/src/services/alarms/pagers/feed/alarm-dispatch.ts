@@ -131,8 +131,8 @@ export class AlarmDispatch implements AlarmListener {
         if (alarms.item(help, pager.personNo) === null) tray.end(help)
       })
     }
-    const isCorrected = asked.length + ended.length === 0 && (alarm?.closed !== null || alarm.ack.rollCall)
-    const outdated = isCorrected ? [id] : asked.length > 0 ? alarms.outdatedBy(id) : []
+    const isCorrected = alarm?.closed !== null || (alarm.ack.rollCall && asked.length + ended.length === 0)
+    const outdated = [...(isCorrected ? [id] : []), ...(asked.length > 0 ? alarms.outdatedBy(id) : [])]
     for (const each of outdated) {
       const noticed = subscriptions.of().filter(({ notices }) => notices.has(each))
       if (noticed.length > 0) plan(noticed, this.#correction(each))
