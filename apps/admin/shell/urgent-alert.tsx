@@ -25,7 +25,7 @@ export function UrgentAlert() {
       {isCutOff && <NoConnectionNotice />}
       <UnsentAlarms unsent={unsent} reveal={reveal} />
       <AlarmNotices reveal={reveal} isSoundBlocked={isSoundBlocked} />
-      {size === 'bar' && <RingBar onExpand={layout.expand} />}
+      {size === 'bar' && <RingBar layout={layout} />}
       {(size === 'banner' || size === 'full-screen') && (
         <RingBanner layout={layout} isSoundBlocked={isSoundBlocked} />
       )}

@@ -49,7 +49,7 @@ function countText(items: readonly Item[]): string {
 }
 
 /** Has no answers, because it shows only the start of the newest text, which may be far down the list. */
-export function RingBar({ onExpand }: { onExpand: () => void }) {
+export function RingBar({ layout }: { layout: BannerSize }) {
   const { items, newest, isSilenced } = useItems()
   return (
     <div role="alert" className={`${css.banner} ${css.bar}`} data-tone={items[0]?.priority}>
@@ -64,7 +64,8 @@ export function RingBar({ onExpand }: { onExpand: () => void }) {
         )}
       </p>
       <div className={css.actions}>
-        <button type="button" onClick={onExpand}>{t`Show alarm`}</button>
+        {!isSilenced && <button type="button" onClick={layout.silence}>{t`Silence`}</button>}
+        <button type="button" onClick={layout.expand}>{t`Show alarm`}</button>
       </div>
     </div>
   )

@@ -30,10 +30,12 @@ const SilenceName = ({ fault }: { fault: Fault }) =>
 
 export function StateLabel({ fault }: { fault: Fault }) {
   const state = stateOfFault(fault)
+  // A spooled report that opens no alarm has not ended.
+  const name = fault.unstored && state === 'ended' ? t`Message` : stateNames[state]
   return (
     <p className={css.head}>
       <strong className={css.label} data-state={state}>
-        {state === 'silenced' ? <SilenceName fault={fault} /> : stateNames[state]}
+        {state === 'silenced' ? <SilenceName fault={fault} /> : name}
       </strong>{' '}
       <span data-priority={fault.priority}>{priorityNames[fault.priority]}</span>
     </p>

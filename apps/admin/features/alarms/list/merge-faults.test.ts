@@ -37,6 +37,12 @@ test('unstored alarms are listed and counted with every page', () => {
   expect(mergeFaults({ limit: 0 }, later, [smoke]).counts).toEqual({ ...counts, ringing: 3 })
 })
 
+test('a spooled all-clear follows the faults, and is not counted', () => {
+  const allClear = alarm('pump runs', { unstored: true, state: 'ended' })
+  expect(rows({}, page, [allClear]).at(-1)).toBe('ended pump runs')
+  expect(mergeFaults({}, page, [allClear]).counts).toEqual(counts)
+})
+
 test('without a page, the unacknowledged alarms of the store are the list', () => {
   const step = alarm('step', { escalates: { id: 'p pump' } })
   const stored = [step, alarm('fog', { silencedUntil: 9 }), door, pump, alarm('gauge', taken)]

@@ -97,5 +97,8 @@ export function mergeFaults(
     .filter(({ faultState }) => state === undefined || faultState === state)
     .sort(compareFaults)
     .slice(first, limit && first + limit)
-  return { faults: faults.map(({ fault }) => fault), counts }
+  // A spooled report that opens no alarm, such as an all-clear, has no other place until it is stored.
+  const reports = alarms.filter((alarm) => alarm.unstored && !isOpen(alarm) && matches(alarm))
+  const showsReports = state === undefined && offset === 0
+  return { faults: [...faults.map(({ fault }) => fault), ...(showsReports ? reports : [])], counts }
 }

@@ -8,6 +8,8 @@ interface Ringable {
   key: string
   channel: string
   priority: Priority
+  /** The time of its message, in ms since 1970. */
+  at: number
   /** The item rings whenever it has a value that the list did not have before. */
   contents: readonly string[]
   /** The keys of its alarms, whose repeats the node sends. Without any, the tab repeats it. */
@@ -64,6 +66,7 @@ function alarmItems(waiting: readonly Alarm[]): AlarmItem[] {
     const alarm = all.find(({ escalates }) => !escalates) ?? escalations[0] ?? strictest
     return {
       ...{ kind: 'alarm', key, channel: alarm.channel, priority: strictest.priority, alarm, escalations },
+      at: alarm.at,
       contents: all.map(contentKey),
       repeatedBy: alarm.unstored ? [] : all.map((each) => each.key),
     }
@@ -72,12 +75,14 @@ function alarmItems(waiting: readonly Alarm[]): AlarmItem[] {
 
 const messageItem = (message: UrgentMessage): MessageItem => ({
   ...{ kind: 'message', key: message.key, channel: message.channel, priority: 'urgent', message },
+  at: message.at,
   contents: [message.key],
   repeatedBy: [],
 })
 
 const helpItem = (alarm: Alarm): HelpItem => ({
   ...{ kind: 'help', key: `${alarm.key} help`, channel: alarm.channel, priority: 'urgent', alarm },
+  at: alarm.at,
   contents: [`${alarm.key} help ${alarm.helpRequests} ${alarm.helpAskedAt}`],
   repeatedBy: [],
 })

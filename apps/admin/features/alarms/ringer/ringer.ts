@@ -124,9 +124,8 @@ export class Ringer {
     const isNew = (content: string) => !known.has(content)
     const added = this.#items.filter(({ contents }) => contents.some(isNew))
     const keys = new Set(this.#items.map(({ key }) => key))
-    this.#newestFirst = [
-      ...new Set([...added.map(({ key }) => key), ...this.#newestFirst.filter((key) => keys.has(key))]),
-    ]
+    const newest = added.toSorted((a, b) => b.at - a.at).map(({ key }) => key)
+    this.#newestFirst = [...new Set([...newest, ...this.#newestFirst.filter((key) => keys.has(key))])]
     const unheard = added.filter((item) => !isMuted(item))
     const loudest = unheard.find(({ priority }) => priority === 'urgent') ?? unheard[0]
     if (loudest) this.#asked(loudest, unheard)

@@ -27,6 +27,7 @@ import { showTimeline, type TimelineFlags, timelineRequest, withTimeline } from 
 import { changeTimeoutMs, channelId } from './conversation.ts'
 import { channelText, findAlarm, locate, onAlarm, type TypedAlarm } from './find-alarm.ts'
 import type { TypedMessage } from './message-argument.ts'
+import { noteUnstored } from './unstored-lines.ts'
 
 interface AnswerFlags extends RemoteFlags {
   answer?: 'safe' | 'help'
@@ -226,6 +227,7 @@ async function listAlarms(
     empty: emptyTexts[selected],
     columns: alarmColumns(alarms),
   })
+  await noteUnstored(remote.api, channel ? [channel] : undefined)
   if (total > alarms.length)
     note(`holdfast: These are the newest ${alarms.length} of ${total} ${state} alarms.`)
   for (const alarm of flags.json ? [] : alarms.filter(hasMoreText))

@@ -18,7 +18,7 @@ import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { hasMoreText, stateText, wholeText } from './alarm-table.ts'
 import { channelId } from './conversation.ts'
 import { channelText } from './find-alarm.ts'
-import { unstoredLine } from './unstored-lines.ts'
+import { noteUnstored } from './unstored-lines.ts'
 
 const [defaultLimit, maxLimit] = [100, 100_000]
 const excerptLength = 50
@@ -33,8 +33,8 @@ export const faultsCommand = (): Command =>
     .argument('[channel]', `${channelText}; default: all your channels`)
     .option(
       '--state <state>',
-      'only ringing, cleared, taken or silenced faults, or ended for the history',
-      oneOf(faultStates),
+      'only ringing, cleared, taken or silenced (shelved) faults, or ended for the history',
+      (text) => oneOf(faultStates)(text === 'shelved' ? 'silenced' : text),
     )
     .option('--priority <priority>', 'only normal, high or urgent faults', oneOf(priorities))
     .option('--source <name>', 'only the faults of this program or user')
@@ -91,14 +91,6 @@ async function listFaults(reference: string | undefined, flags: FaultsFlags): Pr
     print(
       `\n${counts.ringing} ringing, ${counts.cleared} cleared, ${counts.taken} taken, ${counts.silenced} silenced`,
     )
-}
-
-/** The list has only stored faults, and must not look complete without the others. */
-async function noteUnstored(api: Api, channels: readonly string[] | undefined): Promise<void> {
-  const { alarms, omitted } = await api.alarms.unstored.query()
-  for (const alarm of alarms)
-    if (channels?.includes(alarm.channel) ?? true) note(unstoredLine(alarm, alarm.sender))
-  if (omitted > 0) note(`holdfast: Further alarms that are not yet stored: ${omitted}.`)
 }
 
 async function load(

@@ -1,9 +1,10 @@
 import type { Client } from '@holdfast/api/client'
+import type { Api } from '@holdfast/api/client/api'
 import type { UnstoredAlarm } from '@holdfast/api/contract/alarm-state'
-import { dateTime } from '../output.ts'
+import { dateTime, note } from '../output.ts'
 
 /** A text's further lines are indented, so that none looks like a message. */
-export const unstoredLine = ({ text, at }: UnstoredAlarm, origin: string): string =>
+const unstoredLine = ({ text, at }: UnstoredAlarm, origin: string): string =>
   `[not yet stored, cannot be acknowledged] ${origin}, ${dateTime(at)}: ${text.replaceAll('\n', '\n         ')}`
 
 /** Reports each equipment alarm that a node cannot store yet, once. */
@@ -21,4 +22,12 @@ export function onUnstoredAlarm(
     }
     told = new Set(alarms.map(({ id }) => id))
   })
+}
+
+/** A list of stored alarms must not look complete without these. A node before 0.4.0 lacks the query. */
+export async function noteUnstored(api: Api, channels: readonly string[] | undefined): Promise<void> {
+  const { alarms, omitted } = await api.alarms.unstored.query().catch(() => ({ alarms: [], omitted: 0 }))
+  for (const alarm of alarms)
+    if (channels?.includes(alarm.channel) ?? true) note(unstoredLine(alarm, alarm.sender))
+  if (omitted > 0) note(`holdfast: Further alarms that are not yet stored: ${omitted}.`)
 }
