@@ -1,6 +1,6 @@
 // Writes a Brotli and a gzip copy beside every file of the built admin UI that becomes smaller by it. The node sends the
 // copy that a browser takes, so that it compresses nothing while it runs.
-// node scripts/lib/compress-ui.mjs FOLDER [--gzip-only] [--fast]; existing copies are kept, so an interrupted run can continue.
+// node scripts/lib/compress-ui.mjs FOLDER [--only .br|.gz] [--fast]; existing copies are kept, so an interrupted run can continue.
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { extname, join } from 'node:path'
@@ -13,7 +13,7 @@ const smallestBytes = 512
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
-  options: { 'gzip-only': { type: 'boolean' }, fast: { type: 'boolean' } },
+  options: { only: { type: 'string' }, fast: { type: 'boolean' } },
 })
 
 const ways = {
@@ -39,7 +39,7 @@ async function compressEntries() {
     const bytes = readFileSync(path)
     if (bytes.length < smallestBytes) continue
     for (const [ending, compress] of Object.entries(ways)) {
-      if ((flags['gzip-only'] && ending !== '.gz') || existsSync(path + ending)) continue
+      if (ending !== (flags.only ?? ending) || existsSync(path + ending)) continue
       const copy = await compress(bytes)
       if (copy.length >= bytes.length) continue
       writeFileSync(`${path}.partial`, copy)

@@ -20,7 +20,8 @@ try {
       work: async () => {
         rmSync(built, { recursive: true, force: true })
         await runNode('apps/admin/manual/build.ts')
-        await compress(built, '--fast')
+        // Every supported browser accepts Brotli, and gzip copies would add 1.6 MB to each package.
+        await compress(built, '--fast', '--only', '.br')
       },
     }),
   ])
