@@ -32,7 +32,7 @@ test("an alarm has its own files and its sender's later ones, which pagers and e
 
   const { seq } = await post(node.owner, photo, { text: 'Close this valve', ack })
   const ring = await live.until(({ message }) => message === 'Close this valve\nTap to open: valve.jpg')
-  expect(ring.actions).toHaveLength(1)
+  expect(ring.actions?.map(({ label }) => label)).toEqual(['Acknowledge', 'Escalate now'])
   await post(bo, { ...photo, name: 'answer.jpg' }, { text: 'This one?', reply: seq })
   await post(node.owner, { ...photo, name: 'plan.jpg' }, { text: 'plan.jpg', reply: seq })
   await eventually('the chat is told', () => chat.all('alarm').some(({ alarm }) => alarm.files?.length === 2))

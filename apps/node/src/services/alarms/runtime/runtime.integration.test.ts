@@ -21,8 +21,12 @@ test('a single node keeps an alarm over a restart, repeats it, and posts each st
   const [atAnna, atChief] = [await node.connect(anna), await node.connect(chief)]
   expect(await nextRing(atAnna)).toMatchObject({ channel, mine: 'waiting' })
   await expect.poll(() => messageCounts(node, chief, targets)).toEqual([1, 1])
-  const escalation = await nextRing(atChief)
-  expect(escalation.text).toMatch(/^Pump 2 stopped\n\nUnacknowledged alarm .*step 1\)\.$/)
+  // The last step stands for both.
+  const { alarm: escalation } = await atChief.next(
+    'alarm',
+    ({ ring, alarm }) => ring === true && alarm.step === 2,
+  )
+  expect(escalation.text).toMatch(/^Pump 2 stopped\n\nUnacknowledged alarm .*step 2\)\.$/)
   perform(atChief, 'acknowledge', escalation)
   expect(await nextAlarm(atAnna, ({ closed }) => closed !== null)).toMatchObject({
     text: 'Pump 2 stopped',
@@ -47,7 +51,7 @@ test('an empty step is skipped at once and raises an alert, as does an unanswere
       .flatMap(({ code }) => /^(alarm|escalation)-\w+/.exec(code)?.[0] ?? [])
       .sort()
   await expect.poll(alerts).toEqual(['alarm-unanswered', 'escalation-empty'])
-  expect(await messageCounts(node, chief, targets)).toEqual([0, 1])
+  await expect.poll(() => messageCounts(node, chief, targets)).toEqual([0, 1])
   const atChief = await node.connect(chief)
   await api.messages.post.mutate({ channel, text: 'Ammonia', ack: { withinMs: 1000, from: 'any' } })
   await expect.poll(alerts).toEqual(['alarm-unanswered', 'alarm-unanswered', 'escalation-empty'])
