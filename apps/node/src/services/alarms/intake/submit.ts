@@ -175,11 +175,12 @@ export class Submitter {
   #untilOutage<Result>(writing: Promise<Result>, { receivedAt }: { receivedAt: number }): Promise<Result> {
     const { standing, clock } = this.#o
     const outage = Promise.withResolvers<never>()
-    const timer = setInterval(() => {
+    const timer = setTimeout(() => {
       const reason = clock.monotonic() - receivedAt >= outageAfterMs ? standing.readOnly() : null
-      if (reason !== null) outage.reject(noChanges(reason))
+      if (reason === null) timer.refresh()
+      else outage.reject(noChanges(reason))
     }, outageCheckMs)
-    return Promise.race([writing, outage.promise]).finally(() => clearInterval(timer))
+    return Promise.race([writing, outage.promise]).finally(() => clearTimeout(timer))
   }
 
   /** Whether a repeat may be left out, if a message about it is recent. */
