@@ -125,7 +125,8 @@ test('the history pages through several channels without gaps or repeats', async
   const { node } = shared
   const anna = await node.newPerson()
   const channels = [await node.newChannel([anna]), await node.newChannel([anna])]
-  const texts = Array.from({ length: 7 }, (_, n) => `Call ${n}`)
+  // A search also reads the channel's name, which has digits.
+  const texts = ['Oldest call', ...Array.from({ length: 6 }, (_, n) => `Call ${n}`)]
   for (const [n, text] of texts.entries()) {
     const channel = channels[n % 2]!
     const { seq } = await node.owner.api.messages.post.mutate({ channel, text, ack })
@@ -139,7 +140,7 @@ test('the history pages through several channels without gaps or repeats', async
     before = next
   } while (before !== undefined)
   expect(listed).toEqual(texts.toReversed())
-  expect(await rows(anna, { state: 'ended', text: 'call 0', limit: 1 })).toEqual(['ended Call 0'])
+  expect(await rows(anna, { state: 'ended', text: 'call oldest', limit: 1 })).toEqual(['ended Oldest call'])
 })
 
 test('a site lists its queued alarms and answers during an outage', async () => {
