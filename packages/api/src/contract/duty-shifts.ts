@@ -9,7 +9,7 @@ export const ownShiftsQuery = z.object({
 })
 export type OwnShiftsQuery = z.infer<typeof ownShiftsQuery>
 
-/** An uninterrupted time in which the user holds a role, whoever shares it. */
+/** An uninterrupted time in which the user holds a role, even if its other holders change. */
 export interface OwnShift {
   role: { id: string; name: string; timeZone: string }
   from: number

@@ -14,7 +14,7 @@ export const dutyRecordSchema = z.object({
 })
 export type DutyRecord = z.infer<typeof dutyRecordSchema>
 
-/** The column `holders` of a past period. */
+/** The column `holders` of a period that has ended. */
 export type RecordedHolders = Omit<DutyRecord, 'name' | 'from' | 'until'>
 export type RecordedPeriod = RecordedHolders & { from: number; until: number }
 

@@ -247,7 +247,7 @@ test('a later alarm waits only for the rest of those 30 s', async () => {
   expect((await after(0)).map(({ routing }) => routing.onDuty)).toEqual([null, null])
 })
 
-test('a holder whose sound is blocked counts as disconnected, and a restarted node waits anew', async () => {
+test('a holder whose sound is blocked counts as disconnected, and a restart renews the wait', async () => {
   const { addRole, perform, connect, send, after, around, crash } = await runtime()
   addRole()
   perform(anna, { t: 'takeDuty', role })
