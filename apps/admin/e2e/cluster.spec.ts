@@ -209,7 +209,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     const dialog = page.getByRole('dialog')
     const survivors = dialog.getByRole('grid', { name: 'Cluster members' })
     await expect(
-      survivors.getByRole('row').filter({ hasText: 'server-room-2' }).getByText('No'),
+      survivors.getByRole('row').filter({ hasText: 'server-room-2' }).getByText('No', { exact: true }),
     ).toBeVisible()
     await expectAccessible(page)
     await dialog.getByRole('button', { name: 'Confirm the nodes are permanently lost' }).click()
