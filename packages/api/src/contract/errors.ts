@@ -1,3 +1,5 @@
+import { inEnglish, type NodeText } from './node-text.ts'
+
 /** Every refusal that a client can see, and its HTTP status. The code is stable; the message is for people. */
 export const errorStatus = {
   'bad-request': 400,
@@ -49,8 +51,15 @@ export class HoldfastError extends Error {
   readonly code: ErrorCode
   /** After how many milliseconds the same call may succeed; null when waiting does not help or is not known. */
   readonly retryAfterMs: number | null
-  constructor(code: ErrorCode, message: string, options?: ErrorOptions & { retryAfterMs?: number }) {
-    super(message, options)
+  /** The message as an ID with values, for translation. */
+  readonly text: NodeText | undefined
+  constructor(
+    code: ErrorCode,
+    message: string | NodeText,
+    options?: ErrorOptions & { retryAfterMs?: number },
+  ) {
+    super(inEnglish(message), options)
+    this.text = typeof message === 'string' ? undefined : message
     this.name = 'HoldfastError'
     this.code = code
     this.retryAfterMs = options?.retryAfterMs ?? null

@@ -104,6 +104,8 @@ export const features = {
   dutyHistory: '0.5.0',
   /** A node with the join key gets an invitation without an owner. */
   joinKey: '0.5.0',
+  /** Entries and alerts carry their text as an ID with values. */
+  nodeTexts: '0.5.0',
   /** The alert `device-session-ending` is facility-wide. */
   sessionAlerts: '0.5.0',
 } as const

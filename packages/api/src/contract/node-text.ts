@@ -1,0 +1,47 @@
+/**
+ * A text that the node writes: a message ID with values. The ID is the English message with the placeholders `{0}`, `{1}`…, so a reader
+ * without the translation, or of another version, can always render English.
+ */
+
+export interface NodeText {
+  id: string
+  values?: TextValue[] | undefined
+}
+
+/** A value that each language formats for itself. `english` is its form in the English text. */
+export type TypedValue =
+  | { person: string; english: string }
+  | { timeMs: number; english: string }
+  | { durationMs: number; english: string }
+
+/** Strings are copied and never translated: names, users' text, and the errors of other programs. */
+export type TextValue = string | number | TypedValue | NodeText
+
+const placeholder = /\{(\d+)\}/g
+
+/** The template tag for the node's texts. `npm run docs` adds each template with this tag to the PO files. */
+export function msg(literals: TemplateStringsArray, ...values: TextValue[]): NodeText {
+  const id = literals.reduce((start, literal, at) => `${start}{${at - 1}}${literal}`)
+  return values.length === 0 ? { id } : { id, values }
+}
+
+/** An ID without letters needs no translation. */
+export const joinTexts = (values: readonly TextValue[], separator = ' '): NodeText => ({
+  id: values.map((_, at) => `{${at}}`).join(separator),
+  values: [...values],
+})
+
+export const personValue = ({ id, displayName }: { id: string; displayName: string }): TypedValue => ({
+  person: id,
+  english: displayName,
+})
+
+export const timeValue = (timeMs: number, english: string): TypedValue => ({ timeMs, english })
+
+export const durationValue = (durationMs: number, english: string): TypedValue => ({ durationMs, english })
+
+export function inEnglish(value: TextValue): string {
+  if (typeof value !== 'object') return String(value)
+  if ('english' in value) return value.english
+  return value.id.replace(placeholder, (whole, at) => inEnglish(value.values?.[Number(at)] ?? whole))
+}
