@@ -1,10 +1,12 @@
 import { alertLevels } from '@holdfast/api/contract/alerts'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Alert } from '@holdfast/api/contract/overview'
 import * as z from 'zod'
 import type { AlertCode } from '../platform/alert-codes.ts'
 import { AlertSet, type Alerts } from '../platform/alerts.ts'
 import type { Clock } from '../platform/clock.ts'
 import { Job } from '../platform/jobs/job.ts'
+import { textOf, wording } from '../platform/texts.ts'
 import type { NodeValues } from './node-values.ts'
 
 export const incidentLimits = {
@@ -26,6 +28,7 @@ const valueKey = 'alerts.incidents'
 const incidentSchema = z.object({
   level: z.enum(alertLevels),
   message: z.string(),
+  text: z.custom<NodeText>().optional(),
   count: z.number(),
   since: z.number(),
   latestAt: z.number(),
@@ -37,7 +40,7 @@ type Incident = z.infer<typeof incidentSchema>
 export interface IncidentReport extends Pick<Alert, 'level'> {
   code: AlertCode
   /** A function receives the number of occurrences since the alert was raised. */
-  message: string | ((count: number) => string)
+  message: string | NodeText | ((count: number) => string | NodeText)
   keepMs: number
 }
 
@@ -76,9 +79,9 @@ export class Incidents {
     const known = this.#get(code)
     const latestAt = this.#o.clock.now()
     const count = (known?.count ?? 0) + 1
-    const text = typeof message === 'string' ? message : message(count)
+    const text = typeof message === 'function' ? message(count) : message
     const since = known?.since ?? latestAt
-    this.#unsaved.set(code, { level, message: text, count, since, latestAt, keepMs })
+    this.#unsaved.set(code, { level, ...wording(text), count, since, latestAt, keepMs })
     if (this.#open.has(code)) this.#o.alerts.raise(level, code, text)
     else this.#sync()
   }
@@ -112,7 +115,12 @@ export class Incidents {
       .slice(-incidentLimits.incidents)
     this.#open = new Map(open)
     this.#raised.replace(
-      open.map(([code, { level, message, since }]) => ({ level, code: code as AlertCode, message, since })),
+      open.map(([code, { level, since, ...rest }]) => ({
+        level,
+        code: code as AlertCode,
+        message: textOf(rest),
+        since,
+      })),
     )
     if (this.#unsaved.size > 0 || open.length < stored.length) values.note(valueKey, open)
     this.#unsaved.clear()

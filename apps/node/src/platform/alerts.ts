@@ -1,6 +1,8 @@
+import { type NodeText, type TextValue, timeValue } from '@holdfast/api/contract/node-text'
 import type { Alert } from '@holdfast/api/contract/overview'
 import type { AlertCode } from './alert-codes.ts'
 import type { Clock } from './clock.ts'
+import { wording } from './texts.ts'
 
 /** The open alerts of this process. Each stays until its part clears it. Report a past event through `data/incidents.ts`. */
 export class Alerts {
@@ -15,11 +17,11 @@ export class Alerts {
    * @param code names the condition; raising it again changes its text and keeps its time
    * @param since of an alert that began before this process
    */
-  raise(level: Alert['level'], code: AlertCode, message: string, since?: number): void {
+  raise(level: Alert['level'], code: AlertCode, message: string | NodeText, since?: number): void {
     this.standing.set(code, {
       level,
       code,
-      message,
+      ...wording(message),
       since: this.standing.get(code)?.since ?? since ?? this.clock.now(),
     })
   }
@@ -35,7 +37,12 @@ export class Alerts {
   }
 }
 
-export type Finding = Omit<Alert, 'code' | 'since'> & { code: AlertCode; since?: number }
+export interface Finding {
+  level: Alert['level']
+  code: AlertCode
+  message: string | NodeText
+  since?: number
+}
 
 /** The alerts of a periodic check, which reports all of its findings each time. */
 export class AlertSet {
@@ -56,3 +63,6 @@ export class AlertSet {
 
 /** A time in the text of an alert. */
 export const utc = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
+
+/** A time in an alert, which each reader sees in the local time zone. */
+export const utcValue = (at: number): TextValue => timeValue(at, utc(at))

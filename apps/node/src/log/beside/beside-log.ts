@@ -3,6 +3,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { WebSocket } from 'ws'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Logger } from '../../platform/logger.ts'
+import { wording } from '../../platform/texts.ts'
 import type { FacilityTime } from '../facility-time.ts'
 import { LinkPeers } from '../link-peers.ts'
 import type { Commit, Log, Settle } from '../log.ts'
@@ -144,7 +145,7 @@ export class BesideLog implements Log {
     const [raise, clear] = [alerts.raise.bind(alerts), alerts.clear.bind(alerts)]
     alerts.raise = (level, code, message) => {
       raise(level, code, message)
-      this.#say({ t: 'alert', code, alert: { level, message } })
+      this.#say({ t: 'alert', code, alert: { level, ...wording(message) } })
     }
     alerts.clear = (code) => {
       clear(code)

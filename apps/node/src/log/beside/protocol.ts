@@ -25,7 +25,7 @@ export type FromBeside =
   /** Somebody there may be a copy of this node. */
   | { t: 'copy'; address: string; port: number }
   /** What is wrong there; null: it is over. */
-  | { t: 'alert'; code: string; alert: Pick<Alert, 'level' | 'message'> | null }
+  | { t: 'alert'; code: string; alert: Pick<Alert, 'level' | 'message' | 'text'> | null }
 
 export interface Outcome {
   n: number

@@ -8,6 +8,7 @@ import type { Log, Settle } from '../../../log/log.ts'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { textOf } from '../../../platform/texts.ts'
 import type { Heartbeats } from '../../alarms/heartbeats/heartbeats.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { presenceKind, presenceMessageSchema, typingKind } from '../../devices/presence/presence-peers.ts'
@@ -140,7 +141,7 @@ export class ProcessLink {
       return
     }
     this.#raised.add(code)
-    this.#o.alerts.raise(alert.level, code as AlertCode, alert.message)
+    this.#o.alerts.raise(alert.level, code as AlertCode, textOf(alert))
   }
 
   #say(message: ToBeside): void {

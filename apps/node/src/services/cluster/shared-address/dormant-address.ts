@@ -1,4 +1,5 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { formatSharedAddress, type SharedAddressApi } from '@holdfast/api/contract/shared-address'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -30,7 +31,7 @@ export function dormantAddressPart({ directory, proposer, alerts }: Options): Pa
   const sharedAddress: SharedAddressApi = {
     get: () => {
       const shared = stored()
-      const problems = findings().map(({ message }) => message)
+      const problems = findings().map(({ message }) => inEnglish(message))
       return {
         address: shared && formatSharedAddress(shared),
         url: null,

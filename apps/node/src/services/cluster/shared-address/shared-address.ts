@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { quorumOf } from '@holdfast/api/contract/quorum'
 import {
   formatSharedAddress,
@@ -130,7 +131,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
       url: new URL(httpsUrl(shared.address, this.#o.httpsPort())).origin,
       holders: holdersOf(members).map(({ name }) => name),
       nodes: members.map(nodeView),
-      problems: findingsOf(shared.address, members).map(({ message }) => message),
+      problems: findingsOf(shared.address, members).map(({ message }) => inEnglish(message)),
       tests: members.flatMap(({ report }) => report?.test ?? []),
     }
   }

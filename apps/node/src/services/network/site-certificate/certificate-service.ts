@@ -8,6 +8,7 @@ import type {
   CertificateTarget,
 } from '@holdfast/api/contract/certificate'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import { demandFeature } from '../../../data/calls/definition.ts'
@@ -69,7 +70,7 @@ export class CertificateService implements CertificateApi {
         error: acme.error,
       },
       files,
-      warnings: findings.map(({ message }) => message),
+      warnings: findings.map(({ message }) => inEnglish(message)),
       isDeliveryPending: scope !== coreScope && stored.delivered !== installationId(stored),
       edges: this.#edges().map(({ id, name }) => ({ id, name, names: installedNames(directory, id) })),
     }

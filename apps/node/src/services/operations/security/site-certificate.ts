@@ -1,5 +1,6 @@
 /** The facts about site certificates and ACME. */
 
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { redactUrl } from '@holdfast/api/contract/redact-url'
 import {
   type ListeningPort,
@@ -64,5 +65,5 @@ export function certificateWarnings(
     ...outageFindings(directory, scope),
     ...orderFindings(directory, scope),
     ...coverageFindings(directory, scope, config),
-  ].map(({ message }) => message)
+  ].map(({ message }) => inEnglish(message))
 }
