@@ -1,4 +1,5 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import { isManager, isMember, mayRead } from './conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from './directory.ts'
@@ -43,13 +44,13 @@ export function demandPolicyManager(
   person: PersonRecord | undefined,
 ): ChannelRecord {
   if (channel === undefined || person === undefined || !isMember(channel, person.no))
-    throw new HoldfastError('not-found', 'There is no such channel, or you are not in it.')
+    throw new HoldfastError('not-found', msg`There is no such channel, or you are not in it.`)
   if (channel.kind === 'direct')
-    throw new HoldfastError('bad-request', 'A direct conversation has no alarm settings.')
+    throw new HoldfastError('bad-request', msg`A direct conversation has no alarm settings.`)
   if (!managesAlarms(channel, person))
     throw new HoldfastError(
       'forbidden',
-      'Only a manager of the channel may see or change its alarm settings.',
+      msg`Only a manager of the channel may see or change its alarm settings.`,
     )
   return channel
 }

@@ -1,5 +1,6 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import type { Feature } from '@holdfast/api/contract/features'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { encodeEvent, nextHash } from './audit/chain.ts'
@@ -15,7 +16,7 @@ export interface AuditFields {
 }
 
 /** Refuses the command at hand; the same on every node. */
-export function refuse(code: ErrorCode, message: string): never {
+export function refuse(code: ErrorCode, message: string | NodeText): never {
   throw new HoldfastError(code, message)
 }
 

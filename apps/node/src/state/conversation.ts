@@ -1,23 +1,24 @@
 /**
- * Who may do what in a conversation. Services ask before they propose a command, whatever protocol it came by; the state
+ * Applies the rules of contract/permissions/ to the node's records. Services ask before they propose a command, whatever protocol it came by; the state
  * machine asks again when it applies the command, because the log may have changed the answer in between.
  */
-import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
+import type { UserChannel } from '@holdfast/api/contract/permissions/facts'
+import {
+  type ConversationAction,
+  conversationRefusal,
+  messageChangeRefusal,
+  notMember,
+  suspended,
+} from '@holdfast/api/contract/permissions/messages'
+import { demand, errorOf, forbidden } from '@holdfast/api/contract/permissions/refusal'
 import { type ChannelRecord, type PersonRecord, readsNothing } from './directory.ts'
 
-/** `read` covers marks and typing; `change` edits and deletes what was sent. */
-export type ConversationAction = 'read' | 'change' | 'send' | 'pin'
-
-type Refusal = readonly [ErrorCode, string]
-const outside: Refusal = ['not-member', 'You are not a member of this channel.']
-const suspended: Refusal = ['session-ended', 'This account is suspended.']
-const noChat: Refusal = ['forbidden', 'Your role cannot read messages.']
-const archived: Refusal = ['channel-archived', 'This channel is archived; nothing can be sent to it.']
-const listening: Refusal = ['forbidden', 'Only posters and managers may write in an announcement channel.']
-const notPinning: Refusal = ['forbidden', 'Only managers may pin messages in an announcement channel.']
-const notAuthor: Refusal = ['forbidden', 'Only its author may edit a message.']
-const notManager: Refusal = ['forbidden', 'Only its author or a manager of the channel may delete a message.']
-const closed: Refusal = ['not-found', 'This message is older than the history that you may read.']
+/** The channel as the permission rules see it. */
+export function factsOf(channel: ChannelRecord, person: Pick<PersonRecord, 'no'>): UserChannel {
+  const membership = channel.members.get(person.no)
+  return { kind: channel.kind, archived: channel.archivedAt !== null, myRole: membership?.role }
+}
 
 /**
  * The one access check: the person is a member, is active, and has a role that may chat. Every path that delivers or returns
@@ -32,19 +33,8 @@ export function mayRead(channel: ChannelRecord | undefined, personNo: number): b
 export const isMember = (channel: ChannelRecord | undefined, personNo: number): boolean =>
   channel?.members.has(personNo) === true
 
-function refusal(action: ConversationAction, channel: ChannelRecord, person: PersonRecord): Refusal | null {
-  if (!isMember(channel, person.no)) return outside
-  if (action === 'read') return null
-  if (person.status !== 'active') return suspended
-  if (channel.archivedAt !== null) return archived
-  if (channel.kind !== 'announcement') return null
-  const role = channel.members.get(person.no)?.role
-  if (action === 'send' && role === 'member') return listening
-  return action === 'pin' && role !== 'manager' ? notPinning : null
-}
-
 export const may = (action: ConversationAction, channel: ChannelRecord, person: PersonRecord): boolean =>
-  refusal(action, channel, person) === null
+  conversationRefusal(action, person, factsOf(channel, person)) === null
 
 export interface Participant {
   channel: ChannelRecord
@@ -57,9 +47,9 @@ export function admit(
   channel: ChannelRecord | undefined,
   person: PersonRecord | undefined,
 ): Participant {
-  if (channel === undefined || person === undefined) return refuse(outside)
-  const why = refusal(action, channel, person)
-  return why === null ? { channel, person } : refuse(why)
+  if (channel === undefined || person === undefined) throw errorOf(notMember)
+  demand(conversationRefusal(action, person, factsOf(channel, person)))
+  return { channel, person }
 }
 
 /** `mayRead` for a request. @throws HoldfastError why the person may not */
@@ -68,7 +58,8 @@ export function admitReader(
   person: PersonRecord | undefined,
 ): ChannelRecord {
   const by = admit('read', channel, person)
-  if (!mayRead(channel, by.person.no)) refuse(by.person.status === 'active' ? noChat : suspended)
+  if (!mayRead(channel, by.person.no))
+    demand(by.person.status === 'active' ? forbidden(msg`Your role cannot read messages.`) : suspended)
   return by.channel
 }
 
@@ -79,9 +70,7 @@ export function admitChange(
   by: { channel: ChannelRecord | undefined; person: PersonRecord | undefined },
 ): void {
   const { channel, person } = admit('change', by.channel, by.person)
-  if (sender === person.no) return
-  if (action === 'edit') refuse(notAuthor)
-  if (!isManager(channel, person) && person.role !== 'owner') refuse(notManager)
+  demand(messageChangeRefusal(action, person, factsOf(channel, person), { isOwn: sender === person.no }))
 }
 
 /** The first sequence that somebody reads who is in the channel: what retention has left, and what they were let see. */
@@ -95,12 +84,9 @@ export const firstReadable = ({ floor, members }: ChannelRecord, personNo: numbe
  * @throws HoldfastError `not-found`
  */
 export function admitRewrite(seq: number, { channel, person }: Participant): void {
-  if (seq < firstReadable(channel, person.no) && !readsNothing(person)) refuse(closed)
+  if (seq < firstReadable(channel, person.no) && !readsNothing(person))
+    demand({ code: 'not-found', text: msg`This message is older than the history that you may read.` })
 }
 
 export const isManager = (channel: ChannelRecord, person: PersonRecord): boolean =>
   channel.members.get(person.no)?.role === 'manager'
-
-function refuse([code, message]: Refusal): never {
-  throw new HoldfastError(code, message)
-}

@@ -1,9 +1,9 @@
 /** Channels: inputs, views, and the service behind the procedures. */
+
 import * as z from 'zod'
 import { type Caller, type ListQuery, listQuery, type Page, reference, references } from './calls.ts'
 import { limits } from './limits.ts'
 import {
-  type ChannelKind,
   channelKindSchema,
   idSchema,
   lineSchema,
@@ -12,6 +12,7 @@ import {
   nameSchema,
   retentionDaysSchema,
 } from './names.ts'
+import type { UserChannel } from './permissions/facts.ts'
 
 export const channelsQuery = z
   .object({
@@ -94,17 +95,15 @@ export const channelMemberRole = z.object({
 export type ChannelMemberRole = z.infer<typeof channelMemberRole>
 
 /** What everybody who sees a channel sees of it. */
-export interface ChannelFacts {
+export interface ChannelFacts extends UserChannel {
   id: string
   /** Null for a direct channel. */
   name: string | null
-  kind: ChannelKind
   topic: string
   /** Sequence of the newest entry. */
   head: number
   /** Oldest sequence that the person reads: what retention has left, and what came after a role put them in. */
   floor: number
-  archived: boolean
 }
 
 export interface ChannelView extends ChannelFacts {

@@ -2,6 +2,7 @@
 
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
+import { msg } from '@holdfast/api/contract/node-text'
 import { type OperationName, operations } from '@holdfast/api/contract/operations'
 import { allowed } from '@holdfast/api/contract/policy'
 import { admit, isManager, type Participant } from '../conversation.ts'
@@ -34,7 +35,7 @@ export function admitParticipant(
   const channel = directory.channelsByNo.get(channelNo)
   if (name !== 'reopenAlarm') return admit(operations[name].permission, channel, person)
   if (channel && person?.id === directory.settings.get('alarms.sender')) return { channel, person }
-  throw new HoldfastError('forbidden', 'Only the node itself may reopen an alarm.')
+  throw new HoldfastError('forbidden', msg`Only the node itself may reopen an alarm.`)
 }
 
 export const canAnswer = (person: PersonRecord | undefined): boolean =>
@@ -92,7 +93,7 @@ export function shownAlarm(source: Pick<AlarmRows, 'ofRef'>, target: Alarm, show
 }
 
 export const alarmChanged = (): HoldfastError =>
-  new HoldfastError('conflict', 'This alarm has changed. Read its current text, and acknowledge it again.')
+  new HoldfastError('conflict', msg`This alarm has changed. Read its current text, and acknowledge it again.`)
 
 /** A program that may only post must not see the text of other senders' alarms. */
 export const canManageAlarm = (alarm: Pick<Alarm, 'senderNo'>, { channel, person }: Participant): boolean =>
@@ -105,7 +106,9 @@ export const isHeartbeatAlarm = ({ settings }: Directory, alarm: Alarm): boolean
 export const notAnAlarm = (seq: number): HoldfastError =>
   new HoldfastError(
     'not-found',
-    `${seq > 0 ? `Message ${seq}` : 'This message'} does not ask for acknowledgement.`,
+    seq > 0
+      ? msg`Message ${seq} does not ask for acknowledgement.`
+      : msg`This message does not ask for acknowledgement.`,
   )
 
 /** @throws HoldfastError unless the user may perform this operation on the alarm */
@@ -115,15 +118,15 @@ export function admitAlarmOperation(
   alarm: Alarm,
   by: Participant & { directory: Directory },
 ): void {
-  if (by.person.status !== 'active') throw new HoldfastError('session-ended', 'This account is suspended.')
+  if (by.person.status !== 'active') throw new HoldfastError('session-ended', msg`This account is suspended.`)
   if (name === 'acknowledge') {
     if (data?.answer === 'help') admitHelp(alarm)
     if (recipientsOf(source, by.directory, alarm).includes(by.person.no)) return
     throw new HoldfastError(
       'forbidden',
       alarm.senderNo === by.person.no
-        ? 'You cannot acknowledge your own alarm. Cancel it instead.'
-        : 'Only users who were in the channel when the alarm was sent can acknowledge it.',
+        ? msg`You cannot acknowledge your own alarm. Cancel it instead.`
+        : msg`Only users who were in the channel when the alarm was sent can acknowledge it.`,
     )
   }
   if (name === 'reopenAlarm') return
@@ -134,24 +137,26 @@ export function admitAlarmOperation(
   if (name !== 'remind' && isHeartbeatAlarm(by.directory, alarm) && alarm.senderNo !== by.person.no)
     throw new HoldfastError(
       'conflict',
-      'A heartbeat alarm ends when its source sends again. Acknowledge it, start maintenance, or remove the heartbeat.',
+      msg`A heartbeat alarm ends when its source sends again. Acknowledge it, start maintenance, or remove the heartbeat.`,
     )
   if (name === 'clearAlarm') {
     if ((alarm.ack.from === 'all' && alarm.state !== 'taken') || alarm.escalates !== null)
       throw new HoldfastError(
         'bad-request',
-        'An escalation or an alarm for everyone cannot be marked as cleared.',
+        msg`An escalation or an alarm for everyone cannot be marked as cleared.`,
       )
     if (canAnswer(by.person) || canManageAlarm(alarm, by)) return
-    throw new HoldfastError('forbidden', 'A program may clear only its own alarms.')
+    throw new HoldfastError('forbidden', msg`A program may clear only its own alarms.`)
   }
   if (!canManageAlarm(alarm, by))
     throw new HoldfastError(
       'forbidden',
-      `Only its sender or a manager of the channel may ${name === 'remind' ? 'send a reminder for' : 'cancel'} an alarm.`,
+      name === 'remind'
+        ? msg`Only its sender or a manager of the channel may send a reminder for an alarm.`
+        : msg`Only its sender or a manager of the channel may cancel an alarm.`,
     )
   if (name === 'remind' && alarm.closed !== null && alarm.reminderId !== clientId)
-    throw new HoldfastError('conflict', 'This alarm is closed, so no reminder was sent.')
+    throw new HoldfastError('conflict', msg`This alarm is closed, so no reminder was sent.`)
 }
 
 function admitIntervention(
@@ -160,15 +165,15 @@ function admitIntervention(
   by: Participant,
 ): void {
   if (name === 'markSafe' && !alarm.ack.rollCall)
-    throw new HoldfastError('bad-request', 'Only a roll call can mark a person as safe.')
+    throw new HoldfastError('bad-request', msg`Only a roll call can mark a person as safe.`)
   if (name === 'handBackAlarm' && alarm.ack.from === 'all')
-    throw new HoldfastError('bad-request', 'An alarm for everyone cannot be handed back.')
+    throw new HoldfastError('bad-request', msg`An alarm for everyone cannot be handed back.`)
   if (alarm.escalatedHelp !== null)
-    throw new HoldfastError('bad-request', 'A request for help can only be acknowledged.')
+    throw new HoldfastError('bad-request', msg`A request for help can only be acknowledged.`)
   if (canManageAlarm(alarm, by) || (alarm.ack.from === 'any' && canAnswer(by.person))) return
   throw new HoldfastError(
     'forbidden',
-    'Only its sender or a manager of the channel may do that with this alarm.',
+    msg`Only its sender or a manager of the channel may do that with this alarm.`,
   )
 }
 
@@ -177,12 +182,12 @@ function admitHelp(alarm: Alarm): void {
   if (alarm.ack.from === 'any')
     throw new HoldfastError(
       'bad-request',
-      'Only an alarm that waits for everyone accepts a request for help.',
+      msg`Only an alarm that waits for everyone accepts a request for help.`,
     )
   if (!isAnswerable(alarm))
     throw new HoldfastError(
       'conflict',
-      'This alarm has ended, so nobody was called. To get help, raise a new alarm.',
+      msg`This alarm has ended, so nobody was called. To get help, raise a new alarm.`,
     )
 }
 
@@ -192,5 +197,5 @@ export function admitEscalation(directory: Directory, { data, personNo }: Operat
     data?.escalates !== undefined &&
     directory.peopleByNo.get(personNo)?.id !== directory.settings.get('alarms.sender')
   )
-    throw new HoldfastError('forbidden', 'Only the node itself may post an escalation step.')
+    throw new HoldfastError('forbidden', msg`Only the node itself may post an escalation step.`)
 }

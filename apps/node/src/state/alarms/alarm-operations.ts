@@ -2,7 +2,9 @@
  * Applies the operations on an alarm other than `acknowledge`, in the state machine and on a site's overlay. The conditions here
  * depend on the alarm's state, which a site knows only with its queue. alarm-access.ts has those that a node checks beforehand.
  */
+
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
 import type { Participant } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
@@ -31,7 +33,7 @@ export interface OperationContext extends Participant {
 
 type Fields<Name> = Partial<Extract<OperationFrame, { t: Name }>>
 
-const conflict = (message: string) => new HoldfastError('conflict', message)
+const conflict = (message: NodeText) => new HoldfastError('conflict', message)
 
 /**
  * @returns false if the operation changes nothing, as when it is a retry
@@ -46,9 +48,9 @@ export function performOnAlarm(operation: Operation, alarm: Alarm, context: Oper
   if (name === 'clearAlarm') {
     const isNew = rules.markCleared?.(alarm.id, at, person.no) === true
     if (isNew || alarm.closed !== null) return isNew
-    throw conflict('Acknowledge this alarm before you mark it as cleared.')
+    throw conflict(msg`Acknowledge this alarm before you mark it as cleared.`)
   }
-  if (!(rules instanceof OperatorActions)) throw conflict('A core node is too old for this action.')
+  if (!(rules instanceof OperatorActions)) throw conflict(msg`A core node is too old for this action.`)
   const perform = name === 'handBackAlarm' ? handBack : name === 'escalateAlarm' ? escalate : markSafe
   return perform(operation, alarm, context, rules)
 }
@@ -90,11 +92,11 @@ const handBack: Perform = ({ clientId }, target, context, rules) => {
   const alarm = originalOf(source, target)
   if (alarm === undefined || alarm.closed === null || alarm.handedBack?.id === clientId) return false
   if (!canBeHandedBack(source, alarm) || directory.channelsByNo.get(alarm.channelNo)?.archivedAt !== null)
-    throw conflict('This alarm has ended, so it cannot be handed back.')
+    throw conflict(msg`This alarm has ended, so it cannot be handed back.`)
   if (!mayHandBack(alarm, context))
     throw new HoldfastError(
       'forbidden',
-      'Only the person who took an alarm, its sender or a manager of the channel may hand it back.',
+      msg`Only the person who took an alarm, its sender or a manager of the channel may hand it back.`,
     )
   rules.handBack(alarm, { id: clientId, personNo: person.no, at })
   return true
@@ -104,7 +106,7 @@ const escalate: Perform = ({ clientId, data }, target, { source, person, at }, r
   const alarm = originalOf(source, target)
   if (alarm === undefined || alarm.escalatedEarly?.id === clientId) return false
   if (!canEscalate(alarm) || target.closed !== null)
-    throw conflict('This alarm is no longer ringing, so it was not escalated.')
+    throw conflict(msg`This alarm is no longer ringing, so it was not escalated.`)
   // People who saw the same step ask for the same next one, also on both sides of an outage.
   const { step: seen = target.step } = (data ?? {}) as Fields<'escalateAlarm'>
   if (seen < dueStepOf(alarm)) return false
@@ -116,17 +118,17 @@ const markSafe: Perform = ({ data }, alarm, { source, directory, person: leader,
   const { person: personId = '', remove, endsHelp, shown = revisionOf(alarm) } = data as Fields<'markSafe'>
   const person = directory.people.get(personId)
   if (person === undefined || !source.recipients(alarm.id).includes(person.no))
-    throw new HoldfastError('not-found', 'This roll call does not ask that person.')
+    throw new HoldfastError('not-found', msg`This roll call does not ask that person.`)
   if (!covers(source, alarm, shown))
-    throw conflict('This roll call has asked everyone again. Check the person again.')
+    throw conflict(msg`This roll call has asked everyone again. Check the person again.`)
   const sighting = alarm.seenSafe.find(({ personNo }) => personNo === person.no)
   const help = alarm.help.find(({ personNo }) => personNo === person.no)
   const isSafe = help === undefined && source.hasAcknowledged(alarm.id, person.no)
   if (remove ? sighting === undefined : isSafe) return false
   if (!acceptsSightings(alarm) || directory.channelsByNo.get(alarm.channelNo)?.archivedAt !== null)
-    throw conflict('This roll call has ended.')
+    throw conflict(msg`This roll call has ended.`)
   if (help !== undefined && (!endsHelp || help.at > at))
-    throw conflict(`${person.displayName} has asked for help, and was not marked as safe.`)
+    throw conflict(msg`${personValue(person)} has asked for help, and was not marked as safe.`)
   if (sighting !== undefined) rules.unmarkSafe(alarm, sighting, at)
   else rules.markSafe(alarm, { personNo: person.no, by: leader.no, at }, site)
   return true

@@ -3,6 +3,7 @@
 import type { Feature } from '@holdfast/api/contract/features'
 import { limits } from '@holdfast/api/contract/limits'
 import type { ChannelKind, MemberRole } from '@holdfast/api/contract/names'
+import { msg } from '@holdfast/api/contract/node-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { keepAlertSender } from '../built-in-programs.ts'
@@ -20,18 +21,19 @@ import { personOf } from './people.ts'
 import { assignChannel } from './program-channels.ts'
 
 const channelOf = (applying: Applying, id: string): ChannelRecord =>
-  applying.directory.channels.get(id) ?? refuse('not-found', 'There is no such channel.')
+  applying.directory.channels.get(id) ?? refuse('not-found', msg`There is no such channel.`)
 
 /** Membership of a direct channel never changes. */
 export function groupLike(applying: Applying, id: string): ChannelRecord {
   const channel = channelOf(applying, id)
-  if (channel.kind === 'direct') refuse('conflict', 'A direct conversation cannot be changed.')
+  if (channel.kind === 'direct') refuse('conflict', msg`A direct conversation cannot be changed.`)
   return channel
 }
 
 function nextNo(applying: Applying): number {
   const no = applying.get<{ no: number }>('SELECT coalesce(max(no), 0) + 1 AS no FROM channel')?.no ?? 1
-  if (no > maxChannelNo) refuse('too-many', `The facility has reached the limit of ${maxChannelNo} channels.`)
+  if (no > maxChannelNo)
+    refuse('too-many', msg`The facility has reached the limit of ${maxChannelNo} channels.`)
   return no
 }
 
@@ -94,7 +96,7 @@ export function insertMember(
 }
 
 function insertGroup(applying: Applying, channelId: string, groupId: string): void {
-  if (!applying.directory.groups.has(groupId)) refuse('not-found', 'There is no such group.')
+  if (!applying.directory.groups.has(groupId)) refuse('not-found', msg`There is no such group.`)
   applying.run(
     'INSERT INTO channel_group (channelId, groupId, addedAt) VALUES (?, ?, ?) ON CONFLICT DO NOTHING',
     channelId,
@@ -106,7 +108,7 @@ function insertGroup(applying: Applying, channelId: string, groupId: string): vo
 export function nameFree(applying: Applying, name: string, exceptId?: string): void {
   const row = applying.get<{ id: string }>('SELECT id FROM channel WHERE name = ?', name)
   if (row !== undefined && row.id !== exceptId)
-    refuse('name-taken', `A channel named ${name} already exists.`)
+    refuse('name-taken', msg`A channel named ${name} already exists.`)
 }
 
 const create: Handler<ChannelPayload & { members: string[]; groups: string[] }> = (applying, p, actor) => {
@@ -149,7 +151,7 @@ export interface DirectPayload {
 
 export function demandDirectMember({ name, role }: Pick<PersonRecord, 'name' | 'role'>): void {
   if (!allowed('frame.sync', role))
-    refuse('conflict', `${name} cannot read messages (role ${role}), so cannot be a member.`)
+    refuse('conflict', msg`${name} cannot read messages (role ${role}), so cannot be a member.`)
 }
 
 /** Returns the id of the one direct channel between two people. */
@@ -164,14 +166,14 @@ export function demandDirectSize(people: number): void {
   if (people > limits.directPeople)
     refuse(
       'too-many',
-      `A direct conversation can have at most ${limits.directPeople} people, including you. Use a private channel for more.`,
+      msg`A direct conversation can have at most ${limits.directPeople} people, including you. Use a private channel for more.`,
     )
 }
 
 /** Returns the id of the one direct channel of the actor and 2 or more other people. */
 const directGroup: Handler<GroupPayload> = (applying, p, actor) => {
   const people = [...new Set([actor.id, ...p.people])].sort()
-  if (people.length < 3) refuse('bad-request', 'A group conversation needs at least 3 people.')
+  if (people.length < 3) refuse('bad-request', msg`A group conversation needs at least 3 people.`)
   demandDirectSize(people.length)
   return findOrCreateDirect(applying, { ...p, people, directKey: groupKeyOf(people) }, actor)
 }
@@ -230,7 +232,7 @@ function refuseUnfinishedImport(channel: ChannelRecord): void {
   if (isUnfinishedImport(channel))
     refuse(
       'conflict',
-      'The import of this channel is not finished. If it was stopped, import the file again.',
+      msg`The import of this channel is not finished. If it was stopped, import the file again.`,
     )
 }
 
@@ -238,7 +240,7 @@ const archive: Handler<{ id: string; archived: boolean }> = (applying, p, actor)
   const channel = groupLike(applying, p.id)
   refuseUnfinishedImport(channel)
   if ((channel.archivedAt !== null) === p.archived)
-    refuse('conflict', p.archived ? 'The channel is already archived.' : 'The channel is not archived.')
+    refuse('conflict', p.archived ? msg`The channel is already archived.` : msg`The channel is not archived.`)
   applying.run('UPDATE channel SET archivedAt = ? WHERE id = ?', p.archived ? applying.at : null, p.id)
   applying.changed('channel', p.id)
   applying.audit(actor, {
@@ -290,7 +292,7 @@ function refuseGroupMember(
   if (staying.length > 0)
     refuse(
       'conflict',
-      `${person.name} is in ${channel.name} through the group ${staying.join(' and ')}. Remove ${person.name} from the group, or the group from the channel.`,
+      msg`${person.name} is in ${channel.name ?? ''} through the group ${staying.join(' and ')}. Remove ${person.name} from the group, or the group from the channel.`,
     )
 }
 
@@ -322,7 +324,8 @@ export const setMemberRole: Handler<{ id: string; person: string; role: MemberRo
   const channel = groupLike(applying, p.id)
   demandManager(applying, channel, { actor, byRole: p.byRole })
   const person = personOf(applying, p.person)
-  if (!channel.members.has(person.no)) refuse('not-found', `${person.name} is not a member of this channel.`)
+  if (!channel.members.has(person.no))
+    refuse('not-found', msg`${person.name} is not a member of this channel.`)
   if (channel.kind === 'announcement' && p.role === 'member')
     keepAlertSender(applying.directory, p.id, p.person)
   // Only a member through a group has no row yet.
@@ -345,8 +348,8 @@ export const setMemberRole: Handler<{ id: string; person: string; role: MemberRo
 const join: Handler<{ id: string }> = (applying, p, actor) => {
   const channel = channelOf(applying, p.id)
   if (channel.kind !== 'open')
-    refuse('forbidden', 'Only open channels can be joined; ask a manager of the channel.')
-  if (channel.archivedAt !== null) refuse('channel-archived', 'This channel is archived.')
+    refuse('forbidden', msg`Only open channels can be joined; ask a manager of the channel.`)
+  if (channel.archivedAt !== null) refuse('channel-archived', msg`This channel is archived.`)
   changeMembers(applying, { channels: [p.id], actor, people: [actor.id] }, () =>
     insertMember(applying, p.id, actor.id, 'member'),
   )
@@ -358,7 +361,7 @@ const leave: Handler<{ id: string }> = (applying, p, actor) => {
   const person = personOf(applying, actor.id)
   admit('read', channel, person)
   if (channel.members.get(person.no)?.via)
-    refuse('conflict', 'You are in this channel through a group; ask to be removed from the group.')
+    refuse('conflict', msg`You are in this channel through a group; ask to be removed from the group.`)
   changeMembers(applying, { channels: [p.id], actor, people: [actor.id] }, () => {
     applying.run('DELETE FROM channel_member WHERE channelId = ? AND personId = ?', p.id, actor.id)
   })

@@ -1,5 +1,7 @@
 /** Creates duty roles, and changes their plans and overrides. People are given by their IDs. */
+
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import { msg } from '@holdfast/api/contract/node-text'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { admit } from '../conversation.ts'
@@ -30,13 +32,13 @@ const create: Handler<
   admit('change', directory.channels.get(role.channel), directory.people.get(actor.id))
   demandPlanner(applying.directory, role, actor.id)
   demandUnusedHandle(directory, role)
-  if (ids.includes(role.id)) refuse('conflict', 'This duty role exists already.')
+  if (ids.includes(role.id)) refuse('conflict', msg`This duty role exists already.`)
   if (ids.length >= dutyLimits.roles)
-    refuse('too-many', `A facility can have ${dutyLimits.roles} duty roles.`)
+    refuse('too-many', msg`A facility can have ${dutyLimits.roles} duty roles.`)
   const policy = directory.settings.get(`alarms.policy.${role.channel}`)
   const first = [...(policy.ringFirst ?? []).filter((id) => ids.includes(id)), role.id]
   if (ringFirst && first.length > dutyLimits.ringFirst)
-    refuse('too-many', `A channel can ring ${dutyLimits.ringFirst} duty roles first.`)
+    refuse('too-many', msg`A channel can ring ${dutyLimits.ringFirst} duty roles first.`)
   storeSetting(applying, `duty.role.${role.id}`, role)
   storeSetting(applying, 'duty.roles', [...ids, role.id])
   if (ringFirst) storeSetting(applying, `alarms.policy.${role.channel}`, { ...policy, ringFirst: first })
@@ -81,7 +83,7 @@ const addOverride: Handler<{
   demandHolders(applying.directory, role, override.people)
   const kept = role.overrides.filter((each) => !hasEnded(each, applying.at))
   if (kept.length >= dutyLimits.overrides)
-    refuse('too-many', `A duty role can have ${dutyLimits.overrides} overrides.`)
+    refuse('too-many', msg`A duty role can have ${dutyLimits.overrides} overrides.`)
   storeSetting(applying, `duty.role.${role.id}`, {
     ...role,
     overrides: [...kept, { ...override, at: applying.at }],
@@ -93,7 +95,8 @@ const removeOverride: Handler<{ role: string; id: string }> = (applying, p, acto
   const role = demandRole(applying.directory, p.role)
   const override = role.overrides.find(({ id, isTaken }) => id === p.id && !isTaken)
   demandPlanner(applying.directory, role, actor.id, override?.people ?? [])
-  const { id, people, from, until } = override ?? refuse('not-found', 'This duty role has no such override.')
+  const { id, people, from, until } =
+    override ?? refuse('not-found', msg`This duty role has no such override.`)
   storeSetting(applying, `duty.role.${role.id}`, {
     ...role,
     overrides: role.overrides.filter((each) => each !== override),

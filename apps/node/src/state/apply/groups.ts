@@ -1,4 +1,5 @@
 /** Groups as the state machine changes them. A group's people are in every channel that holds it. */
+import { msg } from '@holdfast/api/contract/node-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
@@ -19,7 +20,7 @@ function channelsHeldBy(applying: Applying, groupId: string, actor: Actor): stri
   if (coreSupports(applying.directory, 'accessRules') && held.some(isForbidden))
     refuse(
       'forbidden',
-      'This group is in a channel whose members you may not change; ask an operator, or a manager of its channels.',
+      msg`This group is in a channel whose members you may not change; ask an operator, or a manager of its channels.`,
     )
   return held
 }
@@ -32,17 +33,17 @@ function demandRuler({ directory }: Applying, groupId: string, actor: Actor): vo
   if (hasRule && !(by && allowed('settings.update', by.role)))
     refuse(
       'forbidden',
-      'Facility policy requires a second factor for this group; only someone who may change the policy can remove its members.',
+      msg`Facility policy requires a second factor for this group; only someone who may change the policy can remove its members.`,
     )
 }
 
 const groupOf = (applying: Applying, id: string) =>
-  applying.directory.groups.get(id) ?? refuse('not-found', 'There is no such group.')
+  applying.directory.groups.get(id) ?? refuse('not-found', msg`There is no such group.`)
 
 function groupNameFree(applying: Applying, name: string, exceptId?: string): void {
   for (const group of applying.directory.groups.values()) {
     if (group.name === name && group.id !== exceptId)
-      refuse('name-taken', `A group named ${name} already exists.`)
+      refuse('name-taken', msg`A group named ${name} already exists.`)
   }
 }
 

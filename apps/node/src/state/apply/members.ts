@@ -3,6 +3,7 @@
  * A role that manages every channel puts people in, too, but they read from then on, and the channel is told.
  */
 
+import { msg } from '@holdfast/api/contract/node-text'
 import { allowed, roleTitles } from '@holdfast/api/contract/policy'
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
@@ -187,5 +188,5 @@ export function demandManager(
     ? mayManage(applying, channel, actor)
     : // The proposer has looked at the role.
       byRole || actor.id === 'system' || (person !== undefined && isManager(channel, person))
-  if (!may) refuse('forbidden', 'Only a manager of the channel may change its members.')
+  if (!may) refuse('forbidden', msg`Only a manager of the channel may change its members.`)
 }

@@ -1,6 +1,8 @@
 /** Who may hold a duty role or silence a source. A node checks this before it proposes or queues, and the state machine again. */
+
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { OperationName } from '@holdfast/api/contract/operations'
 import { allowed } from '@holdfast/api/contract/policy'
 import { managesAlarms } from '../alarm-policy.ts'
@@ -26,7 +28,7 @@ export const storedRoles = (
 export function demandRole(directory: Directory, reference: string): DutyRole {
   const handle = handleOf(reference)
   const role = storedRoles(directory).find((each) => each.id === reference || each.handle === handle)
-  if (role === undefined) throw new HoldfastError('not-found', `There is no duty role "${reference}".`)
+  if (role === undefined) throw new HoldfastError('not-found', msg`There is no duty role "${reference}".`)
   return role
 }
 
@@ -45,13 +47,13 @@ export function admitDutyOperation(
 ): DutyRole {
   const role = directory.settings.get(`duty.role.${data?.role}`)
   if (role?.channel !== channel.id)
-    throw new HoldfastError('not-found', 'This channel has no such duty role.')
+    throw new HoldfastError('not-found', msg`This channel has no such duty role.`)
   if (name === 'takeDuty' && !canHold(directory, role, person))
-    throw new HoldfastError('forbidden', 'Only a person who can acknowledge alarms can take a duty role.')
+    throw new HoldfastError('forbidden', msg`Only a person who can acknowledge alarms can take a duty role.`)
   if ((data?.holder ?? person.id) !== person.id && !managesAlarms(channel, person))
     throw new HoldfastError(
       'forbidden',
-      'Only a manager of the channel may release a role that someone else took.',
+      msg`Only a manager of the channel may release a role that someone else took.`,
     )
   return role
 }
@@ -68,14 +70,14 @@ export function admitSilenceOperation(
   if (name === 'endSilence') return
   const { source = null, key = null } = data as SilenceFields
   if (source === null && key === null)
-    throw new HoldfastError('bad-request', 'Name a source or an alarm key to silence.')
+    throw new HoldfastError('bad-request', msg`Name a source or an alarm key to silence.`)
   const sender = directory.people.get(source ?? '')
   if (source !== null && (sender === undefined || sender.kind === 'person' || !isMember(channel, sender.no)))
-    throw new HoldfastError('bad-request', 'The source must be a program or device in this channel.')
+    throw new HoldfastError('bad-request', msg`The source must be a program or device in this channel.`)
   if (source !== null && source === directory.settings.get('alarms.sender'))
     throw new HoldfastError(
       'bad-request',
-      'Escalations cannot be silenced. Silence the source of the original alarm.',
+      msg`Escalations cannot be silenced. Silence the source of the original alarm.`,
     )
   const others = directory.settings
     .get(`alarms.silences.${channel.id}`)
@@ -83,7 +85,7 @@ export function admitSilenceOperation(
   if (others.length >= silenceLimits.perChannel)
     throw new HoldfastError(
       'too-many',
-      `A channel can have ${silenceLimits.perChannel} silences; end one first.`,
+      msg`A channel can have ${silenceLimits.perChannel} silences; end one first.`,
     )
 }
 
@@ -100,8 +102,8 @@ function admitShelving(directory: Directory, { name, data }: Operation, by: Part
   if (isMaintenance || !coreSupports(directory, 'alarmStates'))
     throw new HoldfastError(
       'forbidden',
-      'Only a manager of the channel may start or end a maintenance silence.',
+      msg`Only a manager of the channel may start or end a maintenance silence.`,
     )
   if (!mayShelve(directory, by))
-    throw new HoldfastError('forbidden', 'In this channel, only a manager may shelve an alarm.')
+    throw new HoldfastError('forbidden', msg`In this channel, only a manager may shelve an alarm.`)
 }

@@ -1,5 +1,7 @@
 /** The rules for changes of a plan and its overrides. The state machine enforces them, and a preview checks them too. */
+
 import { channelAliases, channelMention } from '@holdfast/api/contract/mentions'
+import { msg } from '@holdfast/api/contract/node-text'
 import { managesAlarms } from '../alarm-policy.ts'
 import { refuse } from '../applying.ts'
 import { isMember } from '../conversation.ts'
@@ -16,20 +18,25 @@ export function demandPlanner(
 ): void {
   const [channel, person] = [directory.channels.get(role.channel), directory.people.get(personId)]
   if (channel === undefined || person === undefined || !isMember(channel, person.no))
-    refuse('forbidden', `You are not in the channel of the duty role "${role.name}".`)
+    refuse('forbidden', msg`You are not in the channel of the duty role "${role.name}".`)
   if (!managesAlarms(channel, person) && !people?.every((id) => id === person.id))
     refuse(
       'forbidden',
-      `Only a manager of the channel may change ${people ? "other people's overrides" : 'its duty roles'}.`,
+      people
+        ? msg`Only a manager of the channel may change other people's overrides.`
+        : msg`Only a manager of the channel may change its duty roles.`,
     )
 }
 
 export function demandUnusedHandle(directory: Directory, { id, handle }: DutyRole): void {
   const other = storedRoles(directory).find((each) => each.handle === handle && each.id !== id)
-  if (other !== undefined) refuse('conflict', `The duty role "${other.name}" exists already.`)
+  if (other !== undefined) refuse('conflict', msg`The duty role "${other.name}" exists already.`)
   const names = [channelMention, ...channelAliases, ...[...directory.groups.values()].map(({ name }) => name)]
   if (names.includes(handle) || directory.personNamed(handle) !== undefined)
-    refuse('conflict', `@${handle} already mentions a person, a group or the channel. Choose another name.`)
+    refuse(
+      'conflict',
+      msg`@${handle} already mentions a person, a group or the channel. Choose another name.`,
+    )
 }
 
 export function demandHolders(directory: Directory, role: DutyRole, people: readonly string[]): void {
@@ -38,7 +45,7 @@ export function demandHolders(directory: Directory, role: DutyRole, people: read
     if (!canHold(directory, role, person))
       refuse(
         'bad-request',
-        `${person?.name ?? id} cannot hold this role: only active people in #${directory.channels.get(role.channel)?.name} can.`,
+        msg`${person?.name ?? id} cannot hold this role: only active people in #${directory.channels.get(role.channel)?.name ?? ''} can.`,
       )
   }
 }
@@ -54,7 +61,7 @@ export function admitUpdate(
   version: number | undefined,
 ): DutyRole {
   if (version !== undefined && version !== before.version)
-    refuse('conflict', 'Someone else changed this duty role; reload it and try again.')
+    refuse('conflict', msg`Someone else changed this duty role; reload it and try again.`)
   const role = afterUpdate(before, changes)
   if (role.handle !== before.handle) demandUnusedHandle(directory, role)
   // A suspended person may stay in the plan, so that the turns of the others do not move.

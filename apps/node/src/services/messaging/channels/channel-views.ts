@@ -8,7 +8,7 @@ import { type ChannelPreferences, isUnreadReply } from '@holdfast/api/contract/p
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { currentBranch, isWhole, sharedWith } from '../../../state/branches.ts'
-import { firstReadable, may, mayRead } from '../../../state/conversation.ts'
+import { factsOf, firstReadable, may, mayRead } from '../../../state/conversation.ts'
 import { isDirectGroup, peerIdOf, peopleIn } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { notImportedSql } from '../../../state/imports/imported.ts'
@@ -278,11 +278,11 @@ export class ChannelViews {
 }
 
 const channelFacts = (channel: ChannelRecord, person: PersonRecord): ChannelFacts => {
-  const { id, kind, topic, head, archivedAt } = channel
+  const { id, kind, topic, head } = channel
   // An edge node that ran 0.2.0 may have stored a name for a group conversation.
   const name = kind === 'direct' ? null : channel.name
   const floor = firstReadable(channel, person.no)
-  return { id, name, kind, topic, head, floor, archived: archivedAt !== null }
+  return { id, name, topic, head, floor, ...factsOf(channel, person) }
 }
 
 /** Whether a search for channels finds this one; `text` is in lower case. */

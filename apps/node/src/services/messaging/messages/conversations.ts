@@ -12,6 +12,7 @@ import {
   type QueuedTarget,
   ruleOf,
 } from '@holdfast/api/contract/operations'
+import type { ConversationAction } from '@holdfast/api/contract/permissions/messages'
 import type Database from 'better-sqlite3'
 import type { Log, Settle } from '../../../log/log.ts'
 import { background } from '../../../platform/background.ts'
@@ -31,13 +32,7 @@ import {
 } from '../../../state/alarms/alarm-access.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Stored } from '../../../state/apply/entries.ts'
-import {
-  admit,
-  admitReader,
-  type ConversationAction,
-  firstReadable,
-  mayRead,
-} from '../../../state/conversation.ts'
+import { admit, admitReader, firstReadable, mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import {
   admitDutyOperation,
