@@ -5,9 +5,10 @@
  */
 
 import { shares } from '@holdfast/api/contract/budgets'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { errorFrame, HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes, protocolVersion, type ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { RawData, WebSocket } from 'ws'
 import type { Listeners } from '../data/changes.ts'
 import type { Part, Status } from '../data/part.ts'
@@ -214,8 +215,8 @@ export class Gateway implements Part {
       if (connection.personNo === 0 || !isAffected(connection)) continue
       const verdict = this.options.sessions.judge(connection)
       if (verdict === null) continue
-      const { code, message } = verdict.error
-      if (!verdict.mayReturn) connection.send({ t: 'error', code, message, fatal: true })
+      const { message } = verdict.error
+      if (!verdict.mayReturn) connection.send({ ...errorFrame(verdict.error), fatal: true })
       this.close(connection, verdict.mayReturn ? closeCodes.shuttingDown : closeCodes.revoked, message)
     }
   }
@@ -387,8 +388,11 @@ export class Gateway implements Part {
 }
 
 /** What a client is told by a node that serves nobody: another one may. */
-function refusalText(message: string): string {
-  return JSON.stringify({ t: 'error', code: 'no-quorum', message, fatal: true } satisfies ServerFrame)
+function refusalText(reason: Text): string {
+  return JSON.stringify({
+    ...errorFrame(new HoldfastError('no-quorum', reason)),
+    fatal: true,
+  } satisfies ServerFrame)
 }
 
 function ignore(): void {}

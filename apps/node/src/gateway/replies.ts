@@ -1,4 +1,4 @@
-import type { HoldfastError } from '@holdfast/api/contract/errors'
+import { errorFrame, type HoldfastError } from '@holdfast/api/contract/errors'
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import type { Connection } from './connection.ts'
 import type { FanOut } from './fan-out.ts'
@@ -32,11 +32,9 @@ export class Replies {
   }
 
   fail(connection: Connection, error: HoldfastError, id?: number | string): void {
-    const { code, message, retryAfterMs } = error
+    const { retryAfterMs } = error
     const frame: ServerFrame = {
-      t: 'error',
-      code,
-      message,
+      ...errorFrame(error),
       ...(id !== undefined && { id }),
       ...(retryAfterMs !== null && { retryAfterMs }),
     }

@@ -1,4 +1,4 @@
-import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { type ErrorCode, errorFrame, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { isFirstReleaseAgent } from '@holdfast/api/contract/old-clients'
 import type { Standing } from '../data/standing.ts'
@@ -112,9 +112,9 @@ export class SessionFrames {
       })
       if (knowsPreferences(connection)) connection.send(preferencesFrame(this.o.channelViews, person.id))
     } catch (error) {
-      const { code, message } = asRefusal(error)
-      connection.send({ t: 'error', code, message, fatal: true })
-      gateway.close(connection, closeCodeOf(code), message)
+      const frame = errorFrame(asRefusal(error))
+      connection.send({ ...frame, fatal: true })
+      gateway.close(connection, closeCodeOf(frame.code), frame.message)
     }
   }
 }

@@ -1,7 +1,8 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Text } from '@holdfast/api/contract/text-fields'
 
 /** The answer of a node that lets no client in. Nothing was done: the client may ask another one. */
-export const keptOut = (why: string) => new HoldfastError('no-quorum', why, { retryAfterMs: 1000 })
+export const keptOut = (why: Text) => new HoldfastError('no-quorum', why, { retryAfterMs: 1000 })
 
 export const noFacility = 'This node has no facility yet.'
 

@@ -1,5 +1,6 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import { FairQueue } from '../platform/fair-queue.ts'
 import type { Outcome } from '../state/machine.ts'
 import type { Settle } from './log.ts'
@@ -30,14 +31,15 @@ export function settleOne(settle: Settle, outcome: number | Outcome | undefined,
   else if (outcome === undefined)
     settle(new HoldfastError('internal', 'The writer thread did not answer.'), null, at)
   else if ('refused' in outcome)
-    settle(new HoldfastError(outcome.refused[0] as ErrorCode, outcome.refused[1]), null, at)
+    settle(new HoldfastError(outcome.refused[0] as ErrorCode, outcome.text ?? outcome.refused[1]), null, at)
   else settle(null, outcome.value, at)
 }
 
 export const shuttingDown = () =>
   new HoldfastError('shutting-down', 'This node is shutting down; connect again in a moment.')
 /** This node takes no changes now; the client keeps the message, and looks for a node that does. */
-export const noChanges = (reason: string) => new HoldfastError('no-quorum', reason, { retryAfterMs: 1000 })
+export const noChanges = (reason: string | NodeText) =>
+  new HoldfastError('no-quorum', reason, { retryAfterMs: 1000 })
 export const isWithoutMajority = (error: unknown): boolean =>
   error instanceof HoldfastError && error.code === 'no-quorum'
 const busy = () => new HoldfastError('busy', 'The node is overloaded; send again in a moment.')

@@ -1,4 +1,4 @@
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { TextError } from '@holdfast/api/contract/errors'
 import { inEnglish, joinTexts, type NodeText } from '@holdfast/api/contract/node-text'
 
 /** A text as the node stores and sends it. Older versions write and read only `message`. */
@@ -17,5 +17,5 @@ export const textOf = ({ message, text }: Wording): NodeText => text ?? verbatim
 
 /** An error as the cause in another text. */
 export const errorText = (error: unknown): NodeText =>
-  (error instanceof HoldfastError && error.text) ||
+  (error instanceof TextError && error.text) ||
   verbatim((error instanceof Error && error.message) || String(error))

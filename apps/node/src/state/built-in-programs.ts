@@ -1,5 +1,6 @@
 /** The programs in whose name the nodes post alerts and escalations. */
 import { type DutyNoticeKind, dutyNoticeKind } from '@holdfast/api/contract/duty-notices'
+import { msg } from '@holdfast/api/contract/node-text'
 import { refuse } from './applying.ts'
 import type { Directory, PersonRecord } from './directory.ts'
 import { coreSupports } from './feature-gates.ts'
@@ -35,7 +36,7 @@ export function keepBuiltIn(directory: Directory, { id, name }: PersonRecord): v
   if (coreSupports(directory, 'builtInPrograms') && isBuiltIn(directory, id))
     refuse(
       'conflict',
-      `${name} is a built-in program and cannot be suspended or erased. To stop its posts, remove the notification rules or escalation steps.`,
+      msg`${name} is a built-in program and cannot be suspended or erased. To stop its posts, remove the notification rules or escalation steps.`,
     )
 }
 
@@ -46,6 +47,6 @@ export function keepAlertSender(directory: Directory, channelId: string, personI
   if (rules.some(({ target }) => target.kind === 'channel' && target.channel === channelId))
     refuse(
       'conflict',
-      'The built-in program "Holdfast alerts" posts in this channel. Remove its rule under Alerts > Notifications first.',
+      msg`The built-in program "Holdfast alerts" posts in this channel. Remove its rule under Alerts > Notifications first.`,
     )
 }

@@ -1,5 +1,6 @@
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import type { FileView } from '@holdfast/api/contract/files'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Operation } from './operations/codec.ts'
 
 /** What a committed batch asks its node to do; told in order. */
@@ -19,7 +20,7 @@ export type Effect =
   /** At an edge node: home has stored what waited there, or had it already. */
   | { e: 'stored'; entry: PendingEffect; seq: number; at: number }
   /** At an edge node: home has refused what waited there. */
-  | { e: 'refused'; entry: PendingEffect; code: ErrorCode; message: string }
+  | { e: 'refused'; entry: PendingEffect; code: ErrorCode; message: Text }
 
 /** At an edge node whose line is cut: an entry waits there for home. */
 export interface PendingEffect extends Operation {

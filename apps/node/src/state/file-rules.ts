@@ -1,5 +1,6 @@
 /** Which files people may add, how much of them a person, a channel and the facility may have, and for how long. */
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import { certainTime } from './agreed-time.ts'
 import type { ChannelRecord, Directory } from './directory.ts'
@@ -27,22 +28,22 @@ interface NewFile {
 
 /** @throws HoldfastError when this person may not add such a file. 0 as a limit is none. */
 export function admitFile(rules: FileRules, { name, size, personNo }: NewFile, sum: Sum): void {
-  const refuse = (code: ErrorCode, text: string) => {
+  const refuse = (code: ErrorCode, text: NodeText) => {
     throw new HoldfastError(code, text)
   }
   const { largestFileMb, personFilesGb, facilityFilesGb, refusedFileTypes } = rules
   const ending = name.toLowerCase().split('.').slice(1).at(-1)
   if (ending !== undefined && refusedFileTypes.split(' ').includes(ending))
-    refuse('forbidden', `Files of type ${ending} are not allowed.`)
-  if (size > largestFileMb * mb) refuse('too-large', `The file exceeds the limit of ${largestFileMb} MB.`)
+    refuse('forbidden', msg`Files of type ${ending} are not allowed.`)
+  if (size > largestFileMb * mb) refuse('too-large', msg`The file exceeds the limit of ${largestFileMb} MB.`)
   if (personFilesGb > 0 && sum(ownSql, personNo) + size > personFilesGb * gb)
     refuse(
       'too-many',
-      `This file would exceed your file quota of ${personFilesGb} GB; delete files that you no longer need.`,
+      msg`This file would exceed your file quota of ${personFilesGb} GB; delete files that you no longer need.`,
     )
   const all = () => sum('SELECT coalesce(sum(bytes), 0) FROM file_sum')
   if (facilityFilesGb > 0 && all() + size > facilityFilesGb * gb)
-    refuse('too-many', `This file would exceed the facility's file quota of ${facilityFilesGb} GB.`)
+    refuse('too-many', msg`This file would exceed the facility's file quota of ${facilityFilesGb} GB.`)
 }
 
 /** What a file takes besides its content: a block, a row, and an inode, of which ext4 has one for every 16 KB. */
@@ -60,7 +61,7 @@ export function admitUpload(rules: FileRules, file: NewFile, sum: Sum): void {
   if (personFilesGb > 0 && sum(ownRoomSql, file.personNo) + file.size > personFilesGb * gb)
     throw new HoldfastError(
       'too-many',
-      `This file would exceed your file quota of ${personFilesGb} GB (each file counts ${overheadBytes / 1024} KB extra); delete files that you no longer need.`,
+      msg`This file would exceed your file quota of ${personFilesGb} GB (each file counts ${overheadBytes / 1024} KB extra); delete files that you no longer need.`,
     )
 }
 
@@ -76,7 +77,7 @@ export function admitComing(
   if (personFilesGb > 0 && sum(ownSql, personNo) + comingBytes > 2 * personFilesGb * gb)
     throw new HoldfastError(
       'too-many',
-      `Your files and unfinished uploads would exceed twice your file quota of ${personFilesGb} GB; finish or cancel an upload, or wait 1 day.`,
+      msg`Your files and unfinished uploads would exceed twice your file quota of ${personFilesGb} GB; finish or cancel an upload, or wait 1 day.`,
     )
 }
 
@@ -86,7 +87,7 @@ export function channelFault(
   size: number,
   [from, to]: readonly [number, number],
   sum: Sum,
-): string | null {
+): NodeText | null {
   const used = () =>
     sum(
       'SELECT coalesce(sum(size), 0) FROM file WHERE id IN (SELECT fileId FROM file_use WHERE key >= ? AND key < ?)',
@@ -94,7 +95,7 @@ export function channelFault(
       to,
     )
   if (channelFilesGb === 0 || used() + size <= channelFilesGb * gb) return null
-  return `These files would exceed the channel's file quota of ${channelFilesGb} GB.`
+  return msg`These files would exceed the channel's file quota of ${channelFilesGb} GB.`
 }
 
 /** Messages of the channel from before this time lose their files. */

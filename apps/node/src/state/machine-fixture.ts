@@ -34,17 +34,15 @@ export class TestMachine implements Disposable {
     this.machine.load()
   }
 
-  /** Applies one batch of values that become its commands. */
+  /** Applies one batch of values that become its commands. Its refusals have only their code and English message. */
   apply(commands: readonly unknown[], at = 1000 + this.batches): Applied {
     this.batches += 1
-    return this.machine.apply(
-      encodeBatch(
-        'n1',
-        this.batches,
-        at,
-        commands.map((c) => JSON.stringify(c)),
-      ),
+    const texts = commands.map((c) => JSON.stringify(c))
+    const applied = this.machine.apply(encodeBatch('n1', this.batches, at, texts))
+    const outcomes = applied.outcomes.map((outcome) =>
+      typeof outcome === 'object' && 'refused' in outcome ? { refused: outcome.refused } : outcome,
     )
+    return { ...applied, outcomes }
   }
 
   /** One control command by the owner. */

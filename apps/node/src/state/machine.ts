@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Row } from '@holdfast/db'
 import Database from 'better-sqlite3'
 import { latestTime } from './agreed-time.ts'
@@ -18,8 +19,13 @@ import { decodeOperation } from './operations/codec.ts'
 import { admitProposer } from './proposers.ts'
 import { type LogEntry, type LogPosition, Sequencer } from './sequencer.ts'
 
-/** A command's result, or its refusal as [code, message]. */
-export type Outcome = { value: unknown } | { refused: [code: string, message: string] }
+/** A command's result, or its refusal. Only the code of a refusal enters the state chain. */
+export type Outcome = { value: unknown } | { refused: [code: string, message: string]; text?: NodeText }
+
+const refusalOf = ({ code, message, text }: HoldfastError): Outcome => ({
+  refused: [code, message],
+  ...(text && { text }),
+})
 
 export interface Applied {
   batch: Batch
@@ -232,7 +238,7 @@ export class StateMachine {
         }
       }
     } catch (error) {
-      if (error instanceof HoldfastError) return { refused: [error.code, error.message] }
+      if (error instanceof HoldfastError) return refusalOf(error)
       throw error
     }
   }
@@ -267,7 +273,7 @@ export class StateMachine {
       applying.auditSeq = before.auditSeq
       applying.auditHash = before.auditHash
       applying.at = before.at
-      if (error instanceof HoldfastError) return { refused: [error.code, error.message] }
+      if (error instanceof HoldfastError) return refusalOf(error)
       const why = error instanceof Error ? error.message : String(error)
       return { refused: ['internal', `The command ${name} is malformed: ${why}`] }
     }

@@ -2,6 +2,7 @@
 import { createTRPCUntypedClient, httpLink, type TRPCClient, TRPCClientError } from '@trpc/client'
 import type { ProveInput } from '../contract/auth.ts'
 import { HoldfastError } from '../contract/errors.ts'
+import type { NodeText } from '../contract/node-text.ts'
 import type { AppRouter } from '../router/router.ts'
 import { defaultTiming } from './bounds.ts'
 import type { DeviceKey } from './device-key.ts'
@@ -128,7 +129,10 @@ export function toHoldfastError(error: unknown, origin: string): Error {
   if (error instanceof TRPCClientError) {
     const data: unknown = error.data
     if (typeof data === 'object' && data !== null && 'holdfast' in data && isErrorCode(data.holdfast))
-      return new HoldfastError(data.holdfast, error.message, { cause: error, ...retryAfter(data) })
+      return new HoldfastError(data.holdfast, (data as { text?: NodeText }).text ?? error.message, {
+        cause: error,
+        ...retryAfter(data),
+      })
     // A code of a later version is still a refusal by a node, not a network failure.
     if (
       typeof data === 'object' &&

@@ -148,7 +148,7 @@ export class Attempt {
     this.#said = frame.message
     // The rejection of a replacement says nothing about the session at other nodes.
     const isLocal = this.#isReplaced && frame.code === 'proof-invalid'
-    this.#fail(isLocal ? new UnreachableError(frame.message) : refusalOf(frame.code, frame.message))
+    this.#fail(isLocal ? new UnreachableError(frame.message) : refusalOf(frame))
   }
 
   #greeted(hello: HelloFrame): void {

@@ -5,7 +5,6 @@
  * resolves when the node has stored the message, and is repeated with the same id until then.
  */
 
-import { HoldfastError } from '../contract/errors.ts'
 import type { ChannelState, ClientFrame, Entry, HomeLine, ServerFrame } from '../contract/frames.ts'
 import { ClientEmitter } from './client-emitter.ts'
 import type {
@@ -20,7 +19,7 @@ import type { ConnectionState } from './connection-state.ts'
 import type { Handler } from './emitter.ts'
 import type { Gap } from './entry-feed.ts'
 import { closedByProgram, entryStream } from './entry-stream.ts'
-import { ConnectionStoppedError } from './errors.ts'
+import { ConnectionStoppedError, errorOf } from './errors.ts'
 import { Inbox } from './inbox.ts'
 import { Marks } from './marks.ts'
 import { createMessageIds } from './message-id.ts'
@@ -338,7 +337,7 @@ export class Client {
           this.#connection.quorumBack()
           this.#sender.pump.begin()
         } else if (frame.code === 'quorum')
-          this.#connection.quorumLost(new HoldfastError('no-quorum', frame.message))
+          this.#connection.quorumLost(errorOf({ ...frame, code: 'no-quorum' }))
         this.#events.publish('notice', frame)
         return
       case 'groups':
@@ -372,7 +371,7 @@ export class Client {
       (this.#requests.refuse(frame.id, frame) || this.#inbox.feed.refused(frame.id, frame))
     )
       return
-    const error = new HoldfastError(frame.code, frame.message)
+    const error = errorOf(frame)
     // While it syncs, an error that names no request is the answer to the sync: without one there is no going on.
     if (this.state === 'syncing') this.#connection.fail(error)
     else this.#events.publish('failure', error)

@@ -1,13 +1,13 @@
-import { type ErrorCode, HoldfastError } from '../contract/errors.ts'
+import { HoldfastError } from '../contract/errors.ts'
 import { closeCodes } from '../contract/protocol.ts'
-import { ConnectionStoppedError, isErrorCode, isFinal, UnreachableError } from './errors.ts'
+import { ConnectionStoppedError, isErrorCode, isFinal, type Refusal, UnreachableError } from './errors.ts'
 
 /** A refusal in an `error` frame: final, or one that passes. */
-export function refusalOf(code: ErrorCode, message: string): Error {
+export function refusalOf({ code, message, text }: Refusal): Error {
   const known = isErrorCode(code) ? code : 'internal'
   return isFinal(known)
-    ? new ConnectionStoppedError(known, message)
-    : new UnreachableError(message, { cause: new HoldfastError(known, message) })
+    ? new ConnectionStoppedError(known, text ?? message)
+    : new UnreachableError(message, { cause: new HoldfastError(known, text ?? message) })
 }
 
 /** What a closed socket means. `said` is the node's last error, which says more than the close code that follows it. */

@@ -12,7 +12,7 @@ import { clientBounds, defaultTiming, type Timing } from './bounds.ts'
 import { closeReason, messageOf, refusalOf } from './close-reason.ts'
 import { type ConnectionEvent, type ConnectionState, transitions } from './connection-state.ts'
 import { Dialler } from './dialler.ts'
-import { ConnectionStoppedError, UnreachableError } from './errors.ts'
+import { ConnectionStoppedError, type Refusal, UnreachableError } from './errors.ts'
 import { FrameWriter } from './frame-writer.ts'
 import { Heartbeat, type SetTimer } from './heartbeat.ts'
 import { parseMessage } from './incoming.ts'
@@ -182,7 +182,7 @@ export class Connection {
 
   /** A refusal without which this connection is of no use. Ends it: for good, or until the next attempt. */
   fail(error: HoldfastError): void {
-    this.#ended(refusalOf(error.code, error.message))
+    this.#ended(refusalOf(error))
   }
 
   /** Whether what the node refused with this code may be stored by another one: that has a quorum, or room on its disk. */
@@ -329,7 +329,7 @@ export class Connection {
     for (const frame of frames) {
       if (frame.t === 'hello' || frame.t === 'ready')
         this.#ended(new UnreachableError(`${this.#url} sent "${frame.t}" twice.`))
-      else if (frame.t === 'error' && frame.fatal) this.#refusedBy(frame.code, frame.message)
+      else if (frame.t === 'error' && frame.fatal) this.#refusedBy(frame)
       else if (frame.t === 'error' && frame.code === 'rate-limited' && frame.id === undefined) {
         const ms = frame.retryAfterMs ?? 0
         this.#heartbeat?.excuse(ms)
@@ -344,9 +344,9 @@ export class Connection {
     if (rest.length > 0) this.#owner.onFrames(rest)
   }
 
-  #refusedBy(code: ErrorCode, message: string): void {
-    this.#said = message
-    this.#ended(refusalOf(code, message))
+  #refusedBy(refusal: Refusal): void {
+    this.#said = refusal.message
+    this.#ended(refusalOf(refusal))
   }
 
   /** The connection is over. */

@@ -1,8 +1,19 @@
 import { type ErrorCode, errorStatus, HoldfastError, isTransient } from '../contract/errors.ts'
+import type { NodeText } from '../contract/node-text.ts'
+
+/** A refusal as the node sends it. */
+export interface Refusal {
+  code: ErrorCode
+  message: string
+  text?: NodeText | undefined
+}
+
+export const errorOf = ({ code, message, text }: Refusal): HoldfastError =>
+  new HoldfastError(code, text ?? message)
 
 /** The connection has ended for good: by the application, or because the node said that trying again is of no use. */
 export class ConnectionStoppedError extends HoldfastError {
-  constructor(code: ErrorCode, message: string, options?: ErrorOptions) {
+  constructor(code: ErrorCode, message: string | NodeText, options?: ErrorOptions) {
     super(code, message, options)
     this.name = 'ConnectionStoppedError'
   }

@@ -1,9 +1,10 @@
 import { clientLimits } from '../contract/client-limits.ts'
-import { type ErrorCode, HoldfastError, isTransient } from '../contract/errors.ts'
+import { HoldfastError, isTransient } from '../contract/errors.ts'
 import type { ServerFrame } from '../contract/frames.ts'
 import type { OperationFrame, QueuedTarget } from '../contract/operations.ts'
 import { clientBounds } from './bounds.ts'
 import { deferred } from './deferred.ts'
+import { errorOf, type Refusal } from './errors.ts'
 
 /** The frames that the node answers with an `ack`. */
 export type Submission = OperationFrame & { queued?: QueuedTarget | undefined }
@@ -23,7 +24,7 @@ export interface Acknowledgement {
   duplicate: boolean
 }
 
-export type OnDelayed = (refusal: { code: ErrorCode; message: string }) => void
+export type OnDelayed = (refusal: Refusal) => void
 
 interface Pending {
   frame: Submission
@@ -31,7 +32,7 @@ interface Pending {
   sent: boolean
   /** Refusals with a code that passes. */
   refusals: number
-  lastRefusal: { code: ErrorCode; message: string } | null
+  lastRefusal: Refusal | null
   onDelayed: OnDelayed | undefined
   settled: Promise<Acknowledgement>
   resolve(value: Acknowledgement): void
@@ -203,7 +204,7 @@ export class Outbox {
    * The node refused message `id`. A refusal that passes, as its code says or the caller knows, puts the message back in
    * front; any other ends it.
    */
-  refuse(id: string, error: { code: ErrorCode; message: string }, passes = false): RefusalOutcome {
+  refuse(id: string, error: Refusal, passes = false): RefusalOutcome {
     const pending = this.#pending.get(id)
     if (!pending) return { kept: false }
     this.#progressAt = performance.now()
@@ -219,7 +220,7 @@ export class Outbox {
       return { kept: true, refusals: pending.refusals }
     }
     this.#remove(id)
-    pending.reject(new HoldfastError(error.code, error.message))
+    pending.reject(errorOf(error))
     return { kept: false }
   }
 

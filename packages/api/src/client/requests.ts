@@ -1,6 +1,7 @@
-import { type ErrorCode, HoldfastError } from '../contract/errors.ts'
+import { HoldfastError } from '../contract/errors.ts'
 import type { ClientFrame, Entry, ServerFrame } from '../contract/frames.ts'
 import { clientBounds } from './bounds.ts'
+import { errorOf, type Refusal } from './errors.ts'
 
 export type HistoryFrame = Extract<ClientFrame, { t: 'history' }>
 export type PageFrame = Extract<ServerFrame, { t: 'page' }>
@@ -49,9 +50,9 @@ export class Requests {
     return waiting !== undefined
   }
 
-  refuse(id: number | string, error: { code: ErrorCode; message: string }): boolean {
+  refuse(id: number | string, error: Refusal): boolean {
     const waiting = this.#take(id)
-    waiting?.reject(new HoldfastError(error.code, error.message))
+    waiting?.reject(errorOf(error))
     return waiting !== undefined
   }
 

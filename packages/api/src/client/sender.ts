@@ -2,7 +2,7 @@ import { HoldfastError } from '../contract/errors.ts'
 import type { ServerFrame } from '../contract/frames.ts'
 import type { ChannelTable } from './channel-table.ts'
 import type { Connection } from './connection.ts'
-import { ConnectionStoppedError } from './errors.ts'
+import { ConnectionStoppedError, errorOf } from './errors.ts'
 import type { Acknowledgement, OnDelayed, Outbox, Submission } from './outbox.ts'
 import { OutboxPump } from './outbox-pump.ts'
 import { faultOf } from './outgoing.ts'
@@ -48,7 +48,7 @@ export class Sender {
     const isElsewhere = this.#connection.mayBeStoredElsewhere(frame.code)
     const outcome = this.#outbox.refuse(id, frame, isBehind || isElsewhere)
     // This may bring in another node, which is given everything again.
-    if (isElsewhere) this.#connection.quorumLost(new HoldfastError(frame.code, frame.message))
+    if (isElsewhere) this.#connection.quorumLost(errorOf(frame))
     if (outcome.kept) this.pump.refused(outcome.refusals, 'files' in (this.#outbox.find(id) ?? {}))
   }
 

@@ -34,7 +34,7 @@ export interface UploadOptions {
   /** Called as it goes on, with the node that takes it; `sent` goes back to 0 when another node begins again. */
   onProgress?: (sent: number, total: number, node: string) => void
   /** Called when it stops for a while, with the node's reason if it gave one; `onProgress` tells when it goes on. */
-  onBreak?: (reason?: string) => void
+  onBreak?: (reason?: string, refusal?: HoldfastError) => void
   /** Ends the upload. What the node has of it is removed, and stays with the reason `paused`, to go on later. */
   signal?: AbortSignal
   /** Address of an upload of the same content that was begun before, to go on with it. */
@@ -101,7 +101,8 @@ export async function upload(content: Content, options: UploadOptions): Promise<
       }
       failures += 1
       if (!passes(error) || failures === attempts || options.signal?.aborted) throw error
-      options.onBreak?.(error instanceof HoldfastError ? error.message : undefined)
+      const refusal = error instanceof HoldfastError ? error : undefined
+      options.onBreak?.(refusal?.message, refusal)
       nodes.failed(node)
     }
   }
@@ -241,7 +242,8 @@ function uploadTo(
       const refusal = refusalOf(error)
       // After a connection that broke the node may still be writing, and says so.
       const isTried = refusal === null || isTransient(refusal.code) || refusal.code === 'conflict'
-      if (isTried) onBreak?.(refusal?.code === 'conflict' ? undefined : refusal?.message)
+      const cause = refusal === null || refusal.code === 'conflict' ? undefined : refusal
+      if (isTried) onBreak?.(cause?.message, cause)
       return isTried
     },
     onProgress: (sent, total) => {
@@ -282,6 +284,8 @@ function refusalOf({ originalResponse, causingError }: DetailedError): HoldfastE
 function refusalIn(response: HttpResponse): HoldfastError | null {
   const code = response.getHeader('Holdfast-Error')
   if (!isErrorCode(code)) return response.getStatus() === 413 ? new ProxyLimitError() : null
+  const text = response.getHeader('Holdfast-Error-Text')
+  if (text) return new HoldfastError(code, JSON.parse(decodeURIComponent(text)))
   // An answer to HEAD has no words.
   return new HoldfastError(code, response.getBody()?.trim() || 'The node cannot continue this upload now.')
 }

@@ -46,20 +46,39 @@ export function isTransient(code: ErrorCode): boolean {
   return code === 'busy' || code === 'rate-limited' || code === 'shutting-down' || code === 'no-quorum'
 }
 
+/** An error whose message can be translated. */
+export class TextError extends Error {
+  /** The message as an ID with values. */
+  readonly text: NodeText | undefined
+  constructor(message: string | NodeText, options?: ErrorOptions) {
+    super(inEnglish(message), options)
+    this.text = typeof message === 'string' ? undefined : message
+  }
+}
+
+/** The message of a thrown value, for use as the cause in another text. */
+export const textOfError = (error: unknown): string | NodeText =>
+  (error instanceof TextError && error.text) || (error instanceof Error ? error.message : String(error))
+
+/** The `error` frame of the client protocol. */
+export const errorFrame = ({ code, message, text }: HoldfastError) => ({
+  t: 'error' as const,
+  code,
+  message,
+  ...(text && { text }),
+})
+
 /** The one error that services and the state machine raise; the edge maps it to frames, tRPC and HTTP. */
-export class HoldfastError extends Error {
+export class HoldfastError extends TextError {
   readonly code: ErrorCode
   /** After how many milliseconds the same call may succeed; null when waiting does not help or is not known. */
   readonly retryAfterMs: number | null
-  /** The message as an ID with values, for translation. */
-  readonly text: NodeText | undefined
   constructor(
     code: ErrorCode,
     message: string | NodeText,
     options?: ErrorOptions & { retryAfterMs?: number },
   ) {
-    super(inEnglish(message), options)
-    this.text = typeof message === 'string' ? undefined : message
+    super(message, options)
     this.name = 'HoldfastError'
     this.code = code
     this.retryAfterMs = options?.retryAfterMs ?? null

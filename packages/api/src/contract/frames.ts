@@ -10,6 +10,7 @@ import type { FileView } from './files.ts'
 import { limits } from './limits.ts'
 import type { MessageData } from './message-data.ts'
 import { clientIdSchema, type EntryKind, idSchema, lineSchema, type Priority, seqSchema } from './names.ts'
+import type { NodeText } from './node-text.ts'
 import { operationSchemas, type QueuedTarget, type Summaries } from './operations.ts'
 import type { ChannelPreferences, QuietHours } from './preferences.ts'
 import type { Profile } from './profiles.ts'
@@ -237,7 +238,7 @@ export type HomeLine = z.infer<typeof homeLineSchema>
 export interface QueryError {
   code: number
   message: string
-  data: { httpStatus: number; holdfast: ErrorCode; retryAfterMs: number | null }
+  data: { httpStatus: number; holdfast: ErrorCode; retryAfterMs: number | null; text?: NodeText }
 }
 
 /** The answer to a `query`, or a change of a subscribed one. With only a `version`, the client's result is current. */
@@ -335,12 +336,16 @@ export type ServerFrame =
       /** `home`: an edge node's line to the facility was cut, something more waits there, or the line is back (`info`). */
       code: string
       message: string
+      /** `message` as an ID with values, for translation. */
+      text?: NodeText
       home?: HomeLine
     }
   | {
       t: 'error'
       code: ErrorCode
       message: string
+      /** `message` as an ID with values, for translation. */
+      text?: NodeText
       id?: number | string
       fatal?: true
       /** After so many milliseconds it is worth trying again, or the node goes on by itself. */

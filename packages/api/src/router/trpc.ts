@@ -73,11 +73,15 @@ const t = initTRPC.context<Context>().create({
   // Subscriptions go over the WebSocket, which looks at its session again and again; a stream over HTTP would not.
   sse: { enabled: false },
   errorFormatter({ shape, error, ctx }) {
-    const { code, message, retryAfterMs } = toHoldfastError(error, shape.data.httpStatus)
+    const { code, message, text, retryAfterMs } = toHoldfastError(error, shape.data.httpStatus)
     const { code: status, httpStatus, path } = shape.data
     const holdfast = isFirstReleaseAgent(ctx?.origin.userAgent ?? '') ? codeForFirstRelease(code) : code
     const expiry = error.cause instanceof SessionEndedError && { cutoffs: error.cause.cutoffs }
-    return { ...shape, message, data: { code: status, httpStatus, path, holdfast, retryAfterMs, ...expiry } }
+    return {
+      ...shape,
+      message,
+      data: { code: status, httpStatus, path, holdfast, retryAfterMs, ...expiry, ...(text && { text }) },
+    }
   },
 })
 

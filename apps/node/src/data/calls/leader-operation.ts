@@ -1,4 +1,4 @@
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError, textOfError } from '@holdfast/api/contract/errors'
 import { EtcdError } from '../../log/etcd/errors.ts'
 import { PeerError } from '../../peer/errors.ts'
 
@@ -13,7 +13,7 @@ export async function leaderOperation<T>(leaderName: string, operation: () => Pr
     return await operation()
   } catch (cause) {
     if (cause instanceof HoldfastError && cause.code === 'no-quorum')
-      throw new HoldfastError('no-quorum', cause.message, { cause })
+      throw new HoldfastError('no-quorum', textOfError(cause), { cause })
     if (!(cause instanceof EtcdError || cause instanceof PeerError)) throw cause
     const why = cause.message.replace(/\.$/, '')
     throw new HoldfastError(

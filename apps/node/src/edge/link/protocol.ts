@@ -19,6 +19,7 @@
 import type { EdgeCertify, LineSettings } from '@holdfast/api/contract/edges'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { MarkRow } from '../../state/mark-row.ts'
 import type { ProfilesPlace } from '../../state/profiles.ts'
 import type { WireEntry } from './entry-codec.ts'
@@ -51,10 +52,10 @@ export interface WireBranches {
   heads: [number, number, number][]
 }
 
-/** Number of the question; then a value and its time, or why not. */
+/** Number of the question; then a value and its time, or why not. An edge node before 0.5.0 must not get `text`: it counts the elements. */
 export type Answer =
   | [n: number, value: unknown, at: number]
-  | [n: number, code: ErrorCode, message: string, retryAfterMs: number | null]
+  | [n: number, code: ErrorCode, message: string, retryAfterMs: number | null, text?: NodeText]
 
 export interface HelloFrame {
   t: 'hello'
@@ -221,7 +222,7 @@ export type EdgeFrame =
   /** Answered when home knows what every node had acknowledged, and has said it. */
   | { t: 'ask'; n: number }
 
-export const isRefusal = (answer: Answer): answer is Extract<Answer, { 3: unknown }> => answer.length === 4
+export const isRefusal = (answer: Answer): answer is Extract<Answer, { 3: unknown }> => answer.length >= 4
 
 /** Home does not hear the one who wrote the entry: it waits until they sign in again. */
 export const isMute = (answer: Answer): boolean => isRefusal(answer) && answer[1] === 'unauthenticated'

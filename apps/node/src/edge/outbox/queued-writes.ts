@@ -306,7 +306,8 @@ export class QueuedWrites {
       const answer = decided.get(n)
       if (answer === undefined) continue
       const entry = this.#pendingOf(parseOperation(command), at)
-      if (isRefusal(answer)) effects.push({ e: 'refused', entry, code: answer[1], message: answer[2] })
+      if (isRefusal(answer))
+        effects.push({ e: 'refused', entry, code: answer[1], message: answer[4] ?? answer[2] })
       else effects.push({ e: 'stored', entry, seq: seqOf(answer[1] as number | Stored), at: answer[2] })
     }
     if (effects.length > 0) tell(effects, clock.now())

@@ -1,4 +1,5 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { operations } from '@holdfast/api/contract/operations'
 import { noChanges } from '../../log/settle.ts'
 import type { Clock } from '../../platform/clock.ts'
@@ -77,7 +78,7 @@ export class WriteRouter {
 }
 
 /** At a gateway, or for an operation that is never queued: the client keeps the message, and sends it again when it can be stored. */
-const noLine = () => noChanges('This node has no connection to the core; nothing is lost.')
+const noLine = () => noChanges(msg`This node has no connection to the core; nothing is lost.`)
 
-const errorOf = ([, code, message, retryAfterMs]: Extract<Answer, { 3: unknown }>): HoldfastError =>
-  new HoldfastError(code as ErrorCode, message, retryAfterMs === null ? {} : { retryAfterMs })
+const errorOf = ([, code, message, retryAfterMs, text]: Extract<Answer, { 3: unknown }>): HoldfastError =>
+  new HoldfastError(code as ErrorCode, text ?? message, retryAfterMs === null ? {} : { retryAfterMs })

@@ -6,6 +6,7 @@ import { type ClientRequest, request as httpRequest, type IncomingMessage } from
 import type { Duplex, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { answeredAtEdge } from '@holdfast/api/contract/policy'
 import * as z from 'zod'
 import type { Meter, StreamAbout } from '../../edge/link/link-streams.ts'
@@ -212,7 +213,7 @@ const proceduresOf = (path: string): string[] => decodePath(path.slice(trpcPrefi
 
 /** Not `no-quorum`, which would say that nobody can write here. */
 const cutOff = () =>
-  new HoldfastError('busy', 'The link to the core is down. Try again when the link is restored.', {
+  new HoldfastError('busy', msg`The link to the core is down. Try again when the link is restored.`, {
     retryAfterMs: 5000,
   })
 

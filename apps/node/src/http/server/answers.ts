@@ -20,10 +20,20 @@ export function whenOver(response: ServerResponse, done: () => void): void {
   else response.once('close', done)
 }
 
+/** Proxies commonly allow 4 KB for all headers of a response. */
+const maxTextHeaderChars = 2000
+
+/** Adds an error's code, and its `NodeText` as percent-encoded JSON, to a response in plain text. */
+export function setErrorHeaders(response: ServerResponse, { code, text }: HoldfastError): void {
+  response.setHeader('Holdfast-Error', code)
+  const encoded = text && encodeURIComponent(JSON.stringify(text))
+  if (encoded && encoded.length <= maxTextHeaderChars) response.setHeader('Holdfast-Error-Text', encoded)
+}
+
 /** Answers with an error in plain text, whose code programs find in a header. */
 export function answerRefusal(response: ServerResponse, error: HoldfastError): void {
   sayWhen(response, error)
-  response.setHeader('Holdfast-Error', error.code)
+  setErrorHeaders(response, error)
   answer(response, { status: errorStatus[error.code], body: `${error.message}\n` })
 }
 

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { shares } from '@holdfast/api/contract/budgets'
 import type { Caller } from '@holdfast/api/contract/calls'
-import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { errorFrame, errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes, type ServerFrame } from '@holdfast/api/contract/frames'
 import { type WebSocket, WebSocketServer } from 'ws'
 import { edgePath } from '../../edge/link/protocol.ts'
@@ -39,9 +39,9 @@ const safely =
 
 /** Within the client protocol, because clients do not see the answer to a refused upgrade. */
 const refuse =
-  ({ code, message }: HoldfastError): Accept =>
+  (error: HoldfastError): Accept =>
   (socket) => {
-    socket.send(JSON.stringify({ t: 'error', code, message, fatal: true } satisfies ServerFrame))
+    socket.send(JSON.stringify({ ...errorFrame(error), fatal: true } satisfies ServerFrame))
     socket.close(closeCodes.shuttingDown)
   }
 

@@ -22,7 +22,7 @@ import { httpBounds } from '../limits/bounds.ts'
 import { countForPerson } from '../limits/open-connections.ts'
 import { answerEarly } from '../limits/unread-bodies.ts'
 import { decodePath } from '../request.ts'
-import { answer, whenOver } from '../server/answers.ts'
+import { answer, setErrorHeaders, whenOver } from '../server/answers.ts'
 import { inertPolicy } from '../server/headers.ts'
 import { rangeOf } from './downloads.ts'
 import { contentDisposition, isNotModified } from './file-headers.ts'
@@ -100,7 +100,7 @@ export class FileTransfers {
     } catch (error) {
       if (response.headersSent || response.destroyed) return void response.destroy()
       if (!(error instanceof HoldfastError)) throw error
-      response.setHeader('Holdfast-Error', error.code)
+      setErrorHeaders(response, error)
       const refusal = { status: errorStatus[error.code], body: `${error.message}\n` }
       if (!request.complete) return answerEarly(response, { ...refusal, isSignedIn })
       // What is left of it would stand before the next request.

@@ -183,8 +183,12 @@ export class BesideLog implements Log {
     const settle = this.#waiting.get(n)
     this.#waiting.delete(n)
     if (refused === null) return void settle?.(null, value, at)
-    const { code, message, retryAfterMs } = refused
-    settle?.(new HoldfastError(code, message, retryAfterMs === null ? {} : { retryAfterMs }), null, at)
+    const { code, message, text, retryAfterMs } = refused
+    settle?.(
+      new HoldfastError(code, text ?? message, retryAfterMs === null ? {} : { retryAfterMs }),
+      null,
+      at,
+    )
   }
 
   /** Whether what waits is stored nobody says any more. */

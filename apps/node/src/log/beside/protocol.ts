@@ -10,6 +10,7 @@
 import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Alert } from '@holdfast/api/contract/overview'
 import type { Commit } from '../log.ts'
 
@@ -29,7 +30,12 @@ export type FromBeside =
 
 export interface Outcome {
   n: number
-  refused: { code: ErrorCode; message: string; retryAfterMs: number | null } | null
+  refused: {
+    code: ErrorCode
+    message: string
+    text?: NodeText | undefined
+    retryAfterMs: number | null
+  } | null
   value: unknown
   at: number
 }

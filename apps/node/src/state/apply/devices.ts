@@ -1,4 +1,6 @@
 /** The device registry as the state machine changes it. */
+
+import { msg } from '@holdfast/api/contract/node-text'
 import { allowed, mayDecideDeviceOf } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
@@ -20,7 +22,7 @@ export interface IssuedCertificate {
 }
 
 const deviceOf = (applying: Applying, id: string): DeviceRecord =>
-  applying.directory.devices.get(id) ?? refuse('not-found', 'There is no such device.')
+  applying.directory.devices.get(id) ?? refuse('not-found', msg`There is no such device.`)
 
 interface EnrolPayload {
   id: string
@@ -48,10 +50,10 @@ export function insertDevice(
 ): void {
   const person = personOf(applying, p.personId)
   if (applying.directory.devicesByThumbprint.has(p.thumbprint))
-    refuse('conflict', 'A device with this key is already enrolled.')
+    refuse('conflict', msg`A device with this key is already enrolled.`)
   const mine = applying.directory.devicesOf(p.personId).filter((d) => d.status !== 'revoked')
   if (mine.length >= maxDevicesPerPerson)
-    refuse('too-many', `${person.name} has ${maxDevicesPerPerson} devices; revoke one first.`)
+    refuse('too-many', msg`${person.name} has ${maxDevicesPerPerson} devices; revoke one first.`)
   countDevicesFromNow(applying, person)
   applying.run(
     'INSERT INTO device (id, personId, name, platform, thumbprint, publicKey, status, certificate, serial, expiresAt, enrolledAt, decidedAt, decidedBy) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
@@ -99,16 +101,16 @@ function tellOfDevice(
 function demandApprover(applying: Applying, device: DeviceRecord, actor: Actor): void {
   const { people } = applying.directory
   const [by, holder] = [people.get(actor.id), people.get(device.personId)]
-  if (by === undefined || holder === undefined) refuse('forbidden', 'Only a person can approve devices.')
+  if (by === undefined || holder === undefined) refuse('forbidden', msg`Only a person can approve devices.`)
   const mayApprove = ({ role, status }: PersonRecord) =>
     status === 'active' && allowed('devices.approve', role) && mayDecideDeviceOf(role, holder.role)
   if (!mayApprove(by))
-    refuse('forbidden', `You may not approve a device of ${holder.name}, whose role is ${holder.role}.`)
+    refuse('forbidden', msg`You may not approve a device of ${holder.name}, whose role is ${holder.role}.`)
   if (
     by.id === holder.id &&
     applying.directory.staff().some((other) => other.id !== by.id && mayApprove(other))
   )
-    refuse('forbidden', 'You cannot approve your own device; ask an owner or a security officer.')
+    refuse('forbidden', msg`You cannot approve your own device; ask an owner or a security officer.`)
 }
 
 /** A pager has no key, so it gets no certificate. */
@@ -116,7 +118,12 @@ const approve: Handler<{ id: string; certificate: IssuedCertificate | null }> = 
   const device = deviceOf(applying, p.id)
   if (coreSupports(applying.directory, 'accessRules')) demandApprover(applying, device, actor)
   if (device.status !== 'pending')
-    refuse('conflict', `The device ${device.name} is ${device.status}; only a pending one can be approved.`)
+    refuse(
+      'conflict',
+      device.status === 'revoked'
+        ? msg`The device ${device.name} is revoked; only a pending one can be approved.`
+        : msg`The device ${device.name} is approved; only a pending one can be approved.`,
+    )
   applying.run(
     "UPDATE device SET status = 'approved', certificate = ?, serial = ?, expiresAt = ?, decidedAt = ?, decidedBy = ? WHERE id = ?",
     p.certificate?.pem ?? null,
@@ -137,13 +144,13 @@ const approve: Handler<{ id: string; certificate: IssuedCertificate | null }> = 
 function demandRank({ directory: { people } }: Applying, { personId }: DeviceRecord, actor: Actor): void {
   const [by, holder] = [people.get(actor.id), people.get(personId)]
   if (by && holder && by.id !== holder.id && !mayDecideDeviceOf(by.role, holder.role))
-    refuse('forbidden', `You may not change a device of ${holder.name}, whose role is ${holder.role}.`)
+    refuse('forbidden', msg`You may not change a device of ${holder.name}, whose role is ${holder.role}.`)
 }
 
 const revoke: Handler<{ id: string; reason: string }> = (applying, p, actor) => {
   const device = deviceOf(applying, p.id)
   demandRank(applying, device, actor)
-  if (device.status === 'revoked') refuse('conflict', `The device ${device.name} is already revoked.`)
+  if (device.status === 'revoked') refuse('conflict', msg`The device ${device.name} is already revoked.`)
   revokeDevice(applying, device, { actor, reason: p.reason })
 }
 
@@ -180,7 +187,9 @@ const setOfflineAlert: Handler<{ id: string; minutes: number | null; previous?: 
   if (minutes !== null && device.status !== 'approved')
     refuse(
       'conflict',
-      `The device ${device.name} is ${device.status}; only an approved one can have an offline alert.`,
+      device.status === 'revoked'
+        ? msg`The device ${device.name} is revoked; only an approved one can have an offline alert.`
+        : msg`The device ${device.name} is pending; only an approved one can have an offline alert.`,
     )
   const before =
     applying.get<{ minutes: number }>('SELECT minutes FROM offline_alert WHERE deviceId = ?', id)?.minutes ??
@@ -188,7 +197,7 @@ const setOfflineAlert: Handler<{ id: string; minutes: number | null; previous?: 
   if (previous !== undefined && previous !== before)
     refuse(
       'conflict',
-      `Someone else has changed the offline alert of ${device.name}. Check it and try again.`,
+      msg`Someone else has changed the offline alert of ${device.name}. Check it and try again.`,
     )
   if (minutes === null) applying.run('DELETE FROM offline_alert WHERE deviceId = ?', id)
   else applying.run('INSERT OR REPLACE INTO offline_alert (deviceId, minutes) VALUES (?, ?)', id, minutes)

@@ -1,6 +1,7 @@
 /** How an entry comes into a channel: the next sequence, one row, one frame. */
 
 import { type EntryKind, entryKinds } from '@holdfast/api/contract/names'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { OperationKind } from '@holdfast/api/contract/protocol'
 import { type Applying, refuse } from '../applying.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
@@ -96,7 +97,7 @@ export function append(applying: Applying, entry: NewEntry): Stored {
 function duplicate(applying: Applying, { channel, person, clientId, kind }: NewEntry): Stored {
   return (
     storedBefore(applying, { channelNo: channel.no, personNo: person.no, clientId, kind }) ??
-    refuse('internal', `The message ${clientId} could not be stored.`)
+    refuse('internal', msg`The message ${clientId} could not be stored.`)
   )
 }
 
@@ -119,7 +120,7 @@ export function storedBefore(
   if (channelNoOf(row.key) !== channelNo || entryKinds[row.kind] !== kind) {
     return refuse(
       'conflict',
-      `The id ${clientId} was already used for a different request; give each frame a unique id.`,
+      msg`The id ${clientId} was already used for a different request; give each frame a unique id.`,
     )
   }
   return { seq: seqOf(row.key), duplicate: true }

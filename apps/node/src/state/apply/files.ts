@@ -5,6 +5,7 @@
 
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Row } from '@holdfast/db'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
@@ -77,7 +78,7 @@ export function useFiles(
   }
   const views = [...new Set(ids)].map((id): FileView => {
     const { size, name, type, preview, held } =
-      take(id) ?? refuse('not-found', 'An attached file is no longer available; upload it again.')
+      take(id) ?? refuse('not-found', msg`An attached file is no longer available; upload it again.`)
     return {
       id,
       name,
@@ -192,7 +193,7 @@ const isUnsentOf = (applying: Applying, { no }: PersonRecord, id: string): boole
 
 const add: Handler<NewFile> = (applying, { preview, ...file }, actor) => {
   const person = applying.directory.people.get(actor.id)
-  if (person?.status !== 'active') return refuse('session-ended', 'This account is suspended.')
+  if (person?.status !== 'active') return refuse('session-ended', msg`This account is suspended.`)
   const own = { ...file, personNo: person.no }
   // Several uploads may have begun while there was room for one.
   if (applying.get(fileSql, file.id) === undefined)
@@ -231,7 +232,7 @@ export function insertFile(
 const decide: Handler<{ id: string; isReleased: boolean }> = (applying, { id, isReleased }, actor) => {
   const file = applying.get<FileRow>(fileSql, id)
   if (file === undefined || file.held === null)
-    return refuse('not-found', 'This file is no longer quarantined.')
+    return refuse('not-found', msg`This file is no longer quarantined.`)
   for (const { key } of applying.all<{ key: number }>(usesSql, id)) {
     const files =
       applying.get<{ files: string }>('SELECT files FROM message WHERE key = ?', key)?.files ?? '[]'
@@ -328,13 +329,13 @@ const forget: Handler<{ ids: string[] }> = (applying, { ids }) =>
 
 /** Each message that loses the file gets an edit, so that every client shows it as it is now. */
 const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry }, actor) => {
-  const person = applying.directory.people.get(actor.id) ?? refuse('not-found', 'There is no such person.')
-  const file = applying.get<FileRow>(fileSql, id) ?? refuse('not-found', 'There is no such file.')
+  const person = applying.directory.people.get(actor.id) ?? refuse('not-found', msg`There is no such person.`)
+  const file = applying.get<FileRow>(fileSql, id) ?? refuse('not-found', msg`There is no such file.`)
   const uses = applying.all<{ key: number; sender: number; body: string; files: string }>(
     'SELECT key, sender, body, files FROM message WHERE key IN (SELECT key FROM file_use WHERE fileId = ?) ORDER BY key',
     id,
   )
-  if (uses.length === 0 && file.personNo !== person.no) refuse('not-found', 'There is no such file.')
+  if (uses.length === 0 && file.personNo !== person.no) refuse('not-found', msg`There is no such file.`)
   for (const { key, sender } of uses) {
     const by = admit('change', applying.directory.channelsByNo.get(channelNoOf(key)), person)
     admitChange('delete', sender, by)
@@ -392,7 +393,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
  */
 const expire: Handler<{ channel: string }> = (applying, p, actor) => {
   const channel =
-    applying.directory.channels.get(p.channel) ?? refuse('not-found', 'There is no such channel.')
+    applying.directory.channels.get(p.channel) ?? refuse('not-found', msg`There is no such channel.`)
   const keptFrom = filesKeptFrom(applying.directory, channel)
   const expired = applying
     .all<{ key: number; at: number; files: string }>(

@@ -5,6 +5,7 @@
 
 import { createHash } from 'node:crypto'
 import { editedData } from '@holdfast/api/contract/message-data'
+import { msg } from '@holdfast/api/contract/node-text'
 import { certainTime, keptFrom } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { AuthorsBetween } from '../authors.ts'
@@ -42,9 +43,9 @@ export function applyMessage(
   { channel, person }: Participant,
 ): Stored {
   const { channelNo, personNo, clientId, body, priority, target: reply, files, writtenAt, edge } = operation
-  if (body === '') refuse('bad-request', 'A message cannot be empty.')
+  if (body === '') refuse('bad-request', msg`A message cannot be empty.`)
   if (reply !== null && (reply < 1 || reply > channel.head))
-    refuse('not-found', `Cannot reply to entry ${reply}: it does not exist in this channel.`)
+    refuse('not-found', msg`Cannot reply to entry ${reply}: it does not exist in this channel.`)
   const earlier = files && storedBefore(applying, { channelNo, personNo, clientId, kind: 'text' })
   if (earlier) return earlier
   return withAlarm(applying, operation, { channel, person }, (data) =>
@@ -68,12 +69,12 @@ export function applyMessage(
 export const applyEdit: OnMessage = (applying, operation, { channel, person, row }) => {
   const { clientId, body, edge, seen } = operation
   const target = seqOf(row.key)
-  if (body === '') refuse('bad-request', 'A message cannot be empty.')
+  if (body === '') refuse('bad-request', msg`A message cannot be empty.`)
   if (seen !== undefined && row.revision !== null && row.revision > seen) {
     // An edge node forwards edits in the order written, so one that came through the same node is older.
     const key = messageKey(channel.no, row.revision)
     if (applying.get('SELECT 1 FROM message WHERE key = ? AND edge = ?', key, edge) === undefined)
-      refuse('conflict', 'The message was edited elsewhere while this edit was queued.')
+      refuse('conflict', msg`The message was edited elsewhere while this edit was queued.`)
   }
   const data = dataText(editedData(row.data === null ? undefined : JSON.parse(row.data), operation.data))
   const stored = append(applying, {
@@ -196,7 +197,7 @@ export function applyMarks(applying: Applying, [, marks]: MarksCommand): void {
 
 /** Removes entries below `floor` that retention keeps no longer, a bounded number at a time; says how many went. */
 const expire: Handler<{ id: string; floor: number }> = (applying, p, actor) => {
-  const channel = applying.directory.channels.get(p.id) ?? refuse('not-found', 'There is no such channel.')
+  const channel = applying.directory.channels.get(p.id) ?? refuse('not-found', msg`There is no such channel.`)
   const certain = certainTime(applying.directory)
   const kept =
     certain === null
@@ -241,7 +242,7 @@ function setPin(
     const [from, to] = [messageKey(channel.no, 0), messageKey(channel.no + 1, 0)]
     const pins = applying.all('SELECT key FROM pin WHERE key > ? AND key < ?', from, to)
     if (pins.length >= maxPins)
-      refuse('too-many', `A channel can have ${maxPins} pinned messages; unpin one first.`)
+      refuse('too-many', msg`A channel can have ${maxPins} pinned messages; unpin one first.`)
     applying.run('INSERT INTO pin (key) VALUES (?)', key)
   } else applying.run('DELETE FROM pin WHERE key = ?', key)
   applying.changed('channel', channel.id)

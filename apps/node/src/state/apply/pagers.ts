@@ -1,4 +1,6 @@
 /** Pagers as the state machine changes them. Approval and revocation are those of any device. */
+
+import { msg } from '@holdfast/api/contract/node-text'
 import { pagerPlatform } from '@holdfast/api/contract/pager-link'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { pagerSessionId } from '../pager-session.ts'
@@ -23,7 +25,7 @@ const add: Handler<AddPayload> = (applying, p, actor) => {
   const sessionId = pagerSessionId(id)
   demandSession(applying, p.session)
   if (directory.devices.has(id) || directory.sessionsByHash.has(p.credentialHash))
-    refuse('conflict', 'This pager is already registered.')
+    refuse('conflict', msg`This pager is already registered.`)
   const device = { id, personId: actor.id, name, platform: pagerPlatform, thumbprint, publicKey: '' }
   insertDevice(applying, { ...device, certificate: null }, { actor, isApproved })
   applying.run(
@@ -44,7 +46,7 @@ const add: Handler<AddPayload> = (applying, p, actor) => {
 /** Changes `provenAt` of the pager's session, which makes the node that has its connection ring it. */
 const test: Handler<{ id: string }> = (applying, { id }, actor) => {
   const session = applying.directory.sessions.get(pagerSessionId(id))
-  if (session?.personId !== actor.id) return refuse('not-found', 'You have no such pager.')
+  if (session?.personId !== actor.id) return refuse('not-found', msg`You have no such pager.`)
   const at = Math.max(applying.at, (session.provenAt ?? 0) + 1)
   applying.run('UPDATE session SET provenAt = ? WHERE id = ?', at, session.id)
   applying.changed('session', session.id)

@@ -1,6 +1,7 @@
 /** People and groups as the state machine changes them. */
 
 import { createHash } from 'node:crypto'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import {
   mayGrant,
   mayLeaveFirstPassword,
@@ -44,7 +45,7 @@ export interface PersonAddPayload {
 export const personOf = (applying: Applying, id: string): PersonRecord => {
   const person = applying.directory.people.get(id)
   if (person === undefined || person.status === 'erased')
-    return refuse('not-found', 'There is no such person.')
+    return refuse('not-found', msg`There is no such person.`)
   return person
 }
 
@@ -54,14 +55,14 @@ function keepAnOwner(applying: Applying, person: PersonRecord): void {
   for (const other of applying.directory.staff()) {
     if (other.id !== person.id && other.role === 'owner' && other.status === 'active') return
   }
-  refuse('conflict', `${person.name} is the last active owner; give someone else the owner role first.`)
+  refuse('conflict', msg`${person.name} is the last active owner; give someone else the owner role first.`)
 }
 
 /** Refuses a change of a person above the actor's own role. Checked again here: roles may have changed since the request. */
 export function mayChange(applying: Applying, actor: Actor, person: PersonRecord): void {
   const by = applying.directory.people.get(actor.id)
   if (actor.id !== 'system' && (by === undefined || !mayGrant(by.role, person.role))) {
-    refuse('forbidden', `You may not change ${person.name}, whose role is ${person.role}.`)
+    refuse('forbidden', msg`You may not change ${person.name}, whose role is ${person.role}.`)
   }
 }
 
@@ -73,7 +74,7 @@ export function demandUnusedName(
   const hashes = [nameHash(p.name), p.look ?? '']
   const isFormer = db.get('SELECT 1 FROM former_name WHERE hash IN (?, ?)', ...hashes) !== undefined
   if (isFormer || db.get('SELECT 1 FROM person WHERE name = ?', p.name) !== undefined)
-    refuse('name-taken', `The name ${p.name} is taken; names cannot be reused.`)
+    refuse('name-taken', msg`The name ${p.name} is taken; names cannot be reused.`)
 }
 
 export function insertPerson(applying: Applying, p: PersonAddPayload): void {
@@ -100,7 +101,7 @@ export function insertPerson(applying: Applying, p: PersonAddPayload): void {
 export const addPerson: Handler<PersonAddPayload> = (applying, p, actor) => {
   const by = applying.directory.people.get(actor.id)
   if (actor.id !== 'system' && (by === undefined || !mayGrant(by.role, p.role)))
-    refuse('forbidden', `You may not grant the role ${p.role}.`)
+    refuse('forbidden', msg`You may not grant the role ${p.role}.`)
   demandStaffScope(applying, actor, { kind: p.kind, roles: [p.role] })
   const isPresent = coreSupports(applying.directory, 'accessRules')
   if (isPresent && p.kind === 'service' && p.passwordHash !== null) demandSpeaker(by, p.name)
@@ -143,13 +144,13 @@ const setRole: Handler<{ id: string; role: Role }> = (applying, p, actor) => {
   const person = personOf(applying, p.id)
   mayChange(applying, actor, person)
   demandStaffScope(applying, actor, { kind: person.kind, roles: [person.role, p.role] })
-  refuseProgram(person, 'Its role is always member, and its tokens determine its permissions.')
+  refuseProgram(person, msg`Its role is always member, and its tokens determine its permissions.`)
   const by = applying.directory.people.get(actor.id)
-  if (by && !mayGrant(by.role, p.role)) refuse('forbidden', `You may not grant the role ${p.role}.`)
+  if (by && !mayGrant(by.role, p.role)) refuse('forbidden', msg`You may not grant the role ${p.role}.`)
   if (p.role === 'owner' && person.identities.length > 0)
     refuse(
       'conflict',
-      `${person.name} signs in through an identity provider, but owners must be local accounts. Unlink the account and set a password first.`,
+      msg`${person.name} signs in through an identity provider, but owners must be local accounts. Unlink the account and set a password first.`,
     )
   if (p.role !== 'owner') {
     keepAnOwner(applying, person)
@@ -167,8 +168,8 @@ const setRole: Handler<{ id: string; role: Role }> = (applying, p, actor) => {
   if (coreSupports(applying.directory, 'alarmLifecycle')) closeCompleteAlarms(applying, actor)
 }
 
-function refuseProgram({ name, can }: PersonRecord, why: string): void {
-  if (can !== null) refuse('conflict', `${name} is a program with tokens. ${why}`)
+function refuseProgram({ name, can }: PersonRecord, why: NodeText): void {
+  if (can !== null) refuse('conflict', msg`${name} is a program with tokens. ${why}`)
 }
 
 /** A way back into an account ends when somebody else decides about it. */
@@ -180,7 +181,7 @@ function voidRecoveryCodes(applying: Applying, { id }: PersonRecord): void {
 const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
   const person = personOf(applying, id)
   mayChange(applying, actor, person)
-  if (person.status !== 'active') refuse('conflict', `${person.name} is already suspended.`)
+  if (person.status !== 'active') refuse('conflict', msg`${person.name} is already suspended.`)
   keepBuiltIn(applying.directory, person)
   keepAnOwner(applying, person)
   dropGivenPowers(applying, person)
@@ -195,7 +196,7 @@ const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
 const resume: Handler<{ id: string }> = (applying, { id }, actor) => {
   const person = personOf(applying, id)
   mayChange(applying, actor, person)
-  if (person.status !== 'suspended') refuse('conflict', `${person.name} is not suspended.`)
+  if (person.status !== 'suspended') refuse('conflict', msg`${person.name} is not suspended.`)
   applying.run(
     "UPDATE person SET status = 'active', failedLogins = 0, lockedUntil = 0, updatedAt = ? WHERE id = ?",
     applying.at,
@@ -319,7 +320,7 @@ function demandSpeaker(by: PersonRecord | undefined, service: string): void {
   if (by === undefined || !maySpeakForServices(by.role))
     refuse(
       'forbidden',
-      `Only owners and security officers can set the password of a service account such as ${service}. Ask one of them.`,
+      msg`Only owners and security officers can set the password of a service account such as ${service}. Ask one of them.`,
     )
 }
 
@@ -330,7 +331,7 @@ const setPassword: Handler<{
   keepSession: string | null
 }> = (applying, p, actor) => {
   const person = personOf(applying, p.id)
-  refuseProgram(person, 'Create a new token instead of a password.')
+  refuseProgram(person, msg`Create a new token instead of a password.`)
   refuseProviderAccount(person)
   demandSession(applying, p.keepSession)
   const mustChange =

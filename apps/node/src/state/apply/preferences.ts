@@ -1,6 +1,7 @@
 /** Preferences are private, so they have no audit events. */
 import type { LanguageInput } from '@holdfast/api/contract/auth'
 import { limits } from '@holdfast/api/contract/limits'
+import { msg } from '@holdfast/api/contract/node-text'
 import { type ChannelPreferences, type QuietHours, withChange } from '@holdfast/api/contract/preferences'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { admitRewrite, type Participant } from '../conversation.ts'
@@ -45,13 +46,13 @@ function admitSaving(applying: Applying, seq: number, by: Participant): void {
   liveMessage(applying.get<TargetRow>(targetSql, messageKey(by.channel.no, seq)), seq)
   const sql = "SELECT total(json_array_length(value, '$.saved')) AS saved FROM preference WHERE personId = ?"
   if ((applying.get<{ saved: number }>(sql, by.person.id)?.saved ?? 0) >= limits.savedMessages)
-    refuse('too-many', `You can save up to ${limits.savedMessages} messages. Remove one first.`)
+    refuse('too-many', msg`You can save up to ${limits.savedMessages} messages. Remove one first.`)
 }
 
 /** An undefined field of `change` is removed. */
 function changeAccount(applying: Applying, personId: string, change: object): void {
   if (applying.directory.people.get(personId)?.status !== 'active')
-    refuse('session-ended', 'This account is not active.')
+    refuse('session-ended', msg`This account is not active.`)
   const before = read<AccountPreferences>(applying, personId, accountScope)
   write(applying, personId, accountScope, { ...before, ...change })
 }

@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import type { SourceRule, SourceSettings } from '@holdfast/api/contract/source-rules'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
@@ -26,7 +27,7 @@ const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...ch
   const { settings } = applying.directory
   const key = `alarms.source.${program.id}` as const
   if (version !== undefined && version !== settings.version(key))
-    refuse('conflict', 'Someone else changed the rules of this source; reload them and try again.')
+    refuse('conflict', msg`Someone else changed the rules of this source; reload them and try again.`)
   const before = settings.get(key)
   const { rules = before.rules, presets = before.presets, keysSpanTopics = before.keysSpanTopics } = changes
   const after = { ...before, rules, presets, keysSpanTopics }

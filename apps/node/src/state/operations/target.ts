@@ -1,6 +1,7 @@
 /** The rules for the message that an operation acts on. A node checks them before it proposes or queues, and the state machine again. */
 
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { operations } from '@holdfast/api/contract/operations'
 import type { Row } from '@holdfast/db'
 import { isAlarmResponse } from '../alarms/alarm-access.ts'
@@ -14,7 +15,7 @@ export const targetSql = 'SELECT key, sender, kind, revision, body, files, data 
 export type TargetRow = Row<'message', 'key' | 'sender' | 'kind' | 'revision' | 'body' | 'files' | 'data'>
 
 export const noSuchMessage = (seq: number): HoldfastError =>
-  new HoldfastError('not-found', `There is no message ${seq} in this channel.`)
+  new HoldfastError('not-found', msg`There is no message ${seq} in this channel.`)
 
 /**
  * The row of a message that still has its text. An empty body is the tombstone: no text can be empty.
@@ -22,7 +23,7 @@ export const noSuchMessage = (seq: number): HoldfastError =>
  */
 export function liveMessage(row: TargetRow | undefined, seq: number): TargetRow {
   if (row === undefined || row.kind !== 0) throw noSuchMessage(seq)
-  if (row.body === '') throw new HoldfastError('conflict', `Message ${seq} was deleted.`)
+  if (row.body === '') throw new HoldfastError('conflict', msg`Message ${seq} was deleted.`)
   return row
 }
 

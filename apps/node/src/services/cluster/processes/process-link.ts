@@ -122,6 +122,7 @@ export class ProcessLink {
       const refused = error && {
         code: (error.code ?? 'no-quorum') as ErrorCode,
         message: error.message,
+        text: error.text,
         retryAfterMs: error.retryAfterMs ?? null,
       }
       // Those of a commit leave with it, at the end of this turn.

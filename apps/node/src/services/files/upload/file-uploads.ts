@@ -7,6 +7,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { plainFileName, plainMediaType } from '@holdfast/api/contract/file-name'
 import { limits } from '@holdfast/api/contract/limits'
+import { msg } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Authority } from '../../../data/authority.ts'
 import { newId } from '../../../platform/random.ts'
@@ -256,7 +257,7 @@ export class FileUploads {
     demandRoom(
       core.folder.path,
       promised.others + 2 * (promised.own + size),
-      'half of the free space is reserved for other users',
+      msg`half of the free space is reserved for other users`,
     )
     this.#demandQuota(upload)
     const made = await store.ask('create', { id, recipients: await keys.orNew() })

@@ -1,13 +1,14 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { diskLevel, isShortOfFiles, localDiskSpace } from '../../../platform/disk.ts'
 
-const keptForMessages = 'the remaining space is reserved for messages'
+const keptForMessages = msg`the remaining space is reserved for messages`
 
 /** @param reason why there is none */
 export const noRoom = (reason = keptForMessages) =>
   new HoldfastError(
     'disk-full',
-    `This node does not have enough disk space for the file: ${reason}. Delete unneeded files or ask an administrator for more space, then resume the upload.`,
+    msg`This node does not have enough disk space for the file: ${reason}. Delete unneeded files or ask an administrator for more space, then resume the upload.`,
   )
 
 /**
@@ -21,5 +22,5 @@ export function demandRoom(path: string, size = 0, reason = keptForMessages): vo
   const space = localDiskSpace(path)
   const left = { ...space, freeBytes: space.freeBytes - size }
   if (diskLevel(left, 'ok') === 'ok') return
-  throw noRoom(isShortOfFiles(left) ? 'the remaining inodes are reserved for messages' : reason)
+  throw noRoom(isShortOfFiles(left) ? msg`the remaining inodes are reserved for messages` : reason)
 }

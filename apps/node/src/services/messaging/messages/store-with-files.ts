@@ -4,7 +4,8 @@
  * An ordinary message is stored after the replication. A time-critical one is stored after `graceMs` at the latest, so that it rings
  * meanwhile; readers at other nodes then stream its files from the node that has them.
  */
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError, textOfError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { within } from '../../../platform/within.ts'
 
 /** Longer than the 2 s after which `holdfast send` withdraws a message and sends its text alone under the same ID. */
@@ -26,8 +27,11 @@ export async function storeWithFiles<Result>({
   const result = await store()
   await replicated.catch((cause: unknown) => {
     if (!(cause instanceof HoldfastError)) throw cause
-    const advice = 'Its text is already delivered, so send it again with the same ID.'
-    throw new HoldfastError(cause.code, `${cause.message} ${advice}`, { cause })
+    throw new HoldfastError(
+      cause.code,
+      msg`${textOfError(cause)} Its text is already delivered, so send it again with the same ID.`,
+      { cause },
+    )
   })
   return result
 }

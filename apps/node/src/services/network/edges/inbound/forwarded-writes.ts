@@ -1,7 +1,7 @@
 import { writtenDigest } from '@holdfast/api/client/signed'
 import { refusalOf } from '@holdfast/api/contract/access'
 import { dutyNoticeKind } from '@holdfast/api/contract/duty-notices'
-import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import { HoldfastError, isTransient, textOfError } from '@holdfast/api/contract/errors'
 import { heartbeatAlarmKey, heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
 import { operations } from '@holdfast/api/contract/operations'
 import { type SessionProof, unknownWriter, type Writer } from '../../../../edge/link/protocol.ts'
@@ -256,7 +256,7 @@ export class ForwardedWrites {
       throw new HoldfastError('bad-request', 'The message is not valid.')
     const operation = decodeOperation(command)
     await this.#demandWriter(operation, { writtenAt, proof, writer }).catch((error: HoldfastError) => {
-      throw error.code === 'conflict' ? new HoldfastError('forbidden', error.message) : error
+      throw error.code === 'conflict' ? new HoldfastError('forbidden', textOfError(error)) : error
     })
     if (!isProvisional(operation.channelNo) && !this.#o.has(operation.channelNo))
       throw new HoldfastError('forbidden', 'This edge node does not serve this channel.')

@@ -45,6 +45,8 @@ export interface EdgeLinkOptions {
   /** Absent if the edge node gets no forwarded pages. */
   pagers?: PagerLink | undefined
   unstored?: Pick<UnstoredFeed, 'take'>
+  /** Whether the edge node's version accepts a `NodeText` in a refusal. */
+  acceptsTexts?: boolean
   log: Pick<Log, 'index' | 'readIndex'>
   certify: (request: EdgeCertify) => Promise<EdgeCertificate>
   logger: Logger
@@ -228,8 +230,9 @@ export class EdgeLink {
     }
   }
 
-  #refuse(n: number, { code, message, retryAfterMs }: HoldfastError): void {
-    this.#answer([n, code, message, retryAfterMs], null)
+  #refuse(n: number, { code, message, retryAfterMs, text }: HoldfastError): void {
+    const refusal = [n, code, message, retryAfterMs] as const
+    this.#answer(text && this.#o.acceptsTexts ? [...refusal, text] : [...refusal], null)
   }
 
   #answer(answer: Answer, about: About): void {

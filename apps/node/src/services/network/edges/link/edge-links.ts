@@ -424,6 +424,7 @@ export class EdgeLinks implements Part {
       speakers,
       pagers,
       unstored,
+      acceptsTexts: version !== undefined && supports(version, 'nodeTexts'),
       log,
       logger,
       certify: (value) => this.registry.renew(value, edge.id),
