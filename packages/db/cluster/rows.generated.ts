@@ -345,6 +345,10 @@ export interface Tables {
     key: number
     fileId: string
   }
+  reference: {
+    key: number
+    subject: string
+  }
   file_key: {
     no: number
     secret: string

@@ -1,6 +1,7 @@
 import { limits } from '@holdfast/api/contract/limits'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
-import type { Directory } from './directory.ts'
+import type { ChannelRecord, Directory } from './directory.ts'
+import { coreSupports } from './feature-gates.ts'
 
 /** What a new facility starts with. */
 export const defaultPolicy = {
@@ -12,6 +13,7 @@ export const defaultPolicy = {
   lockoutAttempts: 5,
   passwordMinLength: limits.passwordMinLength,
   defaultRetentionDays: null,
+  directRetention: false,
   memberChannels: false,
   factorRules: {},
   factorGraceDays: 14,
@@ -32,6 +34,17 @@ export const defaultPolicy = {
 
 export const offlineLeaseMs = (directory: Directory): number =>
   facilitySettings(directory).offlineSignInHours * 3_600_000
+
+/** The number of days for which a channel keeps its messages now; null: forever. */
+export function retentionDaysOf(
+  directory: Pick<Directory, 'settings' | 'nodes'>,
+  channel: Pick<ChannelRecord, 'kind' | 'retentionDays'>,
+): number | null {
+  const { directRetention, defaultRetentionDays } = facilitySettings(directory)
+  const followsFacility =
+    channel.kind === 'direct' && directRetention && coreSupports(directory, 'directRetention')
+  return followsFacility ? defaultRetentionDays : channel.retentionDays
+}
 
 /** What was last made of the settings, and of which rows. */
 interface Made {

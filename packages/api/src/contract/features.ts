@@ -102,6 +102,10 @@ export const features = {
   alarmTimeline: '0.5.0',
   /** The holders of duty roles are recorded, and told of every change. */
   dutyHistory: '0.5.0',
+  /** Direct conversations can follow the facility's retention. */
+  directRetention: '0.5.0',
+  /** Escalations and undelivered messages follow the deletion, correction and retention of their originals. */
+  linkedCopies: '0.5.0',
   /** A node with the join key gets an invitation without an owner. */
   joinKey: '0.5.0',
   /** Entries and alerts carry their text as an ID with values. */

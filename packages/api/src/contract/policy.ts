@@ -200,6 +200,7 @@ export const policy = {
   'audit.prove': { who: ['owner', 'security', 'auditor'], result: 'shows' },
   'settings.get': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
   'settings.update': { who: ['owner', 'security'], result: 'rules' },
+  'settings.previewDirectRetention': { who: ['owner', 'security'], result: 'shows' },
   'settings.node': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
   'settings.updateNode': { who: ['owner', 'operator', 'installer'], result: 'runs' },
   ...updatePolicy,

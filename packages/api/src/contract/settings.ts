@@ -40,6 +40,8 @@ export const settingsUpdate = z.object({
   lockoutAttempts: z.int().min(3).max(100).optional(),
   passwordMinLength: z.int().min(8).max(128).optional(),
   defaultRetentionDays: retentionDaysSchema.optional(),
+  /** Whether all direct conversations follow `defaultRetentionDays`. Otherwise each keeps the period from its creation. */
+  directRetention: z.boolean().optional(),
   /** Whether members may create channels, and managers archive theirs. */
   memberChannels: z.boolean().optional(),
   factorRules: factorRules.optional(),
@@ -75,6 +77,16 @@ export const settingsUpdate = z.object({
 export type SettingsUpdate = z.infer<typeof settingsUpdate>
 export type FacilitySettings = Required<SettingsUpdate>
 
+/** The retention period in days that direct conversations would follow; null: forever. */
+export const retentionPreviewQuery = z.object({ days: retentionDaysSchema })
+export type RetentionPreviewQuery = z.infer<typeof retentionPreviewQuery>
+
+/** The messages in direct conversations that are older than the period, and the number of conversations that have any. */
+export interface RetentionPreview {
+  messages: number
+  conversations: number
+}
+
 export const nodeSettingsSchema = z.object({ discovery: discoverySettingsSchema })
 export type NodeSettings = z.infer<typeof nodeSettingsSchema>
 
@@ -85,6 +97,7 @@ export interface NodeSettingsView extends NodeSettings {
 export interface SettingsApi {
   get(): FacilitySettings
   update(value: SettingsUpdate, caller: Caller): Promise<FacilitySettings>
+  previewDirectRetention(query: RetentionPreviewQuery): Promise<RetentionPreview>
   node(): NodeSettingsView
   updateNode(value: NodeSettings, caller: Caller): Promise<NodeSettingsView>
 }

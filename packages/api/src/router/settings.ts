@@ -1,4 +1,4 @@
-import { nodeSettingsSchema, settingsUpdate } from '../contract/settings.ts'
+import { nodeSettingsSchema, retentionPreviewQuery, settingsUpdate } from '../contract/settings.ts'
 import { procedure, router } from './trpc.ts'
 
 export const settings = router({
@@ -6,6 +6,9 @@ export const settings = router({
   update: procedure
     .input(settingsUpdate)
     .mutation(({ ctx, input }) => ctx.services.settings.update(input, ctx.caller)),
+  previewDirectRetention: procedure
+    .input(retentionPreviewQuery)
+    .query(({ ctx, input }) => ctx.services.settings.previewDirectRetention(input)),
   node: procedure.query(({ ctx }) => ctx.services.settings.node()),
   updateNode: procedure
     .input(nodeSettingsSchema)

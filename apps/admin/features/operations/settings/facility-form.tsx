@@ -13,6 +13,7 @@ import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { RetentionField } from '../../messaging/channels/retention-field.tsx'
 import { FactorRulesField } from './factor-rules-field.tsx'
 import { PagerTextFields } from './pager-text-fields.tsx'
+import { RetentionFields } from './retention-fields.tsx'
 
 const schema = settingsUpdate.required()
 
@@ -104,9 +105,10 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
         />
       </FormSection>
       <FormSection title={t`Messages`} titleElement="h2">
-        <RetentionField
-          field={form.field('defaultRetentionDays')}
-          label={t`Message retention for new channels`}
+        <RetentionFields
+          days={form.field('defaultRetentionDays')}
+          isDirect={form.field('directRetention')}
+          saved={settings}
         />
         <CheckboxField
           field={form.field('memberChannels')}

@@ -1,15 +1,20 @@
-import { type FacilitySettings, settingsUpdate } from '@holdfast/api/contract/settings'
+import { limits } from '@holdfast/api/contract/limits'
+import { type FacilitySettings, type RetentionPreview, settingsUpdate } from '@holdfast/api/contract/settings'
 import { Command } from 'commander'
 import * as z from 'zod'
-import { UsageError } from '../errors.ts'
-import { facts, print, printJson } from '../output.ts'
-import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { integer } from '../arguments.ts'
+import { CommandError, UsageError } from '../errors.ts'
+import { count, facts, note, print, printJson } from '../output.ts'
+import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { ask } from '../secrets.ts'
 import { type GrantFileFlag, grantOption, useGrant } from '../use-grant.ts'
 
 /** What can be set; the version only guards against a second writer. */
 const { version: _, ...fields } = settingsUpdate.shape
 type Key = keyof typeof fields
 const keys = Object.keys(fields) as Key[]
+
+type SetFlags = RemoteFlags & GrantFileFlag & { yes?: boolean }
 
 export function settingsCommand(): Command {
   return new Command('settings')
@@ -25,7 +30,18 @@ export function settingsCommand(): Command {
         .argument('<setting>', keys.join(', '))
         .argument('<value>', 'new value: true, false, a number, a word, JSON, or none to unset it')
         .option(...grantOption)
+        .option('--yes', 'do not ask for confirmation before messages in direct conversations are deleted')
         .action(set),
+    )
+    .addCommand(
+      remoteCommand('preview-direct-retention')
+        .description('Count the messages that directRetention would delete from direct conversations.')
+        .argument(
+          '[days]',
+          'retention period; default: defaultRetentionDays',
+          integer(1, limits.retentionDaysMax),
+        )
+        .action(preview),
     )
 }
 
@@ -47,21 +63,50 @@ async function get(setting: string | undefined, flags: RemoteFlags): Promise<voi
   else for (const line of facts(keys.map((name) => [name, text(settings[name])] as const))) print(line)
 }
 
-async function set(setting: string, value: string, flags: RemoteFlags & GrantFileFlag): Promise<void> {
+async function set(setting: string, value: string, flags: SetFlags): Promise<void> {
   const key = keyOf(setting)
   const settings = await update({ [key]: parseValue(key, value) }, flags)
   if (flags.json) printJson(settings)
   else print(`${key} is now ${text(settings[key])}.`)
 }
 
-async function update(
-  input: Record<string, unknown>,
-  flags: RemoteFlags & GrantFileFlag,
-): Promise<FacilitySettings> {
+async function update(input: Record<string, unknown>, flags: SetFlags): Promise<FacilitySettings> {
   if (flags.grantFile !== undefined) return useGrant(flags.grantFile, { action: 'settings.update', input })
   await using remote = await openRemote(flags)
-  const { version } = await remote.api.settings.get.query()
-  return await remote.api.settings.update.mutate({ version, ...input })
+  const before = await remote.api.settings.get.query()
+  if (!flags.yes) await confirmDeletion(remote, before, { ...before, ...input })
+  return await remote.api.settings.update.mutate({ version: before.version, ...input })
+}
+
+const previewText = ({ messages, conversations }: RetentionPreview): string =>
+  `This retention period permanently deletes ${count(messages, 'message')} in ${count(conversations, 'direct conversation')}.`
+
+async function preview(days: number | undefined, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { settings } = remote.api
+  const result = await settings.previewDirectRetention.query({
+    days: days ?? (await settings.get.query()).defaultRetentionDays,
+  })
+  if (flags.json) printJson(result)
+  else print(previewText(result))
+}
+
+async function confirmDeletion(
+  { api }: Remote,
+  before: FacilitySettings,
+  after: FacilitySettings,
+): Promise<void> {
+  const { directRetention, defaultRetentionDays: days } = after
+  if (!directRetention || (before.directRetention && before.defaultRetentionDays === days)) return
+  const result = await api.settings.previewDirectRetention.query({ days })
+  if (result.messages === 0) return
+  note(previewText(result))
+  if (process.stdin.isTTY) {
+    if ((await ask('Type yes to continue: ')).trim() !== 'yes')
+      throw new CommandError('The setting was not changed.')
+    // Existing scripts set `defaultRetentionDays` without --yes.
+  } else if (!before.directRetention)
+    throw new CommandError('Use --yes to delete these messages without confirmation.')
 }
 
 /** The value as the contract's schema wants it; the first reading that the schema takes. */

@@ -247,7 +247,7 @@ interface ExcludedTables {
   checkedByCore: 'former_name' | 'settled_message' | 'file_sum'
   fetchedOnDemand: 'file' | 'notice' | 'alarm_event' | 'duty_period'
   resolvedInMemberLists: 'channel_group' | 'closed_past'
-  derivedFromEntries: 'file_use'
+  derivedFromEntries: 'file_use' | 'reference'
 }
 
 type Declared = typeof records & typeof encodedTables

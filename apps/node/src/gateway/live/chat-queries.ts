@@ -36,6 +36,7 @@ function membershipOf(call: Call, reference: string): Topic[] {
     'person',
     'group',
     'setting:defaultChannels',
+    'setting:policy',
     'setting:program.channels.',
     // These decide whether a manager may archive the channel.
     ...(membership?.role === 'manager' ? (['alarm', 'setting'] as const) : []),

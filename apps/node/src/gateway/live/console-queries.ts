@@ -89,6 +89,7 @@ export const consoleQueries = {
   'copies.get': on('alert'),
 
   'settings.get': on('audit'),
+  'settings.previewDirectRetention': on('setting:policy'),
   'settings.node': on('audit'),
   'alerts.config': on('audit', 'channel'),
   'alerts.resolved': { ...on('alert'), at: ({ now }) => [now + resolvedAlertsMs] },

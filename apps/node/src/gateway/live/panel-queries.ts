@@ -39,6 +39,7 @@ export const channelList = (call: Call<unknown, { rows: { id: string }[] }>): To
   'channel',
   'person',
   'setting:defaultChannels',
+  'setting:policy',
   ...(call.result?.rows ?? []).map(({ id }) => `entries:${id}` as const),
 ]
 

@@ -13,6 +13,7 @@ import type { Actor, MarksCommand } from '../commands.ts'
 import { admit, isMember, type Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import type { MovedMark } from '../effects.ts'
+import { retentionDaysOf } from '../facility-settings.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { liveMessage, type TargetRow, targetSql } from '../operations/target.ts'
@@ -202,7 +203,11 @@ const expire: Handler<{ id: string; floor: number }> = (applying, p, actor) => {
   const kept =
     certain === null
       ? channel.head + 1
-      : keptFrom(channel, certain, (key) => applying.get<{ at: number }>(timeAtSql, key)?.at)
+      : keptFrom(
+          { ...channel, retentionDays: retentionDaysOf(applying.directory, channel) },
+          certain,
+          (key) => applying.get<{ at: number }>(timeAtSql, key)?.at,
+        )
   const floor = Math.min(p.floor, kept, channel.floor + retentionRows)
   if (floor <= channel.floor) return 0
   const range = [messageKey(channel.no, channel.floor), messageKey(channel.no, floor)] as const

@@ -90,6 +90,7 @@ export const actions: Coverage = {
       alerts.config alerts.saveRule alerts.removeRule alerts.setRelay alerts.test local.alerts nodeLogs.read nodeLogs.supportReport`),
     'returns the state or settings of nodes': words(`
       setup.state setup.checkCode setup.complete overview.status overview.live settings.get settings.update settings.node
+      settings.previewDirectRetention
       settings.updateNode updates.status updates.upload updates.check updates.install updates.stopRollout time.read time.confirm
       siteUpdates.list siteUpdates.upload siteUpdates.check siteUpdates.send siteUpdates.install siteUpdates.cancel
       time.set ca.status ca.replace ca.end ca.check ca.confirm discovery.peers discovery.dns cluster.status cluster.live

@@ -10,6 +10,7 @@ import { installs } from '../../../machine/release.ts'
 import { type RunTool, runTool } from '../../../machine/tools.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
+import { retentionDaysOf } from '../../../state/facility-settings.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import type { SettingKey } from '../../../state/settings/table.ts'
 import { clockAlert, utc } from './clock-alert.ts'
@@ -70,7 +71,7 @@ export class Timekeeper implements TimeApi {
       own: machineClock.now(),
       certain: clock.certain(),
       keepsSome: [...directory.channels.values()].some(
-        (channel) => channel.retentionDays !== null || filesKeptFrom(directory, channel) > 0,
+        (channel) => retentionDaysOf(directory, channel) !== null || filesKeptFrom(directory, channel) > 0,
       ),
     })
     if (alert === null) alerts.clear('clock')

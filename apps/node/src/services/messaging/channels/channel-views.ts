@@ -11,6 +11,7 @@ import { currentBranch, isWhole, sharedWith } from '../../../state/branches.ts'
 import { factsOf, firstReadable, may, mayRead } from '../../../state/conversation.ts'
 import { isDirectGroup, peerIdOf, peopleIn } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
+import { retentionDaysOf } from '../../../state/facility-settings.ts'
 import { notImportedSql } from '../../../state/imports/imported.ts'
 import { isProvisional, messageKey, seqOf } from '../../../state/keys.ts'
 import { MentionRows } from '../../../state/mention-rows.ts'
@@ -122,12 +123,12 @@ export class ChannelViews {
 
   /** The channel for the API. */
   view(channel: ChannelRecord, person: PersonRecord): ChannelView {
-    const { lastAt, retentionDays, fileRetentionDays, createdAt, members } = channel
+    const { lastAt, fileRetentionDays, createdAt, members } = channel
     return {
       ...channelFacts(channel, person),
       title: this.title(channel, person.id),
       lastAt: lastAt || null,
-      retentionDays,
+      retentionDays: retentionDaysOf(this.directory, channel),
       fileRetentionDays,
       memberCount: members.size,
       joined: members.has(person.no),

@@ -1,11 +1,12 @@
 /** Walks through the messages, reactions and pins of an export in time order, and proposes those that the state lacks. */
+
 import { plainFileName } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import { limits } from '@holdfast/api/contract/limits'
 import { findMentions } from '@holdfast/api/contract/mentions'
 import { maxPins } from '../../../state/apply/messages.ts'
 import type { ChannelRecord } from '../../../state/directory.ts'
-import { facilitySettings } from '../../../state/facility-settings.ts'
+import { facilitySettings, retentionDaysOf } from '../../../state/facility-settings.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import {
   type ImportedEntry,
@@ -127,7 +128,9 @@ export class EntryImport {
 
   #isExpired({ at }: StagedEntry, channel: ChannelRecord | undefined): boolean {
     const { directory, now } = this.#run
-    const days = channel ? channel.retentionDays : facilitySettings(directory).defaultRetentionDays
+    const days = channel
+      ? retentionDaysOf(directory, channel)
+      : facilitySettings(directory).defaultRetentionDays
     return days !== null && at < now - days * dayMs
   }
 

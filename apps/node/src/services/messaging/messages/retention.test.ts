@@ -6,6 +6,7 @@ import { SearchIndex } from '../../../reader/search-index.ts'
 import { retentionRows } from '../../../state/apply/messages.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
 import { sequenceFault } from '../../../state/machine-fixture.ts'
+import { previewDirectRetention } from '../../operations/settings/retention-preview.ts'
 import { Retention } from './retention.ts'
 
 const dayMs = 86_400_000
@@ -39,6 +40,41 @@ test('what is older than the policy goes, what is younger stays, and sequences g
   expect(sequenceFault(log.db)).toBeNull()
   const page = new Pages(log.db).page({ channelNo: 1, channelId, from: 1, after: 0, limit: 10 })
   expect(JSON.parse(`[${page.text}]`)).toMatchObject([{ seq: 3, body: 'new' }])
+})
+
+test("an existing direct conversation follows the facility's retention only while that is turned on", async () => {
+  const { test, retention } = await facility(null)
+  await using log = test
+  const id = `c_${'d'.repeat(20)}`
+  const setPolicy = (policy: object) =>
+    log.control('settings.update', {
+      version: log.directory.settings.version('policy'),
+      policy,
+      facility: null,
+    })
+  const floorAfter = async (days: number) => {
+    log.clock.advance(days * dayMs)
+    await log.look()
+    await retention.sweep()
+    return log.directory.channels.get(id)?.floor
+  }
+  await log.control('channel.direct', { id, people: [personId, personId], retentionDays: null })
+  const no = log.directory.channels.get(id)?.no ?? 0
+  for (const clientId of ['a', 'b']) await log.send(no, 1, clientId)
+  await log.send(1, 1, 'in a channel')
+  await setPolicy({ defaultRetentionDays: 1 })
+  expect(await floorAfter(3)).toBe(1)
+  await log.send(no, 1, 'young')
+
+  const preview = (days: number | null) => previewDirectRetention(log, days, log.clock.now())
+  expect(await preview(1)).toEqual({ messages: 2, conversations: 1 })
+  for (const days of [4, null]) expect(await preview(days)).toEqual({ messages: 0, conversations: 0 })
+  await setPolicy({ directRetention: true })
+  expect(await floorAfter(0)).toBe(3)
+  expect(log.directory.channels.get(channelId)?.floor).toBe(1)
+
+  await setPolicy({ directRetention: false })
+  expect(await floorAfter(3)).toBe(3)
 })
 
 test('files go before their messages, by the shorter time of channel and facility', async () => {

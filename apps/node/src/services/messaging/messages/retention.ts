@@ -6,6 +6,7 @@ import { retentionRows, timeAtSql } from '../../../state/apply/messages.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { unscrubbedPeople } from '../../../state/erased.ts'
+import { retentionDaysOf } from '../../../state/facility-settings.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import { messageKey } from '../../../state/keys.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
@@ -71,8 +72,13 @@ export class Retention {
   private async expire(id: string, certain: number): Promise<void> {
     for (;;) {
       const channel = this.directory.channels.get(id)
-      if (!channel?.retentionDays) return
-      const floor = keptFrom(channel, certain, (key) => this.timeAt.get(key) as number | undefined)
+      const retentionDays = channel && retentionDaysOf(this.directory, channel)
+      if (!retentionDays) return
+      const floor = keptFrom(
+        { ...channel, retentionDays },
+        certain,
+        (key) => this.timeAt.get(key) as number | undefined,
+      )
       if (floor <= channel.floor) return
       const removed = await this.proposer.propose('channel.expire', systemActor, { id, floor })
       if (removed === 0 || floor - channel.floor <= retentionRows) return

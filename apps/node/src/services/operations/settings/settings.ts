@@ -5,16 +5,22 @@ import type {
   FacilitySettings,
   NodeSettings,
   NodeSettingsView,
+  RetentionPreview,
+  RetentionPreviewQuery,
   SettingsUpdate,
 } from '@holdfast/api/contract/settings'
+import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
+import type { Clock } from '../../../platform/clock.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
+import { demandFeature } from '../../../state/feature-gates.ts'
+import { previewDirectRetention } from './retention-preview.ts'
 
 /** What this node keeps for itself, and how a change takes effect. */
 export interface NodeSettingsStore {
@@ -28,6 +34,8 @@ export class SettingsService implements Part {
   readonly api = { settings: this }
   readonly committed: Listeners = { setting: (keys) => this.validate(keys) }
   private readonly alerts: Alerts
+  private readonly clock: Pick<Clock, 'now'>
+  private readonly db: Database.Database
   private readonly directory: Directory
   private readonly proposer: Proposer
   private readonly nodeId: string
@@ -35,12 +43,16 @@ export class SettingsService implements Part {
 
   constructor(options: {
     alerts: Alerts
+    clock: Pick<Clock, 'now'>
+    db: Database.Database
     directory: Directory
     proposer: Proposer
     folder: Pick<DataFolder, 'identity'>
     nodeSettings: NodeSettingsStore
   }) {
     this.alerts = options.alerts
+    this.clock = options.clock
+    this.db = options.db
     this.directory = options.directory
     this.proposer = options.proposer
     this.nodeId = options.folder.identity.nodeId
@@ -71,6 +83,7 @@ export class SettingsService implements Part {
         !(roleSchema.safeParse(of).success || this.directory.groups.has(of) || of in this.get().factorRules)
       )
         throw new HoldfastError('not-found', `There is no group with the ID ${of}.`)
+    if (policy.directRetention) demandFeature(this.directory, 'directRetention')
     const given = Object.fromEntries(Object.entries(policy).filter(([, value]) => value !== undefined))
     await this.proposer.propose('settings.update', callerActor(caller), {
       version,
@@ -78,6 +91,10 @@ export class SettingsService implements Part {
       facility: facility ?? null,
     })
     return this.get()
+  }
+
+  previewDirectRetention({ days }: RetentionPreviewQuery): Promise<RetentionPreview> {
+    return previewDirectRetention({ directory: this.directory, db: this.db }, days, this.clock.now())
   }
 
   node(): NodeSettingsView {
