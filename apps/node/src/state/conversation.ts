@@ -2,6 +2,7 @@
  * Applies the rules of contract/permissions/ to the node's records. Services ask before they propose a command, whatever protocol it came by; the state
  * machine asks again when it applies the command, because the log may have changed the answer in between.
  */
+
 import { msg } from '@holdfast/api/contract/node-text'
 import type { UserChannel } from '@holdfast/api/contract/permissions/facts'
 import {
@@ -13,11 +14,19 @@ import {
 } from '@holdfast/api/contract/permissions/messages'
 import { demand, errorOf, forbidden } from '@holdfast/api/contract/permissions/refusal'
 import { type ChannelRecord, type PersonRecord, readsNothing } from './directory.ts'
+import { isUnfinishedImport } from './imports/imported.ts'
 
 /** The channel as the permission rules see it. */
 export function factsOf(channel: ChannelRecord, person: Pick<PersonRecord, 'no'>): UserChannel {
   const membership = channel.members.get(person.no)
-  return { kind: channel.kind, archived: channel.archivedAt !== null, myRole: membership?.role }
+  const facts: UserChannel = {
+    kind: channel.kind,
+    archived: channel.archivedAt !== null,
+    myRole: membership?.role,
+  }
+  if (membership?.isSelfAppointed) facts.isSelfAppointed = true
+  if (isUnfinishedImport(channel)) facts.isImporting = true
+  return facts
 }
 
 /**
@@ -63,14 +72,19 @@ export function admitReader(
   return by.channel
 }
 
-/** @throws HoldfastError unless the person may edit or delete what `sender` wrote */
+/** @throws HoldfastError unless the person may edit or delete the message */
 export function admitChange(
   action: 'edit' | 'delete',
-  sender: number,
+  { sender, isAccessNotice = false }: { sender: number; isAccessNotice?: boolean },
   by: { channel: ChannelRecord | undefined; person: PersonRecord | undefined },
 ): void {
   const { channel, person } = admit('change', by.channel, by.person)
-  demand(messageChangeRefusal(action, person, factsOf(channel, person), { isOwn: sender === person.no }))
+  demand(
+    messageChangeRefusal(action, person, factsOf(channel, person), {
+      isOwn: sender === person.no,
+      isAccessNotice,
+    }),
+  )
 }
 
 /** The first sequence that somebody reads who is in the channel: what retention has left, and what they were let see. */

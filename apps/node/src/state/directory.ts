@@ -49,6 +49,8 @@ export interface Membership {
   from: number
   /** The account is not active, or its role cannot chat. */
   isBarred?: boolean
+  /** A manager who took that channel role by their own staff role. */
+  isSelfAppointed?: true | undefined
 }
 export interface ChannelRecord extends Row<'channel'> {
   kind: ChannelFacts['kind']
@@ -141,12 +143,12 @@ export class Directory {
     ]) {
       map.clear()
     }
+    for (const row of this.all<SettingRow>(select.setting)) this.settings.load(row.key, row)
     for (const row of this.all<PersonRow>(select.person)) this.putPerson(row)
     for (const row of this.all<Row<'group'>>(select.group)) this.putGroup(row)
     for (const row of this.all<ChannelRow>(select.channel)) this.putChannel(row)
     for (const row of this.all<SessionRecord>(select.session)) this.putSession(row)
     for (const row of this.all<DeviceRecord>(select.device)) this.putDevice(row)
-    for (const row of this.all<SettingRow>(select.setting)) this.settings.load(row.key, row)
     for (const row of this.all<NodeRecord>(select.node)) this.nodes.set(row.id, row)
     for (const row of this.all<EdgeRow>(select.edge)) this.putEdge(row)
   }
@@ -161,8 +163,7 @@ export class Directory {
     else if (kind === 'channel') this.refreshChannel(id, members)
     else if (kind === 'session') this.refreshSession(id)
     else if (kind === 'device') this.refreshDevice(id)
-    else if (kind === 'setting')
-      this.settings.load(id, this.one<SettingRow>(`${select.setting} WHERE key = ?`, id))
+    else if (kind === 'setting') this.refreshSetting(id)
     else if (kind === 'node') {
       const row = this.one<NodeRecord>(`${select.node} WHERE id = ?`, id)
       if (row) this.nodes.set(id, row)
@@ -210,6 +211,14 @@ export class Directory {
     return [...this.readMembers(id).keys()].filter((no) => members.has(no))
   }
 
+  /** The channels that contain a group. An edge node knows none. */
+  channelsWithGroup(groupId: string): ChannelRecord[] {
+    return this.all<{ channelId: string }>(
+      'SELECT channelId FROM channel_group WHERE groupId = ?',
+      groupId,
+    ).flatMap(({ channelId }) => this.channels.get(channelId) ?? [])
+  }
+
   groupIdsOf(personId: string): string[] {
     const ids: string[] = []
     for (const { id, members } of this.groups.values()) if (members.has(personId)) ids.push(id)
@@ -243,6 +252,19 @@ export class Directory {
   edgeOf(remote: string): EdgeRecord | undefined {
     const [, , name] = addressesOf(remote)
     return name === undefined ? undefined : [...this.edges.values()].find((edge) => edge.name === name)
+  }
+
+  private refreshSetting(key: string): void {
+    this.settings.load(key, this.one<SettingRow>(`${select.setting} WHERE key = ?`, key))
+    // An edge node may receive this setting after the channel's members.
+    const channel = key.startsWith(selfAppointed) && this.channels.get(key.slice(selfAppointed.length))
+    if (channel) this.markSelfAppointed(channel.id, channel.members)
+  }
+
+  private markSelfAppointed(channelId: string, members: Map<number, Membership>): void {
+    const listed = this.settings.get(`${selfAppointed}${channelId}`)
+    for (const [no, membership] of members)
+      if (membership.role === 'manager') membership.isSelfAppointed = listed.includes(no) || undefined
   }
 
   private refreshPerson(id: string): void {
@@ -383,6 +405,7 @@ export class Directory {
       membership.isBarred = isBarred(person)
       if (readsNothing(person)) membership.from = afterAll
     }
+    this.markSelfAppointed(key[0], members)
     return members
   }
 
@@ -436,6 +459,7 @@ export class Directory {
 
 /** No channel gets so far: a program that may only post reads from here on. */
 const afterAll = 0xffff_ffff
+const selfAppointed = 'channel.selfAppointed.'
 const words = (text: string): string[] => text.split(' ').filter((word) => word !== '')
 const emptyChannels: ReadonlySet<ChannelRecord> = new Set()
 

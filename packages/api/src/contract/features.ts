@@ -92,6 +92,8 @@ export const features = {
   /** The audit log records only the scheme and host of an outgoing webhook. */
   urlRedaction: '0.4.0',
 
+  /** Notices of staff access cannot be changed, and a self-appointed manager acts by role. */
+  accessNotices: '0.5.0',
   /** Handing back an alarm, escalating it early, and "seen safe" in a roll call. */
   alarmActions: '0.5.0',
   /** The 4 alarm states, shelving, and the rules of sources. */

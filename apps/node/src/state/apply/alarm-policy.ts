@@ -1,15 +1,17 @@
 /** Saves a channel's escalation steps and alarm templates, and prepares every target, so that a site can escalate during an outage. */
+
 import type { AlarmPolicySet, AlarmTemplate, EscalationStep } from '@holdfast/api/contract/alarm-policy'
 import { demandPolicyManager, type StoredStep, type TargetAuthor } from '../alarm-policy.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import { admit, isManager, may } from '../conversation.ts'
+import { admit, may } from '../conversation.ts'
 import { directChannelId } from '../direct-pairs.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { facilitySettings } from '../facility-settings.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
+import { actsByRole } from './access-notices.ts'
 import { openPair } from './channels.ts'
 import { announceRecipients } from './escalation-notices.ts'
 import { insertPerson, personOf } from './people.ts'
@@ -110,8 +112,7 @@ function authorize(
   const before = directory.settings.get(`alarms.policy.${channel.id}`)
   const known = new Set(before.steps.flatMap(({ people, channels }) => [...people, ...channels]))
   const from = channel.members.get(by.no)?.from ?? 1
-  const own: TargetAuthor =
-    channel.kind === 'open' || isManager(channel, by) ? { from } : { from, byRole: by.id }
+  const own: TargetAuthor = actsByRole({ channel, person: by }) ? { from, byRole: by.id } : { from }
   const authors: Record<string, TargetAuthor> = {}
   const announced = new Set<string>()
   for (const id of steps.flatMap(({ people, channels }) => [...people, ...channels])) {

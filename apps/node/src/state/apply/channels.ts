@@ -4,19 +4,28 @@ import type { Feature } from '@holdfast/api/contract/features'
 import { limits } from '@holdfast/api/contract/limits'
 import type { ChannelKind, MemberRole } from '@holdfast/api/contract/names'
 import { msg } from '@holdfast/api/contract/node-text'
+import {
+  directRefusal,
+  importRefusal,
+  joinRefusal,
+  leaveRefusal,
+} from '@holdfast/api/contract/permissions/channels'
+import { isAppointedManager, isManager } from '@holdfast/api/contract/permissions/facts'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { keepAlertSender } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
-import { admit } from '../conversation.ts'
+import { factsOf, type Participant } from '../conversation.ts'
 import { directKeyOf, groupKeyOf } from '../direct-pairs.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { isUnfinishedImport } from '../imports/imported.ts'
 import { maxChannelNo } from '../keys.ts'
+import { actsByRole, announceManager } from './access-notices.ts'
 import { cancelAlarmsIn } from './alarms.ts'
 import { demandRetentionScope } from './grant-scope.ts'
-import { changeMembers, demandManager, groupsBringing } from './members.ts'
+import { changeMembers, demandManager, groupsBringing, setSelfAppointed } from './members.ts'
 import { personOf } from './people.ts'
 import { assignChannel } from './program-channels.ts'
 
@@ -26,7 +35,7 @@ const channelOf = (applying: Applying, id: string): ChannelRecord =>
 /** Membership of a direct channel never changes. */
 export function groupLike(applying: Applying, id: string): ChannelRecord {
   const channel = channelOf(applying, id)
-  if (channel.kind === 'direct') refuse('conflict', msg`A direct conversation cannot be changed.`)
+  demand(directRefusal(channel))
   return channel
 }
 
@@ -228,17 +237,9 @@ const update: Handler<ChannelChange> = (applying, p, actor) => {
   applying.audit(actor, { action: 'channel.updated', target: p.id, detail: { before, after } })
 }
 
-function refuseUnfinishedImport(channel: ChannelRecord): void {
-  if (isUnfinishedImport(channel))
-    refuse(
-      'conflict',
-      msg`The import of this channel is not finished. If it was stopped, import the file again.`,
-    )
-}
-
 const archive: Handler<{ id: string; archived: boolean }> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
-  refuseUnfinishedImport(channel)
+  demand(importRefusal({ isImporting: isUnfinishedImport(channel) }))
   if ((channel.archivedAt !== null) === p.archived)
     refuse('conflict', p.archived ? msg`The channel is already archived.` : msg`The channel is not archived.`)
   applying.run('UPDATE channel SET archivedAt = ? WHERE id = ?', p.archived ? applying.at : null, p.id)
@@ -263,12 +264,19 @@ const affectedBy = ({ members, groups }: MembersPayload) => (groups.length === 0
 export const addMembers: Handler<MembersPayload> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
   demandManager(applying, channel, { actor, byRole: p.byRole })
-  // A member added now would read the history that is still to be imported.
-  refuseUnfinishedImport(channel)
-  changeMembers(applying, { channels: [p.id], actor, named: p.members, people: affectedBy(p) }, () => {
-    for (const member of p.members) insertMember(applying, p.id, member, 'member')
-    for (const group of p.groups) insertGroup(applying, p.id, group)
-  })
+  demand(importRefusal({ isImporting: isUnfinishedImport(channel) }))
+  const { directory } = applying
+  const newGroups = [...new Set(p.groups)]
+    .filter((id) => !directory.channelsWithGroup(id).includes(channel))
+    .flatMap((id) => directory.groups.get(id)?.name ?? [])
+  changeMembers(
+    applying,
+    { channels: [p.id], actor, named: p.members, newGroups, people: affectedBy(p) },
+    () => {
+      for (const member of p.members) insertMember(applying, p.id, member, 'member')
+      for (const group of p.groups) insertGroup(applying, p.id, group)
+    },
+  )
   applying.audit(actor, {
     action: 'channel.members-added',
     target: p.id,
@@ -316,6 +324,19 @@ const removeMembers: Handler<MembersPayload> = (applying, p, actor) => {
   })
 }
 
+/** Announces a manager whom staff appoint by role, and records whether the manager is self-appointed. */
+function recordAppointment(applying: Applying, member: Participant, role: MemberRole, actor: Actor): void {
+  const { channel, person } = member
+  const by = applying.directory.people.get(actor.id)
+  if (by === undefined || !coreSupports(applying.directory, 'accessNotices')) return
+  const isByRole = role === 'manager' && actsByRole({ channel, person: by })
+  const isSelf = by.no === person.no
+  const before = factsOf(channel, person)
+  const isNew = isSelf ? !isManager(before) : !isAppointedManager(before)
+  if (isByRole && isNew) announceManager(applying, { channel, person: by }, person)
+  setSelfAppointed(applying, member, isByRole && isSelf)
+}
+
 export const setMemberRole: Handler<{ id: string; person: string; role: MemberRole; byRole: boolean }> = (
   applying,
   p,
@@ -328,6 +349,7 @@ export const setMemberRole: Handler<{ id: string; person: string; role: MemberRo
     refuse('not-found', msg`${person.name} is not a member of this channel.`)
   if (channel.kind === 'announcement' && p.role === 'member')
     keepAlertSender(applying.directory, p.id, p.person)
+  recordAppointment(applying, { channel, person }, p.role, actor)
   // Only a member through a group has no row yet.
   applying.run(
     'INSERT INTO channel_member (channelId, personId, role, addedAt, origin) VALUES (?, ?, ?, ?, ?) ON CONFLICT (channelId, personId) DO UPDATE SET role = excluded.role',
@@ -347,9 +369,7 @@ export const setMemberRole: Handler<{ id: string; person: string; role: MemberRo
 
 const join: Handler<{ id: string }> = (applying, p, actor) => {
   const channel = channelOf(applying, p.id)
-  if (channel.kind !== 'open')
-    refuse('forbidden', msg`Only open channels can be joined; ask a manager of the channel.`)
-  if (channel.archivedAt !== null) refuse('channel-archived', msg`This channel is archived.`)
+  demand(joinRefusal({ kind: channel.kind, archived: channel.archivedAt !== null }))
   changeMembers(applying, { channels: [p.id], actor, people: [actor.id] }, () =>
     insertMember(applying, p.id, actor.id, 'member'),
   )
@@ -359,9 +379,7 @@ const join: Handler<{ id: string }> = (applying, p, actor) => {
 const leave: Handler<{ id: string }> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
   const person = personOf(applying, actor.id)
-  admit('read', channel, person)
-  if (channel.members.get(person.no)?.via)
-    refuse('conflict', msg`You are in this channel through a group; ask to be removed from the group.`)
+  demand(leaveRefusal(channel, channel.members.get(person.no)))
   changeMembers(applying, { channels: [p.id], actor, people: [actor.id] }, () => {
     applying.run('DELETE FROM channel_member WHERE channelId = ? AND personId = ?', p.id, actor.id)
   })

@@ -1,8 +1,12 @@
 /** Default channels: new people join them. */
+
 import { limits } from '@holdfast/api/contract/limits'
+import { makeDefaultRefusal } from '@holdfast/api/contract/permissions/channels'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { joinsDefaultChannels } from '../default-channels.ts'
 import { storeSetting } from '../store-setting.ts'
+import { actsByRole, announceDefault } from './access-notices.ts'
 import { changeMembers, readFrom } from './members.ts'
 
 function insertMember(applying: Applying, channelId: string, personId: string): void {
@@ -44,20 +48,18 @@ const setDefault: Handler<{ id: string; isDefault: boolean; addEveryone: boolean
     return refuse('not-found', 'There is no such channel.')
   const others = directory.settings.get('defaultChannels').filter((id) => id !== p.id)
   if (p.isDefault) {
-    if (channel.kind === 'group')
-      refuse(
-        'conflict',
-        'A private channel cannot be a default channel. Use an open or announcement channel.',
-      )
-    if (channel.archivedAt !== null) refuse('channel-archived', 'This channel is archived.')
+    demand(makeDefaultRefusal({ kind: channel.kind, archived: channel.archivedAt !== null }))
     if (others.length >= limits.defaultChannels)
       refuse('too-many', `A facility can have at most ${limits.defaultChannels} default channels.`)
   }
+  const isNew = p.isDefault && !directory.settings.get('defaultChannels').includes(p.id)
   storeSetting(applying, 'defaultChannels', p.isDefault ? [...others, p.id] : others)
   // The order of the directory differs between nodes.
   const added = (p.isDefault && p.addEveryone ? [...directory.people.values()] : [])
     .filter((each) => each.status === 'active' && joinsDefaultChannels(each) && !channel.members.has(each.no))
     .sort((a, b) => a.no - b.no)
+  const person = directory.people.get(actor.id)
+  if (isNew && person && actsByRole({ channel, person })) announceDefault(applying, { channel, person })
   if (added.length > 0)
     changeMembers(applying, { channels: [p.id], actor }, () => {
       for (const { id } of added) insertMember(applying, p.id, id)

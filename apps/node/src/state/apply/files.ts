@@ -338,7 +338,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
   if (uses.length === 0 && file.personNo !== person.no) refuse('not-found', msg`There is no such file.`)
   for (const { key, sender } of uses) {
     const by = admit('change', applying.directory.channelsByNo.get(channelNoOf(key)), person)
-    admitChange('delete', sender, by)
+    admitChange('delete', { sender }, by)
     admitRewrite(seqOf(key), by)
   }
   const edge = applying.directory.edgeOf(actor.remote)?.no

@@ -1,40 +1,28 @@
 /** Groups as the state machine changes them. A group's people are in every channel that holds it. */
+
 import { msg } from '@holdfast/api/contract/node-text'
-import { allowed } from '@holdfast/api/contract/policy'
+import { groupChangeRefusal } from '@holdfast/api/contract/permissions/channels'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import { facilitySettings } from '../facility-settings.ts'
 import { coreSupports } from '../feature-gates.ts'
-import { changeMembers, mayManage } from './members.ts'
+import { groupFactsOf } from '../group-facts.ts'
+import { changeMembers } from './members.ts'
 import { personOf } from './people.ts'
 
-/** Channels that hold the group, whose members the actor is about to change. @throws HoldfastError `forbidden` */
-function channelsHeldBy(applying: Applying, groupId: string, actor: Actor): string[] {
-  const held = applying
-    .all<{ channelId: string }>('SELECT channelId FROM channel_group WHERE groupId = ?', groupId)
-    .map(({ channelId }) => channelId)
-  const isForbidden = (id: string) => {
-    const channel = applying.directory.channels.get(id)
-    return channel !== undefined && !mayManage(applying, channel, actor)
-  }
-  if (coreSupports(applying.directory, 'accessRules') && held.some(isForbidden))
-    refuse(
-      'forbidden',
-      msg`This group is in a channel whose members you may not change; ask an operator, or a manager of its channels.`,
-    )
-  return held
-}
-
-/** Who leaves a group of which a second factor is demanded, needs none any more: that is a change of the rules. */
-function demandRuler({ directory }: Applying, groupId: string, actor: Actor): void {
+/**
+ * @returns the IDs of the channels that contain the group
+ * @throws HoldfastError `forbidden`
+ */
+function admitChange(applying: Applying, change: 'add' | 'remove', groupId: string, actor: Actor): string[] {
+  const { directory } = applying
   const by = directory.people.get(actor.id)
-  const hasRule =
-    coreSupports(directory, 'accessRules') && Object.hasOwn(facilitySettings(directory).factorRules, groupId)
-  if (hasRule && !(by && allowed('settings.update', by.role)))
-    refuse(
-      'forbidden',
-      msg`Facility policy requires a second factor for this group; only someone who may change the policy can remove its members.`,
-    )
+  const channels = directory.channelsWithGroup(groupId).map(({ id }) => id)
+  if (!coreSupports(directory, 'accessRules')) return channels
+  // The system's own actor has no account, and therefore no rights.
+  const user = by ?? { id: actor.id, no: 0, role: 'member' }
+  demand(groupChangeRefusal(change, user, groupFactsOf(directory, groupId, user)))
+  return channels
 }
 
 const groupOf = (applying: Applying, id: string) =>
@@ -99,8 +87,7 @@ const updateGroup: Handler<{ id: string; name?: string; description?: string }> 
 
 const removeGroup: Handler<{ id: string }> = (applying, { id }, actor) => {
   const group = groupOf(applying, id)
-  demandRuler(applying, id, actor)
-  changeMembers(applying, { channels: channelsHeldBy(applying, id, actor), actor }, () => {
+  changeMembers(applying, { channels: admitChange(applying, 'remove', id, actor), actor }, () => {
     applying.run('DELETE FROM "group" WHERE id = ?', id)
     applying.changed('group', id)
   })
@@ -111,7 +98,7 @@ const addToGroup: Handler<{ id: string; members: string[] }> = (applying, p, act
   const group = groupOf(applying, p.id)
   changeMembers(
     applying,
-    { channels: channelsHeldBy(applying, p.id, actor), actor, grouped: p.members, people: p.members },
+    { channels: admitChange(applying, 'add', p.id, actor), actor, grouped: p.members, people: p.members },
     () => enterGroup(applying, p),
   )
   applying.audit(actor, {
@@ -123,10 +110,9 @@ const addToGroup: Handler<{ id: string; members: string[] }> = (applying, p, act
 
 const removeFromGroup: Handler<{ id: string; members: string[] }> = (applying, p, actor) => {
   const group = groupOf(applying, p.id)
-  demandRuler(applying, p.id, actor)
   changeMembers(
     applying,
-    { channels: channelsHeldBy(applying, p.id, actor), actor, people: p.members },
+    { channels: admitChange(applying, 'remove', p.id, actor), actor, people: p.members },
     () => {
       for (const member of p.members)
         applying.run('DELETE FROM group_member WHERE groupId = ? AND personId = ?', p.id, member)

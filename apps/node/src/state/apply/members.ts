@@ -3,26 +3,20 @@
  * A role that manages every channel puts people in, too, but they read from then on, and the channel is told.
  */
 
-import { msg } from '@holdfast/api/contract/node-text'
-import { allowed, roleTitles } from '@holdfast/api/contract/policy'
-import { type Applying, refuse } from '../applying.ts'
+import { memberChangeRefusal, notManager } from '@holdfast/api/contract/permissions/channels'
+import { isManager } from '@holdfast/api/contract/permissions/facts'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
+import type { Applying } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import { isManager } from '../conversation.ts'
+import { factsOf, type Participant } from '../conversation.ts'
 import type { ChannelRecord, Membership, PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
+import { storeSetting } from '../store-setting.ts'
+import { actsByRole, announceGroups, announceMembers } from './access-notices.ts'
 import { closeCompleteAlarms } from './alarms.ts'
-import { append } from './entries.ts'
 import { announceFormerMembers, escalationNoticePattern } from './escalation-notices.ts'
 import { dropPreferences } from './preferences.ts'
 import { assignChannel, unassignChannel } from './program-channels.ts'
-
-/** Names in the notice of one change; of a larger one it gives the number. */
-const namesTold = 5
-
-export function mayManage(applying: Applying, channel: ChannelRecord, actor: Actor): boolean {
-  const person = applying.directory.people.get(actor.id)
-  return person !== undefined && (isManager(channel, person) || allowed('channels.listAll', person.role))
-}
 
 /** Names of the channel's groups that contain the person. */
 export const groupsBringing = (applying: Applying, channelId: string, personId: string): string[] =>
@@ -42,6 +36,8 @@ interface Change {
   named?: readonly string[]
   /** Ids of people who are added to a group by name. */
   grouped?: readonly string[]
+  /** Names of the groups that are added to the channel. */
+  newGroups?: readonly string[]
 }
 
 /** Changes who is in channels, and settles from where on those read who come. */
@@ -79,7 +75,7 @@ function affectedMembers(
 
 /** @param before has only the affected members */
 function settle(applying: Applying, before: ChannelRecord, change: Change): void {
-  const { actor, people, named = [], grouped = [] } = change
+  const { actor, people, named = [], grouped = [], newGroups = [] } = change
   const { directory } = applying
   const by = directory.people.get(actor.id)
   const from = opened(before, by)
@@ -101,6 +97,7 @@ function settle(applying: Applying, before: ChannelRecord, change: Change): void
     readFrom(applying, { channelId: before.id, personId: person.id, seq: 1 })
     dropPreferences(applying, person.id, before.id)
     unassignChannel(applying, before, person)
+    setSelfAppointed(applying, { channel: before, person }, false)
     // The role of a group's member must not return with the group.
     applying.run('DELETE FROM channel_member WHERE channelId = ? AND personId = ?', before.id, person.id)
     left.push(person.id)
@@ -111,27 +108,24 @@ function settle(applying: Applying, before: ChannelRecord, change: Change): void
   directory.refresh('channel', before.id, people)
   announceFormerMembers(applying, before.id, left)
   const channel = directory.channels.get(before.id)
-  if (channel === undefined || by === undefined || came.length === 0) return
-  if (channel.kind === 'open' || isManager(before, by)) return
+  if (channel === undefined || by === undefined || !actsByRole({ channel: before, person: by })) return
+  if (came.length === 0) {
+    if (newGroups.length > 0) announceGroups(applying, { channel, person: by }, newGroups)
+    return
+  }
   if (people !== undefined && came.length > 1) {
     // Nodes of every version must store the same text.
     const ranks = new Map(directory.orderedMembers(channel).map((no, rank) => [no, rank]))
     came.sort((a, b) => (ranks.get(a.no) ?? 0) - (ranks.get(b.no) ?? 0))
   }
-  // The numbers of the named people let an erasure tell namesakes apart.
-  const shown = came.filter(({ no }) => no !== by.no).slice(0, namesTold)
-  const personNos = coreSupports(directory, 'nameScrubbing') ? shown.map(({ no }) => no) : []
-  const clientId = ['added', applying.auditSeq, channel.no, ...personNos].join('-')
-  const body = notice(by, came)
-  const text = { kind: 'text', priority: 0, target: null, stored: body, body, files: null } as const
-  append(applying, { channel, person: by, clientId, ...text })
+  announceMembers(applying, { channel, person: by }, came)
 }
 
 /** The first entry that somebody sees whom `by` puts into the channel. */
 function opened(channel: ChannelRecord, by: PersonRecord | undefined): number {
   if (channel.kind === 'open') return 1
   const own = by && channel.members.get(by.no)
-  return own?.role === 'manager' ? own.from : channel.head + 1
+  return own?.role === 'manager' && !own.isSelfAppointed ? own.from : channel.head + 1
 }
 
 export function readFrom(applying: Applying, at: { channelId: string; personId: string; seq: number }): void {
@@ -145,14 +139,19 @@ export function readFrom(applying: Applying, at: { channelId: string; personId: 
   else applying.run('DELETE FROM reads_from WHERE channelId = ? AND personId = ?', at.channelId, at.personId)
 }
 
-function notice(by: PersonRecord, came: readonly PersonRecord[]): string {
-  const role = roleTitles[by.role]
-  const others = came.filter(({ no }) => no !== by.no).map(({ displayName }) => displayName)
-  if (others.length === 0) return `Joined by the role ${role}; reads from here on.`
-  const shown = others.slice(0, namesTold).join(', ')
-  const more = others.length > namesTold ? ` and ${others.length - namesTold} more` : ''
-  const self = others.length < came.length ? 'joined, and ' : ''
-  return `By the role ${role}: ${self}added ${shown}${more}. Who is new reads from here on.`
+export function setSelfAppointed(
+  applying: Applying,
+  { channel, person }: Participant,
+  isSelfAppointed: boolean,
+): void {
+  const key = `channel.selfAppointed.${channel.id}` as const
+  const listed = applying.directory.settings.get(key)
+  if (listed.includes(person.no) === isSelfAppointed) return
+  storeSetting(
+    applying,
+    key,
+    isSelfAppointed ? [...listed, person.no] : listed.filter((no) => no !== person.no),
+  )
 }
 
 /** SQL condition for the client ids of these notices. */
@@ -170,6 +169,7 @@ export function parseAddedNotice({ clientId, body }: { clientId: string; body: s
     /^(By the role [^:]+: (?:joined, and )?added )(.+?)((?: and \d+ more)?\. Who is new reads from here on\..*)$/s.exec(
       body,
     ) ??
+    /^(By the role [^:]+: made )(.+)( a manager of this channel\.)$/s.exec(body) ??
     escalationNoticePattern.exec(body) ??
     []
   if (before === undefined || !/^added(-\d+){2,}$/.test(clientId)) return null
@@ -184,9 +184,9 @@ export function demandManager(
   { actor, byRole }: { actor: Actor; byRole: boolean },
 ): void {
   const person = applying.directory.people.get(actor.id)
-  const may = coreSupports(applying.directory, 'accessRules')
-    ? mayManage(applying, channel, actor)
-    : // The proposer has looked at the role.
-      byRole || actor.id === 'system' || (person !== undefined && isManager(channel, person))
-  if (!may) refuse('forbidden', msg`Only a manager of the channel may change its members.`)
+  if (coreSupports(applying.directory, 'accessRules'))
+    demand(person ? memberChangeRefusal(person, factsOf(channel, person)) : notManager)
+  // The proposer has looked at the role.
+  else if (!byRole && actor.id !== 'system' && !(person && isManager(factsOf(channel, person))))
+    demand(notManager)
 }

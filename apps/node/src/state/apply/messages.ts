@@ -16,7 +16,7 @@ import type { MovedMark } from '../effects.ts'
 import { retentionDaysOf } from '../facility-settings.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
-import { liveMessage, type TargetRow, targetSql } from '../operations/target.ts'
+import { isProtectedNotice, liveMessage, type TargetRow, targetSql } from '../operations/target.ts'
 import { keptDataSql } from '../operations/thread-only-sql.ts'
 import { cancelAlarmOf, dropAlarms, reviseAlarm, withAlarm } from './alarms.ts'
 import { append, type Stored, storedBefore } from './entries.ts'
@@ -38,6 +38,12 @@ export type OnMessage = (
 /** Time of the entry with a key. */
 export const timeAtSql = 'SELECT at FROM message WHERE key = ?'
 
+/** Nobody could delete such a message. */
+function refuseForgedNotice({ directory }: Applying, message: { clientId: string; body: string }): void {
+  if (isProtectedNotice(directory, message))
+    refuse('forbidden', msg`Only the node itself may post a notice of staff access.`)
+}
+
 export function applyMessage(
   applying: Applying,
   operation: Operation,
@@ -45,6 +51,7 @@ export function applyMessage(
 ): Stored {
   const { channelNo, personNo, clientId, body, priority, target: reply, files, writtenAt, edge } = operation
   if (body === '') refuse('bad-request', msg`A message cannot be empty.`)
+  refuseForgedNotice(applying, operation)
   if (reply !== null && (reply < 1 || reply > channel.head))
     refuse('not-found', msg`Cannot reply to entry ${reply}: it does not exist in this channel.`)
   const earlier = files && storedBefore(applying, { channelNo, personNo, clientId, kind: 'text' })
@@ -71,6 +78,7 @@ export const applyEdit: OnMessage = (applying, operation, { channel, person, row
   const { clientId, body, edge, seen } = operation
   const target = seqOf(row.key)
   if (body === '') refuse('bad-request', msg`A message cannot be empty.`)
+  refuseForgedNotice(applying, { clientId: row.clientId, body })
   if (seen !== undefined && row.revision !== null && row.revision > seen) {
     // An edge node forwards edits in the order written, so one that came through the same node is older.
     const key = messageKey(channel.no, row.revision)
@@ -145,7 +153,14 @@ export function applyWithdrawal(applying: Applying, operation: Operation, by: Pa
   if (earlier) return earlier
   const empty = { priority: 0, target: null, stored: '', body: '', files: null, data: null }
   const { seq } = append(applying, { ...by, ...empty, clientId: queued?.id ?? '', kind: 'text', edge })
-  const row = { ...empty, key: messageKey(channelNo, seq), sender: personNo, kind: 0, revision: null }
+  const row = {
+    ...empty,
+    key: messageKey(channelNo, seq),
+    sender: personNo,
+    clientId,
+    kind: 0,
+    revision: null,
+  }
   return applyDelete(applying, operation, { ...by, row })
 }
 

@@ -3,6 +3,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { msg } from '@holdfast/api/contract/node-text'
 import { operations } from '@holdfast/api/contract/operations'
+import { isAccessNotice } from '@holdfast/api/contract/permissions/messages'
 import type { Row } from '@holdfast/db'
 import { isAlarmResponse } from '../alarms/alarm-access.ts'
 import { admitChange, admitRewrite, type Participant } from '../conversation.ts'
@@ -10,9 +11,13 @@ import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from './codec.ts'
 
-export const targetSql = 'SELECT key, sender, kind, revision, body, files, data FROM message WHERE key = ?'
+export const targetSql =
+  'SELECT key, sender, clientId, kind, revision, body, files, data FROM message WHERE key = ?'
 
-export type TargetRow = Row<'message', 'key' | 'sender' | 'kind' | 'revision' | 'body' | 'files' | 'data'>
+export type TargetRow = Row<
+  'message',
+  'key' | 'sender' | 'clientId' | 'kind' | 'revision' | 'body' | 'files' | 'data'
+>
 
 export const noSuchMessage = (seq: number): HoldfastError =>
   new HoldfastError('not-found', msg`There is no message ${seq} in this channel.`)
@@ -27,10 +32,19 @@ export function liveMessage(row: TargetRow | undefined, seq: number): TargetRow 
   return row
 }
 
-/** @throws HoldfastError unless the operation may act on a message of `sender` */
-export function admitAuthor({ name }: Operation, sender: number, by: Participant): void {
+export const isProtectedNotice = (
+  directory: Directory,
+  { clientId, body }: Pick<TargetRow, 'clientId' | 'body'>,
+): boolean => isAccessNotice({ id: clientId, body }) && coreSupports(directory, 'accessNotices')
+
+/** @throws HoldfastError unless the operation may act on the message */
+export function admitAuthor(
+  { name }: Operation,
+  message: Parameters<typeof admitChange>[1],
+  by: Participant,
+): void {
   const { target } = operations[name]
-  if (target === 'own' || target === 'managed') admitChange(target === 'own' ? 'edit' : 'delete', sender, by)
+  if (target === 'own' || target === 'managed') admitChange(target === 'own' ? 'edit' : 'delete', message, by)
 }
 
 /** @throws HoldfastError unless the operation may act on this row */
@@ -42,7 +56,7 @@ export function admitTarget(
 ): TargetRow {
   const seq = operation.target ?? 0
   const row = liveMessage(found, seq)
-  admitAuthor(operation, row.sender, by)
+  admitAuthor(operation, { sender: row.sender, isAccessNotice: isProtectedNotice(directory, row) }, by)
   // The next shift answers alarms that precede its history; `admitAlarmOperation` checks the recipients.
   const isAnswer =
     isAlarmResponse(operation.name) &&

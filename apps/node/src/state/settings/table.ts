@@ -230,6 +230,8 @@ export const settingsByPrefix = {
     [],
     'channel',
   ),
+  /** By channel: the numbers of the managers who appointed themselves by their staff role. */
+  'channel.selfAppointed.': setting(z.array(z.int()), [], 'channel'),
   /** By duty role. */
   'duty.role.': optional(dutyRoleSchema, 'all'),
   /** By duty role: its last recorded holders. It outlasts a removed role until they have been told. */

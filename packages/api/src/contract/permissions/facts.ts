@@ -16,9 +16,11 @@ export interface User {
 export interface UserChannel {
   kind: ChannelKind
   archived: boolean
+  /** The channel's history is still being imported. */
+  isImporting?: boolean | undefined
   /** The user's channel role. Absent: the user is not a member. */
   myRole?: MemberRole | undefined
-  /** The user became a manager of this private channel through their own staff role. */
+  /** The user made themselves a manager by their staff role. Never set in an open channel. */
   isSelfAppointed?: true | undefined
 }
 
@@ -29,10 +31,10 @@ export const managesAllChannels = ({ role }: Pick<User, 'role'>): boolean => all
 
 export const isManager = ({ myRole }: UserChannel): boolean => myRole === 'manager'
 
-/** A self-appointed manager still acts by role, and therefore has no say over the channel's history. */
+/** A self-appointed manager still acts by role, and therefore can neither share the channel's history nor delete other people's messages. */
 export const isAppointedManager = (channel: UserChannel): boolean =>
   isManager(channel) && !channel.isSelfAppointed
 
 /** Whether the user may change the channel's members. A member with this right also manages its alarm settings, duty roles and silences. */
 export const managesChannel = (user: User, channel: UserChannel): boolean =>
-  channel.kind !== 'direct' && (isManager(channel) || managesAllChannels(user))
+  channel.kind !== 'direct' && (isAppointedManager(channel) || managesAllChannels(user))

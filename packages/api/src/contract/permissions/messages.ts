@@ -31,7 +31,12 @@ export function conversationRefusal(
 
 export interface MessageFacts {
   isOwn: boolean
+  isAccessNotice?: boolean
 }
+
+/** Releases before 0.5.0 stored the notices of staff access as text messages of the person who acted. */
+export const isAccessNotice = ({ id, body }: { id: string; body: string }): boolean =>
+  /^added(-\d+){2,}$/.test(id) && /^(Joined by|By) the role .* reads from here on\.$/.test(body)
 
 export function messageChangeRefusal(
   action: 'edit' | 'delete',
@@ -40,9 +45,14 @@ export function messageChangeRefusal(
   message: MessageFacts,
 ): Refusal | null {
   const refusal = conversationRefusal('change', user, channel)
-  if (refusal !== null || message.isOwn) return refusal
+  if (refusal !== null) return refusal
+  if (message.isAccessNotice) return forbidden(msg`A notice of staff access cannot be edited or deleted.`)
+  if (message.isOwn) return null
   if (action === 'edit') return forbidden(msg`Only its author may edit a message.`)
-  return isAppointedManager(channel) || user.role === 'owner'
-    ? null
-    : forbidden(msg`Only its author or a manager of the channel may delete a message.`)
+  if (isAppointedManager(channel) || user.role === 'owner') return null
+  return forbidden(
+    channel.isSelfAppointed
+      ? msg`You made yourself a manager by your role, so you cannot delete other people's messages. Ask another manager or an owner.`
+      : msg`Only its author or a manager of the channel may delete a message.`,
+  )
 }

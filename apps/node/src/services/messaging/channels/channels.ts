@@ -17,7 +17,9 @@ import type {
 } from '@holdfast/api/contract/channels'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { searchText } from '@holdfast/api/contract/name-text'
-import { allowed } from '@holdfast/api/contract/policy'
+import { seesChannel, topicRefusal, unknownChannel } from '@holdfast/api/contract/permissions/channels'
+import { managesAllChannels } from '@holdfast/api/contract/permissions/facts'
+import { demand, errorOf } from '@holdfast/api/contract/permissions/refusal'
 import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
 import type { Home } from '../../../data/standing.ts'
@@ -26,6 +28,7 @@ import { newId } from '../../../platform/random.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { demandDirectSize } from '../../../state/apply/channels.ts'
 import { callerActor } from '../../../state/commands.ts'
+import { factsOf } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { nameOrder } from '../../../state/directory-indexes.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
@@ -34,7 +37,7 @@ import { groupIds, personIds } from '../../identity/people/people.ts'
 import { type ChannelViews, isFound } from './channel-views.ts'
 import { demandProvisional, findDirectGroup, openDirect } from './direct-channels.ts'
 import { callerAndManagers, matchMember, memberViews, sortedMembers } from './member-list.ts'
-import { archiveRefusal, demandCreator, demandTopicEditor, mayCreate } from './self-service.ts'
+import { archiveRefusal, demandCreator, mayCreate } from './self-service.ts'
 
 /** Channels: who talks with whom, and for how long it is kept. */
 export class ChannelsService implements Part {
@@ -157,7 +160,8 @@ export class ChannelsService implements Part {
   }
 
   async setTopic({ id, topic }: ChannelTopic, caller: Caller): Promise<ChannelView> {
-    demandTopicEditor(this.directory, this.visible(id, caller), caller)
+    const me = this.person(caller)
+    demand(topicRefusal(me, factsOf(this.visible(id, caller), me)))
     return this.update({ id, topic }, caller)
   }
 
@@ -241,7 +245,7 @@ export class ChannelsService implements Part {
       id,
       person,
       role,
-      byRole: managesAll(caller),
+      byRole: managesAllChannels(caller),
     })
     return this.detailOrView(id, caller, omitMembers)
   }
@@ -256,13 +260,11 @@ export class ChannelsService implements Part {
     await this.proposer.propose('channel.leave', callerActor(caller), { id })
   }
 
-  /** The channel, if the caller is in it, it is open, or the caller's role manages all channels that are not direct. */
   private visible(id: string, caller: Caller): ChannelRecord {
     const channel = this.directory.channels.get(id)
-    const member = channel?.members.has(this.person(caller).no)
-    if (channel && (member || channel.kind === 'open' || (channel.kind !== 'direct' && managesAll(caller))))
-      return channel
-    throw new HoldfastError('not-found', 'There is no such channel, or you are not in it.')
+    const me = this.person(caller)
+    if (channel && seesChannel(me, factsOf(channel, me))) return channel
+    throw errorOf(unknownChannel)
   }
 
   /** Somebody who cannot sign in would be taken for somebody who reads what is written there. */
@@ -282,7 +284,7 @@ export class ChannelsService implements Part {
       id,
       members: personIds(this.directory, members),
       groups: groupIds(this.directory, groups),
-      byRole: managesAll(caller),
+      byRole: managesAllChannels(caller),
     }
   }
 
@@ -326,5 +328,3 @@ export class ChannelsService implements Part {
     return person
   }
 }
-
-const managesAll = (caller: Caller): boolean => allowed('channels.listAll', caller.role)

@@ -30,12 +30,6 @@ function manages(directory: Directory, channel: ChannelRecord, caller: Caller): 
   return person !== undefined && isManager(channel, person)
 }
 
-export function demandTopicEditor(directory: Directory, channel: ChannelRecord, caller: Caller): void {
-  if (!allowed('channels.update', caller.role) && !manages(directory, channel, caller))
-    throw new HoldfastError('forbidden', 'Only a manager of the channel can change its topic.')
-  if (channel.archivedAt !== null) throw new HoldfastError('channel-archived', 'This channel is archived.')
-}
-
 const isEscalationTarget = ({ channels, settings }: Directory, targetId: string): boolean =>
   [...channels.values()].some(
     ({ id, archivedAt }) =>

@@ -257,7 +257,8 @@ export class Conversations {
     )
       admitDutyOperation(directory, operation, by)
     if (isSilenceOperation(name)) admitSilenceOperation(directory, operation, by, this.options.clock.now())
-    if (queued !== undefined) admitAuthor(operation, directory.people.get(queued.from)?.no ?? 0, by)
+    if (queued !== undefined)
+      admitAuthor(operation, { sender: directory.people.get(queued.from)?.no ?? 0 }, by)
     if (queued !== undefined || target === null) return
     if ((target < 1 || target > by.channel.head) && isDisconnected?.()) throw noSuchMessage(target)
     // A node may lag behind the client, and an edge node may lack old messages.

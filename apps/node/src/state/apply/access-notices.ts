@@ -1,0 +1,98 @@
+/**
+ * Tells a private or announcement channel that staff have used their role to enter it or to open it to others. The entries have the kind
+ * `notice`, which nobody can edit or delete.
+ */
+import { inEnglish, joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
+import { isAppointedManager } from '@holdfast/api/contract/permissions/facts'
+import type { Role } from '@holdfast/api/contract/policy'
+import type { Applying } from '../applying.ts'
+import { factsOf, type Participant } from '../conversation.ts'
+import type { PersonRecord } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
+import { append } from './entries.ts'
+
+/** A notice names at most this many people, and counts the others. */
+const maxNames = 5
+
+const roleTexts: Record<Role, NodeText> = {
+  owner: msg`Owner`,
+  security: msg`Security officer`,
+  operator: msg`Operator`,
+  installer: msg`Installer`,
+  auditor: msg`Auditor`,
+  helpdesk: msg`Helpdesk`,
+  member: msg`Member`,
+}
+
+/** Whether a change of the channel by this person needs a notice. Anybody can read an open channel. */
+export const actsByRole = ({ channel, person }: Participant): boolean =>
+  channel.kind !== 'open' && !isAppointedManager(factsOf(channel, person))
+
+/** @param suffix of the client ID: the numbers of the people in the text, so that an erasure can tell namesakes apart */
+function post(
+  applying: Applying,
+  by: Participant,
+  text: NodeText,
+  suffix: readonly (number | string)[] = [],
+): void {
+  const { directory } = applying
+  const clientId = ['added', applying.auditSeq, by.channel.no, ...suffix].join('-')
+  const kind = coreSupports(directory, 'accessNotices') ? 'notice' : 'text'
+  const body = inEnglish(text)
+  append(applying, { ...by, clientId, kind, priority: 0, target: null, stored: body, body, files: null })
+}
+
+export function announceMembers(applying: Applying, by: Participant, added: readonly PersonRecord[]): void {
+  const others = added.filter(({ no }) => no !== by.person.no)
+  const named = others.slice(0, maxNames)
+  const counts = { more: others.length - named.length, hasJoined: others.length < added.length }
+  const personNos = coreSupports(applying.directory, 'nameScrubbing') ? named.map(({ no }) => no) : []
+  post(applying, by, membersText(roleTexts[by.person.role], named, counts), personNos)
+}
+
+function membersText(
+  role: NodeText,
+  named: readonly PersonRecord[],
+  { more, hasJoined }: { more: number; hasJoined: boolean },
+): NodeText {
+  if (named.length === 0) return msg`Joined by the role ${role}; reads from here on.`
+  const names = joinTexts(named.map(personValue), ', ')
+  if (hasJoined)
+    return more > 0
+      ? msg`By the role ${role}: joined, and added ${names} and ${more} more. Who is new reads from here on.`
+      : msg`By the role ${role}: joined, and added ${names}. Who is new reads from here on.`
+  return more > 0
+    ? msg`By the role ${role}: added ${names} and ${more} more. Who is new reads from here on.`
+    : msg`By the role ${role}: added ${names}. Who is new reads from here on.`
+}
+
+export function announceManager(applying: Applying, by: Participant, manager: PersonRecord): void {
+  if (!coreSupports(applying.directory, 'accessNotices')) return
+  const role = roleTexts[by.person.role]
+  if (manager.no === by.person.no)
+    post(applying, by, msg`By the role ${role}: became a manager of this channel.`)
+  else
+    post(applying, by, msg`By the role ${role}: made ${personValue(manager)} a manager of this channel.`, [
+      manager.no,
+    ])
+}
+
+/** For groups that add nobody now. A directory sync adds their later members without a notice. */
+export function announceGroups(applying: Applying, by: Participant, names: readonly string[]): void {
+  if (!coreSupports(applying.directory, 'accessNotices')) return
+  const groups = names.map((name) => `@${name}`).join(', ')
+  post(
+    applying,
+    by,
+    msg`By the role ${roleTexts[by.person.role]}: opened this channel to the future members of ${groups}.`,
+  )
+}
+
+export function announceDefault(applying: Applying, by: Participant): void {
+  if (!coreSupports(applying.directory, 'accessNotices')) return
+  const role = roleTexts[by.person.role]
+  // The same command may also add members, whose notice needs another client ID.
+  post(applying, by, msg`By the role ${role}: made this a default channel, which new people join.`, [
+    'default',
+  ])
+}
