@@ -1,7 +1,8 @@
-import { HoldfastError } from '@holdfast/api/contract/errors'
-import { msg } from '@holdfast/api/contract/node-text'
-import { allowed } from '@holdfast/api/contract/policy'
-import { isManager, isMember, mayRead } from './conversation.ts'
+import { alarmSettingsRefusal } from '@holdfast/api/contract/permissions/alarms'
+import { unknownChannel } from '@holdfast/api/contract/permissions/channels'
+import { managesChannel } from '@holdfast/api/contract/permissions/facts'
+import { demand, errorOf } from '@holdfast/api/contract/permissions/refusal'
+import { factsOf, mayRead } from './conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from './directory.ts'
 import type { Setting } from './settings/table.ts'
 
@@ -33,24 +34,14 @@ export function newAlarmSender(directory: Directory, id: string): { id: string; 
 
 /** Whether a member may change the channel's policy, duty roles and silences. */
 export const managesAlarms = (channel: ChannelRecord, person: PersonRecord): boolean =>
-  channel.kind !== 'direct' && (isManager(channel, person) || allowed('channels.listAll', person.role))
+  managesChannel(person, factsOf(channel, person))
 
-/**
- * A role that manages every channel suffices only for its members, because an escalation copies the text of an alarm.
- * @throws HoldfastError unless the person may see and change the channel's policy
- */
+/** @throws HoldfastError unless the person may see and change the channel's policy */
 export function demandPolicyManager(
   channel: ChannelRecord | undefined,
   person: PersonRecord | undefined,
 ): ChannelRecord {
-  if (channel === undefined || person === undefined || !isMember(channel, person.no))
-    throw new HoldfastError('not-found', msg`There is no such channel, or you are not in it.`)
-  if (channel.kind === 'direct')
-    throw new HoldfastError('bad-request', msg`A direct conversation has no alarm settings.`)
-  if (!managesAlarms(channel, person))
-    throw new HoldfastError(
-      'forbidden',
-      msg`Only a manager of the channel may see or change its alarm settings.`,
-    )
+  if (channel === undefined || person === undefined) throw errorOf(unknownChannel)
+  demand(alarmSettingsRefusal(person, factsOf(channel, person)))
   return channel
 }

@@ -54,7 +54,7 @@ test.each<[string, ReturnType<typeof given>, boolean]>([
   ['another member', given('group', 'member', { role: 'security' }), false],
 ])('%s and what others wrote', (_, [where, who], mayDelete) => {
   const by = { channel: where, person: who }
-  const attempt = (action: 'edit' | 'delete', sender: number) => () => admitChange(action, sender, by)
+  const attempt = (action: 'edit' | 'delete', sender: number) => () => admitChange(action, { sender }, by)
   expect(attempt('edit', who.no)).not.toThrow()
   expect(attempt('edit', who.no + 1)).toThrow('Only its author may edit a message.')
   if (mayDelete) expect(attempt('delete', who.no + 1)).not.toThrow()

@@ -51,7 +51,7 @@ export async function lookHash(name: string): Promise<string> {
   return createHash('sha256').update(skeletonOf(name)).digest('hex')
 }
 
-async function skeletons(): Promise<(text: string) => string> {
+export async function skeletons(): Promise<(text: string) => string> {
   // A tenth of a second to load, and few nodes ever make a name.
   const { default: replaceLookAlikes } = await import('unhomoglyph')
   return (text) => replaceLookAlikes(text.normalize('NFD')).normalize('NFD')

@@ -6,6 +6,8 @@ export const maxOverrideMs = 366 * dayMs
 
 export const dutyLimits = {
   roles: 100,
+  /** The roles that 1 person can create, unless that person manages every channel. */
+  rolesPerManager: 25,
   nameLength: 60,
   shifts: 50,
   /** Of one shift or override. */

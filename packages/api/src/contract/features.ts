@@ -108,6 +108,8 @@ export const features = {
   directRetention: '0.5.0',
   /** Escalations and undelivered messages follow the deletion, correction and retention of their originals. */
   linkedCopies: '0.5.0',
+  /** A duty role records its creator, whose number of roles is limited. */
+  dutyQuota: '0.5.0',
   /** A node with the join key gets an invitation without an owner. */
   joinKey: '0.5.0',
   /** Entries and alerts carry their text as an ID with values. */

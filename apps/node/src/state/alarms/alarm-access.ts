@@ -4,9 +4,17 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import { msg } from '@holdfast/api/contract/node-text'
 import { type OperationName, operations } from '@holdfast/api/contract/operations'
+import {
+  type AlarmOperation,
+  alarmRefusal,
+  answersAlarms,
+  managesAlarm,
+} from '@holdfast/api/contract/permissions/alarms'
+import { suspended } from '@holdfast/api/contract/permissions/messages'
+import { demand, errorOf, type Refusal } from '@holdfast/api/contract/permissions/refusal'
 import { allowed } from '@holdfast/api/contract/policy'
-import { admit, isManager, type Participant } from '../conversation.ts'
-import { type Directory, type PersonRecord, readsNothing } from '../directory.ts'
+import { admit, factsOf, type Participant } from '../conversation.ts'
+import type { Directory, PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import { type Alarm, type AlarmSource, type Audience, isAnswerable, senderIdOf } from './alarm.ts'
@@ -39,7 +47,7 @@ export function admitParticipant(
 }
 
 export const canAnswer = (person: PersonRecord | undefined): boolean =>
-  person?.kind === 'person' && person.status === 'active'
+  person !== undefined && answersAlarms(person)
 
 /** The members of a channel whom an alarm asks, as a test that does not list them. */
 export function askedMembers(directory: Directory, channelNo: number): Pick<ReadonlySet<number>, 'has'> {
@@ -95,13 +103,27 @@ export function shownAlarm(source: Pick<AlarmRows, 'ofRef'>, target: Alarm, show
 export const alarmChanged = (): HoldfastError =>
   new HoldfastError('conflict', msg`This alarm has changed. Read its current text, and acknowledge it again.`)
 
-/** A program that may only post must not see the text of other senders' alarms. */
 export const canManageAlarm = (alarm: Pick<Alarm, 'senderNo'>, { channel, person }: Participant): boolean =>
-  alarm.senderNo === person.no || (isManager(channel, person) && !readsNothing(person))
+  managesAlarm(person, factsOf(channel, person), { isOwn: alarm.senderNo === person.no })
 
-/** The node knows whether this fault is active, and raises it only once. A person who ended it would hide a dead sender. */
 export const isHeartbeatAlarm = ({ settings }: Directory, alarm: Alarm): boolean =>
   alarm.alarmKey === heartbeatAlarmKey && settings.get(`heartbeat.${senderIdOf(alarm)}`) !== null
+
+/** The reason why the user may not perform an operation on the alarm, or null. */
+export const operationRefusal = (
+  operation: AlarmOperation,
+  alarm: Alarm,
+  { directory, channel, person }: Participant & { directory: Directory },
+): Refusal | null =>
+  alarmRefusal(operation, person, factsOf(channel, person), {
+    isOwn: alarm.senderNo === person.no,
+    isForEveryone: alarm.ack.from === 'all',
+    isRollCall: alarm.ack.rollCall === true,
+    isTaken: alarm.state === 'taken',
+    isEscalation: alarm.escalates !== null,
+    isHelpRequest: alarm.escalatedHelp !== null,
+    isHeartbeat: isHeartbeatAlarm(directory, alarm),
+  })
 
 export const notAnAlarm = (seq: number): HoldfastError =>
   new HoldfastError(
@@ -118,7 +140,7 @@ export function admitAlarmOperation(
   alarm: Alarm,
   by: Participant & { directory: Directory },
 ): void {
-  if (by.person.status !== 'active') throw new HoldfastError('session-ended', msg`This account is suspended.`)
+  if (by.person.status !== 'active') throw errorOf(suspended)
   if (name === 'acknowledge') {
     if (data?.answer === 'help') admitHelp(alarm)
     if (recipientsOf(source, by.directory, alarm).includes(by.person.no)) return
@@ -130,51 +152,9 @@ export function admitAlarmOperation(
     )
   }
   if (name === 'reopenAlarm') return
-  if (name === 'handBackAlarm' || name === 'escalateAlarm' || name === 'markSafe') {
-    admitIntervention(name, alarm, by)
-    return
-  }
-  if (name !== 'remind' && isHeartbeatAlarm(by.directory, alarm) && alarm.senderNo !== by.person.no)
-    throw new HoldfastError(
-      'conflict',
-      msg`A heartbeat alarm ends when its source sends again. Acknowledge it, start maintenance, or remove the heartbeat.`,
-    )
-  if (name === 'clearAlarm') {
-    if ((alarm.ack.from === 'all' && alarm.state !== 'taken') || alarm.escalates !== null)
-      throw new HoldfastError(
-        'bad-request',
-        msg`An escalation or an alarm for everyone cannot be marked as cleared.`,
-      )
-    if (canAnswer(by.person) || canManageAlarm(alarm, by)) return
-    throw new HoldfastError('forbidden', msg`A program may clear only its own alarms.`)
-  }
-  if (!canManageAlarm(alarm, by))
-    throw new HoldfastError(
-      'forbidden',
-      name === 'remind'
-        ? msg`Only its sender or a manager of the channel may send a reminder for an alarm.`
-        : msg`Only its sender or a manager of the channel may cancel an alarm.`,
-    )
+  demand(operationRefusal(name as AlarmOperation, alarm, by))
   if (name === 'remind' && alarm.closed !== null && alarm.reminderId !== clientId)
     throw new HoldfastError('conflict', msg`This alarm is closed, so no reminder was sent.`)
-}
-
-function admitIntervention(
-  name: 'handBackAlarm' | 'escalateAlarm' | 'markSafe',
-  alarm: Alarm,
-  by: Participant,
-): void {
-  if (name === 'markSafe' && !alarm.ack.rollCall)
-    throw new HoldfastError('bad-request', msg`Only a roll call can mark a person as safe.`)
-  if (name === 'handBackAlarm' && alarm.ack.from === 'all')
-    throw new HoldfastError('bad-request', msg`An alarm for everyone cannot be handed back.`)
-  if (alarm.escalatedHelp !== null)
-    throw new HoldfastError('bad-request', msg`A request for help can only be acknowledged.`)
-  if (canManageAlarm(alarm, by) || (alarm.ack.from === 'any' && canAnswer(by.person))) return
-  throw new HoldfastError(
-    'forbidden',
-    msg`Only its sender or a manager of the channel may do that with this alarm.`,
-  )
 }
 
 /** A request for help that would reach nobody must not look accepted. */

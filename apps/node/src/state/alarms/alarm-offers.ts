@@ -1,11 +1,13 @@
 /** The actions that a user is offered on an alarm. The node accepts each of them; it omits some that it would accept to no effect. */
+
 import type { AlarmAction, AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { AlarmOperation } from '@holdfast/api/contract/permissions/alarms'
 import { firstReadable, isMember, type Participant } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { matches, subjectOf } from '../duty/silences.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { type Alarm, type AlarmSource, dueStepOf, isAnswerable } from './alarm.ts'
-import { isHeartbeatAlarm } from './alarm-access.ts'
+import { operationRefusal } from './alarm-access.ts'
 import {
   acceptsSightings,
   canBeHandedBack,
@@ -37,10 +39,11 @@ export function offeredActions(
 ): AlarmAction[] {
   const { directory, now } = context
   const { closed, ack, seq } = alarm
-  const { mine, canManage } = facts
+  const { mine } = facts
   const channel = directory.channelsByNo.get(alarm.channelNo)
   const person = directory.peopleByNo.get(personNo)
   if (!channel || !person || channel.archivedAt !== null) return []
+  const may = (name: AlarmOperation) => operationRefusal(name, alarm, { directory, channel, person }) === null
   const actions: AlarmAction[] = []
   if (mine === 'waiting' && isWaiting(alarm)) actions.push('acknowledge')
   const isCurrent =
@@ -50,38 +53,33 @@ export function offeredActions(
     actions.push('help')
   if (facts.canClear) actions.push('clear')
   const interventions: AlarmAction[] = []
-  if (offersHandBack(context, alarm, { channel, person })) interventions.push('handBack')
-  if (offersEscalation(context, alarm, facts)) interventions.push('escalate')
-  if (canManage && acceptsSightings(alarm)) interventions.push('markSafe')
+  if (may('handBackAlarm') && offersHandBack(context, alarm, { channel, person }))
+    interventions.push('handBack')
+  if (may('escalateAlarm') && offersEscalation(context, alarm, facts)) interventions.push('escalate')
+  if (may('markSafe') && acceptsSightings(alarm)) interventions.push('markSafe')
   if (interventions.length > 0 && coreSupports(directory, 'alarmActions')) actions.push(...interventions)
   if (facts.shelveKey !== undefined && closed?.reason !== 'cancelled' && isMember(channel, alarm.senderNo)) {
     const silences = directory.settings.get(`alarms.silences.${channel.id}`)
     const isSilenced = silences.some((each) => each.until > now && matches(each, subjectOf(alarm)))
     if (!isSilenced && facts.silencedUntil === undefined) actions.push('shelve')
   }
-  if (canManage && closed === null && (seq === 0 || seq >= firstReadable(channel, personNo))) {
-    if (facts.silencedUntil === undefined) actions.push('remind')
-    if (alarm.senderNo === personNo || !isHeartbeatAlarm(directory, alarm)) actions.push('cancel')
+  if (closed === null && (seq === 0 || seq >= firstReadable(channel, personNo))) {
+    if (may('remind') && facts.silencedUntil === undefined) actions.push('remind')
+    if (may('cancelAlarm')) actions.push('cancel')
   }
   return actions
 }
 
 function offersHandBack({ source }: OfferContext, alarm: Alarm, by: Participant): boolean {
-  const isSpent = alarm.escalates !== null && (alarm.handedBack !== null || alarm.escalatedHelp !== null)
+  const isSpent = alarm.escalates !== null && alarm.handedBack !== null
   const original = alarm.closed === null || isSpent ? undefined : originalOf(source, alarm)
   return original !== undefined && mayHandBack(original, by) && canBeHandedBack(source, original)
 }
 
 /** Before the deadline, escalating also rings those who are not on duty. After it, only a further step has an effect. */
 function offersEscalation({ source, directory }: OfferContext, alarm: Alarm, facts: Facts): boolean {
-  const isAllowed = facts.canManage || (facts.mine !== null && alarm.ack.from === 'any')
-  if (
-    !isAllowed ||
-    alarm.closed !== null ||
-    alarm.escalatedHelp !== null ||
-    facts.silencedUntil !== undefined
-  )
-    return false
+  const isInvolved = facts.canManage || facts.mine !== null
+  if (!isInvolved || alarm.closed !== null || facts.silencedUntil !== undefined) return false
   const original = originalOf(source, alarm)
   if (original === undefined || !canEscalate(original)) return false
   const channelId = directory.channelsByNo.get(original.channelNo)?.id

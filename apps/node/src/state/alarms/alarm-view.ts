@@ -8,7 +8,7 @@ import type { Directory } from '../directory.ts'
 import { mayShelve } from '../duty/silences.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { type Alarm, faultKeyOf, isReopened, queuedPositions, revisionOf } from './alarm.ts'
-import { canAnswer, canManageAlarm, isHeartbeatAlarm } from './alarm-access.ts'
+import { canManageAlarm, operationRefusal } from './alarm-access.ts'
 import { isWaiting, needsClearing, stateOf } from './alarm-states.ts'
 
 /** The fields of a view that are the same for every user. */
@@ -80,9 +80,9 @@ export function clearingFields(
 ): Pick<AlarmView, 'reopensAt' | 'canClear'> {
   const isUseful = reopensAt !== undefined || stateOf(alarm) === 'taken' || isReopened(alarm)
   if (!isUseful || !needsClearing(alarm) || !coreSupports(directory, 'dutyRoles')) return {}
+  const [channel, person] = [directory.channelsByNo.get(alarm.channelNo), directory.peopleByNo.get(personNo)]
   const canClear =
-    !isHeartbeatAlarm(directory, alarm) &&
-    (canAnswer(directory.peopleByNo.get(personNo)) || mayManage(directory, alarm, personNo))
+    channel && person && operationRefusal('clearAlarm', alarm, { directory, channel, person }) === null
   return { ...(reopensAt !== undefined && { reopensAt }), ...(canClear && { canClear }) }
 }
 

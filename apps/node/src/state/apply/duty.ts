@@ -2,12 +2,15 @@
 
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { msg } from '@holdfast/api/contract/node-text'
+import { dutyCreateRefusal, dutyQuotaRefusal } from '@holdfast/api/contract/permissions/duty'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import { admit } from '../conversation.ts'
-import { demandRole } from '../duty/admit.ts'
+import { admit, factsOf } from '../conversation.ts'
+import { demandRole, storedRoles } from '../duty/admit.ts'
 import { admitUpdate, demandHolders, demandPlanner, demandUnusedHandle } from '../duty/planning.ts'
 import { type DutyRole, hasEnded, type RoleChanges } from '../duty/roles.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { deleteSetting, storeSetting } from '../store-setting.ts'
 
 function audit(
@@ -29,12 +32,25 @@ const create: Handler<
   const { directory } = applying
   const role: DutyRole = { ...fields, version: 1, shifts: [], overrides: [] }
   const ids = directory.settings.get('duty.roles')
-  admit('change', directory.channels.get(role.channel), directory.people.get(actor.id))
-  demandPlanner(applying.directory, role, actor.id)
+  const { channel, person } = admit(
+    'read',
+    directory.channels.get(role.channel),
+    directory.people.get(actor.id),
+  )
+  demand(dutyCreateRefusal(person, factsOf(channel, person)))
   demandUnusedHandle(directory, role)
   if (ids.includes(role.id)) refuse('conflict', msg`This duty role exists already.`)
   if (ids.length >= dutyLimits.roles)
     refuse('too-many', msg`A facility can have ${dutyLimits.roles} duty roles.`)
+  if (coreSupports(directory, 'dutyQuota')) {
+    demand(
+      dutyQuotaRefusal(
+        person,
+        storedRoles(directory).filter(({ createdBy }) => createdBy === person.id).length,
+      ),
+    )
+    role.createdBy = person.id
+  }
   const policy = directory.settings.get(`alarms.policy.${role.channel}`)
   const first = [...(policy.ringFirst ?? []).filter((id) => ids.includes(id)), role.id]
   if (ringFirst && first.length > dutyLimits.ringFirst)

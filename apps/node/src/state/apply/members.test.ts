@@ -56,13 +56,13 @@ test('regression: whom a role puts into a channel, themselves too, reads from th
   expect(newest(machine)).toMatchObject({ body: expect.stringContaining('added fred') })
 })
 
-test('who becomes a manager by a role opens no more of the past than they see; another manager does', () => {
+test('who becomes a manager by a role shares no history; another manager does', () => {
   using machine = facility()
   add(machine, [eva], by(eva))
   const promote = { id: channel, person: eva, role: 'manager', byRole: true }
   expect(machine.control('channel.setMemberRole', promote, by(eva))).toEqual(done)
   add(machine, [fred, eva], by(eva))
-  expect([readsFrom(machine, eva), readsFrom(machine, fred)]).toEqual([3, 3])
+  expect([readsFrom(machine, eva), readsFrom(machine, fred)]).toEqual([3, 5])
   add(machine, [fred])
   expect(readsFrom(machine, fred)).toBe(1)
   expect(machine.db.prepare('SELECT count(*) AS n FROM reads_from').get()).toEqual({ n: 1 })

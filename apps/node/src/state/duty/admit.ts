@@ -4,10 +4,12 @@ import { silenceLimits } from '@holdfast/api/contract/duty-limits'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { msg } from '@holdfast/api/contract/node-text'
 import type { OperationName } from '@holdfast/api/contract/operations'
+import { dutyReleaseRefusal } from '@holdfast/api/contract/permissions/duty'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { allowed } from '@holdfast/api/contract/policy'
 import { managesAlarms } from '../alarm-policy.ts'
 import { canAnswer } from '../alarms/alarm-access.ts'
-import { isMember, type Participant } from '../conversation.ts'
+import { factsOf, isMember, type Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
@@ -50,11 +52,7 @@ export function admitDutyOperation(
     throw new HoldfastError('not-found', msg`This channel has no such duty role.`)
   if (name === 'takeDuty' && !canHold(directory, role, person))
     throw new HoldfastError('forbidden', msg`Only a person who can acknowledge alarms can take a duty role.`)
-  if ((data?.holder ?? person.id) !== person.id && !managesAlarms(channel, person))
-    throw new HoldfastError(
-      'forbidden',
-      msg`Only a manager of the channel may release a role that someone else took.`,
-    )
+  demand(dutyReleaseRefusal(person, factsOf(channel, person), String(data?.holder ?? person.id)))
   return role
 }
 

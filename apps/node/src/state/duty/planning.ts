@@ -2,14 +2,15 @@
 
 import { channelAliases, channelMention } from '@holdfast/api/contract/mentions'
 import { msg } from '@holdfast/api/contract/node-text'
-import { managesAlarms } from '../alarm-policy.ts'
+import { dutyPlanRefusal } from '@holdfast/api/contract/permissions/duty'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { refuse } from '../applying.ts'
-import { isMember } from '../conversation.ts'
+import { factsOf, isMember } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { canHold, storedRoles } from './admit.ts'
 import { afterUpdate, type DutyRole, plannedIds, type RoleChanges } from './roles.ts'
 
-/** @param people of an override, which any member may change if it names only that member */
+/** @param people of an override */
 export function demandPlanner(
   directory: Directory,
   role: DutyRole,
@@ -19,13 +20,7 @@ export function demandPlanner(
   const [channel, person] = [directory.channels.get(role.channel), directory.people.get(personId)]
   if (channel === undefined || person === undefined || !isMember(channel, person.no))
     refuse('forbidden', msg`You are not in the channel of the duty role "${role.name}".`)
-  if (!managesAlarms(channel, person) && !people?.every((id) => id === person.id))
-    refuse(
-      'forbidden',
-      people
-        ? msg`Only a manager of the channel may change other people's overrides.`
-        : msg`Only a manager of the channel may change its duty roles.`,
-    )
+  demand(dutyPlanRefusal(person, factsOf(channel, person), people))
 }
 
 export function demandUnusedHandle(directory: Directory, { id, handle }: DutyRole): void {

@@ -33,6 +33,8 @@ export const dutyRoleSchema = z.object({
   handle: z.string(),
   channel: z.string(),
   timeZone: z.string(),
+  /** A person's ID. Absent if the role was created before 0.5.0. */
+  createdBy: z.string().optional(),
   /** Counts the changes of the plan, but not the overrides. */
   version: z.int(),
   /** The plan in the form that 0.4.0 reads. It is empty if the role has a `cycle`. */
@@ -48,7 +50,7 @@ export type DutyRole = z.infer<typeof dutyRoleSchema>
 export const handleOf = (name: string): string =>
   (plainName(name).match(/[\p{L}\p{N}][\p{L}\p{M}\p{N}_]*/gu) ?? []).join('-')
 
-export type RoleChanges = Partial<Omit<DutyRole, 'id' | 'channel' | 'version' | 'overrides'>>
+export type RoleChanges = Partial<Omit<DutyRole, 'id' | 'channel' | 'createdBy' | 'version' | 'overrides'>>
 
 /** The IDs of the people and groups in the plan. */
 export const plannedIds = ({ shifts = [], cycle }: Pick<RoleChanges, 'shifts' | 'cycle'>): Set<string> =>

@@ -40,7 +40,7 @@ test('edge nodes receive only these settings', () => {
     'duty.holders.',
   ])
   expect(keysOf('derived')).toEqual(['alerts.site', 'program.routes.'])
-  expect(keysOf('channel')).toEqual(['alarms.policy.', 'alarms.silences.'])
+  expect(keysOf('channel')).toEqual(['alarms.policy.', 'alarms.silences.', 'channel.selfAppointed.'])
   expect(keysOf('program')).toEqual([
     'alarms.rule.',
     'alarms.source.',

@@ -24,6 +24,7 @@ import { type DutyRole, handleOf } from '../../../state/duty/roles.ts'
 import { DutyViews, type DutyViewsOptions } from './duty-views.ts'
 import { DutyHistory, type DutyHistoryOptions } from './history/duty-history.ts'
 import { Planner } from './planner.ts'
+import { refuseLookAlikeRole } from './role-names.ts'
 import { canonicalZone } from './zoned-time.ts'
 
 /** The cells that 1 error lists. A preview returns all of them. */
@@ -89,6 +90,7 @@ export class DutyService implements Part, DutyApi {
   async create(value: DutyCreate, caller: Caller): Promise<DutyRoleView> {
     const { directory, proposer } = this.#o
     const channel = admitReader(directory.findChannel(value.channel), this.#me(caller)).id
+    await refuseLookAlikeRole(directory, value.name)
     const role = {
       ...value,
       id: newId('dr'),
@@ -110,6 +112,7 @@ export class DutyService implements Part, DutyApi {
       const summary = `Nothing was saved. Cells to correct: ${problems.length}.`
       throw new HoldfastError('bad-request', [summary, ...cells].join('\n'))
     }
+    if (name && name !== role.name) await refuseLookAlikeRole(this.#o.directory, name, role.id)
     const command = changes.cycle || 'allowsGaps' in changes ? 'duty.updateCycle' : 'duty.update'
     await this.#o.proposer.propose(command, callerActor(caller), {
       role: role.id,

@@ -7,9 +7,9 @@ import type {
   DutyWarning,
 } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import { dutyPlanRefusal, dutyReleaseRefusal } from '@holdfast/api/contract/permissions/duty'
 import type { Clock } from '../../../platform/clock.ts'
-import { managesAlarms } from '../../../state/alarm-policy.ts'
-import { mayRead } from '../../../state/conversation.ts'
+import { factsOf, isMember, mayRead } from '../../../state/conversation.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
 import { canHold } from '../../../state/duty/admit.ts'
 import { type DutyRole, takeOf } from '../../../state/duty/roles.ts'
@@ -40,7 +40,8 @@ export class DutyViews {
     const channel = mayRead(stored, me.no) ? stored : undefined
     const periods = roster.upcoming(role)
     const { holders, ...outlook } = this.outlook(role)
-    const canManage = channel !== undefined && managesAlarms(channel, me)
+    const facts = channel && factsOf(channel, me)
+    const canManage = facts !== undefined && dutyPlanRefusal(me, facts) === null
     const take = periods[0].source === 'taken' ? takeOf(role, clock.now()) : undefined
     return {
       ...{ name, people: holders.map((each) => each.name), id, handle, timeZone, holders, canManage },
@@ -55,7 +56,9 @@ export class DutyViews {
         .map((each) => each.id),
       warnings: this.warnings(role),
       canTake: channel !== undefined && canHold(directory, role, me),
-      canRelease: channel !== undefined && take !== undefined && (canManage || take.people.includes(me.id)),
+      canRelease:
+        facts !== undefined &&
+        take?.people.some((holder) => dutyReleaseRefusal(me, facts, holder) === null) === true,
     }
   }
 
@@ -105,6 +108,7 @@ export class DutyViews {
   calendar(role: DutyRole, me: PersonRecord, query: DutyCalendarQuery): DutyCalendar {
     const { roster, clock } = this.#o
     const [now, view] = [clock.now(), this.role(role, me)]
+    const channel = this.#o.directory.channels.get(role.channel)
     const first = query.from === undefined ? dayAt(now, role.timeZone) : dayOf(query.from)
     const days = Array.from({ length: query.days }, (_, index) => {
       const day = first + index
@@ -126,7 +130,10 @@ export class DutyViews {
       shifts: role.shifts.map((shift) => ({ ...shift, people: this.people(role, shift.people) })),
       overrides: role.overrides.flatMap(({ id, from, until, people, isTaken, replaces }) => {
         if (isTaken || until === null || until <= now) return []
-        const canRemove = view.canManage || people.every((each) => each === me.id)
+        const canRemove =
+          channel !== undefined &&
+          isMember(channel, me.no) &&
+          dutyPlanRefusal(me, factsOf(channel, me), people) === null
         const [replaced] = this.people(role, replaces === undefined ? [] : [replaces])
         return {
           id,
