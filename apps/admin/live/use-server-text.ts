@@ -1,15 +1,18 @@
 /** The node's text on the chat's pages, where its translations load on demand. Until then, the English text is shown. */
+
 import { mayBeServerWritten, type TextOrigin, translateEntry } from '@holdfast/api/client/translation/entries'
+import { nodeTextOf } from '@holdfast/api/client/translation/render'
 import { useEffect, useMemo, useSyncExternalStore } from 'react'
 import { loadPart, subscribeParts } from '../lib/text/catalogue-parts.ts'
 import { serverTranslator } from '../lib/text/translate-text.ts'
 import { usePerson } from './people/people.ts'
+import { useNodeText } from './use-node-text.ts'
 
 const none = () => null
 
 function useTranslator(isNeeded: boolean) {
   useEffect(() => {
-    if (isNeeded) loadPart('server')
+    if (isNeeded) loadPart('frozen')
   }, [isNeeded])
   return useSyncExternalStore(subscribeParts, isNeeded ? serverTranslator : none, none)
 }
@@ -21,13 +24,16 @@ export function useServerText<Text extends string | null | undefined>(text: Text
 }
 
 /** For any message or alarm. Only notices, posted alerts, heartbeat alarms and the notes of escalations change. */
-export function useEntryText(text: string, { id, kind, from }: TextOrigin = {}): string {
-  const translate = useTranslator(mayBeServerWritten({ id, kind }))
+export function useEntryText(text: string, origin: TextOrigin = {}): string {
+  const { id, kind, from } = origin
+  const nodeText = nodeTextOf(text, origin)
+  const translate = useTranslator(nodeText === undefined && mayBeServerWritten({ id, kind }))
   const sender = usePerson(translate ? from : undefined)
-  return useMemo(
+  const stored = useMemo(
     () => (translate ? translateEntry(text, { id, kind, sender }, translate) : text),
     [text, id, kind, sender, translate],
   )
+  return useNodeText(nodeText, stored)
 }
 
 export const ServerText = ({ text }: { text: string }): string => useServerText(text)

@@ -1,9 +1,11 @@
 /** Compiles each translation into generated/locales/LANGUAGE.PART.HASH.js. The UI build runs this file first. */
 
 import { createHash } from 'node:crypto'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Sentences } from '@holdfast/api/client/translation/sentences'
 import type { CatalogType } from '@lingui/conf'
+import type { Messages } from '@lingui/core'
 import { compileMessageOrThrow } from '@lingui/message-utils/compileMessage'
 import {
   type Catalogue,
@@ -12,13 +14,23 @@ import {
   type Translation,
   translations,
 } from '../lib/text/languages.ts'
-import { pagerContext, plainContext, serverContext, uiFolder } from './extract.ts'
+import { nodeContext, plainContext, uiFolder } from './extract.ts'
 import { isMachineMade, readPo } from './po.ts'
 import { chatMessages } from './scope.ts'
 
-/** The node reads the second line for its pagers. */
 const partScript = (name: string, content: object) =>
-  `(self.holdfastParts??={}).${name}=\n${JSON.stringify(content)}\n`
+  `(self.holdfastParts??={}).${name}=${JSON.stringify(content)}\n`
+
+/** By the ID of the node's text. */
+export const nodeMessages = (translated: CatalogType): Messages =>
+  Object.fromEntries(
+    Object.values(translated).flatMap(({ message, context, translation }) =>
+      context === nodeContext && translation ? [[message, compileMessageOrThrow(translation)]] : [],
+    ),
+  )
+
+export const frozenSentences = (language: Translation): Sentences =>
+  JSON.parse(readFileSync(join(import.meta.dirname, `frozen/${language}.json`), 'utf8'))
 
 /**
  * Only `chat` blocks the chat's start. It also sets `lang` and `dir`, so a page whose catalogue fails to load stays English and left
@@ -27,25 +39,21 @@ const partScript = (name: string, content: object) =>
 export function catalogueScripts(language: Translation, translated: CatalogType, source: CatalogType) {
   const chat: Catalogue = { language, messages: {}, texts: {} }
   const rest: Omit<Catalogue, 'language'> = { messages: {}, texts: {} }
-  const server: Record<string, string> = {}
-  const pager: Record<string, string> = {}
   const inChat = chatMessages(source)
   for (const [id, { message = '', context, translation }] of Object.entries(translated)) {
-    if (!translation) continue
+    if (!translation || context === nodeContext) continue
     const comesFrom = (file: RegExp) => source[id]?.origin?.some(([path]) => file.test(path))
     // PatternFly reads some of its labels when its module loads.
     const part = id in inChat || !(id in source) || comesFrom(/^@patternfly/) ? chat : rest
-    if (context === serverContext) server[message] = translation
-    else if (context === pagerContext) pager[message] = translation
-    else if (context !== plainContext) part.messages[id] = compileMessageOrThrow(translation)
+    if (context !== plainContext) part.messages[id] = compileMessageOrThrow(translation)
     if (context === plainContext || comesFrom(/^app\/.*\bpage\.tsx$/)) part.texts[message] = translation
   }
   const attributes = JSON.stringify({ lang: language, dir: languages[language].dir })
   return {
     chat: `self.holdfastCatalogue=${JSON.stringify(chat)};Object.assign(document.documentElement,${attributes})\n`,
     console: partScript('console', rest),
-    server: partScript('server', server),
-    pager: partScript('pager', pager),
+    node: partScript('node', nodeMessages(translated)),
+    frozen: partScript('frozen', frozenSentences(language)),
   }
 }
 
@@ -64,10 +72,13 @@ if (import.meta.main) {
       writeFileSync(join(folder, src), scripts[part])
       return src
     }
-    write('pager')
+    // The node reads these for its pagers.
+    writeFileSync(join(folder, `locales/${language}.node.json`), JSON.stringify(nodeMessages(translated)))
+    writeFileSync(join(folder, `locales/${language}.frozen.json`), JSON.stringify(frozenSentences(language)))
     index[language] = {
       src: write('chat'),
-      server: write('server'),
+      node: write('node'),
+      frozen: write('frozen'),
       ...(languages[language].scope === 'all' && { console: write('console') }),
       isReviewed: !Object.values(translated).some(isMachineMade),
     }

@@ -1,29 +1,23 @@
-/** Collects the English messages: the UI's own, those of packages/api that the UI shows, PatternFly's labels and the server's texts. */
+/** Collects the English messages: the UI's own, those of packages/api that the UI shows, PatternFly's labels and the node's texts. */
 
 import { globSync, readFileSync } from 'node:fs'
-import { join, posix } from 'node:path'
+import { join } from 'node:path'
 import { types } from '@babel/core'
 import extractPlugin, { type ExtractedMessage } from '@lingui/babel-plugin-extract-messages'
 import type { CatalogType } from '@lingui/conf'
 import { generateMessageId } from '@lingui/message-utils/generateMessageId'
 import { expandedTree, linguiConfig } from './macros.ts'
+import { idOfTemplate, nodeTexts } from './node-texts.ts'
 import { parseSource } from './parse.ts'
 import { fileOf, patternflyLabels, textsOf } from './patternfly.ts'
-import { serverTexts } from './server/extract.ts'
 
 export const uiFolder = join(import.meta.dirname, '..')
 
 /** The context of messages that are looked up by their English text. They are plain text, not ICU messages. */
 export const plainContext = 'plain text'
 
-/** Sentences of the server, which are matched against its English text. */
-export const serverContext = 'server'
-/** Templates that the server fills in for pagers. */
-export const pagerContext = 'pager'
-export const isPlain = (context = ''): boolean =>
-  [plainContext, serverContext, pagerContext].includes(context)
-/** The comment of a server text that every language needs. */
-export const membersComment = 'Shown to members'
+/** The context of the node's texts. Their English is plain text, and their translations are ICU messages. */
+export const nodeContext = 'node'
 
 /** Files of packages/api with text that reaches the UI through `translateText`. */
 const apiFiles = [
@@ -46,8 +40,9 @@ function proseOf(path: string): string[] {
   const found: string[] = []
   types.traverseFast(parseSource(readSource(path), path), (node) => {
     if (node.type === 'StringLiteral') found.push(node.value)
-    else if (node.type === 'TemplateLiteral')
-      found.push(node.quasis.map(({ value }, at) => (at > 0 ? `{${at - 1}}` : '') + value.cooked).join(''))
+    else if (node.type === 'TemplateLiteral') found.push(idOfTemplate(node))
+    // A `msg` template is a node text.
+    else if (node.type === 'TaggedTemplateExpression') node.quasi.quasis = []
     else if (node.type === 'CallExpression' && node.callee.type === 'MemberExpression') {
       // Descriptions of schemas appear only in the API reference.
       if (types.isIdentifier(node.callee.property, { name: 'describe' })) node.arguments = []
@@ -79,14 +74,7 @@ export function extractMessages(inspect?: (path: string, tree: types.Node) => vo
   addPlain('packages/api/src/contract/dns.ts', 'Zone file (BIND, NSD, Knot)')
   for (const [component, labels] of Object.entries(patternflyLabels))
     for (const text of labels.flatMap(textsOf)) addPlain(fileOf(component), text)
-  for (const { file, text: message, audience } of serverTexts()) {
-    const context = audience === 'pagers' ? pagerContext : serverContext
-    add(posix.join('apps/node/src', file), {
-      id: generateMessageId(message, context),
-      message,
-      context,
-      ...(audience !== 'staff' && { comment: membersComment }),
-    })
-  }
+  for (const { path, id: message } of nodeTexts())
+    add(path, { id: generateMessageId(message, nodeContext), message, context: nodeContext })
   return messages
 }

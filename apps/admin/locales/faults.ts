@@ -2,7 +2,7 @@
 import type { CatalogType } from '@lingui/conf'
 import { type CompiledMessage, compileMessageOrThrow } from '@lingui/message-utils/compileMessage'
 import type { Language } from '../lib/text/languages.ts'
-import { isPlain } from './extract.ts'
+import { nodeContext, plainContext } from './extract.ts'
 
 interface Parts {
   /** Placeholders and tags, and `#` if the `other` form of a plural shows the number. */
@@ -47,14 +47,18 @@ export function translationFaults(
   { message = '', translation, context }: Pick<CatalogType[string], 'message' | 'translation' | 'context'>,
 ): string[] {
   if (!translation) return []
-  const parse = (text: string) => (isPlain(context) ? plainParts(text) : partsOf(compileMessageOrThrow(text)))
+  const parse = (text: string) =>
+    context === plainContext ? plainParts(text) : partsOf(compileMessageOrThrow(text))
   let parts: Parts
   try {
     parts = parse(translation)
   } catch (error) {
     return [`does not compile: ${error}`]
   }
-  const [wanted, found] = [parse(message), parts].map(({ names }) => [...names].sort().join(' '))
+  // A node text's English has no plurals, so a translation may show a number as `#`.
+  if (context === nodeContext) parts.names.delete('#')
+  const english = context === nodeContext ? plainParts(message) : parse(message)
+  const [wanted, found] = [english, parts].map(({ names }) => [...names].sort().join(' '))
   const missingForms = parts.plurals.flatMap((forms) =>
     [...pluralForms(language)].filter((form) => !forms.includes(form)),
   )

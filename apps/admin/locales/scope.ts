@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import type { CatalogType } from '@lingui/conf'
 import { type Language, languages } from '../lib/text/languages.ts'
-import { membersComment, readSource, uiFiles, uiFolder } from './extract.ts'
+import { nodeContext, readSource, uiFiles, uiFolder } from './extract.ts'
 
 /** Sign-in, chat and account. The files that they import belong to the scope too. */
 const chatSources = [/^shell\//, /^app\/[^/]+$/, /^app\/(\(\w+\)\/)*(login|sso|terminal|messages|account)\//]
@@ -30,8 +30,8 @@ export function chatMessages(source: CatalogType): CatalogType {
   const files = chatFiles()
   return Object.fromEntries(
     Object.entries(source).filter(
-      ([, { origin = [], comments }]) =>
-        comments?.includes(membersComment) ||
+      ([, { origin = [], context }]) =>
+        context === nodeContext ||
         origin.some(
           ([path]) => files.has(path) || (!path.startsWith('features/') && chatLibraries.test(path)),
         ),

@@ -5,7 +5,7 @@ const requested = new Set<string>()
 const listeners = new Set<() => void>()
 
 /** A failed load is repeated at the next call. */
-export function loadPart(part: 'console' | 'server'): void {
+export function loadPart(part: 'console' | 'node' | 'frozen'): void {
   const src = language === 'en' ? undefined : globalThis.holdfastLanguages?.index[language][part]
   if (src === undefined || requested.has(part) || globalThis.holdfastParts?.[part]) return
   requested.add(part)
@@ -28,11 +28,11 @@ export function subscribeParts(listener: () => void): () => void {
 
 const idleMs = 3000
 
-/** Loads all parts at the user's first input, or when the start is over. */
+/** Loads the parts that every session needs at the user's first input, or when the start is over. */
 export function preloadParts(): () => void {
   const stopped = new AbortController()
   const load = () => {
-    loadPart('server')
+    loadPart('node')
     loadPart('console')
   }
   const timer = setTimeout(load, idleMs)

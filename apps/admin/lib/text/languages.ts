@@ -29,7 +29,7 @@ export const chatPaths = /^\/(login|terminal|messages|account)\/?$/
 export type CatalogueIndex = Record<
   Translation,
   /** The addresses of the chat's part and of the other parts. */
-  { src: string; console?: string; server?: string; isReviewed: boolean }
+  { src: string; console?: string; node?: string; frozen?: string; isReviewed: boolean }
 >
 
 export interface Catalogue {
@@ -46,7 +46,9 @@ declare global {
   /** Set by a script below /locales/. Undefined in English, and when that script failed to load. */
   var holdfastCatalogue: Catalogue | undefined
   /** The other parts, once their scripts have run. */
-  var holdfastParts: { console?: Omit<Catalogue, 'language'>; server?: Record<string, string> } | undefined
+  var holdfastParts:
+    | { console?: Omit<Catalogue, 'language'>; node?: Messages; frozen?: Record<string, string> }
+    | undefined
 }
 
 /** A language that version 0.3.0 stored for the whole browser. It counts as the browser's language until the dialog is saved. */
@@ -66,7 +68,7 @@ const index=${JSON.stringify(index)},path=location.pathname,
 first=(...tags)=>tags.map(tag=>String(tag).split('-')[0].toLowerCase()).find(code=>code==='en'||Object.hasOwn(index,code))??'en',
 browser=first(stored,...navigator.languages),preferred=choice?.session&&${signedOutPaths}.test(path)?browser:first(choice?.language,browser),parts=index[preferred]
 self.holdfastLanguages={preferred,browser,index}
-if(parts)for(const src of ${chatPaths}.test(path)?[parts.src]:parts.console?[parts.src,parts.console,parts.server]:[])document.write('\\x3cscript src="'+src+'">\\x3c/script>')})()`
+if(parts)for(const src of ${chatPaths}.test(path)?[parts.src]:parts.console?[parts.src,parts.console,parts.node]:[])document.write('\\x3cscript src="'+src+'">\\x3c/script>')})()`
 
 export const preferredLanguage = (): Language => globalThis.holdfastLanguages?.preferred ?? 'en'
 

@@ -38,7 +38,7 @@ let translateSentences: Translate | null = null
 
 /** Null in English, and until the server's part of the catalogue has loaded. */
 export function serverTranslator(): Translate | null {
-  const sentences = globalThis.holdfastParts?.server
+  const sentences = globalThis.holdfastParts?.frozen
   if (sentences) translateSentences ??= sentenceTranslator(sentences)
   return translateSentences
 }

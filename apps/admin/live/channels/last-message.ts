@@ -4,13 +4,16 @@ import { needsParser } from '@holdfast/api/client/markdown/tree'
 import { previewSource } from '@holdfast/api/client/translation/entries'
 import type { ChannelState, Entry, LastMessage } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
-import { previewText } from '@holdfast/api/contract/preview-text'
+import { previewNodeText, previewText } from '@holdfast/api/contract/preview-text'
 
 /** Markdown keeps its lines and closing markers: the channel's row parses it, because the parser loads on demand. */
-const previewOf = (entry: Entry): Pick<LastMessage, 'text' | 'format' | 'source'> =>
+const previewOf = (entry: Entry): Pick<LastMessage, 'text' | 'format' | 'nodeText' | 'source'> =>
   needsParser(entry)
     ? { text: entry.body.slice(0, limits.previewSourceCharacters).toWellFormed(), format: 'markdown' }
-    : { text: previewText(entry.body), ...previewSource(entry) }
+    : {
+        text: previewText(entry.body),
+        ...(entry.data?.nodeText ? previewNodeText(entry.data.nodeText) : previewSource(entry)),
+      }
 
 function after(last: LastMessage | undefined, entry: Entry): LastMessage | undefined {
   const { seq, from, at, kind, target } = entry

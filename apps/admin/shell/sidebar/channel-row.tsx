@@ -19,6 +19,7 @@ import { usePerson } from '../../live/people/people.ts'
 import { useAuthorOf } from '../../live/people/use-authors.tsx'
 import { usePresence } from '../../live/presence/use-presence.ts'
 import { useLive } from '../../live/use-messaging.tsx'
+import { useNodeText } from '../../live/use-node-text.ts'
 import css from './channel-row.module.css'
 import { rowTime } from './row-time.ts'
 
@@ -94,7 +95,8 @@ const shortName = (name: string): string => /^(?:\S+\.\s+)?[^\s,]+/u.exec(name)?
 function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: string | undefined }) {
   const me = useLive((state) => state.me?.id)
   const author = useAuthorOf()(last.from)
-  const text = usePlainText(last.source ?? { body: last.text, data: last.format && { format: last.format } })
+  const plain = usePlainText(last.source ?? { body: last.text, data: last.format && { format: last.format } })
+  const text = useNodeText(last.nodeText, plain)
   // Equipment often differs only in its last word.
   const isPerson = usePerson(last.from)?.kind === 'person'
   const name = isPerson ? shortName(author.displayName) : author.displayName

@@ -2,6 +2,7 @@
 
 import type { FileView } from './files.ts'
 import type { Priority } from './names.ts'
+import type { NodeText } from './node-text.ts'
 import type { UnreachableReason } from './reach.ts'
 
 export interface AckRequest {
@@ -97,6 +98,8 @@ export interface AlarmView extends AlarmRef {
   text: string
   /** Earlier texts that nobody has acknowledged, newest first. Show them with `text`: an acknowledgement covers them. */
   earlierTexts?: string[]
+  /** Those of `text` and `earlierTexts` that a node wrote, as IDs with values. */
+  nodeTexts?: NodeText[]
   state: AlarmState
   /** The actions that the user may take now. Absent from a node before 0.5.0, so read it with `actionsOfView`. */
   actions?: AlarmAction[]
@@ -226,6 +229,8 @@ export interface UnstoredAlarm {
   state?: AlarmState
   /** Newest first. */
   earlierTexts?: string[]
+  /** As in `AlarmView`. */
+  nodeTexts?: NodeText[]
   /** Its message will have this `id`, or else one with this prefix and suffix, and will not be older than `since`. */
   copy?: { id?: string | undefined; prefix: string; suffix: string; since: number }
 }

@@ -1,5 +1,7 @@
 /** An alarm's timeline: its events and limits. The chat imports this file, so it has no schemas. */
+
 import type { AlarmView, CloseReason } from './alarm-state.ts'
+import type { NodeText } from './node-text.ts'
 import type { UnreachableReason } from './reach.ts'
 import type { InputProtocol, MatchedRule } from './source-rules.ts'
 
@@ -107,6 +109,8 @@ export type TimelineFacts = TimelineKind &
     channel?: string
     /** Of `opened`: the first text, unless it was edited or deleted. */
     text?: string
+    /** `text` as an ID with values, if a node wrote it. */
+    nodeText?: NodeText
   }
 
 /** `people` has indexes into `AlarmTimeline.people`. It is empty for an event of the whole alarm. */
@@ -120,7 +124,10 @@ export interface TimelinePerson {
 
 export interface AlarmTimeline {
   /** The alarm itself, or the original of an escalation if the reader may see it. */
-  alarm: Pick<AlarmView, 'channel' | 'from' | 'id' | 'seq' | 'channelName' | 'senderName' | 'text' | 'ack'>
+  alarm: Pick<
+    AlarmView,
+    'channel' | 'from' | 'id' | 'seq' | 'channelName' | 'senderName' | 'text' | 'nodeTexts' | 'ack'
+  >
   /** Oldest first. */
   events: TimelineEvent[]
   people: TimelinePerson[]

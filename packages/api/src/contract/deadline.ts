@@ -2,6 +2,7 @@
 
 import { clientLimits } from './client-limits.ts'
 import { HoldfastError } from './errors.ts'
+import { durationValue, type TypedValue } from './node-text.ts'
 
 const unitMs = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000 } as const
 
@@ -36,3 +37,6 @@ export function formatDeadline(ms: number): string {
   const { count, symbol } = deadlineParts(ms)
   return `${count}${symbol}`
 }
+
+/** A duration in a node's text. */
+export const deadlineValue = (ms: number): TypedValue => durationValue(ms, formatDeadline(ms))

@@ -2,6 +2,7 @@
  * Client protocol, version 1 (docs/reference/client-protocol.md). A WebSocket message carries one JSON frame or an
  * array of frames; every frame has a type `t`.
  */
+
 import * as z from 'zod'
 import type { AlarmFrame, UnstoredFrame } from './alarm-state.ts'
 import type { ChannelFacts } from './channels.ts'
@@ -164,7 +165,9 @@ export interface LastMessage {
   at: number
   /** Its beginning, as plain text on one line; empty if it was deleted. */
   text: string
-  /** Only of a message that the node may have written: its client ID, sender and first whole lines, from which a client translates `text`. */
+  /** The whole text as an ID with values, if a node wrote it and it is short. */
+  nodeText?: NodeText
+  /** Only of a message without `nodeText` that a node may have written: its client ID, sender and first whole lines, from which a client translates `text`. */
   source?: { id: string; from: string; body: string }
   /** Never sent by a node. A client sets it while `text` holds the unparsed Markdown of a later entry. */
   format?: 'markdown'

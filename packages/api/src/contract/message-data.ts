@@ -1,11 +1,15 @@
 /** The `data` of a message: optional fields that an older client ignores, so a message must make sense without them. */
+
 import type { AckRequest, AlarmRef } from './alarm-state.ts'
 import type { Mentions } from './mentions.ts'
+import type { NodeText } from './node-text.ts'
 import type { FaultData } from './operations.ts'
 
 export interface MessageData {
   /** Absent: plain text. */
   format?: 'markdown'
+  /** The `body` as an ID with values, if a node wrote it or added a note to it. Only a node sets it. */
+  nodeText?: NodeText
   /** Resolved by the node from the text; absent if it mentions nobody. */
   mentions?: Mentions
   /** The reply appears only in its thread. */
@@ -51,9 +55,9 @@ export interface MessageData {
   [field: string]: unknown
 }
 
-/** A message's data after an edit: the edit's mentions replace the previous ones, and other fields stay unless it sets them. */
+/** A message's data after an edit: the previous `mentions` and `nodeText` end with the previous text. Other fields stay unless it sets them. */
 export function editedData(
-  { mentions: _, ...kept }: MessageData = {},
+  { mentions: _, nodeText: __, ...kept }: MessageData = {},
   edit: MessageData = {},
 ): MessageData | undefined {
   const data = { ...kept, ...edit }

@@ -11,7 +11,7 @@ export interface NodeText {
 /** A value that each language formats for itself. `english` is its form in the English text. */
 export type TypedValue =
   | { person: string; english: string }
-  | { timeMs: number; english: string }
+  | { timeMs: number; english: string; timeZone?: string | undefined }
   | { durationMs: number; english: string }
 
 /** Strings are copied and never translated: names, users' text, and the errors of other programs. */
@@ -36,12 +36,34 @@ export const personValue = ({ id, displayName }: { id: string; displayName: stri
   english: displayName,
 })
 
-export const timeValue = (timeMs: number, english: string): TypedValue => ({ timeMs, english })
+/** @param timeZone for readers without a zone of their own, such as pagers; default: UTC */
+export const timeValue = (timeMs: number, english: string, timeZone?: string): TypedValue => ({
+  timeMs,
+  english,
+  ...(timeZone && { timeZone }),
+})
 
 export const durationValue = (durationMs: number, english: string): TypedValue => ({ durationMs, english })
 
 export function inEnglish(value: TextValue): string {
   if (typeof value !== 'object') return String(value)
   if ('english' in value) return value.english
-  return value.id.replace(placeholder, (whole, at) => inEnglish(value.values?.[Number(at)] ?? whole))
+  return fillIn(value.id, value, inEnglish)
 }
+
+/** Puts a text's values into its ID or into a translation of it. */
+export const fillIn = (
+  template: string,
+  { values }: NodeText,
+  format: (value: TextValue) => string,
+): string => template.replace(placeholder, (whole, at) => format(values?.[Number(at)] ?? whole))
+
+/** The fields of a report or a view that has this text. */
+export const textFields = (text: string | NodeText): { text: string; nodeText?: NodeText } =>
+  typeof text === 'string' ? { text } : { text: inEnglish(text), nodeText: text }
+
+/** The fields of a message that has this text. */
+export const bodyFields = (text: NodeText): { body: string; nodeText: NodeText } => ({
+  body: inEnglish(text),
+  nodeText: text,
+})

@@ -1,4 +1,5 @@
 import { limits } from './limits.ts'
+import type { NodeText } from './node-text.ts'
 
 /** The beginning of a message on one line, for a channel list. A shortened text ends with an ellipsis. Empty only if the message is. */
 export function previewText(body: string): string {
@@ -13,3 +14,9 @@ export function previewText(body: string): string {
     .replace(/(?:\p{N}[\p{N}.,:]*|.)$/su, '…')
     .replace(/\s+/gu, ' ')
 }
+
+/** Of the JSON. `ready` has a preview for many channels, and a longer text mostly quotes a user or a device. */
+const maxNodeTextCharacters = 3000
+
+export const previewNodeText = (nodeText: NodeText): { nodeText?: NodeText } =>
+  JSON.stringify(nodeText).length <= maxNodeTextCharacters ? { nodeText } : {}

@@ -152,7 +152,7 @@ describe.each(['0.4.0', '0.5.0'])('with a core of %s', (version) => {
         seq: 0,
         revisionSeq: 0,
         textSeq: 0,
-        earlier: source.earlierTextsOf(alarm, content.body),
+        earlier: source.textsOf(alarm, content).earlierTexts,
         text: content.body,
         answers: source.countAcknowledged(id),
       }

@@ -15,7 +15,7 @@ function setUp() {
   return {
     ...tools,
     state: (sent) => stateOf(alarm(sent)),
-    texts: (sent) => [text(sent), ...overlay().earlierTextsOf(alarm(sent), text(sent))],
+    texts: (sent) => [text(sent), ...overlay().textsOf(alarm(sent), { body: text(sent) }).earlierTexts],
     silence: (frame, by = olga) =>
       perform(by, { t: 'silence', source: idOf('p', anna), forMs: hour, reason: 'Work', ...frame }),
   }

@@ -3,6 +3,7 @@ import type { AlarmActor, AlarmRef, AlarmView } from '@holdfast/api/contract/ala
 import type { FileView } from '@holdfast/api/contract/files'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { priorities } from '@holdfast/api/contract/names'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import { firstReadable, mayRead } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { mayShelve } from '../duty/silences.ts'
@@ -29,10 +30,12 @@ export function sharedAlarmView(
   {
     files,
     earlierTexts,
+    nodeTexts,
     ...facts
   }: Pick<AlarmView, 'text' | 'remainingMs' | 'recipients' | 'acknowledged'> & {
     files: FileView[]
     earlierTexts: string[]
+    nodeTexts: NodeText[]
   },
 ): SharedAlarmView {
   const { seq, at, ack, step, grouped, taken, closed, textSeq, clearedAt, help } = alarm
@@ -55,6 +58,7 @@ export function sharedAlarmView(
     }),
     ...(alarm.fault?.summary && { summary: true }),
     ...(earlierTexts.length > 0 && { earlierTexts }),
+    ...(nodeTexts.length > 0 && { nodeTexts }),
     ...(files.length > 0 && { files }),
     ...(coreSupports(directory, 'alarmLifecycle') && { revision: revisionOf(alarm) }),
     ...(currentSeq !== seq && { textSeq: currentSeq }),

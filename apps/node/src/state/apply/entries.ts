@@ -1,13 +1,14 @@
 /** How an entry comes into a channel: the next sequence, one row, one frame. */
 
 import { type EntryKind, entryKinds } from '@holdfast/api/contract/names'
-import { msg } from '@holdfast/api/contract/node-text'
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { OperationKind } from '@holdfast/api/contract/protocol'
 import { type Applying, refuse } from '../applying.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import type { PendingEffect } from '../effects.ts'
 import { entryText } from '../entry-text.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
+import { nodeTextData } from '../node-text-data.ts'
 
 /** Result of an operation: the sequence, and whether the id had been stored before. */
 export interface Stored {
@@ -91,6 +92,23 @@ export function append(applying: Applying, entry: NewEntry): Stored {
   applying.appended(channel, seq, `{"t":"entry",${entryText(row, channel.id)}`)
   channel.lastAt = at
   return { seq }
+}
+
+/** The fields of an entry whose text the state machine writes. */
+export function writtenByNode(
+  { directory }: Applying,
+  text: NodeText,
+): Pick<NewEntry, 'stored' | 'body' | 'data' | 'files' | 'priority' | 'target'> {
+  const body = inEnglish(text)
+  const data = nodeTextData(directory, body, text)
+  return {
+    stored: body,
+    body,
+    data: data ? JSON.stringify(data) : null,
+    files: null,
+    priority: 0,
+    target: null,
+  }
 }
 
 /** The id was stored before: the same sequence again, so that sending twice is sending once. */

@@ -200,7 +200,7 @@ export class AlarmPoster {
       const { ids, notes } = isRepeat ? { ids: [], notes: [] } : await attachments()
       const id = isRepeat ? repeats.id : newId
       const send = async (files: string[], ...more: string[]) => {
-        const { text, isTruncated } = messageText({
+        const { text, nodeText, isTruncated } = messageText({
           sender: senderOf(alarm, isRelayed),
           text: alarm.text,
           notes: [...notes, ...more, ...delayNotes(alarm, clock), ...(isOutdated ? [outdatedNote] : [])],
@@ -215,6 +215,7 @@ export class AlarmPoster {
           channel,
           id,
           text,
+          nodeText,
           ...alarmFields(this.#o, inChannel(this.#o, alarm, record), record, occasion),
           ...this.#intakeData(alarm, Math.max(lastAt, latestAt)),
           ...(files.length > 0 && { files }),

@@ -1,6 +1,7 @@
 import { limits } from '@holdfast/api/contract/limits'
+import { inEnglish, joinTexts, msg, type NodeText, type TextValue } from '@holdfast/api/contract/node-text'
 
-const truncationMark = `\n[Truncated: a message holds ${limits.bodyBytes / 1024} KB.]`
+const truncationNote = msg`Truncated: a message holds ${limits.bodyBytes / 1024} KB.`
 
 /** Keeps line breaks and tabs, and replaces other control characters. */
 export const cleanText = (text: string): string =>
@@ -20,18 +21,31 @@ export interface MessageParts {
   /** Names of the sender, shown before the text. */
   sender: readonly string[]
   text: string
+  /** `text` as an ID with values, if the node wrote it. */
+  nodeText?: NodeText | undefined
   /** The node's own remarks, each on a line after the text. */
-  notes: readonly string[]
+  notes: readonly TextValue[]
 }
 
+const noteLine = (note: TextValue): NodeText => msg`\n[${note}]`
+
 /** Only the device's text is truncated to fit a message, never the sender or a note. */
-export function messageText({ sender, text, notes }: MessageParts): { text: string; isTruncated: boolean } {
+export function messageText({ sender, text, nodeText, notes }: MessageParts): {
+  text: string
+  /** Absent if the node wrote no part of it. */
+  nodeText?: NodeText
+  isTruncated: boolean
+} {
   const before = sender.length === 0 ? '' : `[${sender.join(' ')}] `
-  const after = notes.map((note) => `\n[${note}]`).join('')
-  const room = limits.bodyBytes - Buffer.byteLength(before + after)
+  const after = notes.map(noteLine)
+  const room = limits.bodyBytes - Buffer.byteLength(before + after.map(inEnglish).join(''))
   const isTruncated = Buffer.byteLength(text) > room
-  const shown = isTruncated ? firstBytes(text, room - truncationMark.length) + truncationMark : text
-  return { text: before + shown + after, isTruncated }
+  const mark = noteLine(truncationNote)
+  const shown = isTruncated ? [firstBytes(text, room - inEnglish(mark).length), mark] : [nodeText ?? text]
+  const parts = [...(before ? [before] : []), ...shown, ...after]
+  if (parts.every((part) => typeof part === 'string')) return { text: before + text, isTruncated }
+  const whole = parts.length === 1 && nodeText ? nodeText : joinTexts(parts, '')
+  return { text: inEnglish(whole), nodeText: whole, isTruncated }
 }
 
 /** A name that a device chose, on one line of at most 120 bytes. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import { ackRequestSchema, faultSchema, formatSchema } from '@holdfast/api/contract/operations'
 import { matchedRule } from '@holdfast/api/contract/source-rules'
 import * as z from 'zod'
@@ -99,6 +100,7 @@ export const spooledAlarmSchema = z.object({
   device: z.string(),
   to: z.array(z.string()),
   text: z.string(),
+  nodeText: optionalNodeText,
   priority: z.enum(priorities),
   /** Equal for repeats: a hash of the device and the whole content. */
   fingerprint: z.string(),
@@ -187,6 +189,7 @@ export function spooledOf(
   return {
     ...context,
     ...{ id: newId('m'), no: 0, storedIn: [], text, priority, key, run: 'begins' },
+    ...(alarm.nodeText && { nodeText: alarm.nodeText }),
     kind: isClear ? 'all-clear' : name === undefined ? 'fault' : 'condition',
     to: to.map((each) => each.slice(0, 4 * limits.nameLength)),
     device: shortName(device),

@@ -2,9 +2,11 @@
  * The alarms that the node raises itself: heartbeats and ringing alerts. A fault's latest alarm says which report is due, and the
  * message ID derives from that alarm. 2 nodes, or both sides of an outage, therefore store 1 message.
  */
+
 import { hash } from 'node:crypto'
 import { type AckRequest, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Caller } from '@holdfast/api/contract/calls'
+import { type NodeText, textFields } from '@holdfast/api/contract/node-text'
 import { type Alarm, revisionId } from '../../../state/alarms/alarm.ts'
 import { stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
@@ -22,7 +24,6 @@ export interface NodeFault {
   program: PersonRecord
   channel: Pick<ChannelRecord, 'id' | 'no'>
   key: string
-  /** Clients translate a message by the start of its ID. */
   idPrefix: string
   /** The program's own request, if it has reported the fault. */
   caller?: Caller | undefined
@@ -102,18 +103,22 @@ export class NodeFaults {
    * Rings, unless this occurrence has an active alarm. Without an occurrence, any active alarm counts.
    * @throws if the report is neither stored nor spooled
    */
-  raise(fault: NodeFault, text: string, ack: AckRequest, occurrence?: string): Promise<Delay> {
+  raise(fault: NodeFault, text: string | NodeText, ack: AckRequest, occurrence?: string): Promise<Delay> {
     return this.#report(
       fault,
-      { text, priority: 'urgent', ack, occurrence },
+      { ...textFields(text), priority: 'urgent', ack, occurrence },
       (state) => !isActive(state) || (occurrence !== undefined && state.occurrence !== occurrence),
     )
   }
 
   /** Posts the all-clear of an active alarm. @throws if it is neither stored nor spooled */
-  clear(fault: NodeFault, text: string): Promise<Delay> {
+  clear(fault: NodeFault, text: string | NodeText): Promise<Delay> {
     const occurrence = this.stateOf(fault)?.occurrence
-    return this.#report(fault, { text, priority: 'normal', isClear: true, occurrence }, isActive)
+    return this.#report(
+      fault,
+      { ...textFields(text), priority: 'normal', isClear: true, occurrence },
+      isActive,
+    )
   }
 
   /** Posts a message that changes no fault. @throws if it is not stored */

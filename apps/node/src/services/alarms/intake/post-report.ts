@@ -1,6 +1,7 @@
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { MessagePost, MessagesApi, PostedView } from '@holdfast/api/contract/messages'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Clock } from '../../../platform/clock.ts'
 import type { TimelineRecorder } from '../timeline/recorder.ts'
 import type { Received } from './alarm.ts'
@@ -8,6 +9,8 @@ import { listedId } from './spool/unstored-list.ts'
 
 /** Every report of a device passes through the spool. A shorter wait is not worth an event. */
 const spooledFromMs = 1000
+
+export type ReportPost = MessagePost & { nodeText?: NodeText | undefined }
 
 export interface PostReportOptions {
   messages: Pick<MessagesApi, 'post'>
@@ -19,7 +22,7 @@ export interface PostReportOptions {
 export async function postReport(
   { messages, timeline, clock }: PostReportOptions,
   report: Received,
-  message: MessagePost,
+  message: ReportPost,
   caller: Caller,
 ): Promise<PostedView> {
   const { programId: from, protocol, terms, receivedAt } = report

@@ -4,7 +4,7 @@
  */
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
-import type { MessagePost, PostedView } from '@holdfast/api/contract/messages'
+import type { PostedView } from '@holdfast/api/contract/messages'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { ChannelRecord } from '../../../state/directory.ts'
@@ -23,7 +23,7 @@ import {
   inChannel,
   outdatedNote,
 } from './message-fields.ts'
-import { type PostReportOptions, postReport } from './post-report.ts'
+import { type PostReportOptions, postReport, type ReportPost } from './post-report.ts'
 
 /** A note may have displaced the end of a text of this many characters. */
 const longText = 8000
@@ -175,16 +175,16 @@ export class RequestPoster {
     received: Requested,
     id: string | undefined,
     spooled?: { later: readonly SpooledAlarm[]; isOutdated: boolean },
-  ): MessagePost {
+  ): ReportPost {
     const { channel: channelId, format, reply, files } = received.request
     const channel = this.#channelOf(received)
     const notes = spooled
       ? [...delayNotes(received, this.#o.clock), ...(spooled.isOutdated ? [outdatedNote] : [])]
       : []
-    const { text } = messageText({ sender: [], text: received.text, notes })
+    const { text, nodeText } = messageText({ ...received, sender: [], notes })
     const occasion = { id: id ?? '', later: [], ...spooled, isPlain: notes.length === 0 }
     const fields = alarmFields(this.#o, inChannel(this.#o, received, channel), channel, occasion)
-    return { channel: channelId, id, text, format, reply, files, ...fields }
+    return { channel: channelId, id, text, nodeText, format, reply, files, ...fields }
   }
 
   /** The channel's rules refuse one that does not exist. */

@@ -152,8 +152,14 @@ export class Submitter {
       decision.action === 'ring' ||
       (decision.action === 'post' && decision.priority === 'urgent') ||
       (decoded !== undefined && 'position' in decision.rule)
-    const { text, isTruncated } = messageText({ sender: [], text: showsAll ? whole : report.text, notes: [] })
-    const spooled = spooledOf({ ...report, text, id: digest ?? fields.id }, decision, context, true)
+    const shown = showsAll ? whole : report.text
+    const { isTruncated, ...texts } = messageText({
+      sender: [],
+      text: shown,
+      nodeText: report.nodeText,
+      notes: [],
+    })
+    const spooled = spooledOf({ ...report, ...texts, id: digest ?? fields.id }, decision, context, true)
     const alarm = { ...spooled, request, program, receivedAt: clock.monotonic(), isRetry: false }
     try {
       // A report must not overtake an earlier one about the same fault.

@@ -1,5 +1,6 @@
+import { deadlineValue } from '@holdfast/api/contract/deadline'
 import { expect, test } from 'vitest'
-import { createSay } from './pager-languages.ts'
+import { createSay, english } from './pager-languages.ts'
 
 test.each([
   ['de', 300_000, '5 Min.'],
@@ -7,6 +8,7 @@ test.each([
   ['fr', 86_400_000, '1 j'],
   ['en', 300_000, '5m'],
 ])('regression: in %s, a deadline of %d ms is "%s"', (language, ms, text) => {
-  const say = createSay(language, {}, () => null)
-  expect(say.deadline(ms).replace(/\s/, ' ')).toBe(text)
+  const say =
+    language === 'en' ? english : createSay(language, { messages: {}, frozen: () => ({}) }, () => undefined)
+  expect(say(deadlineValue(ms)).replace(/\s/, ' ')).toBe(text)
 })

@@ -1,47 +1,50 @@
 /** The language of each user's pagers. Translations are read from the built UI when a pager first needs them. */
 
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { createRenderer, type Render, type RendererOptions } from '@holdfast/api/client/translation/render'
 import {
-  fillIn,
   type Sentences,
   sentenceTranslator,
   type Translate,
 } from '@holdfast/api/client/translation/sentences'
-import { deadlineParts, formatDeadline } from '@holdfast/api/contract/deadline'
+import { inEnglish, type TextValue } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { accountLanguages } from '../../../state/preferences.ts'
 
-/** A template tag that translates. `npm run docs` adds each template whose tag is named `say` to the PO files. */
-export interface Say {
-  (literals: TemplateStringsArray, ...values: (string | number)[]): string
-  /** For text that the node has stored in English. */
-  translate: Translate
-  deadline(ms: number): string
+/** Renders the node's texts in 1 language. */
+export interface Say extends Render {
+  /** For entries without an ID and values. */
+  translateFrozen: Translate
 }
 
-export function createSay(language: string, templates: Sentences, translate: Translate): Say {
-  const known = new WeakMap<TemplateStringsArray, string>()
-  const tag = (literals: TemplateStringsArray, ...values: (string | number)[]) => {
-    let text = known.get(literals)
-    if (text === undefined) {
-      const source = literals.reduce((start, literal, at) => `${start}{${at - 1}}${literal}`)
-      text = templates[source] ?? source
-      known.set(literals, text)
-    }
-    return values.length === 0 ? text : fillIn(text, (name) => values[Number(name)])
-  }
-  const deadline = (ms: number) => {
-    if (language === 'en') return formatDeadline(ms)
-    const { count, unit } = deadlineParts(ms)
-    return count.toLocaleString(language, { style: 'unit', unit, numberingSystem: 'latn' })
-  }
-  return Object.assign(tag, { translate, deadline })
+type Messages = RendererOptions['messages']
+
+export interface Catalogues {
+  messages: Messages
+  frozen(): Sentences
 }
 
-export const english = createSay('en', {}, () => null)
+export function createSay(
+  language: string,
+  { messages, frozen }: Catalogues,
+  nameOf: RendererOptions['nameOf'],
+): Say {
+  let translate: Translate | undefined
+  const translateFrozen: Translate = (text) => {
+    translate ??= sentenceTranslator(frozen())
+    return translate(text)
+  }
+  return Object.assign(createRenderer({ locale: language, messages, nameOf, isLocalTime: false }), {
+    translateFrozen,
+  })
+}
+
+export const english: Say = Object.assign((text: TextValue) => inEnglish(text), {
+  translateFrozen: () => null,
+})
 
 /** Keeps 1 rendering of an object for each language. */
 export class Renderings<Source extends object, Result> {
@@ -95,28 +98,25 @@ export class PagerLanguages {
     this.#byPerson.delete(this.#o.directory.people.get(personId)?.no ?? 0)
   }
 
-  /** A missing translation must not stop an alarm. */
   #load(language: string): Say {
-    try {
-      return createSay(
-        language,
-        this.#read(`${language}.pager.`),
-        sentenceTranslator(this.#read(`${language}.server.`)),
-      )
-    } catch (error) {
-      this.#o.logger.warn(
-        { err: error, language },
-        'pagers use English, because the translation is unreadable',
-      )
-      return english
-    }
+    const messages = this.#read<Messages>(`${language}.node.json`)
+    if (messages === null) return english
+    const frozen = () => this.#read<Sentences>(`${language}.frozen.json`) ?? {}
+    return createSay(language, { messages, frozen }, (id) => {
+      const person = this.#o.directory.people.get(id)
+      return person?.status === 'erased' ? undefined : person?.displayName
+    })
   }
 
-  /** The second line of a part is its JSON (apps/admin/locales/compile.ts). */
-  #read(prefix: string): Sentences {
-    if (this.#o.uiFolder === null) throw new Error('The browser UI is not built.')
-    const folder = join(this.#o.uiFolder, 'locales')
-    const file = readdirSync(folder).find((name) => name.startsWith(prefix) && name.endsWith('.js'))
-    return JSON.parse(readFileSync(join(folder, file ?? prefix), 'utf8').split('\n')[1] ?? '')
+  /** A missing translation must not stop an alarm. apps/admin/locales/compile.ts writes the files. */
+  #read<Catalogue>(file: string): Catalogue | null {
+    const { uiFolder, logger } = this.#o
+    try {
+      if (uiFolder === null) throw new Error('The browser UI is not built.')
+      return JSON.parse(readFileSync(join(uiFolder, 'locales', file), 'utf8'))
+    } catch (error) {
+      logger.warn({ err: error, file }, 'pagers use English, because the translation is unreadable')
+      return null
+    }
   }
 }

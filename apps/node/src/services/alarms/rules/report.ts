@@ -1,6 +1,8 @@
 /** A report is all that a protocol extracts from its input. The rules and everything after them see nothing else. */
+
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import type { Priority } from '@holdfast/api/contract/names'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { FaultData } from '@holdfast/api/contract/operations'
 import type { Severity } from '@holdfast/api/contract/source-rules'
 
@@ -9,6 +11,8 @@ export type ReportFields = Record<string, string>
 
 export interface Report extends Pick<FaultData, 'members' | 'resolved'> {
   text: string
+  /** `text` as an ID with values, if the node itself reports. */
+  nodeText?: NodeText | undefined
   /** The priority of its message, unless a rule gives another. */
   priority: Priority
   /** The sender's own, where it differs from `priority`. */

@@ -11,7 +11,6 @@ import { isWaiting, ringsOnce, stateOf } from '../../../state/alarms/alarm-state
 import {
   accessTo,
   alarmRefOf,
-  alarmText,
   clearingFields,
   helpFields,
   mayManage,
@@ -216,13 +215,14 @@ export class AlarmBoard {
   viewFor(current: BoardAlarm, personNo: number): AlarmView | null {
     const personal = this.personalFields(current, personNo)
     if (personal === null) return null
-    const { alarm, recipients, acknowledged, earlierTexts, files } = current
+    const { alarm, recipients, acknowledged, earlierTexts, nodeTexts, files } = current
     return {
       ...sharedAlarmView(this.#o.directory, alarm, {
         recipients: recipients.size,
         acknowledged: acknowledged.size,
         text: personal.text,
         earlierTexts,
+        nodeTexts: personal.text === '' ? [] : nodeTexts,
         files,
         remainingMs: this.remainingMs(alarm),
       }),
@@ -444,13 +444,12 @@ export class AlarmBoard {
     if (latest === undefined) return previous && this.#ended(previous)
     const { alarm, content, isComplete } = this.#overlay.withContent(latest, previous?.alarm)
     if (!isComplete && isWaiting(alarm)) this.#incomplete.add(id)
-    const text = content ? alarmText(content) : (previous?.text ?? '')
+    const shown = content ?? (previous && { body: previous.text })
     const current = {
       alarm,
       reopensAt: reopenTime(this.#o, this.#overlay, alarm),
       ref: alarmRefOf(this.#o.directory, alarm),
-      text,
-      earlierTexts: this.#overlay.earlierTextsOf(alarm, text),
+      ...this.#overlay.textsOf(alarm, shown),
       files: this.#overlay.filesOf(alarm),
       data: content?.data,
       recipients: this.#audiences.of(alarm),

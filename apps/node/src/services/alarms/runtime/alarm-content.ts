@@ -2,6 +2,7 @@
 
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Alarm } from '../../../state/alarms/alarm.ts'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { alarmLimits } from '../../../state/alarms/alarm-states.ts'
@@ -9,7 +10,8 @@ import { alarmText } from '../../../state/alarms/alarm-view.ts'
 
 /** The newest messages that are read for an alarm that 0.3.0 grouped. */
 const groupedMessages = 200
-const moreNote = '… The channel has more messages of this alarm.'
+const moreText = msg`… The channel has more messages of this alarm.`
+const moreNote = inEnglish(moreText)
 
 export interface AlarmContent {
   body: string
@@ -26,8 +28,22 @@ export function storedContent(rows: AlarmRows, alarm: Alarm): AlarmContent | und
   return content.body === '' ? rows.message(channelNo, rows.joinedSeqs(alarm, 1)[0] ?? seq) : content
 }
 
+/** The texts that an alarm shows. */
+export function alarmTexts(
+  content: AlarmContent | undefined,
+  earlier: readonly (AlarmContent | undefined)[],
+): { text: string; earlierTexts: string[]; nodeTexts: NodeText[] } {
+  const text = alarmText(content)
+  const shown = earlierTexts(earlier, text)
+  const written = [...[content, ...earlier].flatMap((each) => each?.data?.nodeText ?? []), moreText]
+  const nodeTexts = [text, ...shown].flatMap(
+    (english) => written.find((each) => inEnglish(each) === english) ?? [],
+  )
+  return { text, earlierTexts: shown, nodeTexts }
+}
+
 /** The different texts among an alarm's earlier messages, newest first, as far as they fit the size of a message. */
-export function earlierTexts(contents: readonly (AlarmContent | undefined)[], current: string): string[] {
+function earlierTexts(contents: readonly (AlarmContent | undefined)[], current: string): string[] {
   const texts = [...new Set(contents.map(alarmText).reverse())].filter(
     (text) => text !== '' && text !== current,
   )

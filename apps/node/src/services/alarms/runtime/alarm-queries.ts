@@ -20,7 +20,6 @@ import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { alarmLimits, isWaiting } from '../../../state/alarms/alarm-states.ts'
 import {
   accessTo,
-  alarmText,
   clearingFields,
   helpFields,
   mayManage,
@@ -228,11 +227,9 @@ export class AlarmQueries implements Part, AlarmsApi {
     const { directory, liveAlarms } = this.#o
     const { id } = latest
     const { alarm, content } = this.#source.withContent(latest, liveAlarms.open.get(id)?.alarm)
-    const text = alarmText(content)
     const view = {
       ...sharedAlarmView(directory, alarm, {
-        text,
-        earlierTexts: this.#source.earlierTextsOf(alarm, text),
+        ...this.#source.textsOf(alarm, content),
         files: this.#source.filesOf(alarm),
         remainingMs: liveAlarms.remainingMs(alarm),
         recipients: this.#recipientsOf(alarm).size,

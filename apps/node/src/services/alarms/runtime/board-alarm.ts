@@ -1,6 +1,7 @@
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { MessageData } from '@holdfast/api/contract/message-data'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Alarm } from '../../../state/alarms/alarm.ts'
 import type { Routing } from './routing/alarm-router.ts'
 
@@ -10,6 +11,8 @@ export interface BoardAlarm {
   readonly text: string
   /** Newest first. */
   readonly earlierTexts: string[]
+  /** Those of `text` and `earlierTexts` that a node wrote. */
+  readonly nodeTexts: NodeText[]
   readonly files: FileView[]
   /** Undefined: the message has not reached this edge node yet. */
   readonly data: MessageData | undefined

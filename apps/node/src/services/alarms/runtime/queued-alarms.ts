@@ -23,7 +23,7 @@ import type { Directory } from '../../../state/directory.ts'
 import { isDutyOperation, isSilenceOperation } from '../../../state/duty/admit.ts'
 import type { PendingEffect } from '../../../state/effects.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
-import { type AlarmContent, earlierTexts, storedContent } from './alarm-content.ts'
+import { type AlarmContent, alarmTexts, storedContent } from './alarm-content.ts'
 
 export interface QueuedAlarmsOptions {
   directory: Directory
@@ -91,16 +91,12 @@ export class QueuedAlarms extends AlarmOverlay {
     return { alarm, content, isComplete: content !== undefined && !isAhead }
   }
 
-  /** Newest first. @param text the current one */
-  earlierTextsOf(alarm: Alarm, text: string): string[] {
-    if (!isWaiting(alarm)) return []
+  /** @param content the current one */
+  textsOf(alarm: Alarm, content: AlarmContent | undefined): ReturnType<typeof alarmTexts> {
     const { channelNo, earlier } = alarm
-    const contentAt = (position: number) =>
+    const contentAt = ([position]: Alarm['earlier'][number]) =>
       this.#contents.get(`${channelNo} ${position}`) ?? this.#o.rows.message(channelNo, position)
-    return earlierTexts(
-      earlier.map(([position]) => contentAt(position)),
-      text,
-    )
+    return alarmTexts(content, isWaiting(alarm) ? earlier.map(contentAt) : [])
   }
 
   /** The attachments of an unacknowledged alarm. Files that would have delayed its text follow in a reply. */

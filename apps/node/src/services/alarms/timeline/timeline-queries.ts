@@ -2,6 +2,7 @@ import {
   type AlarmTimeline,
   isAboutRecipient,
   type TimelineEvent,
+  type TimelineFacts,
   type TimelinePerson,
   timelineLimits,
 } from '@holdfast/api/contract/alarm-timeline'
@@ -130,22 +131,25 @@ export class TimelineQueries implements Part, AlarmTimelineApi {
     return [{ ...posted, ...(channel && { channel }) }, ...events.map((each) => ({ ...each, step }))]
   }
 
-  #firstText({ channelNo, seq }: Alarm, personNo: number): { text?: string } {
+  #firstText({ channelNo, seq }: Alarm, personNo: number): Pick<TimelineFacts, 'text' | 'nodeText'> {
     const channel = this.#o.directory.channelsByNo.get(channelNo)
     if (channel === undefined || seq < firstReadable(channel, personNo)) return {}
     const sql = 'SELECT 1 FROM message WHERE key = ? AND revision IS NULL'
     const isUnedited = this.#rows.all(sql, messageKey(channelNo, seq)).length > 0
-    const text = isUnedited && alarmText(new AlarmRows(this.#rows).message(channelNo, seq))
-    return text ? { text } : {}
+    const message = isUnedited ? new AlarmRows(this.#rows).message(channelNo, seq) : undefined
+    const [text, nodeText] = [alarmText(message), message?.data?.nodeText]
+    return text ? { text, ...(nodeText && { nodeText }) } : {}
   }
 
   #summary(alarm: Alarm): AlarmTimeline['alarm'] {
     const { directory, liveAlarms } = this.#o
+    const { content } = liveAlarms.overlay.withContent(alarm)
     return {
       ...{ ...alarmRefOf(directory, alarm), seq: alarm.seq, ack: alarm.ack },
       channelName: this.#nameOf(alarm.channelNo),
       senderName: directory.peopleByNo.get(alarm.senderNo)?.displayName ?? '',
-      text: alarmText(liveAlarms.overlay.withContent(alarm).content),
+      text: alarmText(content),
+      ...(content?.data?.nodeText && { nodeTexts: [content.data.nodeText] }),
     }
   }
 

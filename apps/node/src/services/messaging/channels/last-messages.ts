@@ -3,7 +3,7 @@ import { previewSource } from '@holdfast/api/client/translation/entries'
 import type { LastMessage } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { kindNumber } from '@holdfast/api/contract/operations'
-import { previewText } from '@holdfast/api/contract/preview-text'
+import { previewNodeText, previewText } from '@holdfast/api/contract/preview-text'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { firstReadable } from '../../../state/conversation.ts'
@@ -17,6 +17,7 @@ const scanEntries = 50
 interface LastRow extends Row<'message', 'key' | 'at' | 'body' | 'clientId'> {
   sender: string
   format: 'markdown' | null
+  nodeText: string | null
 }
 
 /** Reads the last message of a user's channels, for clients that ask for it in `auth`. */
@@ -25,7 +26,8 @@ export class LastMessages {
 
   constructor(db: Database.Database) {
     this.#newest = db.prepare(
-      `SELECT m.key, p.id AS sender, m.at, m.clientId, substr(m.body, 1, ${limits.previewSourceCharacters}) AS body, m.data ->> 'format' AS format
+      `SELECT m.key, p.id AS sender, m.at, m.clientId, substr(m.body, 1, ${limits.previewSourceCharacters}) AS body, m.data ->> 'format' AS format,
+         m.data -> 'nodeText' AS nodeText
        FROM message m JOIN person p ON p.no = m.sender
        WHERE m.key BETWEEN ? AND ? AND m.kind = ${kindNumber('text')} AND ${inChannelSql} ORDER BY m.key DESC LIMIT 1`,
     )
@@ -48,7 +50,10 @@ export class LastMessages {
           text: previewText(
             messagePlainText({ body: row.body, data: row.format ? { format: row.format } : undefined }),
           ),
-          ...(row.format === null && previewSource({ id: row.clientId, from: row.sender, body: row.body })),
+          ...(row.format === null &&
+            (row.nodeText === null
+              ? previewSource({ id: row.clientId, from: row.sender, body: row.body })
+              : previewNodeText(JSON.parse(row.nodeText)))),
         })
     }
     return found

@@ -4,6 +4,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { MessagePost } from '@holdfast/api/contract/messages'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import {
   kindNumber,
   type OperationFrame,
@@ -43,6 +44,7 @@ import {
 import { demandFeature } from '../../../state/feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../../../state/keys.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
+import { nodeTextData } from '../../../state/node-text-data.ts'
 import {
   featureFor,
   messageDataOf,
@@ -85,6 +87,8 @@ export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 
   escalates?: MessageData['escalates']
   /** Ignored unless the message comes from a device port. */
   intake?: MessageData['intake']
+  /** `body` as an ID with values. No client frame or API input has this field. */
+  nodeText?: NodeText | undefined
   channel: string
   /** The sender's own id for it, under which it is stored once. */
   id: string
@@ -190,7 +194,8 @@ export class Conversations {
   send(by: Participant, message: OutgoingMessage, settled: Settled): void {
     const { directory, metrics, clock } = this.options
     const { channel, id, body, reply, queued, files, writtenAt, intake } = message
-    const data = messageDataOf(message)
+    const written = nodeTextData(directory, body, message.nodeText)
+    const data = written ? { ...messageDataOf(message), ...written } : messageDataOf(message)
     const priority = message.priority ?? (message.ack === undefined ? undefined : 'urgent')
     const operation: Operation = {
       name: 'send',

@@ -170,7 +170,7 @@ export class MessagesService {
         if (!hasAll(searched, wanted) || isExcluded(searched, excluded)) return []
         const snippet = snippetOf(searchedText(messagePlainText({ body, data }), filesJson), wanted)
         const hit = { channel, seq: 0, id, from, at, kind: 'text' as const, body }
-        return [{ ...hit, ...(files.length > 0 && { files }), snippet }]
+        return [{ ...hit, ...(files.length > 0 && { files }), ...(data && { data }), snippet }]
       })
       .slice(0, limit)
   }

@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Standing } from '../../../../data/standing.ts'
 import type { DiskGuard } from '../../../../platform/disk-guard.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
@@ -71,8 +72,9 @@ export class SpoolAnnouncer {
       },
       textOf: (alarm) => {
         const sender = senderOf({ ...alarm, program: programOf(alarm) }, false)
-        const notes = alarm.attachmentBytes ? ['The attachments follow when the alarm is stored.'] : []
-        return messageText({ sender, text: alarm.text, notes }).text
+        const notes = alarm.attachmentBytes ? [msg`The attachments follow when the alarm is stored.`] : []
+        const { text, nodeText } = messageText({ ...alarm, sender, notes })
+        return { text, ...(nodeText && { nodeText }) }
       },
     })
   }

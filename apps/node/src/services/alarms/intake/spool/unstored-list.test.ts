@@ -14,7 +14,7 @@ function listOf(alarms: readonly (Partial<Alarm> & { run?: SpooledAlarm['run'] }
   })
   return unstoredList(spooled, {
     termsOf: ({ priority }) => [['c', { priority }]],
-    textOf: ({ text }) => text,
+    textOf: ({ text }) => ({ text }),
   })
 }
 

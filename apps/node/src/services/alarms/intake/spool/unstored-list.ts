@@ -12,7 +12,7 @@ export interface UnstoredRules {
   /** By channel ID. None if the report could not be posted on a writable node either. */
   termsOf(alarm: SpooledAlarm): [channel: string, terms: ListedTerms][]
   /** The text of its message. */
-  textOf(alarm: SpooledAlarm): string
+  textOf(alarm: SpooledAlarm): Pick<ListedReport, 'text' | 'nodeText'>
 }
 
 interface Candidate {
@@ -79,7 +79,7 @@ function reportOf({ alarm, channel, terms }: Candidate, rules: UnstoredRules): L
   const since = at - (run === 'continues' && !request ? historyLimits.repeatMs : historyLimits.skewMs)
   return {
     ...{ id: listedId(alarm, channel), channel, from: programId, at, terms, rings: false },
-    text: rules.textOf(alarm),
+    ...rules.textOf(alarm),
     copy: { id: request?.id, prefix: streamOf(alarm, channel), suffix: originOf(alarm).fingerprint, since },
   }
 }

@@ -2,11 +2,14 @@
 
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import { translateEntry } from '@holdfast/api/client/translation/entries'
-import type { CloseReason } from '@holdfast/api/contract/alarm-state'
+import { nodeTextOf, type WithNodeTexts } from '@holdfast/api/client/translation/render'
+import type { AlarmRef, CloseReason } from '@holdfast/api/contract/alarm-state'
+import { deadlineValue } from '@holdfast/api/contract/deadline'
 import type { DutyNoticeKind } from '@holdfast/api/contract/duty-notices'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
+import { msg } from '@holdfast/api/contract/node-text'
 import { type Alarm, isReopened, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
 import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import { dutyNoticeOf, isBuiltInSender } from '../../../../state/built-in-programs.ts'
@@ -18,27 +21,27 @@ import { type Item, messageBytes, soundHint, withoutText } from './notifications
 import type { Page } from './pages.ts'
 
 const outcomes: Record<CloseReason, (say: Say, by: string | null) => string> = {
-  acknowledged: (say, by) => (by === null ? say`Taken` : say`Taken by ${by}`),
-  'all-clear': (say) => say`All clear`,
-  cancelled: (say, by) => (by === null ? say`Cancelled` : say`Cancelled by ${by}`),
-  expired: (say) => say`Expired`,
+  acknowledged: (say, by) => (by === null ? say(msg`Taken`) : say(msg`Taken by ${by}`)),
+  'all-clear': (say) => say(msg`All clear`),
+  cancelled: (say, by) => (by === null ? say(msg`Cancelled`) : say(msg`Cancelled by ${by}`)),
+  expired: (say) => say(msg`Expired`),
 }
 
 const dutyTitles: Record<DutyNoticeKind, (say: Say) => string> = {
-  on: (say) => say`You are on duty`,
-  off: (say) => say`Your duty has ended`,
-  plan: (say) => say`Your shifts have changed`,
+  on: (say) => say(msg`You are on duty`),
+  off: (say) => say(msg`Your duty has ended`),
+  plan: (say) => say(msg`Your shifts have changed`),
 }
 
 const priorityOf = (priority: Priority | undefined, isAlarm: boolean): Item['priority'] =>
   priority === 'urgent' ? 5 : priority === 'high' || isAlarm ? 4 : 3
 
 function kindOf(alarm: Alarm, say: Say): string {
-  if (alarm.ack.rollCall && alarm.ack.from === 'all') return say`Roll call`
-  if (alarm.fault?.summary) return say`Events during maintenance`
-  if (alarm.state === 'cleared') return say`Cleared alarm`
-  if (alarm.handedBack !== null) return say`Handed-back alarm`
-  return isReopened(alarm) ? say`Uncleared alarm` : say`Alarm`
+  if (alarm.ack.rollCall && alarm.ack.from === 'all') return say(msg`Roll call`)
+  if (alarm.fault?.summary) return say(msg`Events during maintenance`)
+  if (alarm.state === 'cleared') return say(msg`Cleared alarm`)
+  if (alarm.handedBack !== null) return say(msg`Handed-back alarm`)
+  return isReopened(alarm) ? say(msg`Uncleared alarm`) : say(msg`Alarm`)
 }
 
 const pathOf = (channel: string, seq: number): string =>
@@ -77,15 +80,20 @@ export class Items {
     )
   }
 
-  /** Translates a posted alert or the notes of an escalation, unless that makes it too long to have a button. */
-  translate(text: string, { id, from }: { id: string; from: string }, say: Say): string {
+  /** Translates the parts of a text that the node wrote, unless that makes it too long to have a button. */
+  translate(text: string, origin: AlarmRef & WithNodeTexts, say: Say): string {
+    const nodeText = nodeTextOf(text, origin)
+    const translated = nodeText ? say(nodeText).trim() : this.#translateFrozen(text, origin, say)
+    return translated === text || Buffer.byteLength(translated) > messageBytes ? text : translated
+  }
+
+  #translateFrozen(text: string, { id, from }: AlarmRef, say: Say): string {
     const person = this.#directory.people.get(from)
     const sender = person && {
       isProgram: person.can !== null,
       ...(isBuiltInSender(this.#directory, from) && { isBuiltIn: true as const }),
     }
-    const translated = translateEntry(text, { id, sender }, say.translate)
-    return translated === text || Buffer.byteLength(translated) > messageBytes ? text : translated
+    return translateEntry(text, { id, sender }, say.translateFrozen)
   }
 
   /** For the sender and the managers; the newest request is first. */
@@ -93,11 +101,11 @@ export class Items {
     const { help } = current.alarm
     const { message, path } = this.of(current, say)
     const fields = { priority: 5, path, isAboutPeople: true, dueAt: help[0]?.at ?? 0 } as const
-    if (!this.#hasText()) return { title: say`Someone needs help`, message, isHidden: true, ...fields }
+    if (!this.#hasText()) return { title: say(msg`Someone needs help`), message, isHidden: true, ...fields }
     const names = help.map(({ personNo }) => this.#name(personNo, say)).reverse()
     const list = names.join(', ')
-    const title = names.length === 1 ? say`${list} needs help` : say`${list} need help`
-    const short = names.length > 2 ? say`${names.length} people need help` : title
+    const title = names.length === 1 ? say(msg`${list} needs help`) : say(msg`${list} need help`)
+    const short = names.length > 2 ? say(msg`${names.length} people need help`) : title
     return { title: short, message: `${title}.\n${message}`, ...fields }
   }
 
@@ -116,7 +124,7 @@ export class Items {
   /** The silent form of a cleared alarm that has rung. Its button acknowledges it. */
   cleared(current: BoardAlarm, say: Say): Item {
     const { title, message, alarm } = this.of(current, say)
-    const outcome = current.alarm.fault?.summary ? title : say`All clear`
+    const outcome = current.alarm.fault?.summary ? title : say(msg`All clear`)
     return { ...this.notice(say, current.alarm, message, outcome), ...(alarm && { alarm }) }
   }
 
@@ -124,14 +132,15 @@ export class Items {
   outcome(alarm: Alarm, personNo: number, say: Say): string {
     const { closed, taken, ack, help, escalates, clearedAt } = alarm
     if (escalates !== null && closed?.reason === 'cancelled' && closed.by === null)
-      return say`Replaced by a newer text`
-    if (closed === null && help.some((each) => each.personNo === personNo)) return say`You asked for help`
+      return say(msg`Replaced by a newer text`)
+    if (closed === null && help.some((each) => each.personNo === personNo))
+      return say(msg`You asked for help`)
     const leader = alarm.seenSafe.find((each) => each.personNo === personNo)?.by
     if (leader !== undefined && (closed === null || closed.reason === 'acknowledged'))
-      return this.#hasText() ? say`Seen safe by ${this.#name(leader, say)}` : say`Seen safe`
-    if (closed === null || (closed.reason === 'acknowledged' && ack.from === 'all')) return say`Answered`
+      return this.#hasText() ? say(msg`Seen safe by ${this.#name(leader, say)}`) : say(msg`Seen safe`)
+    if (closed === null || (closed.reason === 'acknowledged' && ack.from === 'all')) return say(msg`Answered`)
     if (clearedAt !== null && closed.reason === 'acknowledged' && taken?.personNo === personNo)
-      return say`Taken and cleared`
+      return say(msg`Taken and cleared`)
     const by =
       closed.reason === 'acknowledged'
         ? (taken?.personNo ?? closed.by)
@@ -142,7 +151,7 @@ export class Items {
   }
 
   handedBack(personNo: number, say: Say): string {
-    return this.#hasText() ? say`Handed back by ${this.#name(personNo, say)}` : say`Handed back`
+    return this.#hasText() ? say(msg`Handed back by ${this.#name(personNo, say)}`) : say(msg`Handed back`)
   }
 
   #hasText(): boolean {
@@ -151,7 +160,7 @@ export class Items {
   }
 
   #name(personNo: number, say: Say): string {
-    return this.#directory.peopleByNo.get(personNo)?.displayName ?? say`Unknown user`
+    return this.#directory.peopleByNo.get(personNo)?.displayName ?? say(msg`Unknown user`)
   }
 
   #source(
@@ -160,17 +169,18 @@ export class Items {
   ): string {
     const { people, channels } = this.#directory
     const name = channelName ?? channels.get(channel)?.name
-    const sender = people.get(from)?.displayName ?? say`Unknown sender`
-    return name ? say`${sender} in #${name}` : sender
+    const sender = people.get(from)?.displayName ?? say(msg`Unknown sender`)
+    return name ? say(msg`${sender} in #${name}`) : sender
   }
 
   #alarm(current: BoardAlarm, say: Say): Item {
-    const { alarm, ref, text, earlierTexts, files, unstored } = current
+    const { alarm, ref, text, earlierTexts, nodeTexts, files, unstored } = current
+    const origin = { ...ref, nodeTexts }
     const isRollCall = alarm.ack.rollCall === true && alarm.ack.from === 'all'
     const kind = kindOf(alarm, say)
-    const earlier = earlierTexts.map((each) => `\n• ${this.translate(each.trim(), ref, say)}`).join('')
-    const attached = files.length === 0 ? '' : `\n${say`Tap to open: ${fileNames(files)}`}`
-    const message = this.#hasText() ? this.translate(text.trim(), ref, say) + earlier + attached : ''
+    const earlier = earlierTexts.map((each) => `\n• ${this.translate(each.trim(), origin, say)}`).join('')
+    const attached = files.length === 0 ? '' : `\n${say(msg`Tap to open: ${fileNames(files)}`)}`
+    const message = this.#hasText() ? this.translate(text.trim(), origin, say) + earlier + attached : ''
     // A pager cannot play a voice note.
     const isReadable = text.trim() !== '' && files.every((file) => voiceNoteSeconds(file) === null)
     const hasButtons =
@@ -178,8 +188,8 @@ export class Items {
     const source = this.#source({ ...ref, channelName: unstored?.forwarded?.name ?? null }, say)
     const title =
       ringsOnce(alarm) || unstored
-        ? say`${kind} from ${source}`
-        : say`${kind} from ${source}, deadline ${say.deadline(alarm.ack.withinMs)}`
+        ? say(msg`${kind} from ${source}`)
+        : say(msg`${kind} from ${source}, deadline ${deadlineValue(alarm.ack.withinMs)}`)
     return {
       title: this.#hasText() ? title : kind,
       message: message || withoutText(say),
@@ -198,20 +208,26 @@ export class Items {
       const name = this.#hasText() && this.#directory.channels.get(entry.channel)?.name
       return {
         title: name ? `#${name}` : 'Holdfast',
-        message: say`Too many messages arrived while this phone was disconnected. Open Holdfast to check the older ones.`,
+        message: say(
+          msg`Too many messages arrived while this phone was disconnected. Open Holdfast to check the older ones.`,
+        ),
         priority: 3,
         path: pathOf(entry.channel, entry.seq),
       }
     }
     const ended = outcomeIn?.(say)
     const allClear = () =>
-      this.#facts.outlasts?.(entry) ? say`Source reset, alarm still open` : say`All clear`
+      this.#facts.outlasts?.(entry) ? say(msg`Source reset, alarm still open`) : say(msg`All clear`)
     const outcome = isAllClear ? allClear() : ended
     const duty = dutyNoticeOf(this.#directory, entry)
     const isSilent = isAllClear ? entry.priority !== 'urgent' : ended !== undefined || (duty ?? 'on') !== 'on'
-    const kind = isAlarm ? say`Alarm` : entry.priority === 'urgent' ? say`Urgent message` : say`New message`
+    const kind = isAlarm
+      ? say(msg`Alarm`)
+      : entry.priority === 'urgent'
+        ? say(msg`Urgent message`)
+        : say(msg`New message`)
     const source = this.#source(entry, say)
-    const heading = !this.#hasText() ? kind : isAlarm ? say`Alarm from ${source}` : source
+    const heading = !this.#hasText() ? kind : isAlarm ? say(msg`Alarm from ${source}`) : source
     const title = duty === undefined ? heading : dutyTitles[duty](say)
     const text =
       this.translate(messagePlainText(entry).trim(), entry, say) ||
@@ -221,7 +237,7 @@ export class Items {
         outcome !== undefined
           ? `${outcome}: ${title}`
           : entry.kind === 'edit'
-            ? say`Updated: ${title}`
+            ? say(msg`Updated: ${title}`)
             : title,
       message: (this.#hasText() && text) || withoutText(say),
       priority: isSilent ? 2 : priorityOf(entry.priority, isAlarm),

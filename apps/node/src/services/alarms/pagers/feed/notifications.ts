@@ -1,6 +1,7 @@
 /** Lays out notifications. A button covers only texts that its event carries whole. */
 
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
+import { msg } from '@holdfast/api/contract/node-text'
 import { english, Renderings, type Say } from '../pager-languages.ts'
 import type { PagerAction } from '../pager-registry.ts'
 import { encodeClaim, silenceRequestFor } from './ack-token.ts'
@@ -16,8 +17,8 @@ const screen = { lines: 12, columns: 45 } as const
 /** The app shows no more. */
 const maxButtons = 3
 export const alarmsPerGroup = 10
-export const withoutText = (say: Say): string => say`Open Holdfast to read it.`
-export const soundHint = (say: Say): string => `\n${say`Tap to stop the sound.`}`
+export const withoutText = (say: Say): string => say(msg`Open Holdfast to read it.`)
+export const soundHint = (say: Say): string => `\n${say(msg`Tap to stop the sound.`)}`
 
 export interface Notification {
   title: string
@@ -48,21 +49,23 @@ export interface Item extends Omit<Notification, 'buttons'> {
 
 export const welcome = (say: Say): Notification => ({
   title: 'Holdfast',
-  message: say`This phone is connected. It rings for alarms, urgent messages, direct messages, mentions and replies.`,
+  message: say(
+    msg`This phone is connected. It rings for alarms, urgent messages, direct messages, mentions and replies.`,
+  ),
   priority: 3,
   path: '/messages',
 })
 
 export const testAlarm = (say: Say): Notification => ({
-  title: say`Test alarm`,
-  message: say`This is a test. An urgent message rings like this.`,
+  title: say(msg`Test alarm`),
+  message: say(msg`This is a test. An urgent message rings like this.`),
   priority: 5,
   path: '/messages',
 })
 
 export const earlierMessages = (say: Say, count: number): Notification => ({
-  title: say`Earlier messages`,
-  message: say`Newer notifications have replaced at least ${count}. Tap to read them.`,
+  title: say(msg`Earlier messages`),
+  message: say(msg`Newer notifications have replaced at least ${count}. Tap to read them.`),
   priority: 2,
 })
 
@@ -111,7 +114,7 @@ function layOut(say: Say, title: string, text: string, items: readonly Item[]): 
     maxButtons,
   )
   return {
-    title: isWhole ? title : say`Tap to read all: ${title}`,
+    title: isWhole ? title : say(msg`Tap to read all: ${title}`),
     message,
     priority: Math.max(...items.map(({ priority }) => priority)) as Notification['priority'],
     path: isOneLink ? first?.path : undefined,
@@ -125,18 +128,18 @@ function buttonsFor(
 ): NonNullable<Notification['buttons']> {
   if (alarms[0]?.isRollCall)
     return [
-      { id: 'safe', label: say`I am safe`, claim: encodeClaim(alarms, 'safe') },
-      { id: 'help', label: say`I need help`, claim: encodeClaim(alarms, 'help') },
+      { id: 'safe', label: say(msg`I am safe`), claim: encodeClaim(alarms, 'safe') },
+      { id: 'help', label: say(msg`I need help`), claim: encodeClaim(alarms, 'help') },
     ]
-  const label = alarms.length === 1 ? say`Acknowledge` : say`Acknowledge these ${alarms.length}`
+  const label = alarms.length === 1 ? say(msg`Acknowledge`) : say(msg`Acknowledge these ${alarms.length}`)
   return [{ id: 'acknowledge', label, claim: encodeClaim(alarms) }]
 }
 
 const actionLabels = {
-  clear: (say) => say`Mark as cleared`,
-  handBack: (say) => say`Hand back`,
-  shelve: (say) => say`Shelve for 1 h`,
-  help: (say) => say`I need help`,
+  clear: (say) => say(msg`Mark as cleared`),
+  handBack: (say) => say(msg`Hand back`),
+  shelve: (say) => say(msg`Shelve for 1 h`),
+  help: (say) => say(msg`I need help`),
 } satisfies Record<string, (say: Say) => string>
 
 function offeredButtons(say: Say, offers: Item['offers']): NonNullable<Notification['buttons']> {
@@ -145,7 +148,7 @@ function offeredButtons(say: Say, offers: Item['offers']): NonNullable<Notificat
     const claim = encodeClaim([offers], action)
     return action in actionLabels
       ? { id: action, label: actionLabels[action as keyof typeof actionLabels](say), claim }
-      : { id: 'escalate', label: say`Escalate now`, claim, keeps: true }
+      : { id: 'escalate', label: say(msg`Escalate now`), claim, keeps: true }
   })
 }
 
@@ -154,15 +157,15 @@ const singles = new Renderings<Item, Notification>()
 type Titles<Value> = Record<string, (say: Say, value: Value) => string>
 
 const groupTitles = {
-  alarms: (say, count) => say`${count} alarms`,
-  ended: (say, count) => say`${count} ended alarms`,
-  messages: (say, count) => say`${count} new messages`,
+  alarms: (say, count) => say(msg`${count} alarms`),
+  ended: (say, count) => say(msg`${count} ended alarms`),
+  messages: (say, count) => say(msg`${count} new messages`),
 } satisfies Titles<number>
 
 const alarmTitles = {
   new: (_, title) => title,
-  updated: (say, title) => say`Updated: ${title}`,
-  reminder: (say, title) => say`Reminder: ${title}`,
+  updated: (say, title) => say(msg`Updated: ${title}`),
+  reminder: (say, title) => say(msg`Reminder: ${title}`),
 } satisfies Titles<string>
 
 /**
@@ -179,8 +182,8 @@ export function notificationOf(
   const [item] = items
   if (item === undefined || items.length + omitted > 1) {
     const hint = isForwarded
-      ? say`Open Holdfast at a core node for the first ${omitted}.`
-      : say`Open Holdfast for the first ${omitted}.`
+      ? say(msg`Open Holdfast at a core node for the first ${omitted}.`)
+      : say(msg`Open Holdfast for the first ${omitted}.`)
     const note = omitted === 0 ? '' : `${hint}\n`
     return layOut(say, groupTitles[kind](say, items.length + omitted), note + listOf(items), items)
   }
@@ -198,17 +201,17 @@ export function alarmNotification(
   const notification = isUnstored ? unstoredNotification(say, items) : notificationOf(say, items, 'alarms')
   if (cause === 'new' && more === 0) return notification
   const title = isUnstored ? notification.title : alarmTitles[cause](say, notification.title)
-  return { ...notification, title: more === 0 ? title : say`${title} (${more} more open)` }
+  return { ...notification, title: more === 0 ? title : say(msg`${title} (${more} more open)`) }
 }
 
 function unstoredNotification(say: Say, items: readonly Item[]): Notification {
   const { title, message, priority } = notificationOf(say, items, 'alarms')
   const claim = encodeClaim(items.flatMap(({ unstored }) => (unstored ? silenceRequestFor(unstored) : [])))
   return {
-    title: say`Not yet stored: ${title}`,
-    message: `${message}\n[${say`Cannot be acknowledged until it is stored.`}]`,
+    title: say(msg`Not yet stored: ${title}`),
+    message: `${message}\n[${say(msg`Cannot be acknowledged until it is stored.`)}]`,
     priority,
-    buttons: [{ id: 'silence', label: say`Silence`, claim }],
+    buttons: [{ id: 'silence', label: say(msg`Silence`), claim }],
   }
 }
 

@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Clock } from '../../../../platform/clock.ts'
 import { outageAfterMs } from '../../runtime/unstored/spool-list.ts'
 import type { Say } from '../pager-languages.ts'
@@ -17,16 +18,20 @@ const notices = {
   link: {
     afterMs: 60_000,
     render: (say) => ({
-      title: say`This site is disconnected`,
-      message: say`Alarms from other sites do not ring, and your answers reach only this site until the link returns.`,
+      title: say(msg`This site is disconnected`),
+      message: say(
+        msg`Alarms from other sites do not ring, and your answers reach only this site until the link returns.`,
+      ),
       priority: 3,
     }),
   },
   quorum: {
     afterMs: 10_000,
     render: (say) => ({
-      title: say`Alarms may not reach this phone`,
-      message: say`Its node has no quorum or is read-only. Until it recovers, only equipment alarms that reach this node ring, and no alarm can be acknowledged.`,
+      title: say(msg`Alarms may not reach this phone`),
+      message: say(
+        msg`Its node has no quorum or is read-only. Until it recovers, only equipment alarms that reach this node ring, and no alarm can be acknowledged.`,
+      ),
       priority: 4,
     }),
   },
@@ -121,8 +126,8 @@ export class OutageNotice {
 function tellRecovery(writer: Writer): void {
   const { say } = writer
   writer.show(recoverySlot, {
-    title: say`Connection restored`,
-    message: say`Alarms reach this phone again.`,
+    title: say(msg`Connection restored`),
+    message: say(msg`Alarms reach this phone again.`),
     priority: 2,
   })
 }

@@ -1,4 +1,5 @@
 /** The silent notification that counts and lists the open alarms without a notification of their own. */
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Say } from '../pager-languages.ts'
 import { byStrictness } from './backlog.ts'
 import {
@@ -21,10 +22,10 @@ export function overflowNotification(say: Say, alarms: readonly Item[], omitted 
   const sorted = alarms.toSorted(byStrictness)
   const listed = sorted.slice(0, fittingCount(sorted, isInBrowser ? messageBytes : listBytes))
   const rest = alarms.length + omitted - listed.length
-  const note = rest === 0 ? '' : `\n${say`Not listed here: ${rest}. They ring in turn.`}`
+  const note = rest === 0 ? '' : `\n${say(msg`Not listed here: ${rest}. They ring in turn.`)}`
   return {
-    title: say`More open alarms: ${alarms.length + omitted}`,
-    message: `${say`Tap for the list.`}\n${listOf(listed)}${note}`,
+    title: say(msg`More open alarms: ${alarms.length + omitted}`),
+    message: `${say(msg`Tap for the list.`)}\n${listOf(listed)}${note}`,
     priority: 2,
     path: isInBrowser ? '/messages?view=alarms' : undefined,
   }

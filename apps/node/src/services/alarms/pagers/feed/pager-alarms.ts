@@ -2,10 +2,11 @@
 
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { priorities } from '@holdfast/api/contract/names'
+import { msg } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import { type Alarm, helpId } from '../../../../state/alarms/alarm.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
-import { accessTo, alarmRefOf, alarmText, mayManage } from '../../../../state/alarms/alarm-view.ts'
+import { accessTo, alarmRefOf, mayManage } from '../../../../state/alarms/alarm-view.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { matches, subjectOf } from '../../../../state/duty/silences.ts'
 import { coreSupports } from '../../../../state/feature-gates.ts'
@@ -24,7 +25,7 @@ import { PagerActions, type PagerActionsOptions } from './pager-actions.ts'
 import type { Page } from './pages.ts'
 
 /** An escalation's recipients may have no access to the channel of the all-clear, so they do not get its text. */
-const allClearHint = (say: Say) => say`The all-clear in the alarm’s channel may contain instructions.`
+const allClearHint = (say: Say) => say(msg`The all-clear in the alarm’s channel may contain instructions.`)
 const helpPrefix = 'help:'
 export const helpItemId = (id: string): string => helpPrefix + id
 
@@ -130,10 +131,12 @@ export class PagerAlarms {
     const isHelp = id.startsWith(helpPrefix)
     const alarm = liveAlarms.overlay.get(isHelp ? id.slice(helpPrefix.length) : id)
     if (alarm === undefined || this.#hasReturned(alarm)) return () => null
-    const ownText = liveAlarms.open.get(id)?.text ?? alarmText(liveAlarms.overlay.withContent(alarm).content)
+    const { overlay } = liveAlarms
+    const { text: ownText, nodeTexts } =
+      liveAlarms.open.get(id) ?? overlay.textsOf(alarm, overlay.withContent(alarm).content)
     const isClearedCopy = alarm.escalates !== null && alarm.closed?.reason === 'all-clear'
     const textIn = (say: Say) => {
-      const text = this.#items.translate(ownText, alarmRefOf(this.#o.directory, alarm), say)
+      const text = this.#items.translate(ownText, { ...alarmRefOf(this.#o.directory, alarm), nodeTexts }, say)
       return isClearedCopy ? `${allClearHint(say)}\n${text}` : text
     }
     const stored = alarm.help.length === 0 ? [] : (this.#rows.get(alarm.id)?.help ?? [])
@@ -142,7 +145,7 @@ export class PagerAlarms {
     return (personNo) => {
       const say = this.#items.sayTo(personNo)
       if (!this.#mayRead(alarm, personNo))
-        return this.#items.notice(say, subject, say`You have left its channel.`, say`Alarm removed`)
+        return this.#items.notice(say, subject, say(msg`You have left its channel.`), say(msg`Alarm removed`))
       const isOwn = (request: { personNo: number }) => request.personNo === personNo
       if (alarm.help.some(isOwn) && !stored.some(isOwn))
         return {
@@ -150,7 +153,7 @@ export class PagerAlarms {
             say,
             subject,
             textIn(say),
-            say`Your request has reached only this site. Also call for help another way`,
+            say(msg`Your request has reached only this site. Also call for help another way`),
           ),
           priority: 3,
         }
@@ -160,7 +163,7 @@ export class PagerAlarms {
         return this.#items.cleared(current, say)
       const isWithdrawn = isHelp && (alarm.closed === null || alarm.help.length === 0)
       const outcome = isWithdrawn
-        ? say`Request for help withdrawn`
+        ? say(msg`Request for help withdrawn`)
         : (this.#standby(alarm, personNo, say) ?? this.#items.outcome(alarm, personNo, say))
       const offers = isHelp ? undefined : this.actions.afterAnswer(alarm, personNo)
       if (offers) return this.#items.notice(say, subject, textIn(say), outcome, offers)
@@ -251,7 +254,7 @@ export class PagerAlarms {
     if (current === undefined || current.routing.isHeard || rings(current.routing, personNo)) return undefined
     const { alarm, routing } = current
     if (routing.silencedUntil === null)
-      return alarm.handedBack ? this.#items.handedBack(alarm.handedBack.personNo, say) : say`Handed over`
+      return alarm.handedBack ? this.#items.handedBack(alarm.handedBack.personNo, say) : say(msg`Handed over`)
     // An escalation shares the silence of its original.
     const { alarm: silenced, ref } = liveAlarms.open.get(alarm.escalates ?? '') ?? current
     const isShelved = roster
@@ -259,7 +262,7 @@ export class PagerAlarms {
       .some(
         (each) => each.shelved && each.until === routing.silencedUntil && matches(each, subjectOf(silenced)),
       )
-    return isShelved ? say`Shelved` : say`Silenced for maintenance`
+    return isShelved ? say(msg`Shelved`) : say(msg`Silenced for maintenance`)
   }
 
   #mayRead(alarm: Alarm, personNo: number): boolean {

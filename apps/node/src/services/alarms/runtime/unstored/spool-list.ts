@@ -1,6 +1,8 @@
 /** The reports that wait in a spool, as nodes exchange them. Later versions may only add fields. */
+
 import { limits } from '@holdfast/api/contract/limits'
 import { priorities } from '@holdfast/api/contract/names'
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import { ackRequestSchema, faultSchema } from '@holdfast/api/contract/operations'
 import * as z from 'zod'
 
@@ -42,6 +44,7 @@ export const spoolListSchema = z.object({
     .array(
       z.object({
         ...{ id: name, channel: name, from: name, at: z.number(), text: longText },
+        nodeText: optionalNodeText,
         /** Absent in the list of a node before 0.5.0. */
         terms: termsSchema.optional(),
         /** The decision of the sending node, which counts only without `terms`. */

@@ -47,11 +47,14 @@ export function unstoredAlarms(
     const readers = [...(record?.members.keys() ?? [])].filter(
       (no) => mayRead(record, no) && canAnswer(directory.peopleByNo.get(no)),
     )
+    const shown = reportAt(alarm.textSeq) ?? report
+    const earlier = alarm.earlier.flatMap(([position]) => reportAt(position) ?? []).reverse()
     alarms.set(alarmId(report), {
       alarm: detached(alarm, report),
       ref: { channel, from, id },
-      text: (reportAt(alarm.textSeq) ?? report).text,
-      earlierTexts: alarm.earlier.flatMap(([position]) => reportAt(position)?.text ?? []).reverse(),
+      text: shown.text,
+      earlierTexts: earlier.map(({ text }) => text),
+      nodeTexts: [shown, ...earlier].flatMap(({ nodeText }) => nodeText ?? []),
       files: [],
       data: { ack: alarm.ack },
       recipients: new Set(forwarded?.readers ?? readers),

@@ -151,8 +151,13 @@ export class UnstoredAlarms implements Part {
     return this.#merged.omitted.reduce((sum, [channel, count]) => sum + (includes(channel) ? count : 0), 0)
   }
 
-  #view({ terms, ...report }: ListedReport): UnstoredAlarm {
-    const { alarm, text = report.text, earlierTexts = [] } = this.#o.liveAlarms.get(alarmId(report)) ?? {}
+  #view({ terms, nodeText, ...report }: ListedReport): UnstoredAlarm {
+    const {
+      alarm,
+      text = report.text,
+      earlierTexts = [],
+      nodeTexts = nodeText ? [nodeText] : [],
+    } = this.#o.liveAlarms.get(alarmId(report)) ?? {}
     return {
       ...report,
       sender: this.#o.directory.people.get(report.from)?.displayName ?? '',
@@ -160,6 +165,7 @@ export class UnstoredAlarms implements Part {
       priority: priorities[alarm?.priority ?? -1] ?? terms?.priority ?? 'normal',
       ...(alarm?.state && { state: alarm.state }),
       ...(earlierTexts.length > 0 && { earlierTexts }),
+      ...(nodeTexts.length > 0 && { nodeTexts }),
     }
   }
 }

@@ -380,7 +380,9 @@ export class ForwardedWrites {
         'conflict',
         'The core was rolled back to a state without the message that this one refers to.',
       )
-    const frame = frameOf(operation, channel.id)
+    // A site's own texts are posted in the name of a program.
+    const nodeText = operation.name === 'send' && person.can ? operation.data?.nodeText : undefined
+    const frame = { ...frameOf(operation, channel.id), ...(nodeText !== undefined && { nodeText }) }
     const refusal = refusalOf(`frame.${frame.t}`, {
       role: person.role,
       ...(person.can && { can: person.can }),
