@@ -16,7 +16,7 @@ function subscribe(listener: () => void): () => void {
 const subscribeToNothing = () => () => {}
 
 /** Renders only if the translations or the people have changed, because React reads a snapshot at every render. */
-function snapshotOf(text: NodeText | null | undefined): () => string | null {
+function snapshotOf(text: NodeText | null): () => string | null {
   let last: { messages: unknown; known: unknown; rendered: string } | undefined
   return () => {
     if (!text) return null
@@ -27,19 +27,14 @@ function snapshotOf(text: NodeText | null | undefined): () => string | null {
   }
 }
 
-/** @param english shown if there is no `text`, as from an older node */
-export function useNodeText<English extends string | null | undefined>(
-  text: NodeText | null | undefined,
-  english: English,
-): English | string {
-  const snapshot = useMemo(() => snapshotOf(text), [text])
-  return useSyncExternalStore(text ? subscribe : subscribeToNothing, snapshot, () => null) ?? english
+/** A string is returned as it is. */
+export function useNodeText<Text extends string | NodeText | null | undefined>(
+  text: Text,
+): Exclude<Text, NodeText> | string {
+  const nodeText = typeof text === 'object' ? text : null
+  const snapshot = useMemo(() => snapshotOf(nodeText), [nodeText])
+  const rendered = useSyncExternalStore(nodeText ? subscribe : subscribeToNothing, snapshot, snapshot)
+  return rendered ?? (text as Exclude<Text, NodeText>)
 }
 
-export const RenderedText = ({
-  text,
-  english,
-}: {
-  text: NodeText | null | undefined
-  english: string
-}): string => useNodeText(text, english)
+export const RenderedText = ({ text }: { text: string | NodeText }): string => useNodeText(text)

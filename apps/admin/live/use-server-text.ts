@@ -33,7 +33,7 @@ export function useEntryText(text: string, origin: TextOrigin = {}): string {
     () => (translate ? translateEntry(text, { id, kind, sender }, translate) : text),
     [text, id, kind, sender, translate],
   )
-  return useNodeText(nodeText, stored)
+  return useNodeText(nodeText ?? stored)
 }
 
 export const ServerText = ({ text }: { text: string }): string => useServerText(text)

@@ -15,6 +15,7 @@ export function resolveNamesWith(resolve: typeof nameOf): void {
 
 /** English until the node's part of the catalogue has loaded, so a component uses `useNodeText` instead. */
 export function renderNodeText(text: TextValue): string {
+  if (typeof text === 'string') return text
   loadPart('node')
   const messages = globalThis.holdfastParts?.node ?? noMessages
   if (current?.messages !== messages) {

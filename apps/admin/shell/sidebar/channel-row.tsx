@@ -96,7 +96,7 @@ function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: 
   const me = useLive((state) => state.me?.id)
   const author = useAuthorOf()(last.from)
   const plain = usePlainText(last.source ?? { body: last.text, data: last.format && { format: last.format } })
-  const text = useNodeText(last.nodeText, plain)
+  const text = useNodeText(last.nodeText ?? plain)
   // Equipment often differs only in its last word.
   const isPerson = usePerson(last.from)?.kind === 'person'
   const name = isPerson ? shortName(author.displayName) : author.displayName
