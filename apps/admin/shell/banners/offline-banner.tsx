@@ -1,5 +1,6 @@
 'use client'
 
+import { isStaff } from '@holdfast/api/contract/permissions/facts'
 import { allowed } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { Notice } from '../../components/notice/notice.tsx'
@@ -9,7 +10,7 @@ import { useSession } from '../../session/use-session.ts'
 /** Tells staff why their administration pages are missing in an offline session. */
 export function OfflineBanner() {
   const { accountRole } = useSession()
-  if (accountRole === undefined || accountRole === 'member') return null
+  if (accountRole === undefined || !isStaff(accountRole)) return null
   const role = roleTitles[accountRole]
   return (
     <Notice kind="status" summary={t`Offline session`}>

@@ -1,5 +1,6 @@
 'use client'
 
+import { isStaff } from '@holdfast/api/contract/permissions/facts'
 import { allowed, type Role } from '@holdfast/api/contract/policy'
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -92,7 +93,7 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
   return (
     <AppShell
       {...parts}
-      groups={(accountRole ?? role) === 'member' ? null : navigationFor(role, accountRole)}
+      groups={isStaff(accountRole ?? role) ? navigationFor(role, accountRole) : null}
       page={page}
       tabs={hasTabs && <TabBar />}
       unread={<UnreadBadge />}

@@ -32,14 +32,6 @@ export function isBuiltInSender(directory: Directory, personId: string): boolean
   )
 }
 
-export function keepBuiltIn(directory: Directory, { id, name }: PersonRecord): void {
-  if (coreSupports(directory, 'builtInPrograms') && isBuiltIn(directory, id))
-    refuse(
-      'conflict',
-      msg`${name} is a built-in program and cannot be suspended or erased. To stop its posts, remove the notification rules or escalation steps.`,
-    )
-}
-
 /** A rule whose program has lost its channel could not report that. */
 export function keepAlertSender(directory: Directory, channelId: string, personId: string): void {
   const { senderId, rules } = directory.settings.get('alerts.config')

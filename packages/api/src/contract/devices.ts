@@ -76,6 +76,8 @@ export interface DeviceView {
   personName: string
   /** With the caller's own role it decides whether the caller may revoke the device. */
   personRole: Role
+  /** Of a pending device: nobody but its holder may approve it. */
+  isSoleApprover?: true
   name: string
   platform: string
   site: string

@@ -31,11 +31,13 @@ export interface GroupView {
   name: string
   description: string
   createdAt: number
+  /** In a list for staff: the changes of its members that the caller may not make. Deleting the group counts as `remove`. */
+  refusedChanges?: ('add' | 'remove')[]
   members: { id: string; name: string; displayName: string }[]
 }
 
 export interface GroupsApi {
-  list(query: ListQuery): Promise<Page<GroupView>>
+  list(query: ListQuery, caller?: Caller): Promise<Page<GroupView>>
   create(value: GroupCreate, caller: Caller): Promise<GroupView>
   update(value: GroupUpdate, caller: Caller): Promise<GroupView>
   remove(value: { id: string }, caller: Caller): Promise<void>

@@ -114,6 +114,8 @@ export interface PersonView {
 export interface PersonDetail extends PersonView {
   /** When somebody else set the password. What was said before is closed to the account until it is known who has it; null: it is. */
   pastClosedAt: number | null
+  /** Set when the caller may confirm the person's identity, which restores access to the earlier messages. */
+  mayConfirm?: true
   /** When the password, name, role or status was last changed. */
   updatedAt: number
   groups: { id: string; name: string }[]

@@ -3,7 +3,7 @@ import { groupCreate, groupUpdate, membersInput } from '../contract/groups.ts'
 import { procedure, router } from './trpc.ts'
 
 export const groups = router({
-  list: procedure.input(listQuery).query(({ ctx, input }) => ctx.services.groups.list(input)),
+  list: procedure.input(listQuery).query(({ ctx, input }) => ctx.services.groups.list(input, ctx.caller)),
   create: procedure
     .input(groupCreate)
     .mutation(({ ctx, input }) => ctx.services.groups.create(input, ctx.caller)),

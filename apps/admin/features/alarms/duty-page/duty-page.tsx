@@ -22,6 +22,7 @@ import { reloadDuty, useDutyRoles } from '../duty/use-duty-roles.ts'
 import { MyShifts } from './calendar/my-shifts.tsx'
 import { Handover } from './handover.tsx'
 import { createRole } from './plan/actions.tsx'
+import { usePlannableChannels } from './plan/use-plannable-channels.ts'
 import { RoleCard } from './role-card.tsx'
 import { RolePage } from './role-page.tsx'
 
@@ -48,7 +49,7 @@ export function DutyPage({ onBack }: { onBack: () => void }) {
             <bdi>{role?.name ?? t`Duty`}</bdi>
           </h2>
         </div>
-        {!role && !isOutage && <TextButton onClick={createRole}>{t`Create role`}</TextButton>}
+        {!role && !isOutage && <CreateButton />}
       </header>
       <FailureAlert error={error} onRetry={reloadDuty} />
       {!isLoaded && error === null && <Loading label={t`Loading…`} />}
@@ -104,4 +105,8 @@ function Roles({ roles }: { roles: DutyRoleView[] }) {
       )}
     </>
   )
+}
+
+function CreateButton() {
+  return usePlannableChannels().length > 0 && <TextButton onClick={createRole}>{t`Create role`}</TextButton>
 }

@@ -1,12 +1,13 @@
 'use client'
-/** The parts of this folder that are in the chat's first load. */
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
+/** The parts of this folder that are in the chat's first load. */
+import { alarmSettingsRefusal } from '@holdfast/api/contract/permissions/alarms'
 import { t } from '@lingui/core/macro'
 import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-icon'
 import { lazy } from 'react'
 import { showDialog } from '../../../components/chat/dialogs.tsx'
 import { MenuItem } from '../../../components/chat/menu.tsx'
-import { useAllowed, useSession } from '../../../session/use-session.ts'
+import { useUser } from '../../../session/use-permissions.ts'
 import css from './raise-button.module.css'
 import { useTemplates } from './use-templates.ts'
 
@@ -14,11 +15,9 @@ const SettingsDialog = lazy(async () => ({ default: (await import('./settings-di
 const RaiseDialog = lazy(async () => ({ default: (await import('./raise-dialog.tsx')).RaiseDialog }))
 
 export function useManagesAlarms(detail: ChannelMembership | undefined): boolean {
-  const { personId } = useSession()
-  const may = useAllowed()
-  const self = detail?.members.find(({ id }) => id === personId)
-  if (!detail || detail.kind === 'direct' || detail.archived || self === undefined) return false
-  return self.role === 'manager' || may('channels.listAll')
+  const user = useUser()
+  // An archived channel has no alarms.
+  return detail !== undefined && !detail.archived && alarmSettingsRefusal(user, detail) === null
 }
 
 export function AlarmSettingsItem({ detail }: { detail: ChannelMembership }) {

@@ -19,7 +19,7 @@ const shownTargets = 50
 /** The saved targets, the channels in which the user may post with their duty roles, and the people who can read messages. */
 function useCandidates(saved: EscalationTarget[]): EscalationTarget[] {
   const channels = [...useLive((state) => state.channels).values()]
-    .filter(({ kind, mayPost, archived }) => kind !== 'direct' && mayPost && !archived)
+    .filter(({ kind, mayPost }) => kind !== 'direct' && mayPost)
     .map(({ id, name }) => ({ kind: 'channel' as const, id, name, displayName: name, problem: null }))
   const roles = useDutyRoles()
     .roles.filter((role) => channels.some(({ id }) => id === role.channel?.id))

@@ -115,10 +115,10 @@ export function DevicesPage() {
     ...(row.status === 'pending' && mayDecide.approve(row)
       ? [{ title: t`Approve…`, isPrimary: true, onClick: () => setApproving(row) }]
       : []),
-    ...(may('devices.update') && row.status !== 'revoked'
+    ...(row.status !== 'revoked' && mayDecide.update(row)
       ? [{ title: t`Edit…`, onClick: () => setEditing(row) }]
       : []),
-    ...(may('devices.setOfflineAlert') && row.status === 'approved' && mayDecide.revoke(row)
+    ...(row.status === 'approved' && mayDecide.setOfflineAlert(row)
       ? [{ title: t`Offline alert…`, onClick: () => setAlerting(row) }]
       : []),
     ...(row.status !== 'revoked' && mayDecide.revoke(row)

@@ -69,7 +69,8 @@ export function useDeviceActions(): BulkAction<DeviceView>[] {
       </FormGroup>
     ),
     isReady: deviceOfflineAlert.shape.minutes.safeParse(minutes).success,
-    skip: (row) => (row.status !== 'approved' ? t`Not approved.` : mayDecide.revoke(row) ? null : notAllowed),
+    skip: (row) =>
+      row.status !== 'approved' ? t`Not approved.` : mayDecide.setOfflineAlert(row) ? null : notAllowed,
     run: ({ id }) => api.devices.setOfflineAlert.mutate({ id, minutes }),
   }
   const revoke: BulkAction<DeviceView> = {

@@ -1,18 +1,27 @@
 import type { DeviceView } from '@holdfast/api/contract/devices'
-import { allowed, mayDecideDeviceOf } from '@holdfast/api/contract/policy'
-import { useSession } from '../../../session/use-session.ts'
+import { deviceApprovalRefusal, deviceChangeRefusal } from '@holdfast/api/contract/permissions/accounts'
+import { useUser } from '../../../session/use-permissions.ts'
+import { useAllowed } from '../../../session/use-session.ts'
 
-/** What the signed-in person may decide about a device, as the node does. */
-export function useMayDecide(): Record<'approve' | 'revoke', (device: DeviceView) => boolean> {
-  const { personId, role } = useSession()
-  const isOwn = (device: DeviceView) => device.personId === personId
+type Decision = 'approve' | 'revoke' | 'update' | 'setOfflineAlert'
+
+const holderOf = ({ personId, personName, personRole, isSoleApprover }: DeviceView) => ({
+  id: personId,
+  name: personName,
+  role: personRole,
+  isSoleApprover,
+})
+
+/** The signed-in person's permissions on a device. */
+export function useMayDecide(): Record<Decision, (device: DeviceView) => boolean> {
+  const user = useUser()
+  const may = useAllowed()
+  const mayChange = (decision: Decision) => (device: DeviceView) =>
+    may(`devices.${decision}`) && deviceChangeRefusal(user, holderOf(device)) === null
   return {
-    // An owner may be the only one who can; the node knows.
-    approve: (device) =>
-      allowed('devices.approve', role) &&
-      mayDecideDeviceOf(role, device.personRole) &&
-      (!isOwn(device) || role === 'owner'),
-    revoke: (device) =>
-      allowed('devices.revoke', role) && (isOwn(device) || mayDecideDeviceOf(role, device.personRole)),
+    approve: (device) => may('devices.approve') && deviceApprovalRefusal(user, holderOf(device)) === null,
+    revoke: mayChange('revoke'),
+    update: mayChange('update'),
+    setOfflineAlert: mayChange('setOfflineAlert'),
   }
 }

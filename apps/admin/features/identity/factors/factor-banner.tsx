@@ -1,5 +1,6 @@
 'use client'
 
+import { isStaff } from '@holdfast/api/contract/permissions/facts'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useQuery } from '@tanstack/react-query'
@@ -22,7 +23,7 @@ export function FactorBanner() {
           : t`Add a second factor by ${{ date: formatDate(factorDue.until) }}. After that, you cannot use your account until you add one.`}
       </Notice>
     )
-  return role === 'member' ? null : <Suggestion />
+  return isStaff(role) ? <Suggestion /> : null
 }
 
 const AddLink = () => (

@@ -53,6 +53,7 @@ type Member = GroupView['members'][number]
 
 function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }) {
   const may = useAllowed()
+  const accepts = (change: 'add' | 'remove') => !group.refusedChanges?.includes(change)
   const toasts = useToasts()
   const [dialog, setDialog] = useState<'add' | 'edit' | 'remove' | null>(null)
   const [leaving, setLeaving] = useState<Member | null>(null)
@@ -70,7 +71,8 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
       isTitleHidden: true,
       modifier: 'fitContent',
       cell: (member) =>
-        may('groups.removeMembers') && (
+        may('groups.removeMembers') &&
+        accepts('remove') && (
           <Button
             variant="plain"
             size="sm"
@@ -89,7 +91,7 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
         </Content>
       )}
       <Flex gap={{ default: 'gapSm' }}>
-        {may('groups.addMembers') && (
+        {may('groups.addMembers') && accepts('add') && (
           <Button size="sm" variant="secondary" onClick={() => setDialog('add')}>
             <Trans>Add people…</Trans>
           </Button>
@@ -99,12 +101,19 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
             <Trans>Edit…</Trans>
           </Button>
         )}
-        {may('groups.remove') && (
+        {may('groups.remove') && accepts('remove') && (
           <Button size="sm" variant="secondary" isDanger onClick={() => setDialog('remove')}>
             <Trans>Remove…</Trans>
           </Button>
         )}
       </Flex>
+      {!accepts('remove') && (
+        <Content component="p">
+          {accepts('add')
+            ? t`This group requires a second factor, so only an owner or security officer can remove its members.`
+            : t`This group is in a channel that you do not manage, so you cannot change its members.`}
+        </Content>
+      )}
       <Title headingLevel="h3" size="md">
         {plural({ count: group.members.length }, { one: '# person', other: '# people' })}
       </Title>

@@ -66,6 +66,8 @@ const remove: BulkAction<GroupView> = {
     <p>{t`People who are in a channel only through these groups lose access to that channel. Their accounts are not affected.`}</p>
   ),
   isDanger: true,
+  skip: ({ refusedChanges }) =>
+    refusedChanges?.includes('remove') ? t`Your role cannot remove this group.` : null,
   run: ({ id }) => api.groups.remove.mutate({ id }),
 }
 

@@ -1,7 +1,6 @@
 'use client'
 
 import type { PersonDetail } from '@holdfast/api/contract/people'
-import { mayConfirm } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Button } from '@patternfly/react-core'
@@ -13,11 +12,9 @@ import { api } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { refreshPeople } from '../../../live/people/refresh.ts'
-import { useSession } from '../../../session/use-session.ts'
 
 /** Somebody else has set the password: older messages wait until it is known who has the account. */
 export function ClosedPast({ person }: { person: PersonDetail }) {
-  const { personId, role } = useSession()
   const toasts = useToasts()
   // The question is about the account as it is when it is put: the page may be older, and may change meanwhile.
   const account = useMutation({
@@ -30,7 +27,7 @@ export function ClosedPast({ person }: { person: PersonDetail }) {
       <Trans>
         Hidden since the password was reset <RelativeTime at={person.pastClosedAt} />
       </Trans>{' '}
-      {person.id !== personId && mayConfirm(role, person.role) && (
+      {person.mayConfirm && (
         <Button variant="link" isInline onClick={() => account.mutate()}>
           <Trans>Restore access…</Trans>
         </Button>

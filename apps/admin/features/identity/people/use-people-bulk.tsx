@@ -81,7 +81,12 @@ function GroupSelect({ value, onChange }: { value: string; onChange: (id: string
       <FormSelect id={id} value={value} onChange={(_event, chosen) => onChange(chosen)}>
         <FormSelectOption value="" label={groups.data?.length === 0 ? t`No groups yet` : t`Choose a group`} />
         {groups.data?.map((group) => (
-          <FormSelectOption key={group.id} value={group.id} label={group.name} />
+          <FormSelectOption
+            key={group.id}
+            value={group.id}
+            label={group.name}
+            isDisabled={group.refusedChanges?.includes('add')}
+          />
         ))}
       </FormSelect>
       <FailureAlert error={groups.error} onRetry={() => void groups.refetch()} />

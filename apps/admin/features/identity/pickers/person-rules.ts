@@ -1,6 +1,9 @@
-/** What the signed-in person may do to another, so that only buttons that work are shown. The node decides anyway. */
+/** The actions that the signed-in person is offered on an account. */
+
 import type { IdentityProvider } from '@holdfast/api/contract/identities'
 import type { PersonView } from '@holdfast/api/contract/people'
+import { accountRefusal, linkableRefusal, rankRefusal } from '@holdfast/api/contract/permissions/accounts'
+import type { Refusal } from '@holdfast/api/contract/permissions/refusal'
 import { type Action, allowed, mayGrant, type Role, roles } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 
@@ -25,27 +28,43 @@ interface Actor {
 
 type Subject = Pick<
   PersonView,
-  'id' | 'role' | 'status' | 'lockedUntil' | 'factors' | 'isProgram' | 'kind' | 'providers'
+  | 'id'
+  | 'name'
+  | 'role'
+  | 'status'
+  | 'lockedUntil'
+  | 'factors'
+  | 'isProgram'
+  | 'isBuiltIn'
+  | 'kind'
+  | 'providers'
 >
 
-/** Whether the action makes sense in the state that the person is in. */
-const fits: Record<
+/** Whether the action has an effect on this account. Staff cannot lock themselves out by a slip in this menu. */
+const isUseful: Record<
   PersonAction,
   (person: Subject, isSelf: boolean, linkable: readonly IdentityProvider[]) => boolean
 > = {
   update: () => true,
-  setRole: ({ isProgram }, isSelf) => !isSelf && !isProgram,
-  setPassword: ({ isProgram, providers }) => !isProgram && providers.length === 0,
+  setRole: (_person, isSelf) => !isSelf,
+  setPassword: ({ providers }) => providers.length === 0,
   invite: ({ kind, status }) => kind === 'person' && status === 'active',
-  link: ({ kind, isProgram, role, providers }, _isSelf, linkable) =>
-    kind === 'person' && !isProgram && role !== 'owner' && linkable.some((each) => !providers.includes(each)),
+  link: ({ providers }, _isSelf, linkable) => linkable.some((each) => !providers.includes(each)),
   unlink: ({ providers }) => providers.length > 0,
-  resetFactors: (person, isSelf) => person.factors.length > 0 && !isSelf,
+  resetFactors: () => true,
   endSessions: ({ isProgram }) => !isProgram,
   unlock: (person) => person.lockedUntil !== null,
-  suspend: (person, isSelf) => person.status === 'active' && !isSelf,
-  resume: (person) => person.status === 'suspended',
+  suspend: (_person, isSelf) => !isSelf,
+  resume: () => true,
   erase: (_person, isSelf) => !isSelf,
+}
+
+function refusalOf(action: PersonAction, { personId, role }: Actor, person: Subject): Refusal | null {
+  const user = { id: personId, role }
+  if (action === 'link') return linkableRefusal(person)
+  return action === 'invite' || action === 'unlink'
+    ? rankRefusal(user, person)
+    : accountRefusal(action, user, person)
 }
 
 function ruleOf(action: PersonAction): Action {
@@ -59,10 +78,13 @@ export function personActions(
   person: Subject,
   linkable: readonly IdentityProvider[] = [],
 ): PersonAction[] {
-  if (person.status === 'erased' || !mayGrant(actor.role, person.role)) return []
+  if (person.status === 'erased') return []
   const isSelf = actor.personId === person.id
-  return (Object.keys(fits) as PersonAction[]).filter(
-    (action) => allowed(ruleOf(action), actor.role) && fits[action](person, isSelf, linkable),
+  return (Object.keys(isUseful) as PersonAction[]).filter(
+    (action) =>
+      allowed(ruleOf(action), actor.role) &&
+      refusalOf(action, actor, person) === null &&
+      isUseful[action](person, isSelf, linkable),
   )
 }
 
@@ -79,8 +101,10 @@ const unfitReasons: Record<BulkPersonAction, string> = {
 export function skipReason(actor: Actor, person: Subject, action: BulkPersonAction): string | null {
   if (person.status === 'erased') return t`The account is erased.`
   if (actor.personId === person.id) return t`This is your own account.`
-  if (!mayGrant(actor.role, person.role)) return t`Your role cannot manage this account.`
-  return fits[action](person, false, []) ? null : unfitReasons[action]
+  const refusal = refusalOf(action, actor, person)
+  if (refusal?.code === 'forbidden') return t`Your role cannot manage this account.`
+  if (refusal !== null && person.isBuiltIn && action === 'suspend') return t`This is a built-in program.`
+  return refusal === null && isUseful[action](person, false, []) ? null : unfitReasons[action]
 }
 
 /** Of people who were found by a part of their name, those first of whom a name begins with it. */

@@ -14,15 +14,15 @@ async function fetchDiskKeys(): Promise<DiskKeys> {
 }
 
 /** Every node's disk recovery key, for a recovery kit. The keys stay in memory, and only while the kit is shown. */
-export function useKitDiskKeys(isOwner: boolean) {
+export function useKitDiskKeys(mayRead: boolean) {
   const request = useMutation({ mutationFn: fetchDiskKeys, gcTime: 0 })
   const { mutate } = request
   useEffect(() => {
-    if (isOwner) mutate()
-  }, [isOwner, mutate])
+    if (mayRead) mutate()
+  }, [mayRead, mutate])
   return {
     diskKeys: request.data ?? { keys: [], unreachable: [] },
-    isLoading: isOwner && (request.isIdle || request.isPending),
+    isLoading: mayRead && (request.isIdle || request.isPending),
     error: request.error,
     retry: () => mutate(),
     /** A failure must not hold up the kit: the node's alert stays open instead. */

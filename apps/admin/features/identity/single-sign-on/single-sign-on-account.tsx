@@ -1,5 +1,6 @@
 'use client'
 
+import { mayUseProvider } from '@holdfast/api/contract/permissions/accounts'
 import { t } from '@lingui/core/macro'
 import { Button, Card, CardBody, CardTitle } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
@@ -14,7 +15,7 @@ export function SingleSignOnAccount() {
   const provider = useProviderLabel()
   const me = useQuery(trpc.auth.me.queryOptions()).data
   const [isAsking, setIsAsking] = useState(false)
-  if (!provider || me === undefined || (me.accountRole ?? me.role) === 'owner') return null
+  if (!provider || me === undefined || !mayUseProvider(me.accountRole ?? me.role)) return null
   const isLinked = me.providers.includes('oidc')
   return (
     <Card className="hf-form-card">

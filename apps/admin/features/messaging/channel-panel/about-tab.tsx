@@ -1,5 +1,7 @@
 'use client'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
+import { leaveRefusal, topicRefusal } from '@holdfast/api/contract/permissions/channels'
+import { isManager } from '@holdfast/api/contract/permissions/facts'
 import { plural, t } from '@lingui/core/macro'
 import { ArchiveIcon } from '@patternfly/react-icons/dist/esm/icons/archive-icon'
 import { PencilAltIcon } from '@patternfly/react-icons/dist/esm/icons/pencil-alt-icon'
@@ -13,7 +15,8 @@ import { formatDate, formatList } from '../../../lib/format.ts'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { kindTexts } from '../../../live/channels/channel-looks.tsx'
-import { useSession } from '../../../session/use-session.ts'
+import { useUser } from '../../../session/use-permissions.ts'
+import { managersOf } from '../channels/member-roles.ts'
 import { refreshChannels } from '../channels/refresh.ts'
 import { ActionRow } from './action-row.tsx'
 import css from './channel.module.css'
@@ -26,12 +29,11 @@ const ArchiveDialog = lazy(async () => ({
 
 interface AboutProps {
   detail: ChannelMembership
-  mayManage: boolean
 }
 
-export function AboutTab({ detail, mayManage }: AboutProps) {
+export function AboutTab({ detail }: AboutProps) {
   const { kind, topic, retentionDays: days } = detail
-  const managers = detail.members.filter(({ role }) => role === 'manager')
+  const managers = managersOf(detail)
   return (
     <>
       <dl className={css.facts}>
@@ -56,14 +58,14 @@ export function AboutTab({ detail, mayManage }: AboutProps) {
         <dt>{t`Created`}</dt>
         <dd>{formatDate(detail.createdAt)}</dd>
       </dl>
-      {kind !== 'direct' && <Actions detail={detail} mayManage={mayManage} />}
+      {kind !== 'direct' && <Actions detail={detail} />}
     </>
   )
 }
 
-function Actions({ detail, mayManage }: AboutProps) {
-  const { personId } = useSession()
-  const self = detail.members.find(({ id }) => id === personId)
+function Actions({ detail }: AboutProps) {
+  const user = useUser()
+  const self = detail.members.find(({ id }) => id === user.id)
   const unarchive = useMutation(trpc.channels.setArchived.mutationOptions({ onSuccess: refreshChannels }))
   const toggleArchived = () => {
     if (!detail.archived) showDialog((close) => <ArchiveDialog channel={detail} onClose={close} />)
@@ -71,7 +73,7 @@ function Actions({ detail, mayManage }: AboutProps) {
   }
   return (
     <div className={css.actions}>
-      {mayManage && (
+      {topicRefusal(user, detail) === null && (
         <ActionRow
           icon={<PencilAltIcon />}
           onClick={() => showDialog((close) => <TopicDialog channel={detail} onClose={close} />)}
@@ -85,11 +87,12 @@ function Actions({ detail, mayManage }: AboutProps) {
         </ActionRow>
       )}
       <FailureAlert error={unarchive.error} />
-      {self?.via ? (
+      {self?.via && (
         <p
           className={css.note}
         >{t`You are in this channel through the group ${{ group: self.via }}, so you cannot leave it.`}</p>
-      ) : (
+      )}
+      {leaveRefusal(detail, self) === null && (
         <ActionRow
           icon={<SignOutAltIcon />}
           onClick={() => askToLeave(detail, () => changeQuery(paths.messages()))}
@@ -97,7 +100,7 @@ function Actions({ detail, mayManage }: AboutProps) {
           {t`Leave this channel`}
         </ActionRow>
       )}
-      {self?.role === 'manager' && !detail.mayArchive && (
+      {isManager(detail) && !detail.mayArchive && (
         <p className={css.note}>{t`Ask an operator or owner to archive or unarchive this channel.`}</p>
       )}
     </div>

@@ -8,8 +8,6 @@ import { formatNumber } from '../../../lib/format.ts'
 import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { useMembers } from '../../../live/channels/use-members.ts'
-import { useAllowed, useSession } from '../../../session/use-session.ts'
-import { roleIn } from '../channels/member-roles.ts'
 import { AboutTab } from './about-tab.tsx'
 import css from './channel.module.css'
 import { FilesTab } from './files-tab.tsx'
@@ -44,17 +42,10 @@ function moveByArrow({ key, currentTarget }: KeyboardEvent<HTMLElement>, from: n
 
 function Details({ channel }: { channel: ChannelState }) {
   const id = useId()
-  const { personId } = useSession()
-  const may = useAllowed()
   const wanted = usePageQuery().get('tab')
   const tab = tabs.find((each) => each === wanted) ?? 'about'
   const query = useMembers(channel.id)
   const detail = query.detail && { ...query.detail, topic: channel.topic, archived: channel.archived }
-  const mayManage =
-    detail !== undefined &&
-    detail.kind !== 'direct' &&
-    !detail.archived &&
-    (roleIn(detail, personId) === 'manager' || may('channels.listAll'))
   return (
     <>
       <div role="tablist" className={css.tabs} onKeyDown={(event) => moveByArrow(event, tabs.indexOf(tab))}>
@@ -83,9 +74,9 @@ function Details({ channel }: { channel: ChannelState }) {
             <p className={css.note}>{t`Loading…`}</p>
           )
         ) : tab === 'members' ? (
-          <MembersTab detail={detail} mayManage={mayManage} />
+          <MembersTab detail={detail} />
         ) : (
-          <AboutTab detail={detail} mayManage={mayManage} />
+          <AboutTab detail={detail} />
         )}
       </div>
     </>

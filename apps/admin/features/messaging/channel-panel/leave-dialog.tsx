@@ -4,6 +4,7 @@ import { t } from '@lingui/core/macro'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { api } from '../../../lib/api.ts'
 import { useSession } from '../../../session/use-session.ts'
+import { managersOf } from '../channels/member-roles.ts'
 import { refreshChannels } from '../channels/refresh.ts'
 
 interface LeaveProps {
@@ -14,7 +15,7 @@ interface LeaveProps {
 
 export function LeaveDialog({ detail, onLeft, onClose }: LeaveProps) {
   const { personId } = useSession()
-  const managers = detail.members.filter(({ role }) => role === 'manager')
+  const managers = managersOf(detail)
   const leave = async () => {
     await api.channels.leave.mutate({ id: detail.id })
     onLeft()

@@ -1,5 +1,6 @@
 'use client'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
+import { leaveRefusal } from '@holdfast/api/contract/permissions/channels'
 import { t } from '@lingui/core/macro'
 import { SignOutAltIcon } from '@patternfly/react-icons/dist/esm/icons/sign-out-alt-icon'
 import { lazy } from 'react'
@@ -12,11 +13,10 @@ const LeaveDialog = lazy(async () => ({ default: (await import('./leave-dialog.t
 export const askToLeave = (detail: ChannelMembership, onLeft: () => void): void =>
   showDialog((close) => <LeaveDialog detail={detail} onLeft={onLeft} onClose={close} />)
 
-/** Leaves a channel. Not offered in a direct conversation, or to a member through a group. */
 export function LeaveItem({ detail, onLeft }: { detail: ChannelMembership; onLeft: () => void }) {
   const { personId } = useSession()
   const self = detail.members.find(({ id }) => id === personId)
-  if (detail.kind === 'direct' || self === undefined || self.via !== null) return null
+  if (leaveRefusal(detail, self) !== null) return null
   return (
     <MenuItem icon={<SignOutAltIcon />} onSelect={() => askToLeave(detail, onLeft)}>
       {t`Leave this channel`}

@@ -1,5 +1,6 @@
 'use client'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
+import { isManager } from '@holdfast/api/contract/permissions/facts'
 import { t } from '@lingui/core/macro'
 import { EllipsisVIcon } from '@patternfly/react-icons/dist/esm/icons/ellipsis-v-icon'
 import { UserMinusIcon } from '@patternfly/react-icons/dist/esm/icons/user-minus-icon'
@@ -13,7 +14,7 @@ import { api } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { useSession } from '../../../session/use-session.ts'
 import type { Removal } from '../channels/channel-remove-member.tsx'
-import { type Member, roleWords } from '../channels/member-roles.ts'
+import { type Member, roleChoices, roleWords } from '../channels/member-roles.ts'
 import { refreshChannels } from '../channels/refresh.ts'
 
 const RemoveDialog = lazy(async () => ({
@@ -27,17 +28,14 @@ export function MemberMenu({ detail, member }: { detail: ChannelMembership; memb
   const { id, displayName: name } = member
   const toasts = useToasts()
   const isSelf = useSession().personId === id
-  // A poster differs from a member only in an announcement channel.
-  const roles = (['member', 'poster', 'manager'] as const).filter(
-    (role) => role !== 'poster' || detail.kind === 'announcement' || role === member.role,
-  )
+  const roles = roleChoices(detail, member)
   const choose = (role: Member['role']) => {
     if (role === member.role) return
     const save = () =>
       api.channels.setMemberRole
         .mutate({ id: detail.id, person: id, role, omitMembers: true })
         .then(refreshChannels)
-    if (isSelf && member.role === 'manager')
+    if (isSelf && isManager(detail))
       showDialog((close) => (
         <Confirm
           title={t`Stop managing ${{ channel: detail.title }}?`}

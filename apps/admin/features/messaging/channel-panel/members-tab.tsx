@@ -1,6 +1,7 @@
 'use client'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { foldText } from '@holdfast/api/contract/name-match'
+import { addMembersRefusal, memberChangeRefusal } from '@holdfast/api/contract/permissions/channels'
 import { plural, t } from '@lingui/core/macro'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { UserPlusIcon } from '@patternfly/react-icons/dist/esm/icons/user-plus-icon'
@@ -14,9 +15,10 @@ import { PresenceDot } from '../../../live/channels/channel-looks.tsx'
 import { isPaged, useMemberPage } from '../../../live/channels/member-pages.ts'
 import { AuthorDisc } from '../../../live/people/author.tsx'
 import { usePresence } from '../../../live/presence/use-presence.ts'
+import { useUser } from '../../../session/use-permissions.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { AuthorName } from '../../identity/profile/author-name.tsx'
-import { roleWords } from '../channels/member-roles.ts'
+import { managersFirst, roleTag } from '../channels/member-roles.ts'
 import { ActionRow } from './action-row.tsx'
 import css from './channel.module.css'
 import { askToRemove, MemberMenu } from './member-menu.tsx'
@@ -37,7 +39,9 @@ interface MembersProps {
 
 const MemberPresence = ({ id }: { id: string }) => <PresenceDot state={usePresence(id)} />
 
-export function MembersTab({ detail, mayManage }: MembersProps) {
+export function MembersTab({ detail }: Pick<MembersProps, 'detail'>) {
+  const user = useUser()
+  const mayManage = memberChangeRefusal(user, detail) === null
   const isStaff = useAllowed()('channels.update')
   const [text, setText] = useState('')
   const typed = text.trim().replace(/^@/, '')
@@ -47,11 +51,7 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
   const loaded = new Map([...detail.members, ...(page?.rows ?? [])].map((member) => [member.id, member]))
   const found = [...loaded.values()]
     .filter(({ name, displayName }) => wanted === '' || foldText(`${displayName} ${name}`).includes(wanted))
-    .sort(
-      (a, b) =>
-        Number(b.role === 'manager') - Number(a.role === 'manager') ||
-        a.displayName.localeCompare(b.displayName),
-    )
+    .sort((a, b) => managersFirst(a, b) || a.displayName.localeCompare(b.displayName))
   const total = page?.total ?? (isPaged(detail) ? detail.memberCount : found.length)
   const hidden = total - maxShown
   return (
@@ -66,7 +66,7 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
           onChange={({ target }) => setText(target.value)}
         />
       )}
-      {mayManage && (
+      {addMembersRefusal(user, detail) === null && (
         <ActionRow
           icon={<UserPlusIcon />}
           onClick={() => showDialog((close) => <AddDialog channel={detail} onClose={close} />)}
@@ -97,7 +97,7 @@ export function MembersTab({ detail, mayManage }: MembersProps) {
                 <small>{t`Does not use this channel until an owner or security officer adds it.`}</small>
               )}
             </div>
-            {member.role !== 'member' && <Tag>{roleWords[member.role]}</Tag>}
+            {roleTag(member) && <Tag>{roleTag(member)}</Tag>}
             {/* Removing or demoting equipment drops its alarms. */}
             {mayManage && (isStaff || !member.isProgram) && <MemberMenu detail={detail} member={member} />}
           </li>

@@ -1,24 +1,21 @@
 'use client'
 
 import { type ChannelMembership, channelMembers } from '@holdfast/api/contract/channels'
+import { isAppointedManager } from '@holdfast/api/contract/permissions/facts'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api, trpc } from '../../../lib/api.ts'
 import { isPaged } from '../../../live/channels/member-pages.ts'
-import { useSession } from '../../../session/use-session.ts'
 import { nobody, PeopleField, pickedPeople } from '../../identity/pickers/people-field.tsx'
 import { GroupsField } from './groups-field.tsx'
-import { roleIn } from './member-roles.ts'
 import { refreshChannels } from './refresh.ts'
 
 const schema = channelMembers.extend({ members: pickedPeople })
 
 /** Adds people by name and groups as a whole. */
 export function ChannelAddMembers({ channel, onClose }: { channel: ChannelMembership; onClose: () => void }) {
-  const { personId } = useSession()
-  const isManager = roleIn(channel, personId) === 'manager'
   const isLarge = isPaged(channel)
   const whole = useQuery(trpc.channels.get.queryOptions({ id: channel.id }, { enabled: isLarge }))
   const { members } = (isLarge && whole.data) || channel
@@ -42,9 +39,9 @@ export function ChannelAddMembers({ channel, onClose }: { channel: ChannelMember
       <p>
         {channel.kind === 'open'
           ? t`New members can read all earlier messages and files.`
-          : isManager
+          : isAppointedManager(channel)
             ? t`New members can read the same earlier messages and files as you.`
-            : t`You are not a manager of this channel, so new members can read only later messages. The channel shows that you added them.`}
+            : t`You add them by your staff role, so new members can read only later messages. The channel shows that you added them.`}
       </p>
       <PeopleField
         closesOnPick

@@ -2,6 +2,8 @@
 
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { memberRoles } from '@holdfast/api/contract/names'
+import { addMembersRefusal, memberChangeRefusal } from '@holdfast/api/contract/permissions/channels'
+import { maySpeakForServices } from '@holdfast/api/contract/policy'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -22,7 +24,7 @@ import { useToasts } from '../../../components/notice/toasts.tsx'
 import type { Column } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
-import { useAllowed } from '../../../session/use-session.ts'
+import { useUser } from '../../../session/use-permissions.ts'
 import { ChannelAddMembers } from './channel-add-members.tsx'
 import { ChannelRemoveMember, type Removal } from './channel-remove-member.tsx'
 import css from './channels.module.css'
@@ -35,14 +37,16 @@ export function ChannelMembers({ channel }: { channel: ChannelMembership }) {
   const toasts = useToasts()
   const [isAdding, setIsAdding] = useState(false)
   const [removing, setRemoving] = useState<Removal | null>(null)
-  const mayChange = !channel.archived
+  const user = useUser()
+  const mayChange = memberChangeRefusal(user, channel) === null
+  const mayAdd = addMembersRefusal(user, channel) === null
   const setRole = useMutation(
     trpc.channels.setMemberRole.mutationOptions({
       onSuccess: refreshChannels,
       onError: (error) => toasts.failure(failureOf(error)),
     }),
   )
-  const mayAssign = useAllowed()('tokens.create') && mayChange
+  const mayAssign = maySpeakForServices(user.role) && mayAdd
   const assign = useMutation(
     trpc.channels.addMembers.mutationOptions({
       onSuccess: refreshChannels,
@@ -162,7 +166,7 @@ export function ChannelMembers({ channel }: { channel: ChannelMembership }) {
           </LabelGroup>
         </StackItem>
       )}
-      {mayChange && (
+      {mayAdd && (
         <StackItem>
           <Button variant="secondary" size="sm" onClick={() => setIsAdding(true)}>
             <Trans>Add people or groups…</Trans>

@@ -1,6 +1,7 @@
 'use client'
 
 import type { ChannelView } from '@holdfast/api/contract/channels'
+import { importRefusal, makeDefaultRefusal } from '@holdfast/api/contract/permissions/channels'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -135,8 +136,8 @@ export function ChannelsPage() {
   )
   const channel = detail.data
   const act = (row: ChannelView) => [
-    ...(may('channels.update') && !row.archived ? [{ title: t`Edit…`, onClick: () => setEditing(row) }] : []),
-    ...(may('channels.setDefault') && row.kind !== 'group' && (!row.archived || row.isDefault)
+    ...(may('channels.update') ? [{ title: t`Edit…`, onClick: () => setEditing(row) }] : []),
+    ...(may('channels.setDefault') && (row.isDefault || makeDefaultRefusal(row) === null)
       ? [{ title: row.isDefault ? t`Remove default…` : t`Make default…`, onClick: () => setDefaulting(row) }]
       : []),
     ...(may('channels.archive') && !row.archived
@@ -145,7 +146,7 @@ export function ChannelsPage() {
     ...(may('messages.export') && row.joined
       ? [{ title: t`Export…`, onClick: () => setExporting(row) }]
       : []),
-    ...(may('channels.unarchive') && row.archived
+    ...(may('channels.unarchive') && row.archived && importRefusal(row) === null
       ? [{ title: t`Unarchive`, onClick: () => unarchive.mutate({ id: row.id }) }]
       : []),
   ]

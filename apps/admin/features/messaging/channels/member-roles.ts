@@ -1,4 +1,5 @@
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
+import { memberRoles } from '@holdfast/api/contract/names'
 import { t } from '@lingui/core/macro'
 
 export type Member = ChannelMembership['members'][number]
@@ -9,5 +10,15 @@ export const roleWords: Record<Member['role'], string> = {
   manager: t`Manager`,
 }
 
-export const roleIn = ({ members }: ChannelMembership, personId: string): Member['role'] | undefined =>
-  members.find(({ id }) => id === personId)?.role
+export const managersOf = ({ members }: ChannelMembership): Member[] =>
+  members.filter(({ role }) => role === 'manager')
+
+export const managersFirst = (a: Member, b: Member): number =>
+  Number(b.role === 'manager') - Number(a.role === 'manager')
+
+/** The label beside a member's name; null for the default role. */
+export const roleTag = ({ role }: Member): string | null => (role === 'member' ? null : roleWords[role])
+
+/** A poster differs from a member only in an announcement channel. */
+export const roleChoices = ({ kind }: ChannelMembership, member: Member): Member['role'][] =>
+  memberRoles.filter((role) => role !== 'poster' || kind === 'announcement' || role === member.role)

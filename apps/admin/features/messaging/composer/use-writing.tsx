@@ -1,11 +1,12 @@
 'use client'
-/** Writing below a list of messages, for a channel and for a thread: the composer, the actions on messages, and their dialogs. */
 import { type MessageRef, queuedRevision, refOf } from '@holdfast/api/client/queued'
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+/** Writing below a list of messages, for a channel and for a thread: the composer, the actions on messages, and their dialogs. */
+import { isAccessNotice } from '@holdfast/api/contract/permissions/messages'
 import { withdrawnText } from '@holdfast/api/contract/protocol'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -161,12 +162,13 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
         entry.kind === 'text' &&
         entry.from === messaging.state.me?.id &&
         !('deleted' in entry) &&
+        !isAccessNotice(entry) &&
         queuedRevision(waiting, entry)?.kind !== 'delete',
     )
     if (own !== undefined) actions.edit({ ...own, body: queuedRevision(waiting, own)?.body ?? own.body })
   }
   const title = channelTitle(channel)
-  const mayWrite = channel.mayPost && !channel.archived
+  const mayWrite = channel.mayPost
 
   const composer = (
     <>

@@ -28,7 +28,7 @@ function useRecipients(): Recipient[] {
   const listed = new Set([me, ...channels.map(({ peer }) => peer?.id)])
   return [
     ...channels
-      .filter(({ mayPost, archived }) => mayPost && !archived)
+      .filter(({ mayPost }) => mayPost)
       .map((channel) => ({
         ...{ id: channel.id, isPerson: false, kind: channel.kind },
         ...{ title: channelTitle(channel), name: channel.peer?.name ?? '' },

@@ -16,6 +16,5 @@ export interface MessageMenuProps {
   /** A message that is queued at an edge node has no `seq`. */
   entry: Entry | AnyMessage
   mayReply: boolean
-  mayChange: boolean
   actions: MessageActions
 }

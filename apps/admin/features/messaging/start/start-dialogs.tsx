@@ -1,6 +1,7 @@
 'use client'
 import type { ChannelView } from '@holdfast/api/contract/channels'
 import { limits } from '@holdfast/api/contract/limits'
+import { joinRefusal } from '@holdfast/api/contract/permissions/channels'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Button, Content, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
@@ -72,7 +73,7 @@ export function JoinDialog({ onOpen, onClose }: StartProps & { onClose: () => vo
       },
     }),
   )
-  const rows = list.data?.rows.filter((row) => row.kind === 'open' && !row.joined && !row.archived)
+  const rows = list.data?.rows.filter((row) => !row.joined && joinRefusal(row) === null)
   return (
     <Dialog variant="medium" isOpen onClose={onClose} aria-labelledby="join-title">
       <ModalHeader title={t`Join an open channel`} labelId="join-title" />

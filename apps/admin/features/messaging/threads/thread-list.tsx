@@ -117,7 +117,6 @@ export const ThreadList = memo(function ThreadList({
         highlighted={entry.seq === jumpTo}
         marks={null}
         mayReply={mayPost}
-        mayChange={mine && mayPost}
       />
     )
   }

@@ -139,9 +139,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
         {!entry.deleted && <ReactionBar entry={entry} tabIndex={0} />}
         <span className={css.subtle}>{waitsHere}</span> <QueuedMarks message={entry} />
       </div>
-      {!entry.deleted && (
-        <MessageTools entry={entry} active mayReply={mayPost} mayChange={mine && mayPost} actions={actions} />
-      )}
+      {!entry.deleted && <MessageTools entry={entry} active mayReply={mayPost} actions={actions} />}
     </div>
   )
 }

@@ -236,7 +236,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
           if (item.kind === 'notice')
             return (
               <p key={item.key} className={css.notice} data-seq={item.entry.seq} dir="auto">
-                {/^(duty|silence)-/.test(item.entry.id) && (
+                {/^(added|duty|silence)-/.test(item.entry.id) && (
                   <>
                     <bdi>{authorOf(item.entry.from).displayName}</bdi>,{' '}
                     {clockTime(item.entry.writtenAt ?? item.entry.at)}:{' '}
@@ -258,7 +258,6 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
               highlighted={jumpTo === entry.seq}
               marks={showsReceipts(item, index) ? props.marks : null}
               mayReply={props.mayPost}
-              mayChange={mine && props.mayPost}
               actions={all}
             />
           )

@@ -1,5 +1,6 @@
 'use client'
 
+import { nodeSettingRefusal } from '@holdfast/api/contract/permissions/accounts'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, ExpandableSection, SearchInput, Skeleton, Stack, Switch, Title } from '@patternfly/react-core'
@@ -9,6 +10,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
+import { useUser } from '../../../session/use-permissions.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { RestartButton } from '../../cluster/node/restart-button.tsx'
 import { groupSettings, type LabelledSetting, withLabels } from './labelled-settings.ts'
@@ -21,7 +23,9 @@ import css from './settings.module.css'
 const refreshMs = 5000
 
 export function SettingsTab({ node }: { node: string }) {
-  const mayChange = useAllowed()('nodeConfig.set')
+  const user = useUser()
+  const may = useAllowed()
+  const mayChange = (key: string) => may('nodeConfig.set') && nodeSettingRefusal(user, key) === null
   const config = useQuery(trpc.nodeConfig.get.queryOptions({ node }, polling(refreshMs)))
   const [search, setSearch] = useState('')
   const [isChangedOnly, setChangedOnly] = useState(false)
@@ -46,7 +50,11 @@ export function SettingsTab({ node }: { node: string }) {
           <SettingRow
             key={setting.key}
             setting={setting}
-            onChange={mayChange && fileError === null ? (kind) => setDialog({ kind, setting }) : undefined}
+            onChange={
+              mayChange(setting.key) && fileError === null
+                ? (kind) => setDialog({ kind, setting })
+                : undefined
+            }
           />
         ))}
       </ul>

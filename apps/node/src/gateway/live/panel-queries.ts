@@ -77,7 +77,13 @@ export const panelQueries = {
     ],
     at: ({ result }) => result?.rows.map(({ lockedUntil }) => lockedUntil) ?? [],
   },
-  'groups.list': { on: () => ['group', 'person'] },
+  'groups.list': {
+    on: ({ caller }) => [
+      'group',
+      'person',
+      ...(allowed('groups.addMembers', caller.role) ? (['channel', 'setting:policy'] as const) : []),
+    ],
+  },
   'presence.list': { on: () => ['presence', 'person', 'device'], delayMs: busyListMs, isLocal: true },
   'channels.list': { on: channelList },
   'channels.members': { on: (call) => [...membersOf(call, call.input.id), 'group'] },

@@ -1,10 +1,15 @@
 /** The device registry as the state machine changes it. */
 
 import { msg } from '@holdfast/api/contract/node-text'
-import { allowed, mayDecideDeviceOf } from '@holdfast/api/contract/policy'
+import {
+  deviceApprovalRefusal,
+  deviceChangeRefusal,
+  isSoleApprover,
+} from '@holdfast/api/contract/permissions/accounts'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import type { DeviceRecord, PersonRecord } from '../directory.ts'
+import type { DeviceRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { recordConnections } from './device-connections.ts'
@@ -97,20 +102,12 @@ function tellOfDevice(
   tell(applying, personId, 'device', { name, platform, remote: actor.remote })
 }
 
-/** The rule for revoking, but for one's own devices: those somebody else approves, if there is anybody. */
 function demandApprover(applying: Applying, device: DeviceRecord, actor: Actor): void {
   const { people } = applying.directory
   const [by, holder] = [people.get(actor.id), people.get(device.personId)]
   if (by === undefined || holder === undefined) refuse('forbidden', msg`Only a person can approve devices.`)
-  const mayApprove = ({ role, status }: PersonRecord) =>
-    status === 'active' && allowed('devices.approve', role) && mayDecideDeviceOf(role, holder.role)
-  if (!mayApprove(by))
-    refuse('forbidden', msg`You may not approve a device of ${holder.name}, whose role is ${holder.role}.`)
-  if (
-    by.id === holder.id &&
-    applying.directory.staff().some((other) => other.id !== by.id && mayApprove(other))
-  )
-    refuse('forbidden', msg`You cannot approve your own device; ask an owner or a security officer.`)
+  const isSole = by.id === holder.id && isSoleApprover(holder, applying.directory.staff())
+  demand(deviceApprovalRefusal(by, { ...holder, isSoleApprover: isSole }))
 }
 
 /** A pager has no key, so it gets no certificate. */
@@ -143,8 +140,7 @@ const approve: Handler<{ id: string; certificate: IssuedCertificate | null }> = 
 
 function demandRank({ directory: { people } }: Applying, { personId }: DeviceRecord, actor: Actor): void {
   const [by, holder] = [people.get(actor.id), people.get(personId)]
-  if (by && holder && by.id !== holder.id && !mayDecideDeviceOf(by.role, holder.role))
-    refuse('forbidden', msg`You may not change a device of ${holder.name}, whose role is ${holder.role}.`)
+  if (by && holder) demand(deviceChangeRefusal(by, holder))
 }
 
 const revoke: Handler<{ id: string; reason: string }> = (applying, p, actor) => {

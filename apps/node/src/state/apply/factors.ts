@@ -12,7 +12,7 @@ import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { storeSetting } from '../store-setting.ts'
 import { insertRecoveryCodes } from './auth.ts'
-import { endSessions, mayChange, personOf } from './people.ts'
+import { admitAccountChange, endSessions, personOf } from './people.ts'
 import { demandSession } from './places.ts'
 
 /** Periods before and after the expected one whose codes are taken: a minute for typing and for clocks that drift. */
@@ -144,12 +144,8 @@ const remove: Handler<{ id: string }> = (applying, { id }, actor) => {
 
 /** Removes all factors of somebody who lost them. Of the helpdesk two have to ask for it, one after the other. */
 const reset: Handler<{ id: string }> = (applying, { id }, actor) => {
-  const person = personOf(applying, id)
-  mayChange(applying, actor, person)
-  const { people } = applying.directory
-  const role = people.get(actor.id)?.role ?? 'member'
-  if (id === actor.id) refuse('forbidden', 'Remove your own second factors under My account.')
-  if (person.factors.length === 0) refuse('conflict', `${person.name} has no second factor.`)
+  const person = admitAccountChange(applying, 'resetFactors', actor, id)
+  const role = applying.directory.people.get(actor.id)?.role ?? 'member'
   const { factorResetBy: asked } = person
   if (asked === actor.id && needsApprovalToReset(role))
     refuse('conflict', 'You already requested this reset; someone else must approve it.')
@@ -163,7 +159,7 @@ const reset: Handler<{ id: string }> = (applying, { id }, actor) => {
   applying.audit(actor, {
     action: isDone ? 'factor.reset' : 'factor.reset-asked',
     target: id,
-    detail: { name: person.name, askedBy: people.get(asked ?? '')?.name ?? null },
+    detail: { name: person.name, askedBy: applying.directory.people.get(asked ?? '')?.name ?? null },
   })
   tell(applying, id, 'factors-reset', { by: actor.name, isDone })
 }

@@ -1,6 +1,9 @@
 /** Links between accounts and identity providers. An owner has none, so no provider can act as an owner or lock one out. */
+
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { IdentityProvider, IdentityUnlink } from '@holdfast/api/contract/identities'
+import { inEnglish } from '@holdfast/api/contract/node-text'
+import { linkableRefusal } from '@holdfast/api/contract/permissions/accounts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
@@ -22,8 +25,8 @@ export interface Link {
 
 /** Why the account cannot be linked to the provider; null if it can. */
 export function linkRefusal(person: PersonRecord, provider: IdentityProvider): string | null {
-  if (person.role === 'owner') return `${person.name} is an owner, and owners always sign in locally.`
-  if (person.kind !== 'person' || person.can !== null) return `${person.name} is a service account.`
+  const refusal = linkableRefusal({ ...person, isProgram: person.can !== null })
+  if (refusal !== null) return inEnglish(refusal.text)
   if (identityOf(person, provider)) return `${person.name} is already linked to ${providerTitles[provider]}.`
   return null
 }

@@ -8,8 +8,10 @@
  * The same holds for who gives a service a password or a token, but for
  * owners: what is here is theirs to give, and a service cannot miss what it does not get.
  */
+
 import type { PersonConfirm } from '@holdfast/api/contract/people'
-import { mayConfirm } from '@holdfast/api/contract/policy'
+import { confirmersOf, confirmRefusal } from '@holdfast/api/contract/permissions/accounts'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, DeviceRecord, PersonRecord } from '../directory.ts'
@@ -19,14 +21,6 @@ import { messageKey } from '../keys.ts'
 import { tell } from '../notices.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { revokeDevice, wasShownOn } from './places.ts'
-
-const confirmers = ({ directory }: Applying, person: PersonRecord, except: string | null): PersonRecord[] =>
-  directory
-    .staff()
-    .filter(
-      ({ id, status, role }) =>
-        id !== person.id && id !== except && status === 'active' && mayConfirm(role, person.role),
-    )
 
 const importedSql = `SELECT 1 FROM message WHERE key > ? AND key <= ? AND NOT ${notImportedSql} LIMIT 1`
 
@@ -52,7 +46,7 @@ export function closePast(applying: Applying, person: PersonRecord, actor: Actor
     // A passkey needs no password: an officer who added one would choose the next password, and confirm it.
     if (isByOwner) endWaysIn(applying, person, { since: person.pastClosedAt, devices: [], actor })
   }
-  if (confirmers(applying, person, actor.id).length === 0) return
+  if (confirmersOf(person, applying.directory.staff()).every(({ id }) => id === actor.id)) return
   const channels = [...applying.directory.channelsOf(person.no)].filter(({ kind }) => kind !== 'open')
   for (const channel of channels)
     applying.run(
@@ -167,7 +161,8 @@ const confirm: Handler<PersonConfirm> = (applying, { id, updatedAt }, actor) => 
   const person = applying.directory.people.get(id)
   if (person === undefined || person.pastClosedAt === null)
     return refuse('conflict', 'This account does not need confirmation after a password reset.')
-  demandConfirmer(applying, person, actor)
+  const by = applying.directory.people.get(actor.id) ?? { id: actor.id, role: 'member' }
+  demand(confirmRefusal(by, person, applying.directory.staff()))
   if (person.mustChange)
     refuse(
       'conflict',
@@ -181,18 +176,6 @@ const confirm: Handler<PersonConfirm> = (applying, { id, updatedAt }, actor) => 
   changeHands(applying, person, person.pastClosedAt)
   openPast(applying, person)
   applying.audit(actor, { action: 'person.confirmed', target: id, detail: { name: person.name } })
-}
-
-function demandConfirmer(applying: Applying, person: PersonRecord, { id }: Actor): void {
-  const all = confirmers(applying, person, null)
-  if (!all.some((each) => each.id === id))
-    refuse('forbidden', `You may not confirm ${person.name}'s identity.`)
-  const isOwner = (who: string | null) => applying.directory.people.get(who ?? '')?.role === 'owner'
-  // A security officer can enter the account of every role below an owner's, and would be their own second person.
-  if (!isOwner(id) && !isOwner(person.pastClosedBy))
-    refuse('forbidden', `An owner must confirm ${person.name}'s identity, because no owner set the password.`)
-  if (person.pastClosedBy === id && all.length > 1)
-    refuse('forbidden', "You set the password, so someone else must confirm this person's identity.")
 }
 
 export const pastHandlers = {

@@ -1,15 +1,21 @@
 /** People and groups as the state machine changes them. */
 
 import { createHash } from 'node:crypto'
-import { msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { msg } from '@holdfast/api/contract/node-text'
 import {
-  mayGrant,
-  mayLeaveFirstPassword,
-  maySpeakForServices,
-  type Role,
-} from '@holdfast/api/contract/policy'
+  type AccountAction,
+  type AccountFacts,
+  accountRefusal,
+  grantRefusal,
+  programPasswordRefusal,
+  rankRefusal,
+  servicePasswordRefusal,
+} from '@holdfast/api/contract/permissions/accounts'
+import type { User } from '@holdfast/api/contract/permissions/facts'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
+import { mayLeaveFirstPassword, type Role } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
-import { builtInPrograms, keepBuiltIn } from '../built-in-programs.ts'
+import { builtInPrograms, isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
@@ -58,12 +64,30 @@ function keepAnOwner(applying: Applying, person: PersonRecord): void {
   refuse('conflict', msg`${person.name} is the last active owner; give someone else the owner role first.`)
 }
 
-/** Refuses a change of a person above the actor's own role. Checked again here: roles may have changed since the request. */
-export function mayChange(applying: Applying, actor: Actor, person: PersonRecord): void {
-  const by = applying.directory.people.get(actor.id)
-  if (actor.id !== 'system' && (by === undefined || !mayGrant(by.role, person.role))) {
-    refuse('forbidden', msg`You may not change ${person.name}, whose role is ${person.role}.`)
-  }
+/** The system's own actor, such as the first setup, has an owner's rank. */
+const userOf = ({ directory }: Applying, { id }: Actor): User =>
+  directory.people.get(id) ?? { id, role: id === 'system' ? 'owner' : 'member' }
+
+const accountFacts = ({ directory }: Applying, person: PersonRecord): AccountFacts => ({
+  ...person,
+  isProgram: person.can !== null,
+  isBuiltIn: coreSupports(directory, 'builtInPrograms') && isBuiltIn(directory, person.id),
+})
+
+/** Checked here, because roles may have changed since the request. @throws HoldfastError */
+export function admitAccountChange(
+  applying: Applying,
+  action: AccountAction,
+  actor: Actor,
+  id: string,
+): PersonRecord {
+  const person = personOf(applying, id)
+  demand(accountRefusal(action, userOf(applying, actor), accountFacts(applying, person)))
+  return person
+}
+
+export function demandRank(applying: Applying, actor: Actor, person: PersonRecord): void {
+  demand(rankRefusal(userOf(applying, actor), person))
 }
 
 /** Refuses the name of a present or erased person. */
@@ -100,11 +124,11 @@ export function insertPerson(applying: Applying, p: PersonAddPayload): void {
 
 export const addPerson: Handler<PersonAddPayload> = (applying, p, actor) => {
   const by = applying.directory.people.get(actor.id)
-  if (actor.id !== 'system' && (by === undefined || !mayGrant(by.role, p.role)))
-    refuse('forbidden', msg`You may not grant the role ${p.role}.`)
+  demand(grantRefusal(userOf(applying, actor), p.role))
   demandStaffScope(applying, actor, { kind: p.kind, roles: [p.role] })
   const isPresent = coreSupports(applying.directory, 'accessRules')
-  if (isPresent && p.kind === 'service' && p.passwordHash !== null) demandSpeaker(by, p.name)
+  if (isPresent && p.kind === 'service' && p.passwordHash !== null)
+    demand(servicePasswordRefusal(userOf(applying, actor), p.name))
   const isKept =
     !isPresent || (by !== undefined && mayLeaveFirstPassword(by.role) && actor.grant === undefined)
   const mustChange = p.mustChange || (!isKept && p.kind === 'person' && p.passwordHash !== null)
@@ -124,8 +148,7 @@ export const addPerson: Handler<PersonAddPayload> = (applying, p, actor) => {
 }
 
 const updatePerson: Handler<{ id: string; displayName: string }> = (applying, p, actor) => {
-  const person = personOf(applying, p.id)
-  if (actor.id !== p.id) mayChange(applying, actor, person)
+  const person = admitAccountChange(applying, 'update', actor, p.id)
   applying.run(
     'UPDATE person SET displayName = ?, updatedAt = ? WHERE id = ?',
     p.displayName,
@@ -141,12 +164,9 @@ const updatePerson: Handler<{ id: string; displayName: string }> = (applying, p,
 }
 
 const setRole: Handler<{ id: string; role: Role }> = (applying, p, actor) => {
-  const person = personOf(applying, p.id)
-  mayChange(applying, actor, person)
+  const person = admitAccountChange(applying, 'setRole', actor, p.id)
   demandStaffScope(applying, actor, { kind: person.kind, roles: [person.role, p.role] })
-  refuseProgram(person, msg`Its role is always member, and its tokens determine its permissions.`)
-  const by = applying.directory.people.get(actor.id)
-  if (by && !mayGrant(by.role, p.role)) refuse('forbidden', msg`You may not grant the role ${p.role}.`)
+  demand(grantRefusal(userOf(applying, actor), p.role))
   if (p.role === 'owner' && person.identities.length > 0)
     refuse(
       'conflict',
@@ -168,10 +188,6 @@ const setRole: Handler<{ id: string; role: Role }> = (applying, p, actor) => {
   if (coreSupports(applying.directory, 'alarmLifecycle')) closeCompleteAlarms(applying, actor)
 }
 
-function refuseProgram({ name, can }: PersonRecord, why: NodeText): void {
-  if (can !== null) refuse('conflict', msg`${name} is a program with tokens. ${why}`)
-}
-
 /** A way back into an account ends when somebody else decides about it. */
 function voidRecoveryCodes(applying: Applying, { id }: PersonRecord): void {
   if (coreSupports(applying.directory, 'accessRules'))
@@ -179,10 +195,7 @@ function voidRecoveryCodes(applying: Applying, { id }: PersonRecord): void {
 }
 
 const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
-  const person = personOf(applying, id)
-  mayChange(applying, actor, person)
-  if (person.status !== 'active') refuse('conflict', msg`${person.name} is already suspended.`)
-  keepBuiltIn(applying.directory, person)
+  const person = admitAccountChange(applying, 'suspend', actor, id)
   keepAnOwner(applying, person)
   dropGivenPowers(applying, person)
   applying.run("UPDATE person SET status = 'suspended', updatedAt = ? WHERE id = ?", applying.at, id)
@@ -194,9 +207,7 @@ const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
 }
 
 const resume: Handler<{ id: string }> = (applying, { id }, actor) => {
-  const person = personOf(applying, id)
-  mayChange(applying, actor, person)
-  if (person.status !== 'suspended') refuse('conflict', msg`${person.name} is not suspended.`)
+  const person = admitAccountChange(applying, 'resume', actor, id)
   applying.run(
     "UPDATE person SET status = 'active', failedLogins = 0, lockedUntil = 0, updatedAt = ? WHERE id = ?",
     applying.at,
@@ -214,8 +225,7 @@ const resumeBuiltIn: Handler<Record<string, never>> = (applying, _payload, actor
 }
 
 const unlock: Handler<{ id: string }> = (applying, { id }, actor) => {
-  const person = personOf(applying, id)
-  mayChange(applying, actor, person)
+  const person = admitAccountChange(applying, 'unlock', actor, id)
   applying.run('UPDATE person SET failedLogins = 0, lockedUntil = 0 WHERE id = ?', id)
   applying.changed('person', id)
   applying.audit(actor, { action: 'person.unlocked', target: id, detail: { name: person.name } })
@@ -237,9 +247,7 @@ const nameHash = (name: string): string => createHash('sha256').update(name).dig
 
 /** Personal data goes; the row, its number and the messages stay, so that order and proof stay whole. */
 const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
-  const person = personOf(applying, id)
-  mayChange(applying, actor, person)
-  keepBuiltIn(applying.directory, person)
+  const person = admitAccountChange(applying, 'erase', actor, id)
   keepAnOwner(applying, person)
   endSessions(applying, id)
   dropConnectionRecords(applying, id)
@@ -292,8 +300,7 @@ export function endSessions(applying: Applying, personId: string, exceptId?: str
 }
 
 const endAllSessions: Handler<{ id: string }> = (applying, { id }, actor) => {
-  const person = personOf(applying, id)
-  if (actor.id !== id) mayChange(applying, actor, person)
+  const person = admitAccountChange(applying, 'endSessions', actor, id)
   const ended = endSessions(applying, id)
   revokePagersOf(applying, id, { actor, reason: 'all sessions were ended' })
   applying.audit(actor, {
@@ -308,20 +315,11 @@ function setByAnother(
   applying: Applying,
   { person, actor, asked }: { person: PersonRecord; actor: Actor; asked: boolean },
 ): boolean {
-  mayChange(applying, actor, person)
+  demandRank(applying, actor, person)
   if (!coreSupports(applying.directory, 'accessRules')) return asked
   if (person.kind === 'person') return true
-  demandSpeaker(applying.directory.people.get(actor.id), person.name)
+  demand(servicePasswordRefusal(userOf(applying, actor), person.name))
   return false
-}
-
-/** A service keeps the password that it is given, and who gives it could speak for it. */
-function demandSpeaker(by: PersonRecord | undefined, service: string): void {
-  if (by === undefined || !maySpeakForServices(by.role))
-    refuse(
-      'forbidden',
-      msg`Only owners and security officers can set the password of a service account such as ${service}. Ask one of them.`,
-    )
 }
 
 const setPassword: Handler<{
@@ -331,7 +329,7 @@ const setPassword: Handler<{
   keepSession: string | null
 }> = (applying, p, actor) => {
   const person = personOf(applying, p.id)
-  refuseProgram(person, msg`Create a new token instead of a password.`)
+  demand(programPasswordRefusal(accountFacts(applying, person)))
   refuseProviderAccount(person)
   demandSession(applying, p.keepSession)
   const mustChange =

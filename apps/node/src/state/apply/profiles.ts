@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import type { ProfileClear, ProfileUpdate } from '@holdfast/api/contract/profiles'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { dropRow } from '../profiles.ts'
-import { mayChange, personOf } from './people.ts'
+import { demandRank, personOf } from './people.ts'
 
 function store(applying: Applying, id: string, { picture, status }: ProfileUpdate): void {
   applying.run('INSERT INTO profile (id) VALUES (?) ON CONFLICT DO NOTHING', id)
@@ -33,7 +33,7 @@ const update: Handler<ProfileUpdate> = (applying, p, actor) =>
 
 const clear: Handler<ProfileClear> = (applying, { id, field }, actor) => {
   const person = personOf(applying, id)
-  mayChange(applying, actor, person)
+  demandRank(applying, actor, person)
   if (field !== 'picture' && field !== 'status') refuse('bad-request', 'The field must be picture or status.')
   store(applying, id, { [field]: null })
   applying.audit(actor, {

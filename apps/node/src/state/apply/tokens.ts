@@ -17,7 +17,7 @@ import { deleteSetting, storeSetting } from '../store-setting.ts'
 import { addMembers, groupLike, setMemberRole } from './channels.ts'
 import { demandManager } from './members.ts'
 import { closePast } from './past.ts'
-import { addPerson, mayChange, personOf } from './people.ts'
+import { addPerson, demandRank, personOf } from './people.ts'
 import { removeSession } from './places.ts'
 
 interface NewToken {
@@ -141,7 +141,7 @@ const rotate: Handler<{ program: string; token: NewToken; overlapMs: number }> =
 
 const revoke: Handler<{ program: string; token?: string | undefined }> = (applying, p, actor) => {
   const program = programOf(applying, p.program)
-  mayChange(applying, actor, program)
+  demandRank(applying, actor, program)
   const ended = tokensOf(applying, program).filter(({ id }) => p.token === undefined || id === p.token)
   if (ended.length === 0) refuse('not-found', `${program.name} has no such token.`)
   for (const { id } of ended) removeSession(applying, id)

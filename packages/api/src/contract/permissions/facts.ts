@@ -26,6 +26,8 @@ export interface UserChannel {
 
 export const isActive = ({ status = 'active' }: User): boolean => status === 'active'
 
+export const isStaff = (role: Role): boolean => role !== 'member'
+
 /** Whether the role administers every channel, also without being a member. */
 export const managesAllChannels = ({ role }: Pick<User, 'role'>): boolean => allowed('channels.listAll', role)
 

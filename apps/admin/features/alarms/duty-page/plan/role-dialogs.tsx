@@ -9,10 +9,10 @@ import { useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
 import { api } from '../../../../lib/api.ts'
 import { changeQuery } from '../../../../lib/navigation/page-query.ts'
 import { paths } from '../../../../lib/paths.ts'
-import { useLive } from '../../../../live/use-messaging.tsx'
 import { reloadDuty } from '../../duty/use-duty-roles.ts'
 import { browserTimeZone } from '../../duty/zoned-time.ts'
 import { LivePreview } from './preview.tsx'
+import { usePlannableChannels } from './use-plannable-channels.ts'
 
 const editSchema = dutyCreate.pick({ name: true, timeZone: true })
 const createSchema = editSchema.extend({
@@ -26,8 +26,7 @@ const zoneOptions = (current: string) =>
     .map((value) => ({ value, label: value }))
 
 export function CreateDialog({ onClose }: { onClose: () => void }) {
-  const channels = [...useLive((state) => state.channels).values()]
-    .filter(({ kind, archived }) => kind !== 'direct' && !archived)
+  const channels = usePlannableChannels()
     .map(({ id, name }) => ({ value: id, label: name ?? id }))
     .sort((a, b) => a.label.localeCompare(b.label))
   const form = useSchemaForm({
@@ -48,7 +47,7 @@ export function CreateDialog({ onClose }: { onClose: () => void }) {
       <SelectField
         field={form.field('channel')}
         label={t`Channel`}
-        help={t`You must be one of its managers. Its members can hold the role.`}
+        help={t`Its members can hold the role.`}
         options={[{ value: '', label: '' }, ...channels]}
       />
       <SelectField

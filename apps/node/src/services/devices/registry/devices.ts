@@ -11,6 +11,7 @@ import type {
 } from '@holdfast/api/contract/devices'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { isPager, pagerPlatform } from '@holdfast/api/contract/pager-link'
+import { isSoleApprover } from '@holdfast/api/contract/permissions/accounts'
 import type { Part } from '../../../data/part.ts'
 import type { StateView } from '../../../data/state-view.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -96,7 +97,8 @@ export class DevicesService {
   }
 
   async list(query: DevicesQuery, _caller: Caller): Promise<Page<DeviceView>> {
-    return this.o.queries.list(query)
+    const { rows, total } = this.o.queries.list(query)
+    return { rows: rows.map((row) => this.withApprover(row)), total }
   }
 
   async get({ id }: { id: string }, _caller: Caller): Promise<DeviceDetail> {
@@ -150,7 +152,13 @@ export class DevicesService {
     const device = this.o.queries.get(id)
     if (device === null) throw new HoldfastError('not-found', 'There is no such device.')
     const { publicKey: _, ...detail } = device
-    return detail
+    return this.withApprover(detail)
+  }
+
+  private withApprover<View extends DeviceView>(device: View): View {
+    const holder = { id: device.personId, role: device.personRole }
+    const isSole = device.status === 'pending' && isSoleApprover(holder, this.o.directory.staff())
+    return isSole ? { ...device, isSoleApprover: true } : device
   }
 
   private async issue(

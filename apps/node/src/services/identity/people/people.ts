@@ -18,7 +18,10 @@ import type {
   SetPassword,
   SetRole,
 } from '@holdfast/api/contract/people'
-import { allowed, mayGrant } from '@holdfast/api/contract/policy'
+import { confirmRefusal, grantRefusal, ownPasswordRefusal } from '@holdfast/api/contract/permissions/accounts'
+import { groupChangeRefusal } from '@holdfast/api/contract/permissions/channels'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
+import { allowed } from '@holdfast/api/contract/policy'
 import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -29,6 +32,7 @@ import { callerActor } from '../../../state/commands.ts'
 import type { Directory, GroupRecord, PersonRecord } from '../../../state/directory.ts'
 import { nameOrder } from '../../../state/directory-indexes.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
+import { groupFactsOf } from '../../../state/group-facts.ts'
 import { providersOf } from '../../../state/identities/identity.ts'
 import { lookAlikesIn, lookHash, refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { checkPassword } from '../../../trust/password-rules.ts'
@@ -94,6 +98,10 @@ export class PeopleService {
     return {
       ...this.view(person, caller),
       pastClosedAt: person.pastClosedAt,
+      ...(person.pastClosedAt !== null &&
+        confirmRefusal({ id: caller.personId, role: caller.role }, person, directory.staff()) === null && {
+          mayConfirm: true,
+        }),
       updatedAt: person.updatedAt,
       groups,
       channels,
@@ -107,8 +115,7 @@ export class PeopleService {
   }
 
   private async checkNew(value: PersonAdd, caller: Caller): Promise<void> {
-    if (!mayGrant(caller.role, value.role))
-      throw new HoldfastError('forbidden', `You may not grant the role ${value.role}.`)
+    demand(grantRefusal({ id: caller.personId, role: caller.role }, value.role))
     await refuseLookAlike(value.name, await lookAlikesIn(this.o.directory.people, value.name))
     if (value.password !== undefined)
       this.checkPassword(value.password, [value.name, value.displayName ?? value.name])
@@ -143,11 +150,7 @@ export class PeopleService {
   }
 
   async setPassword({ id, password, mustChange }: SetPassword, caller: Caller): Promise<void> {
-    if (id === caller.personId)
-      throw new HoldfastError(
-        'forbidden',
-        'Change your own password on your account page, which asks for the current password.',
-      )
+    demand(ownPasswordRefusal(caller.personId, id))
     const person = this.find(id)
     if (mustChange === false && person.kind === 'person')
       throw new HoldfastError(
@@ -297,13 +300,15 @@ export class GroupsService {
     this.proposer = proposer
   }
 
-  async list(query: ListQuery): Promise<Page<GroupView>> {
+  async list(query: ListQuery, caller?: Caller): Promise<Page<GroupView>> {
     const text = searchText(query.text ?? '')
     const found = [...this.directory.groups.values()]
       .filter((g) => searchText(g.name).includes(text) || searchText(g.description).includes(text))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     return {
-      rows: found.slice(query.offset, query.offset + query.limit).map((g) => this.view(g)),
+      rows: found
+        .slice(query.offset, query.offset + query.limit)
+        .map((g) => ({ ...this.view(g), ...this.refusedChanges(g, caller) })),
       total: found.length,
     }
   }
@@ -349,6 +354,17 @@ export class GroupsService {
       members: personIds(this.directory, members),
     })
     return this.find(id, omitMembers)
+  }
+
+  private refusedChanges({ id }: GroupRecord, caller: Caller | undefined): Pick<GroupView, 'refusedChanges'> {
+    const me =
+      caller && allowed('groups.addMembers', caller.role) && this.directory.people.get(caller.personId)
+    if (!me) return {}
+    const facts = groupFactsOf(this.directory, id, me)
+    const refused = (['add', 'remove'] as const).filter(
+      (change) => groupChangeRefusal(change, me, facts) !== null,
+    )
+    return refused.length > 0 ? { refusedChanges: refused } : {}
   }
 
   private find(id: string, omitMembers = false): GroupView {

@@ -1,6 +1,11 @@
 import { alertLimits, type PendingApproval } from '@holdfast/api/contract/alerts'
 import type { Caller } from '@holdfast/api/contract/calls'
-import { allowed, mayConfirm, mayDecideDeviceOf, mayGrant } from '@holdfast/api/contract/policy'
+import {
+  confirmRefusal,
+  deviceApprovalRefusal,
+  isSoleApprover,
+} from '@holdfast/api/contract/permissions/accounts'
+import { allowed, mayGrant } from '@holdfast/api/contract/policy'
 import type { Authority } from '../../../data/authority.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
 
@@ -13,6 +18,7 @@ export function pendingApprovals(
   const count = (kind: 'devices' | 'quarantined-files', count: number) => {
     if (count > 0) approvals.push({ kind, count })
   }
+  const user = { id: personId, role }
   const name = (kind: 'factor-reset' | 'account-confirmation', waits: (person: PersonRecord) => boolean) => {
     const people = [...directory.people.values()].filter(
       (person) => waits(person) && person.status === 'active' && person.id !== personId,
@@ -21,11 +27,14 @@ export function pendingApprovals(
       approvals.push({ kind, personId: id, displayName })
   }
   if (allowed('devices.approve', role)) {
+    const mayApprove = (holder: PersonRecord | undefined) =>
+      holder !== undefined &&
+      deviceApprovalRefusal(user, {
+        ...holder,
+        isSoleApprover: holder.id === personId && isSoleApprover(holder, directory.staff()),
+      }) === null
     const pending = [...directory.devices.values()].filter(
-      (device) =>
-        device.status === 'pending' &&
-        (device.personId === personId ||
-          mayDecideDeviceOf(role, directory.people.get(device.personId)?.role ?? 'member')),
+      (device) => device.status === 'pending' && mayApprove(directory.people.get(device.personId)),
     )
     count('devices', pending.length)
   }
@@ -40,8 +49,7 @@ export function pendingApprovals(
       (person) =>
         person.pastClosedAt !== null &&
         !person.mustChange &&
-        person.pastClosedBy !== personId &&
-        mayConfirm(role, person.role),
+        confirmRefusal(user, person, directory.staff()) === null,
     )
   if (allowed('storedFiles.decide', role))
     count(

@@ -3,7 +3,6 @@
 import { isIP } from 'node:net'
 import { proofNeeded } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
-import { HoldfastError } from '@holdfast/api/contract/errors'
 import {
   type InputsView,
   inputKeys,
@@ -17,6 +16,8 @@ import {
   settingText,
   settingTextSchema,
 } from '@holdfast/api/contract/node-config'
+import { nodeSettingRefusal } from '@holdfast/api/contract/permissions/accounts'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
 import { readEnvironment } from '../../../config/env.ts'
@@ -200,7 +201,8 @@ export function nodeConfigApi(
     get: ({ node }) => operations.get(node, {}),
     inputs: ({ node }) => operations.inputs(node, {}),
     set: async ({ node, ...change }, caller) => {
-      if (change.key === 'trustedProxies') requireProvenOwner(caller)
+      demand(nodeSettingRefusal(caller, change.key))
+      if (change.key === 'trustedProxies' && !caller.isProven) throw proofNeeded()
       const { id } = nodeCalls.find(node)
       const client = id === folder.identity.nodeId && isIP(caller.remote) !== 0 ? caller.remote : null
       const { setting, before } = await operations
@@ -227,14 +229,4 @@ export function nodeConfigApi(
     },
     revokeMetricsToken: ({ node }, caller) => setToken(node, null, caller),
   }
-}
-
-/** A trusted proxy can claim any client address, which defeats lockouts and the address limits of tokens. */
-function requireProvenOwner(caller: Caller): void {
-  if (caller.role !== 'owner')
-    throw new HoldfastError(
-      'forbidden',
-      'Only an owner can change trustedProxies, because a trusted proxy can claim any client address.',
-    )
-  if (!caller.isProven) throw proofNeeded()
 }
