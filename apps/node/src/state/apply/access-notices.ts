@@ -2,14 +2,14 @@
  * Tells a private or announcement channel that staff have used their role to enter it or to open it to others. The entries have the kind
  * `notice`, which nobody can edit or delete.
  */
-import { inEnglish, joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
+import { joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
 import { isAppointedManager } from '@holdfast/api/contract/permissions/facts'
 import type { Role } from '@holdfast/api/contract/policy'
 import type { Applying } from '../applying.ts'
 import { factsOf, type Participant } from '../conversation.ts'
 import type { PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
-import { append } from './entries.ts'
+import { append, writtenByNode } from './entries.ts'
 
 /** A notice names at most this many people, and counts the others. */
 const maxNames = 5
@@ -38,8 +38,7 @@ function post(
   const { directory } = applying
   const clientId = ['added', applying.auditSeq, by.channel.no, ...suffix].join('-')
   const kind = coreSupports(directory, 'accessNotices') ? 'notice' : 'text'
-  const body = inEnglish(text)
-  append(applying, { ...by, clientId, kind, priority: 0, target: null, stored: body, body, files: null })
+  append(applying, { ...by, clientId, kind, ...writtenByNode(applying, text) })
 }
 
 export function announceMembers(applying: Applying, by: Participant, added: readonly PersonRecord[]): void {
