@@ -1,7 +1,8 @@
 /** Takes and releases duty roles, and starts and ends silences. Each change appends a notice, whose client ID also detects a retry. */
 
 import { hash } from 'node:crypto'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { deadlineValue } from '@holdfast/api/contract/deadline'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { operations } from '@holdfast/api/contract/operations'
 import { newAlarmSender } from '../alarm-policy.ts'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
@@ -14,10 +15,10 @@ import type { Operation } from '../operations/codec.ts'
 import { storeSetting } from '../store-setting.ts'
 import { ensureSender } from './alarm-policy.ts'
 import { actorOf, timeOf } from './alarms.ts'
-import { append, type Stored, storedBefore } from './entries.ts'
+import { append, type Stored, storedBefore, writtenByNode } from './entries.ts'
 
 /** @returns the text of the notice; null: nothing has changed */
-type Change = (applying: Applying, operation: Operation, by: Participant) => string | null
+type Change = (applying: Applying, operation: Operation, by: Participant) => NodeText | null
 
 const withNotice =
   (change: Change) =>
@@ -26,10 +27,16 @@ const withNotice =
     const clientId = `${operations[name].kind}-${hash('sha256', operation.clientId, 'base64url')}`
     const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'notice' })
     if (earlier) return earlier
-    const body = change(applying, operation, by)
-    if (body === null) return { seq: 0, duplicate: true }
-    const notice = { kind: 'notice', priority: 0, target: null, stored: body, body, files: null } as const
-    return append(applying, { ...by, ...notice, clientId, writtenAt, edge })
+    const text = change(applying, operation, by)
+    if (text === null) return { seq: 0, duplicate: true }
+    return append(applying, {
+      ...by,
+      ...writtenByNode(applying, text),
+      kind: 'notice',
+      clientId,
+      writtenAt,
+      edge,
+    })
   }
 
 /** The proposer adds `until`, which depends on the plan's time zone. */
@@ -47,9 +54,9 @@ export const applyTake = withNotice((applying, operation, by) => {
   }
   applying.audit(actorOf(by.person), { action: 'duty.taken', target: role.channel, detail })
   if (taken === role)
-    return `Took the duty role "${role.name}" during an outage, but someone else has taken it since.`
+    return msg`Took the duty role "${role.name}" during an outage, but someone else has taken it since.`
   storeSetting(applying, `duty.role.${role.id}`, taken)
-  return `Took the duty role "${role.name}".`
+  return msg`Took the duty role "${role.name}".`
 })
 
 export const applyRelease = withNotice((applying, operation, by) => {
@@ -60,8 +67,8 @@ export const applyRelease = withNotice((applying, operation, by) => {
   storeSetting(applying, `duty.role.${role.id}`, released)
   const detail = { role: role.id, name: role.name, people: [holder] }
   applying.audit(actorOf(by.person), { action: 'duty.released', target: role.channel, detail })
-  if (holder !== by.person.id) return `Released the holder of the duty role "${role.name}".`
-  return `Released the duty role "${role.name}".`
+  if (holder !== by.person.id) return msg`Released the holder of the duty role "${role.name}".`
+  return msg`Released the duty role "${role.name}".`
 })
 
 export const applySilence = withNotice((applying, operation, by) => {
@@ -89,9 +96,9 @@ export const applySilence = withNotice((applying, operation, by) => {
     .join(' / ')
   if (operation.name === 'endSilence') {
     applying.audit(actor, { action: 'alarm.silence-ended', target, detail: { source, key } })
-    return `Ended the maintenance silence of "${subject}".`
+    return msg`Ended the maintenance silence of "${subject}".`
   }
   applying.audit(actor, { action: 'alarm.silenced', target, detail: { source, key, until, reason: note } })
-  if (shelved) return `Shelved "${subject}" for ${formatDeadline(until - at)}: "${note}".`
-  return `Silenced "${subject}" for ${formatDeadline(until - at)} of maintenance: "${note}".`
+  if (shelved) return msg`Shelved "${subject}" for ${deadlineValue(until - at)}: "${note}".`
+  return msg`Silenced "${subject}" for ${deadlineValue(until - at)} of maintenance: "${note}".`
 })

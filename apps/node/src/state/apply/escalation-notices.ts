@@ -1,17 +1,17 @@
 /** Tells a channel who receives its alarms without being a member. Only managers can read the escalation steps. */
+import { joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
 import type { Applying } from '../applying.ts'
 import { isMember } from '../conversation.ts'
 import type { PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
-import { append } from './entries.ts'
+import { append, writtenByNode } from './entries.ts'
 
 /** A notice's client ID lists the numbers of its people, so that an erasure can find their names. */
 const namesPerNotice = 5
-const peopleText = 'Unanswered alarms escalate to people outside this channel: '
-const closingText = '. They receive the text of those alarms.'
 
 /** Matches the text before, of and after the names. */
-export const escalationNoticePattern = new RegExp(`^(${peopleText})(.+)(\\${closingText})$`, 's')
+export const escalationNoticePattern =
+  /^(Unanswered alarms escalate to people outside this channel: )(.+)(\. They receive the text of those alarms\.)$/s
 
 export function announceRecipients(
   applying: Applying,
@@ -25,27 +25,29 @@ export function announceRecipients(
   const { directory } = applying
   const channel = directory.channels.get(channelId)
   if (channel === undefined || channel.kind === 'open' || !coreSupports(directory, 'escalationAccess')) return
-  const post = (suffix: readonly (number | string)[], body: string) => {
+  const post = (suffix: readonly (number | string)[], text: NodeText) => {
     const clientId = ['added', applying.auditSeq, channel.no, ...suffix].join('-')
-    const notice = { kind: 'notice', priority: 0, target: null, stored: body, body, files: null } as const
-    append(applying, { channel, person: by, clientId, ...notice })
+    append(applying, { channel, person: by, clientId, kind: 'notice', ...writtenByNode(applying, text) })
   }
   const outside = [...new Set(people)]
     .flatMap((id) => directory.people.get(id) ?? [])
     .filter(({ no }) => !isMember(channel, no))
   while (outside.length > 0) {
     const named = outside.splice(0, namesPerNotice)
-    const names = named.map(({ displayName }) => displayName).join(', ')
+    const names = joinTexts(named.map(personValue), ', ')
     post(
       named.map(({ no }) => no),
-      peopleText + names + closingText,
+      msg`Unanswered alarms escalate to people outside this channel: ${names}. They receive the text of those alarms.`,
     )
   }
   const others = [...new Set(channels)]
     .filter((id) => id !== channelId)
     .map((id) => `#${directory.channels.get(id)?.name}`)
   if (others.length > 0)
-    post(['channels'], `Unanswered alarms escalate to the members of ${others.join(', ')}${closingText}`)
+    post(
+      ['channels'],
+      msg`Unanswered alarms escalate to the members of ${others.join(', ')}. They receive the text of those alarms.`,
+    )
 }
 
 /** People who are named in a step keep receiving alarms after they have left the channel. */

@@ -3,6 +3,7 @@
  * came through: so one row marks them all, and takes that back.
  */
 
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Row } from '@holdfast/db'
 import { addressesOf } from '../../platform/networks.ts'
 import { firstSince } from '../agreed-time.ts'
@@ -11,7 +12,7 @@ import type { Actor } from '../commands.ts'
 import type { EdgeRecord } from '../directory.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import { isPagerSession } from '../pager-session.ts'
-import { append } from './entries.ts'
+import { append, writtenByNode } from './entries.ts'
 import { timeAtSql } from './messages.ts'
 import { removeSession, revokePagers, wasShownOn } from './places.ts'
 
@@ -105,24 +106,21 @@ export function markSince(
     ) ?? { first: null, marked: 0 }
     all += marked
     if (first === null || by === undefined) continue
-    const body = noticeOf(marked, name)
     append(applying, {
       channel,
       person: by,
       clientId: `lost-${applying.auditSeq}-${channel.no}`,
       kind: 'notice',
-      priority: 0,
+      ...writtenByNode(applying, noticeOf(marked, name)),
       target: seqOf(first),
-      stored: body,
-      body,
-      files: null,
     })
   }
   return all
 }
 
-function noticeOf(marked: number, name: string): string {
-  if (marked === 0) return `What came through the edge node ${name} is not marked any more.`
-  const [messages, them] = marked === 1 ? ['1 message', 'it'] : [`${marked} messages`, 'them']
-  return `${messages} above came through the edge node ${name} after it was lost. It is not certain who wrote ${them}.`
+function noticeOf(marked: number, name: string): NodeText {
+  if (marked === 0) return msg`What came through the edge node ${name} is not marked any more.`
+  return marked === 1
+    ? msg`1 message above came through the edge node ${name} after it was lost. It is not certain who wrote it.`
+    : msg`${marked} messages above came through the edge node ${name} after it was lost. It is not certain who wrote them.`
 }

@@ -2,6 +2,7 @@ import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { heartbeatAlarmKey, heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
+import { inEnglish, textFields } from '@holdfast/api/contract/node-text'
 import { defaultDeadlineMs } from '@holdfast/api/contract/source-rules'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Part } from '../../../data/part.ts'
@@ -21,7 +22,14 @@ import {
   type NodeFault,
   type NodeFaults,
 } from '../intake/node-faults.ts'
-import { alarmText, failedText, restoredText, succeededText, unmonitoredText } from './heartbeat-text.ts'
+import {
+  alarmText,
+  failedText,
+  restoredText,
+  succeededText,
+  unmonitoredText,
+  withHeading,
+} from './heartbeat-text.ts'
 import { faultOf, type Heartbeats, versionOf } from './heartbeats.ts'
 import { failureText, isOverdue, noSilence } from './watch.ts'
 import type { Watched } from './watch-table.ts'
@@ -90,7 +98,8 @@ export class HeartbeatAlarms implements Part {
     const { program, own } = this.#failuresOf(caller)
     if (own.length === 0)
       throw new HoldfastError('forbidden', 'This program has no channel in which it may post its failure.')
-    const text = failureText(failedText(program.displayName, exitStatus), message)
+    const heading = failedText(program.displayName, exitStatus)
+    const text = failureText(inEnglish(heading), message)
     const watched = heartbeats.table.get(program.id)
     const { failure: known, succeededAt = 0 } = watched?.watch ?? {}
     const states = own.map((fault) => faults.stateOf(fault))
@@ -104,10 +113,13 @@ export class HeartbeatAlarms implements Part {
             Math.floor(clock.now()),
             1 + Math.max(succeededAt, known?.at ?? 0, ...states.map(versionOf)),
           )
+    const failure = { at, text, heading }
     // A failure shows that the sender is alive, but it must not clear the alarm about its silence.
-    if (watched) heartbeats.exchange.failed(watched, { at, text }, !heartbeats.isRaised(watched))
+    if (watched) heartbeats.exchange.failed(watched, failure, !heartbeats.isRaised(watched))
     const ack = this.#ackOf(program)
-    const delays = await all(own.map((fault) => () => faults.raise(fault, text, ack, String(at))))
+    const delays = await all(
+      own.map((fault) => () => faults.raise(fault, withHeading(failure), ack, String(at))),
+    )
     const delay = delays.find((each) => each !== null)
     if (delay) throw delay
     if (own.some((fault) => faults.stateOf(fault)?.status === 'waiting'))
@@ -213,7 +225,7 @@ export class HeartbeatAlarms implements Part {
     const fault = faultOf(program, channel, heartbeatFailureKey)
     const state = faults.stateOf(fault)
     if (failure && ringsHere && failure.at > versionOf(state))
-      return () => faults.raise(fault, failure.text, this.#ackOf(program), String(failure.at))
+      return () => faults.raise(fault, withHeading(failure), this.#ackOf(program), String(failure.at))
     const isOver = isActive(state) && succeededAt > versionOf(state)
     return isOver ? () => faults.clear(fault, succeededText(program.displayName)) : null
   }
@@ -226,7 +238,7 @@ export class HeartbeatAlarms implements Part {
     if (!isActive(state) || state.status === 'waiting') return null
     return async () => {
       await this.#cancel(program, channel, state.revision.slice(program.id.length + 1))
-      const report = { text: unmonitoredText(program.displayName), priority: 'normal' } as const
+      const report = { ...textFields(unmonitoredText(program.displayName)), priority: 'normal' } as const
       await faults.post(fault, messageIdOf(fault, [state.revision]), report)
     }
   }

@@ -1,3 +1,4 @@
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import * as z from 'zod'
 
 const watchLimits = {
@@ -33,7 +34,7 @@ export const watchSchema = z.object({
   /** The part of the silence that downtime excuses. */
   excusedMs: amount,
   /** The latest failed run, unless a success has followed. `at` orders it like `version`. */
-  failure: z.object({ at: amount.int(), text: z.string().max(2500) }).optional(),
+  failure: z.object({ at: amount.int(), text: z.string().max(2500), heading: optionalNodeText }).optional(),
   /** Orders the latest success among the failures. */
   succeededAt: amount.int().optional(),
 })

@@ -2,6 +2,7 @@ import { Readable } from 'node:stream'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import { inEnglish, msg, type NodeText, type TextValue, textFields } from '@holdfast/api/contract/node-text'
 import type { Clock } from '../../../platform/clock.ts'
 import { newId } from '../../../platform/random.ts'
 import { within } from '../../../platform/within.ts'
@@ -16,7 +17,7 @@ const reservedBytes = 512
 export interface StoredAttachments {
   ids: string[]
   /** A sentence for each attachment that was refused. */
-  notes: string[]
+  notes: NodeText[]
 }
 
 export const attachmentLimits = {
@@ -30,7 +31,7 @@ export type AlarmUploads = Pick<FileUploads, 'begin'> & Partial<Pick<SiteUploads
 
 export const deferred: StoredAttachments = {
   ids: [],
-  notes: ['The attachments follow in a separate message.'],
+  notes: [msg`The attachments follow in a separate message.`],
 }
 
 interface Options {
@@ -84,7 +85,7 @@ export class AlarmFiles {
     }
     const content = await enclosure()
     if (content === null)
-      return { ids: [], notes: ['The attachments were not stored. The spool could not keep them.'] }
+      return { ids: [], notes: [msg`The attachments were not stored. The spool could not keep them.`] }
     if (content.files.length === 0 && fitsMessage(content.text, [])) return { ids: [], notes: [] }
     // A queued message waits for the upload of its files, and is undelivered if the core refuses one.
     if (hasText && (isEdge || isStalled)) return deferred
@@ -102,13 +103,14 @@ export class AlarmFiles {
 const stalled = () =>
   new HoldfastError('busy', 'The files service or the malware scanner is slow to store attachments.')
 
-const fitsMessage = (text: string, notes: string[]): boolean =>
-  Buffer.byteLength(text) + Buffer.byteLength(notes.join('\n[]')) + reservedBytes <= limits.bodyBytes
+const fitsMessage = (text: string, notes: NodeText[]): boolean =>
+  Buffer.byteLength(text) + Buffer.byteLength(notes.map(inEnglish).join('\n[]')) + reservedBytes <=
+  limits.bodyBytes
 
 /** @throws the error, unless it is a permanent refusal */
-function reasonOf(error: unknown): string {
+function reasonOf(error: unknown): TextValue {
   if (!(error instanceof HoldfastError) || isTransient(error.code)) throw error
-  return error.message
+  return error.text ?? error.message
 }
 
 /**
@@ -124,7 +126,7 @@ async function storeAttachments(
   try {
     uploads.makeRoom?.(files.reduce((sum, { content }) => sum + content.length, textBytes))
   } catch (error) {
-    return { ids: [], notes: [`The attachments were not stored. ${reasonOf(error)}`] }
+    return { ids: [], notes: [msg`The attachments were not stored. ${reasonOf(error)}`] }
   }
   const stored: StoredAttachments = { ids: [], notes: [] }
   const upload = async ({ name, type, content }: Attachment) => {
@@ -136,7 +138,7 @@ async function storeAttachments(
       )
       stored.ids.push(id)
     } catch (error) {
-      stored.notes.push(`Attachment ${shortName(name)} was not stored. ${reasonOf(error)}`)
+      stored.notes.push(msg`Attachment ${shortName(name)} was not stored. ${reasonOf(error)}`)
     }
   }
   // Notes take less than half of a message, so only a longer text can need a file.
@@ -144,7 +146,7 @@ async function storeAttachments(
   for (const file of files.slice(0, places)) await upload(file)
   if (files.length > places)
     stored.notes.push(
-      `${files.length - places} of ${files.length} attachments were not stored. A message holds ${limits.messageFiles} files.`,
+      msg`${files.length - places} of ${files.length} attachments were not stored. A message holds ${limits.messageFiles} files.`,
     )
   if (!fitsMessage(text, stored.notes))
     await upload({ name: 'full-text.txt', type: 'text/plain', content: new TextEncoder().encode(text) })
@@ -155,7 +157,7 @@ async function storeAttachments(
 export const attachmentsLater = (alarm: SpooledAlarm): SpooledAlarm => ({
   ...alarm,
   ...{ id: newId('m'), kind: 'attachments', priority: 'normal', run: 'begins', storedIn: [] },
-  text: `Attachments of: ${shortName(alarm.text)} …`,
+  ...textFields(msg`Attachments of: ${shortName(alarm.text)} …`),
   fingerprint: hashOf([alarm.fingerprint]),
   terms: { fault: {}, isAlarmSource: false },
 })

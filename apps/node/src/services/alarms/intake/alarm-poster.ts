@@ -2,6 +2,7 @@ import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { MessagePost, PostedView } from '@holdfast/api/contract/messages'
 import { findByName } from '@holdfast/api/contract/name-text'
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Log } from '../../../log/log.ts'
 import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
@@ -106,7 +107,8 @@ export class AlarmPoster {
     const mayOweFiles = this.#o.isEdge && alarm.isRetry && alarm.kind !== 'attachments'
     const uploaded = await uploading
     const owed = mayOweFiles ? await attachments() : uploaded
-    if (uploaded !== deferred) for (const note of uploaded?.notes ?? []) drops.add(alarm, 'attachment', note)
+    if (uploaded !== deferred)
+      for (const note of uploaded?.notes ?? []) drops.add(alarm, 'attachment', inEnglish(note))
     const hasPosted = outcomes.some((outcome) => outcome !== 'repeat')
     if (outcomes.includes('truncated')) drops.add(alarm, 'truncated', 'the text is longer than a message')
     if (!hasPosted) drops.add(alarm, 'repeat', alarm.device)
@@ -199,10 +201,11 @@ export class AlarmPoster {
       if (isRepeat) await sleep(Math.max(0, this.#currentAt + postLimits.verifyEveryMs - clock.monotonic()))
       const { ids, notes } = isRepeat ? { ids: [], notes: [] } : await attachments()
       const id = isRepeat ? repeats.id : newId
-      const send = async (files: string[], ...more: string[]) => {
+      const send = async (files: string[], ...more: NodeText[]) => {
         const { text, nodeText, isTruncated } = messageText({
           sender: senderOf(alarm, isRelayed),
           text: alarm.text,
+          nodeText: alarm.nodeText,
           notes: [...notes, ...more, ...delayNotes(alarm, clock), ...(isOutdated ? [outdatedNote] : [])],
         })
         const occasion = {
@@ -225,8 +228,8 @@ export class AlarmPoster {
       const { seq, duplicate, isTruncated } = await send(ids).catch(async (error: unknown) => {
         // The channel's file quota must not keep the text out.
         if (ids.length === 0 || !(error instanceof HoldfastError) || error.code !== 'too-many') throw error
-        const note = `The attachments were not stored. ${error.message}`
-        drops.add(alarm, 'attachment', note)
+        const note = msg`The attachments were not stored. ${error.text ?? error.message}`
+        drops.add(alarm, 'attachment', inEnglish(note))
         return await send([], note)
       })
       // A duplicate does not show that the alarm is still the device's latest one.

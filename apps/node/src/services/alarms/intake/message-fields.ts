@@ -1,8 +1,10 @@
 /** Turns the result of a source's rules into the alarm fields of a message. They depend on the channel's alarms and silences. */
+
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
+import { durationValue, msg, type NodeText, timeValue } from '@holdfast/api/contract/node-text'
 import type { Clock } from '../../../platform/clock.ts'
 import { type AlarmSource, faultKeyOf, type Origin } from '../../../state/alarms/alarm.ts'
 import { stateOf } from '../../../state/alarms/alarm-states.ts'
@@ -21,7 +23,7 @@ import { listedId } from './spool/unstored-list.ts'
 /** An alarm that has waited this long shows its time of receipt. */
 const noteAfterMs = 10_000
 
-export const outdatedNote = 'This all-clear closes no alarm, because the fault may have returned after it.'
+export const outdatedNote = msg`This all-clear closes no alarm, because the fault may have returned after it.`
 
 export interface FieldContext {
   directory: Directory
@@ -195,12 +197,13 @@ const originOf = ({ directory }: FieldContext, { programId }: SpooledAlarm, { no
   senderNo: directory.people.get(programId)?.no ?? 0,
 })
 
-export function delayNotes({ at, receivedAt }: Received, clock: FieldContext['clock']): string[] {
+export function delayNotes({ at, receivedAt }: Received, clock: FieldContext['clock']): NodeText[] {
   const waitedMs = clock.monotonic() - receivedAt
   if (waitedMs < noteAfterMs) return []
-  const delay =
-    waitedMs < 120_000 ? `${Math.round(waitedMs / 1000)} s` : `${Math.round(waitedMs / 60_000)} min`
-  return [`Received ${utcTime(at)}, delayed by ${delay}.`]
+  const [unitMs, unit] = waitedMs < 120_000 ? [1000, 's'] : [60_000, 'min']
+  const count = Math.round(waitedMs / unitMs)
+  const delay = durationValue(count * unitMs, `${count} ${unit}`)
+  return [msg`Received ${timeValue(at, utcTime(at))}, delayed by ${delay}.`]
 }
 
 export const callerOf = ({ program, address }: Pick<Received, 'program' | 'address'>): Caller => ({

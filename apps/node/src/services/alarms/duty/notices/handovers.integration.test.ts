@@ -72,9 +72,7 @@ test('both sides are told once of every change, whatever its cause, and the cale
 
   await api.duty.addOverride.mutate({ role, people: [ben.id], from: iso(7 * dayMs), until: iso(8 * dayMs) })
   await expectTold(people, ['on plan', 'plan', ''])
-  expect(await lastText(ben)).toMatch(
-    /^Your shifts as .* have changed\.\nOn duty: .* – .*\.\nTime zone: UTC\.$/,
-  )
+  expect(await lastText(ben)).toMatch(/^Your shifts as .* have changed\.\nOn duty: .* – .* \(UTC\)\.$/)
   expect(await lastText(anna)).toContain('No longer on duty: ')
   expect(await ben.api.duty.mine.query()).toMatchObject({
     isOnDuty: false,

@@ -1,5 +1,7 @@
 /** Compares the holders of each duty role with the recorded ones, tells the people concerned, and renews the record. See DESIGN.md. */
+
 import { isDeepStrictEqual } from 'node:util'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { NodeValues } from '../../../../data/node-values.ts'
 import type { Part } from '../../../../data/part.ts'
@@ -171,13 +173,12 @@ export class Handovers implements Part {
 
   async #tellHandover(role: DutyRole, periods: [Period, ...Period[]], previous: readonly string[]) {
     const holders = periods[0].people
-    const names = (ids: readonly string[]) =>
-      ids.flatMap((id) => this.#o.directory.people.get(id)?.displayName ?? [])
+    const people = (ids: readonly string[]) => ids.flatMap((id) => this.#o.directory.people.get(id) ?? [])
     await this.#tell(role.id, previous, holders, ({ id }) => {
       const [shift] = upcomingShifts(periods, id)
       return holders.includes(id)
-        ? onDutyText(role, shift?.until ?? null, names(previous.filter((each) => !holders.includes(each))))
-        : offDutyText(role, names(holders), shift?.from)
+        ? onDutyText(role, shift?.until ?? null, people(previous.filter((each) => !holders.includes(each))))
+        : offDutyText(role, people(holders), shift?.from)
     })
   }
 
@@ -186,7 +187,7 @@ export class Handovers implements Part {
     roleId: string,
     previous: readonly string[],
     holders: readonly string[],
-    textFor: (person: PersonRecord) => string,
+    textFor: (person: PersonRecord) => NodeText,
   ): Promise<void> {
     const { people, peopleByNo } = this.#o.directory
     const told = this.#told

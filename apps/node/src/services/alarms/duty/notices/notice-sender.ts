@@ -1,4 +1,5 @@
 /** Sends duty notices as direct messages from the program "Holdfast alarms", and finds each person's last one. */
+import { bodyFields, type NodeText } from '@holdfast/api/contract/node-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
@@ -68,7 +69,7 @@ export class NoticeSender {
   }
 
   /** Resolves when the notice is stored, or queued at this site. A suspended person reads it after their return. */
-  async send(person: PersonRecord, id: string, body: string): Promise<void> {
+  async send(person: PersonRecord, id: string, text: NodeText): Promise<void> {
     const { directory, conversations } = this.#o
     const { program } = this
     if (program === undefined || person.status === 'erased' || !allowed('frame.sync', person.role)) return
@@ -77,8 +78,10 @@ export class NoticeSender {
       (await openDirect(this.#o, { id: program.id, name: program.name, remote: '' }, person.id))
     const by = { personNo: program.no, personId: program.id, sessionId: deviceSession, edge: undefined }
     await new Promise<void>((resolve, reject) =>
-      conversations.send({ ...by, ownRead: new Map(), closed: false }, { channel, id, body }, (error) =>
-        error === null ? resolve() : reject(error),
+      conversations.send(
+        { ...by, ownRead: new Map(), closed: false },
+        { channel, id, ...bodyFields(text) },
+        (error) => (error === null ? resolve() : reject(error)),
       ),
     )
   }

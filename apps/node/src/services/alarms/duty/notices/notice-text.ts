@@ -1,4 +1,13 @@
-/** The texts of duty notices. Each line is translated where it is shown, so times are written without words. */
+/** The texts of duty notices. */
+import {
+  joinTexts,
+  msg,
+  type NodeText,
+  personValue,
+  type TextValue,
+  timeValue,
+} from '@holdfast/api/contract/node-text'
+import type { PersonRecord } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
 import type { Span } from '../history/spans.ts'
 import { zonedTime } from '../zoned-time.ts'
@@ -6,40 +15,47 @@ import { zonedTime } from '../zoned-time.ts'
 const textLimits = { names: 5, changes: 5 } as const
 
 type Role = Pick<DutyRole, 'name' | 'timeZone'>
+type Person = Pick<PersonRecord, 'id' | 'displayName'>
 
 const wallTime = (at: number, { timeZone }: Role): string =>
   zonedTime(at, timeZone).toString().slice(0, 16).replace('T', ' ')
 
 export const zonedText = (at: number, role: Role): string => `${wallTime(at, role)} (${role.timeZone})`
 
+const zonedValue = (at: number, role: Role): TextValue => timeValue(at, zonedText(at, role), role.timeZone)
+
 /** An erasure finds the list by the words before it (state/apply/erased-names.ts). */
-function listOf(names: readonly string[]): string {
-  const more = names.length - textLimits.names
-  return [...names.toSorted().slice(0, textLimits.names), ...(more > 0 ? [`+${more}`] : [])].join(', ')
+function listOf(people: readonly Person[]): NodeText {
+  const more = people.length - textLimits.names
+  const sorted = people.toSorted((a, b) => (a.displayName < b.displayName ? -1 : 1))
+  return joinTexts(
+    [...sorted.slice(0, textLimits.names).map(personValue), ...(more > 0 ? [`+${more}`] : [])],
+    ', ',
+  )
 }
 
 /** @param until null: no end is planned */
-export function onDutyText(role: Role, until: number | null, relieved: readonly string[]): string {
+export function onDutyText(role: Role, until: number | null, relieved: readonly Person[]): NodeText {
   const lines = [
     until === null
-      ? `You are on duty as "${role.name}" with no planned end.`
-      : `You are on duty as "${role.name}" until ${zonedText(until, role)}.`,
+      ? msg`You are on duty as "${role.name}" with no planned end.`
+      : msg`You are on duty as "${role.name}" until ${zonedValue(until, role)}.`,
   ]
-  if (relieved.length > 0) lines.push(`You relieve ${listOf(relieved)}.`)
-  return lines.join('\n')
+  if (relieved.length > 0) lines.push(msg`You relieve ${listOf(relieved)}.`)
+  return joinTexts(lines, '\n')
 }
 
-export function offDutyText(role: Role, holders: readonly string[], nextShift: number | undefined): string {
+export function offDutyText(role: Role, holders: readonly Person[], nextShift: number | undefined): NodeText {
   const lines = [
-    `You are no longer on duty as "${role.name}".`,
-    holders.length === 0 ? 'Nobody is on duty now.' : `Now on duty: ${listOf(holders)}.`,
+    msg`You are no longer on duty as "${role.name}".`,
+    holders.length === 0 ? msg`Nobody is on duty now.` : msg`Now on duty: ${listOf(holders)}.`,
   ]
-  if (nextShift !== undefined) lines.push(`Your next shift begins at ${zonedText(nextShift, role)}.`)
-  return lines.join('\n')
+  if (nextShift !== undefined) lines.push(msg`Your next shift begins at ${zonedValue(nextShift, role)}.`)
+  return joinTexts(lines, '\n')
 }
 
-export const removedText = (name: string): string =>
-  [`You are no longer on duty as "${name}".`, 'The duty role was removed.'].join('\n')
+export const removedText = (name: string): NodeText =>
+  joinTexts([msg`You are no longer on duty as "${name}".`, msg`The duty role was removed.`], '\n')
 
 export interface ShiftChange extends Omit<Span, 'until'> {
   /** Null: it outlasts the compared range. */
@@ -47,12 +63,19 @@ export interface ShiftChange extends Omit<Span, 'until'> {
   isAdded: boolean
 }
 
-export function replannedText(role: Role, changes: readonly ShiftChange[]): string {
-  const lines = changes.slice(0, textLimits.changes).map(({ from, until, isAdded }) => {
-    const [start, end] = [wallTime(from, role), until === null ? '…' : wallTime(until, role)]
-    const times = `${start} – ${end.replace(start.slice(0, 'YYYY-MM-DD '.length), '')}`
-    return isAdded ? `On duty: ${times}.` : `No longer on duty: ${times}.`
+/** The English names the time zone once, and the date once if the shift ends on the same day. */
+function spanOf({ from, until }: ShiftChange, role: Role): NodeText {
+  if (until === null) return msg`${zonedValue(from, role)} – …`
+  const start = wallTime(from, role)
+  const end = zonedText(until, role).replace(start.slice(0, 'YYYY-MM-DD '.length), '')
+  return msg`${timeValue(from, start, role.timeZone)} – ${timeValue(until, end, role.timeZone)}`
+}
+
+export function replannedText(role: Role, changes: readonly ShiftChange[]): NodeText {
+  const lines = changes.slice(0, textLimits.changes).map((change) => {
+    const span = spanOf(change, role)
+    return change.isAdded ? msg`On duty: ${span}.` : msg`No longer on duty: ${span}.`
   })
-  if (changes.length > lines.length) lines.push('The calendar has further changes.')
-  return [`Your shifts as "${role.name}" have changed.`, ...lines, `Time zone: ${role.timeZone}.`].join('\n')
+  if (changes.length > lines.length) lines.push(msg`The calendar has further changes.`)
+  return joinTexts([msg`Your shifts as "${role.name}" have changed.`, ...lines], '\n')
 }
