@@ -1,13 +1,18 @@
 import type { Page } from '@playwright/test'
 
-/** Runs in the page. */
+/** Runs in the page. It neither creates the database nor blocks its deletion. */
 export async function readStore() {
   const result = <T>(request: IDBRequest<T>) =>
-    new Promise<T>((resolve) => request.addEventListener('success', () => resolve(request.result)))
-  const database = await result(indexedDB.open('holdfast-messages'))
-  const rows = await result(database.transaction('rows').objectStore('rows').getAll())
-  database.close()
-  return JSON.stringify(rows)
+    new Promise<T | null>((resolve) => {
+      request.addEventListener('success', () => resolve(request.result))
+      request.addEventListener('error', () => resolve(null))
+    })
+  const opening = indexedDB.open('holdfast-messages')
+  opening.onupgradeneeded = () => opening.transaction?.abort()
+  const database = await result(opening)
+  const rows = database && (await result(database.transaction('rows').objectStore('rows').getAll()))
+  database?.close()
+  return JSON.stringify(rows ?? [])
 }
 
 /** Everything in the message store, as text. */

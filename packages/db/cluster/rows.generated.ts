@@ -213,6 +213,7 @@ export interface Tables {
     shownOn: string
     usedAt: number
     trusts: string | null
+    origin: string | null
   }
   browser: {
     personId: string

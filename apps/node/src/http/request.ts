@@ -2,6 +2,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { Origin } from '@holdfast/api/contract/calls'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
+import { signedOutCookieName } from '@holdfast/api/contract/session-expiry'
 import { httpBounds } from './limits/bounds.ts'
 import { clientAddress } from './server/client-address.ts'
 
@@ -40,8 +41,16 @@ function sameHost(origin: string, host: string): boolean {
   return url?.protocol === 'https:' && url.host === URL.parse(`https://${host}`)?.host
 }
 
+/** After a sign-out without a connection, the cookie serves only to finish that sign-out. */
+const signOutPaths = /^\/trpc\/auth\.(me|sessions|endSession|logout)$/
+
+export const isSignedOut = (request: IncomingMessage): boolean =>
+  cookie(request, signedOutCookieName) !== null
+
 /** The session token of the cookie; null without one. */
-export const cookieToken = (request: IncomingMessage): string | null => cookie(request, cookieName)
+export function cookieToken(request: IncomingMessage): string | null {
+  return isSignedOut(request) && !signOutPaths.test(pathOf(request)) ? null : cookie(request, cookieName)
+}
 
 /** By what the browser is known; null: nobody has signed in with it, or it is none. */
 export const browserToken = (request: IncomingMessage): string | null => cookie(request, browserCookieName)
@@ -66,6 +75,8 @@ export function headerToken(request: IncomingMessage): string | null {
 function bounded(token: string): string | null {
   return token.length > 0 && token.length <= httpBounds.tokenLength ? token : null
 }
+
+export const signedOutCookieRemoval = `${signedOutCookieName}=; Path=/; Max-Age=0; Secure; SameSite=Strict`
 
 export function browserCookie(token: string): string {
   return `${browserCookieName}=${token}; Path=/; Max-Age=${browserCookieSeconds}; HttpOnly; Secure; SameSite=Strict`

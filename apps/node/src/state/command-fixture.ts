@@ -49,6 +49,7 @@ const session = fc.record(
     remote: line,
     expiresAt: fc.integer({ min: 0, max: retentionMs }),
     browser: fc.constantFrom('b1', 'b2'),
+    origin: line,
     shownOn: deviceId,
   },
   { requiredKeys: ['id', 'personId', 'tokenHash', 'deviceId', 'userAgent', 'remote', 'expiresAt'] },

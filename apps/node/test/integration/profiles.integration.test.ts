@@ -99,7 +99,7 @@ test('a picture and a status reach others live, and administrators and erasure r
   expect((await getPicture(core, picture, bo)).headers).toMatchObject({
     'content-type': 'image/jpeg',
     'content-length': String(limits.profilePictureBytes),
-    'cache-control': 'private, max-age=31536000, immutable',
+    'cache-control': 'no-store',
   })
   expect((await core.http().call(`/pictures/${picture}`)).status).toBe(401)
 

@@ -116,6 +116,8 @@ export const features = {
   nodeTexts: '0.5.0',
   /** The alert `device-session-ending` is facility-wide. */
   sessionAlerts: '0.5.0',
+  /** A browser's session records the origin at which it was opened. */
+  sessionOrigins: '0.5.0',
 } as const
 
 export type Feature = keyof typeof features

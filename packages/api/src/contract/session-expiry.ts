@@ -17,3 +17,6 @@ export class SessionEndedError extends HoldfastError {
     this.cutoffs = cutoffs
   }
 }
+
+/** A page cannot remove the session cookie, so it sets this one until the node has confirmed a sign-out. */
+export const signedOutCookieName = '__Host-holdfast-signed-out'

@@ -124,7 +124,7 @@ const records = {
       'shownOn',
       'usedAt',
     ],
-    excluded: ['userAgent', 'remote', 'browser', 'trusts'],
+    excluded: ['userAgent', 'remote', 'browser', 'trusts', 'origin'],
   },
   channel: {
     scope: 'custom',

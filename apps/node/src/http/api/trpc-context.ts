@@ -13,10 +13,12 @@ import {
   browserToken,
   cookieToken,
   headerToken,
+  isSignedOut,
   originOf,
   pathOf,
   provenance,
   sessionCookie,
+  signedOutCookieRemoval,
 } from '../request.ts'
 
 /**
@@ -117,6 +119,7 @@ export function requestContext(
       response.setHeader('Set-Cookie', [
         sessionCookie(token, maxAgeSeconds),
         ...(place === undefined ? [] : [browserCookie(place)]),
+        ...(isSignedOut(request) ? [signedOutCookieRemoval] : []),
       ])
     },
   }

@@ -31,6 +31,18 @@ test('signing in sets a cookie that scripts cannot read and other sites cannot s
   ])
 })
 
+test('after a sign-out without a connection, the cookie only finishes the sign-out, until the next sign-in', async () => {
+  await using server = await startHttp()
+  const headers = { ...browser(server), cookie: `__Host-holdfast=${testToken}; __Host-holdfast-signed-out=1` }
+  for (const path of ['/pictures/a', '/files/a', '/trpc/devices.mine', '/trpc/auth.me,devices.mine?batch=1'])
+    expect((await server.call(path, { headers })).status, path).toBe(401)
+  expect((await server.mutate('auth.logout', {}, headers)).status).toBe(200)
+  const input = { name: 'ada', password: 'correct horse', cookie: true }
+  expect((await server.mutate('auth.login', input, headers)).headers['set-cookie']).toContain(
+    '__Host-holdfast-signed-out=; Path=/; Max-Age=0; Secure; SameSite=Strict',
+  )
+})
+
 test('a streamed answer is not given, because it could not set the cookie', async () => {
   await using server = await startHttp()
   const answer = await server.call('/trpc/auth.login?batch=1', {
@@ -232,7 +244,7 @@ test('the failover frame allows the current members, and only its own origin may
   expect(body).toBe('<!doctype html>https://10.0.0.2:7443 https://[fd00::3]:8443')
   expect(headers['cache-control']).toBe('no-store')
   expect(headers['content-security-policy']).toContain(
-    "default-src 'none'; connect-src 'self' https://10.0.0.2:7443 wss://10.0.0.2:7443 https://*:8443 wss://*:8443; frame-ancestors 'self';",
+    "default-src 'none'; connect-src 'self' https://10.0.0.2:7443 wss://10.0.0.2:7443 https://*:8443 wss://*:8443 https://*:*/healthz; frame-ancestors 'self';",
   )
 })
 

@@ -66,7 +66,7 @@ test('every answer carries the security headers', async () => {
       'x-content-type-options': 'nosniff',
       'referrer-policy': 'no-referrer',
       'cross-origin-opener-policy': 'same-origin',
-      'cross-origin-resource-policy': 'same-origin',
+      'cross-origin-resource-policy': path === '/healthz' ? 'cross-origin' : 'same-origin',
       'cache-control': 'no-store',
     })
     expect(headers['content-security-policy'], path).toMatch(/^default-src 'none'/)

@@ -12,6 +12,8 @@ import { answer, answerJson } from './answers.ts'
 
 /** The process answers: nothing is looked at, so that an orchestrator does not restart a node that is merely busy. */
 export function health(response: ServerResponse): void {
+  // A page that signs out checks which of the facility's other addresses respond.
+  response.setHeader('Cross-Origin-Resource-Policy', 'cross-origin')
   answer(response, { body: 'ok\n' })
 }
 
@@ -66,7 +68,6 @@ export async function picture(
   await admitCaller(dependencies, request, 'profiles.picture')
   const found = dependencies.services.profiles.picture(path.slice(picturesPrefix.length))
   if (found === null) throw new HoldfastError('not-found', 'There is no such picture.')
-  response.setHeader('Cache-Control', 'private, max-age=31536000, immutable')
   answer(response, { type: found.type, body: Buffer.from(found.data) })
 }
 

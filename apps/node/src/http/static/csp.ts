@@ -42,8 +42,11 @@ export function withFailoverTargets(policy: string, origins: readonly string[]):
   return policy.replace(ownConnections, [ownConnections, ...sources].join(' '))
 }
 
-/** The frame through which an open page reaches nodes that joined later. It has no script of its own. */
-export const failoverFramePolicy = `default-src 'none'; ${ownConnections}; frame-ancestors 'self'; base-uri 'none'; form-action 'none'`
+/**
+ * The frame through which an open page reaches nodes that joined later, and checks the user's other addresses at sign-out.
+ * It has no script of its own.
+ */
+export const failoverFramePolicy = `default-src 'none'; ${ownConnections} https://*:*/healthz; frame-ancestors 'self'; base-uri 'none'; form-action 'none'`
 
 /** A service worker runs under the policy of its own script. It fetches the UI's files and the icons of notifications. */
 export const serviceWorkerPolicy = "default-src 'none'; connect-src 'self'; img-src 'self'"

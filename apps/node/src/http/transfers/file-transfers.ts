@@ -216,8 +216,6 @@ export class FileTransfers {
     const etag = `"${digest}"`
     response.setHeader('Accept-Ranges', 'bytes')
     response.setHeader('ETag', etag)
-    // The content never changes; whether somebody may have it does.
-    response.setHeader('Cache-Control', 'private, no-cache')
     if (isNotModified(request.headers['if-none-match'], etag)) return end(response, 304)
     const isSame = [undefined, etag].includes(request.headers['if-range']?.toString())
     const range = isSame ? rangeOf(request.headers.range, size) : null

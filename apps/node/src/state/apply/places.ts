@@ -43,6 +43,8 @@ export function rememberPlace(applying: Applying, s: SessionPayload): void {
   }
   const shown = shownOn === undefined ? '' : `${shownOn} `
   applying.run('UPDATE session SET browser = ?, shownOn = ? WHERE id = ?', browser, shown, id)
+  if (s.origin !== undefined && coreSupports(applying.directory, 'sessionOrigins'))
+    applying.run('UPDATE session SET origin = ? WHERE id = ?', s.origin, id)
   if (isExpected) return
   tell(applying, personId, 'sign-in', { userAgent: s.userAgent, remote: s.remote })
 }

@@ -16,6 +16,8 @@ export interface SessionPayload {
   after?: string
   /** SHA-256 of the cookie by which the browser is known, hex; absent: it is no browser's. */
   browser?: string
+  /** The origin of the browser's page. */
+  origin?: string
   /** The device that was shown at the sign-in, though the session is not bound to it. */
   shownOn?: string
   /** Set for directory accounts. `ldap-cache`: the directory was unreachable, and the cached password matched. */

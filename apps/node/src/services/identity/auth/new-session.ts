@@ -6,6 +6,8 @@ import type { DeviceRecord, PersonRecord } from '../../../state/directory.ts'
 import { hashToken, newSessionToken } from '../../../trust/tokens.ts'
 
 const dayMs = 86_400_000
+/** The scheme, the longest DNS name and a port. */
+const maxOriginLength = 267
 
 interface Opening extends Origin {
   isBrowser: boolean
@@ -25,7 +27,20 @@ interface Opening extends Origin {
 export function newSession(
   person: PersonRecord,
   device: DeviceRecord | null,
-  { remote, userAgent, browser, isBrowser, passwordHash, factor, after, method, sso, now, days }: Opening,
+  {
+    remote,
+    userAgent,
+    host,
+    browser,
+    isBrowser,
+    passwordHash,
+    factor,
+    after,
+    method,
+    sso,
+    now,
+    days,
+  }: Opening,
 ): { session: SessionPayload; secrets: { token: string; browser?: string } } {
   const token = newSessionToken()
   // A browser cannot prove a key with each request, so what its cookie holds is bound to none.
@@ -47,8 +62,13 @@ export function newSession(
   }
   if (!isBrowser) return { session, secrets: { token: token.token } }
   const place = browser ?? newSessionToken().token
+  const origin = URL.parse(`https://${host ?? ''}`)?.origin
   return {
-    session: { ...session, browser: hashToken(place) },
+    session: {
+      ...session,
+      browser: hashToken(place),
+      ...(origin !== undefined && origin.length <= maxOriginLength && { origin }),
+    },
     secrets: { token: token.token, browser: place },
   }
 }

@@ -16,7 +16,7 @@ export function sessionViews(
 }
 
 function sessionView(directory: Directory, session: SessionRecord, currentId: string | null): SessionView {
-  const { id, personId, userAgent, remote, createdAt, shownOn } = session
+  const { id, personId, userAgent, remote, createdAt, shownOn, origin } = session
   // A browser's session is bound to no device; the newest that it was shown on is where it is.
   const deviceId =
     session.deviceId ??
@@ -34,6 +34,7 @@ function sessionView(directory: Directory, session: SessionRecord, currentId: st
     deviceName,
     userAgent,
     remote,
+    ...(origin !== null && { origin }),
     createdAt,
     expiresAt: sessionLife(directory, session).expiresAt,
     current: id === currentId,
