@@ -49,6 +49,19 @@ function reportSounds(selector: string): void {
   }
 }
 
+/** Runs in the page. Reports each text that is shown with an answer button, however briefly. */
+function reportAlarms({ container, labels }: { container: string; labels: string[] }): void {
+  const reported = new Set<string>()
+  new MutationObserver(() => {
+    for (const button of document.querySelectorAll('button')) {
+      if (!labels.includes(button.textContent.trim()) || !button.checkVisibility()) continue
+      const text = button.closest<HTMLElement>(container)?.innerText ?? ''
+      if (!reported.has(text)) Reflect.get(window, 'onAlarm')(text)
+      reported.add(text)
+    }
+  }).observe(document, { subtree: true, childList: true, characterData: true })
+}
+
 export const signIn = (context: BrowserContext, origin: string, name: string) =>
   context.request.post(`${origin}/trpc/auth.login`, {
     headers: { origin },
@@ -200,7 +213,9 @@ export class Screen {
     await page.exposeFunction('onSound', (text: string) =>
       this.#record(text.replace(previews, ''), 'reminder'),
     )
+    await page.exposeFunction('onAlarm', (text: string) => this.#recordOnce(text.replace(previews, '')))
     await page.addInitScript(reportSounds, banner)
+    await page.addInitScript(reportAlarms, { container, labels: Object.values(buttonLabels) })
     await this.#load(origin)
     run.repeat(person, 1000, () => {
       if (!this.#isAway) this.#looking = this.#look()
@@ -230,6 +245,12 @@ export class Screen {
     }).id
   }
 
+  #recordOnce(text: string): void {
+    const key = markersIn(text).join()
+    if (!this.#listed.has(key)) this.#record(text, 'list')
+    this.#listed.add(key)
+  }
+
   async #look(): Promise<void> {
     const { person, script } = this.#o
     const buttons = await this.#page.getByRole('button', answerButton).evaluateAll(
@@ -244,8 +265,6 @@ export class Screen {
     for (const { label, text: withPreviews } of buttons) {
       const text = withPreviews.replace(previews, '')
       const key = markersIn(text).join()
-      if (!this.#listed.has(key)) this.#record(text, 'list')
-      this.#listed.add(key)
       const choice = script.choose(person, text, [label])
       if (choice === undefined || this.#answered.has(key) || ++presses > pressesPerLook) continue
       const pressed = await press(this.#page, choice.label, markersIn(text))
