@@ -1,4 +1,5 @@
 import type Database from 'better-sqlite3'
+import type { Listeners } from '../../../data/changes.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { certainTime, keptFrom } from '../../../state/agreed-time.ts'
@@ -25,14 +26,21 @@ export class Retention {
   private readonly timeAt: Database.Statement
   private readonly oldestWithFiles: Database.Statement
   private readonly untracked: UntrackedSessions
+  readonly #sweepJob = new Job({
+    name: 'retention',
+    everyMs: sweepEveryMs,
+    leaderOnly: true,
+    stalledAfterMs: Infinity,
+    run: () => this.sweep(),
+  })
+  /** A message becomes due when the agreed time or the policy changes. */
+  readonly committed: Listeners = {
+    setting: (keys) => {
+      if (keys.includes('time') || keys.includes('policy')) this.#sweepJob.wake()
+    },
+  }
   readonly jobs = [
-    new Job({
-      name: 'retention',
-      everyMs: sweepEveryMs,
-      leaderOnly: true,
-      stalledAfterMs: Infinity,
-      run: () => this.sweep(),
-    }),
+    this.#sweepJob,
     new Job({
       name: 'erased-names',
       everyMs: sweepEveryMs,
