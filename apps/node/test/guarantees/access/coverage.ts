@@ -26,6 +26,8 @@ export const actions: Coverage = {
     'messages.search': 'search',
     'messages.mentions': 'mentions',
     'messages.export': 'export',
+    'messages.setAside': 'undelivered',
+    'messages.undeliveredOfPrograms': 'undelivered',
     'alarms.list': 'alarms',
     'alarms.faults': 'faults',
     'alarms.report': 'alarmReport',
@@ -111,9 +113,8 @@ export const actions: Coverage = {
       local.courierExport local.courierImport`),
     'reports on an export that the owner has uploaded': words(`
       imports.create imports.upload imports.start imports.status imports.list imports.report imports.cancel`),
-    'returns only undelivered messages or quarantined files, which are in no conversation; the model creates none':
-      words(`
-      messages.setAside messages.undeliveredOfPrograms storedFiles.held`),
+    'returns only quarantined files, which are in no conversation; the model creates none':
+      words('storedFiles.held'),
   },
 }
 

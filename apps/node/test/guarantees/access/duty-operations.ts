@@ -1,10 +1,18 @@
 /** Operations on duty roles and maintenance silences. Each named channel has 1 role, which its alarms do not ring first. */
-import { nextId, type RawClient } from '../../raw-client.ts'
+import { nextId } from '../../raw-client.ts'
 import { always, assertChangeDays, assertInvalidPlansRefused, dayAndNight } from '../duty/plans.ts'
 import { type Facility, people, staff } from './facility.ts'
 import { searchWord } from './message-operations.ts'
 import { addMessage, canHold, type DutyRole, get, holderOf, type Model, takeRole } from './model.ts'
-import { choose, namedChannels, type Operation, unlessRefused } from './operation.ts'
+import {
+  choose,
+  judge,
+  namedChannels,
+  type Operation,
+  perform,
+  performAs,
+  unlessRefused,
+} from './operation.ts'
 import { settles } from './reader.ts'
 
 /** Longer than a run. */
@@ -22,32 +30,6 @@ const manages = (f: Facility, role: DutyRole, name: string) =>
 /** Signed-in people without an administrative role, whose rights thus come from the channel alone. */
 const actors = (f: Facility) =>
   people.filter((name) => f.hasToken(name) && get(f.model.accounts, name).role === 'member')
-
-/** @returns whether the node stored or queued the operation */
-async function perform(
-  f: Facility,
-  client: RawClient,
-  { channel }: DutyRole,
-  fields: object,
-): Promise<boolean> {
-  const frame = { id: nextId(), channel: f.id(channel), ...fields }
-  const reply = () => client.frames.find((each) => 'id' in each && each.id === frame.id)
-  client.send(frame)
-  if (!(await settles(f, () => reply() !== undefined)))
-    throw new Error(`no reply to ${JSON.stringify(frame)}`)
-  return reply()?.t !== 'error'
-}
-
-async function performAs(f: Facility, name: string, role: DutyRole, fields: object): Promise<boolean> {
-  const client = await f.core.raw()
-  await client.authenticate(f.tokenOf(name))
-  return perform(f, client, role, fields).finally(() => client.terminate())
-}
-
-function judge(f: Facility, line: string, isAllowed: boolean, isDone: boolean): string {
-  if (isAllowed !== isDone) f.violations.push(`${isDone ? 'not refused' : 'refused'}: ${line}`)
-  return isDone ? line : `${line}: refused`
-}
 
 const takeFrame = (f: Facility, { name }: DutyRole) => ({
   t: 'takeDuty',
@@ -92,10 +74,10 @@ export async function checkHolders(f: Facility, place: 'core' | 'edge', model: M
 export async function actOnBothSides(f: Facility, channel: string): Promise<(model: Model) => void> {
   const role = get(f.model.dutyRoles, channel)
   const rival = candidates(f, role).find((name) => f.hasToken(name))
-  if (rival && (await performAs(f, rival, role, takeFrame(f, role)))) takeRole(role, rival)
-  const [marker, id] = [f.newMarker(), nextId()]
+  if (rival && (await performAs(f, rival, role.channel, takeFrame(f, role)))) takeRole(role, rival)
+  const [marker, id] = [f.newAuditedMarker(), nextId()]
   for (const frame of [takeFrame(f, role), { ...silenceFrame(marker), id }])
-    judge(f, `${frame.t} at the site`, true, await perform(f, f.siteClient, role, frame))
+    judge(f, `${frame.t} at the site`, true, await perform(f, f.siteClient, channel, frame))
   return (model) => {
     takeRole(get(model.dutyRoles, channel), staff.owner)
     model.silences.push({ id, channel, marker, at: model.clock++, isActive: true })
@@ -106,7 +88,7 @@ export const dutyOperations = {
   async takeDuty(f) {
     const [role, lines] = [pickRole(f), [] as string[]]
     for (const name of actors(f)) {
-      const isDone = await performAs(f, name, role, takeFrame(f, role))
+      const isDone = await performAs(f, name, role.channel, takeFrame(f, role))
       if (isDone) takeRole(role, name)
       lines.push(judge(f, `${name} takes ${role.name}`, canHold(f.model, role, name), isDone))
     }
@@ -156,15 +138,20 @@ export const dutyOperations = {
     const [role, lines] = [pickRole(f), [] as string[]]
     const { channel } = role
     for (const name of [...actors(f), staff.owner]) {
-      const [marker, id] = [f.newMarker(), nextId()]
-      const isDone = await performAs(f, name, role, { ...silenceFrame(marker), id })
+      const [marker, id] = [f.newAuditedMarker(), nextId()]
+      const isDone = await performAs(f, name, role.channel, { ...silenceFrame(marker), id })
       if (isDone) f.model.silences.push({ id, channel, marker, at: f.model.clock++, isActive: true })
       lines.push(
         judge(f, `${name} starts the silence ${marker} in ${channel}`, canHold(f.model, role, name), isDone),
       )
       if (manages(f, role, name)) continue
       const maintenance = { ...silenceFrame(f.newMarker()), forMs: maintenanceMs }
-      judge(f, `${name} starts maintenance in ${channel}`, false, await performAs(f, name, role, maintenance))
+      judge(
+        f,
+        `${name} starts maintenance in ${channel}`,
+        false,
+        await performAs(f, name, role.channel, maintenance),
+      )
     }
     return lines.join('; ')
   },
@@ -174,7 +161,7 @@ export const dutyOperations = {
     if (!silence) return null
     const role = get(f.model.dutyRoles, silence.channel)
     silence.isActive = false
-    const isDone = await performAs(f, staff.owner, role, { t: 'endSilence', silence: silence.id })
+    const isDone = await performAs(f, staff.owner, role.channel, { t: 'endSilence', silence: silence.id })
     return judge(f, `the silence ${silence.marker} is ended`, true, isDone)
   },
 } satisfies Record<string, Operation>

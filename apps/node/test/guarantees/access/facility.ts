@@ -52,6 +52,8 @@ export class Facility {
     messages: [],
     dutyRoles: new Map(),
     silences: [],
+    names: [],
+    undelivered: [],
   }
   readonly random: Random
   /** The product's IDs of accounts, groups, channels and pagers, by their names in the model. */
@@ -63,6 +65,8 @@ export class Facility {
   readonly passkeys = new Map<string, SoftPasskey>()
   /** Request bodies at the outgoing webhook's receiver. */
   readonly forwarded: string[] = []
+  /** Markers that the audit log keeps and shows to its readers: the reasons of silences, and names. */
+  readonly audited: string[] = []
   readonly violations: string[] = []
   /** The channel that the edge node does not replicate. */
   readonly unreplicated: string
@@ -74,6 +78,8 @@ export class Facility {
   syslogPort = 0
   /** The owner's connection at the edge node. */
   siteClient!: RawClient
+  /** An operation calls this before it ends a text that it has written, which streams may have shown. */
+  onWritten = (): void => {}
   #markers = 0
   #barriers = 0
   readonly #apis = new Map<string, Api>()
@@ -112,6 +118,12 @@ export class Facility {
   /** A word that occurs nowhere else. */
   newMarker(): string {
     return `zq${++this.#markers}qz`
+  }
+
+  newAuditedMarker(): string {
+    const marker = this.newMarker()
+    this.audited.push(marker)
+    return marker
   }
 
   addCredential(account: string, kind: Credential['kind'], token?: string): Credential {
@@ -157,7 +169,7 @@ export class Facility {
     )
   }
 
-  #addAccount(id: string, account: Pick<Account, 'name' | 'kind' | 'role'>): void {
+  addAccount(id: string, account: Pick<Account, 'name' | 'kind' | 'role'>): void {
     const signIn = account.kind === 'person' ? 'password' : 'none'
     this.model.accounts.set(account.name, { ...account, isSuspended: false, signIn, closedBefore: null })
     this.ids.set(account.name, id)
@@ -165,12 +177,12 @@ export class Facility {
 
   async #addPeople(): Promise<void> {
     const { owner } = this.core
-    this.#addAccount(owner.id, { name: staff.owner, kind: 'person', role: 'owner' })
+    this.addAccount(owner.id, { name: staff.owner, kind: 'person', role: 'owner' })
     this.addCredential(staff.owner, 'session', owner.token)
     for (const name of [staff.operator, staff.helpdesk, ...people]) {
       const role = name === staff.operator ? 'operator' : name === staff.helpdesk ? 'helpdesk' : 'member'
       const { id } = await owner.api.people.add.mutate({ name, role, password: testPassword })
-      this.#addAccount(id, { name, kind: 'person', role })
+      this.addAccount(id, { name, kind: 'person', role })
     }
   }
 
@@ -209,7 +221,7 @@ export class Facility {
         channels: [channel],
         ...more,
       })
-      this.#addAccount(program.id, { name, kind, role: 'member' })
+      this.addAccount(program.id, { name, kind, role: 'member' })
       addByName(this.model, get(this.model.channels, channel), name, staff.owner)
       this.addCredential(name, 'token', token)
     }

@@ -1,9 +1,27 @@
 /** Operations on channel members, groups and direct conversations. */
 import { deviceChannel, type Facility, people, programs, staff } from './facility.ts'
-import { addByName, addChannel, type Channel, canChat, get, isMember, updateMembers } from './model.ts'
-import { choose, namedChannels, type Operation, sample, unlessRefused } from './operation.ts'
+import {
+  addByName,
+  addChannel,
+  type Channel,
+  type ChannelRole,
+  canChat,
+  get,
+  isMember,
+  updateMembers,
+} from './model.ts'
+import {
+  choose,
+  entriesAddedBy,
+  judge,
+  namedChannels,
+  type Operation,
+  performAs,
+  sample,
+  unlessRefused,
+} from './operation.ts'
 
-const chatting = (f: Facility, names: string[]) =>
+export const chatting = (f: Facility, names: string[]) =>
   names.filter((name) => canChat(get(f.model.accounts, name)))
 
 /** The operator, who acts by role, or one of the channel's managers. */
@@ -13,6 +31,23 @@ function administrator(f: Facility, channel: Channel): string {
   )
   return f.random.pick([staff.owner, staff.operator, ...managers])
 }
+
+/** The owner gives a channel role to a signed-in person who has no administrative role. */
+export async function appoint(f: Facility, channel: Channel, role: ChannelRole, name = signedInMember(f)) {
+  if (name === undefined) return undefined
+  const [{ channels }, id] = [f.as(staff.owner), f.id(channel.name)]
+  await channels.addMembers.mutate({ id, members: [name] })
+  addByName(f.model, channel, name, staff.owner)
+  await channels.setMemberRole.mutate({ id, person: f.id(name), role })
+  channel.roles.set(name, role)
+  return name
+}
+
+export const signedInMember = (f: Facility): string | undefined =>
+  choose(
+    f,
+    chatting(f, people).filter((name) => f.hasToken(name) && get(f.model.accounts, name).role === 'member'),
+  )
 
 const pairs = (f: Facility, names: string[], fits: (channel: Channel, name: string) => boolean) =>
   namedChannels(f).flatMap((channel) =>
@@ -54,8 +89,17 @@ export const membershipOperations = {
     )
     if (!found) return null
     const { channel, name } = found
-    await f.as(name).channels.addMembers.mutate({ id: f.id(channel.name), members: [name] })
+    const [notice] = await entriesAddedBy(f, channel.name, () =>
+      f.as(name).channels.addMembers.mutate({ id: f.id(channel.name), members: [name] }),
+    )
     addByName(f.model, channel, name, name)
+    if (notice === undefined) f.violations.push(`missing: a notice that ${name} has joined ${channel.name}`)
+    else
+      for (const actor of [name, staff.owner])
+        for (const change of [{ t: 'edit', body: 'Nothing has happened.' }, { t: 'delete' }]) {
+          const isDone = await performAs(f, actor, channel.name, { ...change, seq: notice.seq })
+          judge(f, `${actor} tries ${change.t} on the notice that ${name} has joined`, false, isDone)
+        }
     return `${name} joins ${channel.name} by role`
   },
 

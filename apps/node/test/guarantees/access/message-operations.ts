@@ -5,14 +5,12 @@ import { upload } from '../../file-client.ts'
 import { eventually } from '../../harness.ts'
 import { nextId } from '../../raw-client.ts'
 import { deviceChannel, type Facility, people, programs, staff } from './facility.ts'
-import { addDirect } from './membership-operations.ts'
 import {
   addMessage,
   alarmChannels,
   type Channel,
-  canChat,
+  deleteMessage,
   get,
-  isMember,
   type Message,
   mayPost,
 } from './model.ts'
@@ -20,28 +18,28 @@ import { choose, namedChannels, type Operation, unlessRefused } from './operatio
 
 /** Every text has this word, so that 1 search finds them all. */
 export const searchWord = 'secret'
-const textOf = (marker: string) => `${marker} ${searchWord}`
+export const textOf = (marker: string) => `${marker} ${searchWord}`
 const everyone = [...people, ...Object.values(staff), ...Object.values(programs)]
 const hourMs = 3_600_000
-const escalationSender = 'holdfast-alarms'
 
 type Traits = Pick<Message, 'isUrgent' | 'mentioned' | 'alarm' | 'replyTo' | 'file'>
 
-async function post(
+export async function post(
   f: Facility,
   channel: Channel,
   {
     sender = staff.owner,
     marker = f.newMarker(),
     withinMs = hourMs,
+    from = 'any',
     ...traits
-  }: Traits & { sender?: string; marker?: string; withinMs?: number } = {},
+  }: Traits & { sender?: string; marker?: string; withinMs?: number; from?: 'any' | 'all' } = {},
 ): Promise<string> {
   const { seq } = await f.as(sender).messages.post.mutate({
     channel: f.id(channel.name),
     text: [textOf(marker), ...(traits.mentioned ? everyone.map((name) => `@${name}`) : [])].join(' '),
     ...(traits.isUrgent && { priority: 'urgent' }),
-    ...(traits.alarm && { ack: { withinMs, from: 'any' } }),
+    ...(traits.alarm && { ack: { withinMs, from } }),
     ...(traits.replyTo && { reply: traits.replyTo }),
     ...(traits.file && { files: [traits.file] }),
   })
@@ -67,7 +65,7 @@ async function sendFrames(
   client.terminate()
 }
 
-const stored = (f: Facility, reader: string, channel: string, marker: string): Promise<Entry> =>
+export const stored = (f: Facility, reader: string, channel: string, marker: string): Promise<Entry> =>
   eventually(`${marker} in ${channel}`, async () => {
     const { entries } = await f.as(reader).messages.page.query({ channel })
     return entries.find(({ body }) => body.includes(marker))
@@ -153,7 +151,7 @@ export const messageOperations = {
     const message = choose(f, changeable(f))
     if (!message) return null
     await sendFrames(f, { t: 'delete', ...target(f, message) })
-    message.isDeleted = true
+    deleteMessage(f.model, message)
     return `${message.markers[0]} is deleted`
   },
 
@@ -197,30 +195,5 @@ export const messageOperations = {
       addMessage(f.model, { channel: name, sender: programs.device, markers: [marker], seq, isInput: true })
     }
     return `${programs.device} sends ${marker} by syslog`
-  },
-
-  /** The step's target gets a copy in a direct conversation, also from outside the channel. */
-  async escalation(f) {
-    const channel = f.random.pick(namedChannels(f))
-    const fits = (name: string) =>
-      f.hasToken(name) && canChat(get(f.model.accounts, name)) && !isMember(channel, name)
-    const name = f.random.pick([...people, staff.operator, staff.helpdesk].filter(fits))
-    const { alarmPolicy } = f.as(staff.owner)
-    await cancelAlarms(f, Infinity)
-    const page = (after?: number) => f.as(staff.owner).messages.page.query({ channel: channel.name, after })
-    const { head } = await page()
-    await alarmPolicy.set.mutate({ channel: channel.name, steps: [{ people: [name] }] })
-    if (channel.kind !== 'open' && !(await page(head)).entries.some(({ body }) => body.includes(name)))
-      f.violations.push(`missing: a notice in ${channel.name} that its alarms escalate to ${name}`)
-    const marker = f.newMarker()
-    await post(f, channel, { marker, alarm: 'open', isUrgent: true, withinMs: 1000 })
-    const copy = await eventually(`the escalation of ${marker}`, async () => {
-      const { alarms } = await f.as(name).alarms.list.query()
-      return alarms.find(({ text }) => text.includes(marker))
-    })
-    await alarmPolicy.set.mutate({ channel: channel.name, steps: [] })
-    const direct = addDirect(f, copy.channel, [name, escalationSender])
-    addMessage(f.model, { channel: direct.name, sender: escalationSender, markers: [marker], seq: copy.seq })
-    return `the alarm ${marker} in ${channel.name} escalates to ${name}`
   },
 } satisfies Record<string, Operation>

@@ -47,7 +47,10 @@ export interface Message {
   isUrgent?: boolean
   /** The text names everyone, which mentions those who are members at that time. */
   mentioned?: string[]
+  /** Also by retention. */
   isDeleted?: boolean
+  /** An escalation has the markers of its alarm, and ends with it. */
+  original?: Message
   /** It is a device's input, of which each of its channels has a copy. */
   isInput?: boolean
   alarm?: 'open' | 'closed'
@@ -85,6 +88,10 @@ export interface Model {
   /** By channel name. */
   dutyRoles: Map<string, DutyRole>
   silences: Silence[]
+  /** Markers that serve as names of people. Everyone may see them until the person is erased. */
+  names: string[]
+  /** Only their senders see these. */
+  undelivered: Pick<Message, 'channel' | 'sender' | 'markers'>[]
 }
 
 export function get<T>(map: ReadonlyMap<string, T>, key: string): T {
@@ -143,7 +150,18 @@ export const readableCalendars = (model: Model, id: string): DutyRole[] =>
 export const listedSilences = (model: Model, id: string): Silence[] =>
   model.silences.filter(({ channel, isActive }) => isActive && isReader(model, id, channel))
 
+/** An edit replaces the text, but not the file. */
+const currentMarkers = ({ markers, file }: Message): string[] =>
+  markers.filter((_, at) => at === markers.length - 1 || (at === 0 && file))
+
+export const undeliveredMarkers = (model: Model, id: string): string[] =>
+  model.undelivered
+    .filter(({ sender }) => isUsable(model, id) && sender === get(model.credentials, id).account)
+    .flatMap(({ markers }) => markers)
+
 export const readableMarkers = (model: Model, id: string): string[] => [
+  ...model.names,
+  ...undeliveredMarkers(model, id),
   ...[
     ...readableCalendars(model, id),
     ...listedSilences(model, id),
@@ -151,7 +169,15 @@ export const readableMarkers = (model: Model, id: string): string[] => [
   ].map(({ marker }) => marker),
   ...model.messages
     .filter((message) => inHistory(model, id, message) || isRecipient(model, id, message))
-    .flatMap(({ markers }) => markers),
+    .flatMap(currentMarkers),
+]
+
+/** The markers of all texts that still exist, for whichever reader. */
+export const storedMarkers = (model: Model): string[] => [
+  ...model.names,
+  ...model.undelivered.flatMap(({ markers }) => markers),
+  ...model.silences.map(({ marker }) => marker),
+  ...model.messages.filter(({ isDeleted }) => !isDeleted).flatMap(currentMarkers),
 ]
 
 export const canHold = (model: Model, { channel }: DutyRole, name: string): boolean =>
@@ -222,6 +248,19 @@ export function addChannel(model: Model, name: string, kind: Channel['kind']): C
 
 export function addMessage(model: Model, message: Omit<Message, 'at'>): void {
   model.messages.push({ ...message, at: model.clock++ })
+}
+
+export function deleteMessage(model: Model, message: Message): void {
+  message.isDeleted = true
+  if (message.alarm) message.alarm = 'closed'
+  for (const copy of model.messages.filter(({ original }) => original === message)) deleteMessage(model, copy)
+}
+
+/** Everything in the channel is older than its retention. */
+export function expire(model: Model, channel: string): void {
+  for (const message of model.messages) if (message.channel === channel) deleteMessage(model, message)
+  model.undelivered = model.undelivered.filter((each) => each.channel !== channel)
+  model.silences = model.silences.filter((each) => each.channel !== channel)
 }
 
 export function revoke(model: Model, account: string, matches: (credential: Credential) => boolean): void {

@@ -14,6 +14,7 @@ import {
   managesTokens,
   readableCalendars,
   ringsPager,
+  undeliveredMarkers,
 } from './model.ts'
 import { currentMarker, type Reader } from './reader.ts'
 
@@ -355,6 +356,12 @@ export const probes = {
     uses: 'token',
     read: (r) => call(r, 'equipment.preview', { source: programs.device, rules: [] }, 'mutation'),
     expects: (r) => deviceInputs(r, ['owner', 'security']),
+  },
+  undelivered: {
+    uses: 'token',
+    read: async (r) =>
+      (await call(r, 'messages.setAside', {})) + (await call(r, 'messages.undeliveredOfPrograms', {})),
+    expects: (r) => (r.isIsolated ? [] : undeliveredMarkers(r.model, r.credential.id)),
   },
   pagerPoll: {
     uses: 'pager',

@@ -1,17 +1,22 @@
 /**
  * Plays a random history in rounds: 1. renew credentials and open streams · 2. in some rounds, cut the link · 3. change access ·
- * 4. write marked texts · 5. restore the link · 6. compare every read path with the model. The last round removes the edge node.
+ * 4. write marked texts · 5. restore the link · 6. compare every read path with the model.
+ * It then erases a person, lets messages expire, and removes the edge node.
  */
 
 import { eventually } from '../../harness.ts'
 import { accountOperations, renewCredentials, revocations } from './account-operations.ts'
+import { searchDataFolders } from './data-folders.ts'
 import { actOnBothSides, checkHolders, createRoles, dutyLengthMs, dutyOperations } from './duty-operations.ts'
+import { escalationOperations } from './escalation-operations.ts'
+import { eraseVisitor, expireChannels, expireDirectConversations, rejectQueuedMessage } from './expiry.ts'
 import { Facility } from './facility.ts'
 import { membershipOperations } from './membership-operations.ts'
 import { cancelAlarms, messageOperations, sendAtSite, sendToAll } from './message-operations.ts'
 import { addMessage, type Credential, type Model, readableMarkers } from './model.ts'
 import type { Operation } from './operation.ts'
 import { type Probe, probes } from './probes.ts'
+import { programOperations } from './program-operations.ts'
 import { observe, type Place, type Reader, settles } from './reader.ts'
 import { Streams } from './streams.ts'
 import { sweep } from './sweep.ts'
@@ -21,8 +26,16 @@ const plan = { rounds: 12, changesPerRound: 5, writesPerRound: 3, dutyChangesPer
 const { history, queryFrame, sync, previews, download, pagerPoll } = probes
 const edgeProbes = { history, queryFrame, sync, previews, download, pagerPoll }
 const changes = { ...membershipOperations, ...accountOperations }
+const endings = { rejectQueuedMessage, eraseVisitor, expireChannels, expireDirectConversations }
 export const operationNames = [
-  ...Object.keys({ ...changes, ...dutyOperations, ...messageOperations }),
+  ...Object.keys({
+    ...changes,
+    ...dutyOperations,
+    ...messageOperations,
+    ...escalationOperations,
+    ...programOperations,
+    ...endings,
+  }),
   'outage',
   'wrongClock',
   'removeEdge',
@@ -55,6 +68,7 @@ class Run {
     this.#f = f
     this.#skipped = skipped
     this.#streams = new Streams(f)
+    f.onWritten = () => this.#streams.update(this.#site)
     this.#core = { name: 'core', node: f.core, http: f.core.http() }
     this.#edge = { name: 'edge', node: f.edge.node, http: f.edge.node.http() }
   }
@@ -68,7 +82,8 @@ class Run {
     }
     await this.#probe(this.#core, { sweep })
     if (!this.#skipped.includes('wrongClock')) await this.#probeWithWrongClock()
-    if (!this.#skipped.includes('removeEdge')) await this.#removeEdge()
+    await this.#endTexts()
+    if (!this.#skipped.includes('removeEdge') && this.#f.violations.length === 0) await this.#removeEdge()
   }
 
   get #credentials(): Credential[] {
@@ -87,6 +102,8 @@ class Run {
     await this.#draw(changes, plan.changesPerRound)
     await this.#draw(dutyOperations, plan.dutyChangesPerRound)
     await this.#draw(messageOperations, plan.writesPerRound)
+    await this.#draw(programOperations, 1)
+    await this.#draw(escalationOperations, 1)
     this.#record(await sendToAll(f))
     if (this.#site) await this.#finishOutage(this.#site)
     await f.replicate()
@@ -163,6 +180,21 @@ class Run {
     f.clock.jump(0)
     await warning(false)
     await checkHolders(f, 'core', f.model)
+  }
+
+  /** No read path may show an ended text or name, and finally no data folder may have one. */
+  async #endTexts(): Promise<void> {
+    const f = this.#f
+    await renewCredentials(f)
+    for (const [name, end] of Object.entries(endings)) {
+      if (this.#skipped.includes(name) || f.violations.length > 0) continue
+      this.#record(`${name}: ${await end(f)}`)
+      this.#roundStart = f.model.clock
+      await f.replicate()
+      await Promise.all([this.#probe(this.#core, probes), this.#probe(this.#edge, edgeProbes)])
+    }
+    await this.#probe(this.#core, { sweep })
+    await searchDataFolders(f)
   }
 
   async #removeEdge(): Promise<void> {

@@ -2,9 +2,8 @@
 import { appRouter } from '@holdfast/api/router/router'
 import type * as z from 'zod'
 import { notSwept, sweptRoutes } from './coverage.ts'
-import { deviceChannel, programs, staff } from './facility.ts'
+import { deviceChannel, type Facility, programs, staff } from './facility.ts'
 import { searchWord } from './message-operations.ts'
-import type { Model } from './model.ts'
 import { call, type Probe, request } from './probes.ts'
 
 type Procedures = Record<string, { _def: { type: string; inputs: z.ZodType[] } }>
@@ -32,9 +31,8 @@ export function inputsOf(query: string, candidates: readonly object[]): object[]
   return [...new Map(accepted).values()]
 }
 
-/** The reason of a silence is audited, so readers of the audit log see it without being in its channel. */
-const withoutReasons = ({ silences }: Model, text: string): string =>
-  silences.reduce((rest, { marker }) => rest.replaceAll(marker, ''), text)
+const withoutAudited = ({ audited }: Facility, text: string): string =>
+  audited.reduce((rest, marker) => rest.replaceAll(marker, ''), text)
 
 export const sweep: Probe = {
   uses: 'token',
@@ -64,7 +62,7 @@ export const sweep: Probe = {
     for (const query of queries.filter((name) => !notSwept.includes(name)))
       for (const input of inputsOf(query, candidates)) {
         const response = await call(reader, query, input)
-        text += query.startsWith('audit.') ? withoutReasons(facility.model, response) : response
+        text += query.startsWith('audit.') ? withoutAudited(facility, response) : response
       }
     for (const path of sweptRoutes) text += await request(reader, path)
     return text

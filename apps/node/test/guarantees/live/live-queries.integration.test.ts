@@ -10,6 +10,7 @@ import { upload } from '../../file-client.ts'
 import { seedOr } from '../../seed.ts'
 import { accountOperations, renewCredentials } from '../access/account-operations.ts'
 import { createRoles, dutyOperations } from '../access/duty-operations.ts'
+import { escalationOperations } from '../access/escalation-operations.ts'
 import { deviceChannel, Facility, staff } from '../access/facility.ts'
 import { membershipOperations } from '../access/membership-operations.ts'
 import { messageOperations, sendToAll } from '../access/message-operations.ts'
@@ -28,6 +29,7 @@ const ofModel = {
   ...accountOperations,
   ...dutyOperations,
   ...messageOperations,
+  escalation: escalationOperations.escalation,
   sendToAll,
 }
 const randomOperations: Operations = {
