@@ -18,10 +18,10 @@ test('a channel is made with people, gets a topic and a retention, is archived a
   await page.getByRole('combobox', { name: 'People' }).fill(person.name)
   await page.getByRole('option', { name: new RegExp(person.name) }).click()
   await page.getByRole('radio', { name: 'For a number of days' }).check()
-  await page.getByRole('spinbutton', { name: 'Days to keep messages' }).fill('0')
+  await page.getByRole('textbox', { name: 'Days to keep messages' }).fill('0')
   await page.getByRole('button', { name: 'Create', exact: true }).click()
   await expect(page.getByText('Must be at least 1.')).toBeVisible()
-  await page.getByRole('spinbutton', { name: 'Days to keep messages' }).fill('30')
+  await page.getByRole('textbox', { name: 'Days to keep messages' }).fill('30')
   await expectAccessible(page)
   await page.getByRole('button', { name: 'Create', exact: true }).click()
 

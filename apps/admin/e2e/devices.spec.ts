@@ -225,7 +225,7 @@ test('devices are approved by code, and one that goes offline is listed, watched
   await row.getByRole('button', { name: radio }).click()
   await expect(page.getByRole('list', { name: 'Connections' })).toContainText(/Offline since.*Connected from/)
   await page.getByRole('button', { name: 'Offline alert…' }).click()
-  await page.getByRole('spinbutton', { name: 'Offline for' }).fill('15')
+  await page.getByRole('textbox', { name: 'Offline for' }).fill('15')
   await page.getByRole('button', { name: 'Save' }).click()
   await expect(page.getByText('After 15 minutes')).toBeVisible()
   await expect(page.getByRole('link', { name: 'Offline alert changed' })).toBeVisible()

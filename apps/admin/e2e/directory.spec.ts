@@ -67,7 +67,7 @@ test('a directory is set up, linked, synced and removed', async ({ page, context
     await mapping.getByRole('combobox', { name: 'Holdfast group' }).selectOption({ label: 'bridge' })
     await mapping.getByRole('combobox', { name: 'Role' }).selectOption('operator')
     await page.getByRole('checkbox', { name: 'Create accounts during the sync' }).check()
-    await page.getByRole('spinbutton', { name: 'Sync interval' }).fill('0')
+    await page.getByRole('textbox', { name: 'Sync interval' }).fill('0')
     await expectAccessible(page)
 
     await button(page, 'Preview changes…').click()

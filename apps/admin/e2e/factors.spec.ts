@@ -237,7 +237,7 @@ test('what the rules ask of a role is offered, and after its time nothing else w
     expect(await page.getByText(/Add a second factor by/).count()).toBe(1)
   }).toPass()
 
-  await settings.getByRole('spinbutton', { name: 'Grace period' }).fill('0')
+  await settings.getByRole('textbox', { name: 'Grace period' }).fill('0')
   await settings.getByRole('button', { name: 'Save', exact: true }).click()
   await expect(async () => {
     // Saves the wait for the page's periodic session check.

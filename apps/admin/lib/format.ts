@@ -1,5 +1,5 @@
 /** Numbers, sizes, ages and dates in the page's locale. Times are milliseconds since 1970. */
-import { deadlineParts } from '@holdfast/api/contract/deadline'
+import { deadlineParts } from '@holdfast/api/contract/duration'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { t } from '@lingui/core/macro'
 import { i18n, language } from './i18n.ts'

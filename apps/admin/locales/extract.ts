@@ -22,7 +22,7 @@ export const nodeContext = 'node'
 /** Files of packages/api with text that reaches the UI through `translateText`. */
 const apiFiles = [
   'contract/{alerts,backup-target,backups,cluster,contact,date-text,discovery,domain,factors,former-keys}.ts',
-  'contract/{identities,issue-text,ldap,machine,names,networks,password-faults,protocol,snmp-users,time,tokens}.ts',
+  'contract/{identities,issue-text,ldap,machine,names,networks,password-faults,protocol,snmp-users,time,time-schemas,tokens}.ts',
   'client/{import-people,people-file,upload-errors}.ts',
   'client/duty-plan/{table,templates}.ts',
   'client/people-import/{accounts,columns,person-row,source,table,workbook}.ts',

@@ -311,6 +311,23 @@ describe('how files look', () => {
     expect(found.map(({ path }) => path)).toEqual([])
   })
 
+  it('only the contract parses typed durations, times and time zones', () => {
+    const parser =
+      /\(\[[smhdwy]{2,}\]\)|\bm: 60_000, h:|\\d[?)]*:\\d|\[01\]\\d\||resolvedOptions\(\)|supportedValuesOf/
+    const parsers = /\/contract\/(duration|date-text|time-zone|time-schemas)\.ts$/
+    // Wire formats and stored text have their own syntax, and the SDK's size limit excludes the parser of time zones.
+    const exempt = /\/intake\/syslog-|\/contract\/forwarding\.ts$|\/src\/sdk\/|\/(test|e2e)\//
+    const found = files.filter(
+      ({ path, text }) =>
+        /^(apps|packages)\//.test(path) &&
+        !isForTests(path) &&
+        !parsers.test(path) &&
+        !exempt.test(path) &&
+        parser.test(text),
+    )
+    expect(found.map(({ path }) => path)).toEqual([])
+  })
+
   it('names are kebab-case', () => {
     const name = /^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z0-9-]+)*$/
     expect(files.map((file) => file.path).filter((path) => !name.test(basename(path)))).toEqual([])

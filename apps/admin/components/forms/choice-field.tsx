@@ -1,6 +1,5 @@
 'use client'
 
-import { t } from '@lingui/core/macro'
 import {
   Checkbox,
   FormGroup,
@@ -12,7 +11,7 @@ import {
 } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { CustomField, type FieldProps, type Input, useField } from './custom-field.tsx'
-import { NumberInput } from './number-field.tsx'
+import { DurationInput } from './duration-field.tsx'
 import type { FormField } from './use-schema-form.ts'
 
 interface Choice {
@@ -78,11 +77,11 @@ export function daysChoice(
     isChosen: typeof value === 'number',
     onChoose: () => onChange(suggested),
     body: (
-      <NumberInput
+      <DurationInput
         control={control}
         value={value ?? Number.NaN}
         onChange={onChange}
-        unit={t`days`}
+        unit="d"
         label={name}
       />
     ),

@@ -11,6 +11,8 @@ export interface FieldProps<Value> {
   /** What it is for, or how to write it. */
   help?: string
   isRequired?: boolean
+  /** Replaces the schema's error for a value that is NaN. */
+  notANumber?: string
 }
 
 /** What PatternFly's controls take as it is. */
@@ -30,10 +32,10 @@ export interface Input<Value> {
 }
 
 /** A field's control, and the line below it: what is wrong, or else the help. */
-export function useField<Value>(binding: FormField<Value>, help?: string) {
+export function useField<Value>(binding: FormField<Value>, help?: string, notANumber?: string) {
   const id = useId()
   const { field, fieldState } = useController(binding)
-  const error = fieldState.error?.message
+  const error = fieldState.error && ((Number.isNaN(field.value) && notANumber) || fieldState.error.message)
   const hasMessage = error !== undefined || help !== undefined
   const input: Input<Value> = {
     control: {
@@ -69,10 +71,11 @@ export function CustomField<Value>({
   label,
   help,
   isRequired,
+  notANumber,
   role,
   children,
 }: CustomFieldProps<Value>) {
-  const { input, message } = useField(field, help)
+  const { input, message } = useField(field, help, notANumber)
   return (
     <FormGroup label={label} fieldId={input.control.id} role={role} isRequired={isRequired}>
       {children(input)}

@@ -1,7 +1,9 @@
-import { impossibleDate } from '@holdfast/api/contract/date-text'
+import { unitMs } from '@holdfast/api/contract/duration'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { typedTime } from '../machine/machine-clock.ts'
-import { demandRange, lastMoment, moment } from './arguments.ts'
+import { clockTime } from './node/time.ts'
+import { age, dateTime } from './output.ts'
+import { demandRange, duration, durationIn, lastMoment, moment } from './time-arguments.ts'
 
 test.each([
   '2026-02-32',
@@ -10,7 +12,7 @@ test.each([
   '2026-03-01T25:00',
   '2026-03-01T24:01',
   '2026-03-01 14:61',
-  '2026-03-01 14:00:60',
+  '2026-03-01 14:00:61',
 ])('%s is refused', (text) => {
   for (const parse of [moment, lastMoment]) expect(() => parse(text)).toThrow('does not exist')
 })
@@ -36,9 +38,9 @@ test('a date with spaces around it still includes its whole day', () => {
 })
 
 test('the other formats of "time set", and the console, refuse impossible days', () => {
-  for (const text of ['Feb 30 2026 10:00', '04/31/2026'])
-    expect(impossibleDate(text)).toContain('does not exist')
-  for (const text of ['Thu Dec 31 06:30:29 UTC 2026', '']) expect(impossibleDate(text)).toBeNull()
+  for (const text of ['Feb 30 2027 10:00', '04/31/2027', '2027-02-30T10:00'])
+    expect(() => clockTime(text)).toThrow('does not exist')
+  expect(clockTime('Thu Dec 31 06:30:29 UTC 2026')).toBe(Date.UTC(2026, 11, 31, 6, 30, 29))
   expect(typedTime('2027-02-30 10:00')).toBeNull()
 })
 
@@ -54,4 +56,30 @@ test('a local time that daylight saving time skips moves forward', () => {
 test('a reversed range is refused', () => {
   expect(() => demandRange({ from: 2, to: 1 })).toThrow('ends before it begins')
   for (const range of [{ from: 1, to: 1 }, { from: 2 }, {}]) demandRange(range)
+})
+
+test.each([
+  [clockTime, '01.03.2027 10:00', Date.UTC(2027, 0, 3, 9), 'If you mean 2027-03-01 10:00'],
+  [clockTime, '01/03/2027 10:00', Date.UTC(2027, 0, 3, 9), 'Write 2027-03-01 or 2027-01-03'],
+  [clockTime, '2027-03-01', Date.UTC(2027, 2, 1), 'is read as 2027-03-01 01:00 local time'],
+  [moment, '2027-07-01 10:00 EST', Date.UTC(2027, 6, 1, 15), 'America/New_York'],
+  [moment, '2027-10-31 02:30', Date.UTC(2027, 9, 31, 0, 30), 'write 2027-10-31T01:30Z'],
+  [duration(unitMs.y), '6m', 360_000, 'use 180d'],
+])('an ambiguous value keeps its meaning, with a warning: %#', (parse, text, value, warning) => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv('TZ', 'Europe/Berlin')
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  expect(parse(text)).toBe(value)
+  expect(stderr.mock.lastCall?.[0]).toContain(warning)
+})
+
+test('the command accepts the times and ages that it prints', () => {
+  vi.useFakeTimers({ now: Date.UTC(2027, 0, 4, 12, 30, 15) })
+  onTestFinished(() => void vi.useRealTimers())
+  for (const ageMs of [12_000, 20 * unitMs.m, 3 * unitMs.h, 8 * unitMs.d]) {
+    const at = Date.now() - ageMs
+    for (const text of [age(at), `${age(at)} ago`, dateTime(at)]) expect(moment(text)).toBe(at)
+  }
+  expect(durationIn('d', 1, 42)('2w')).toBe(14)
+  expect(() => durationIn('d', 1, 42)('36h')).toThrow('whole number of days from 1 to 42')
 })

@@ -1,4 +1,5 @@
 import { join, resolve } from 'node:path'
+import { readCount, unitOfSetting } from '@holdfast/api/contract/duration'
 import * as z from 'zod'
 import { readText } from '../platform/unicode-text.ts'
 import {
@@ -60,7 +61,7 @@ export async function readLayers(sources: ConfigSources): Promise<ConfigLayers> 
     )
   }
   const path = join(dataDir, settingsFileName)
-  return { path, file: await fromFile(path), variables, flags }
+  return { path, file: withDurations(await fromFile(path)), variables, flags }
 }
 
 /** @throws ConfigError */
@@ -100,9 +101,11 @@ export function valueSchema(key: ConfigKey): z.core.$ZodType {
   return schema
 }
 
-/** A setting as text, from a variable or a flag: numbers in digits, lists with commas. */
+/** A setting as text, from a variable or a flag: numbers in digits, durations also with a unit, lists with commas. */
 export function fromText(key: ConfigKey, text: string): unknown {
   const inner = valueSchema(key)
+  const unit = unitOfSetting(key)
+  if (unit !== undefined && !Number.isNaN(readCount(text, unit))) return readCount(text, unit)
   if (inner instanceof z.ZodNumber) return /^\d{1,15}$/.test(text) ? Number(text) : text
   if (inner instanceof z.ZodArray) {
     return text
@@ -112,6 +115,17 @@ export function fromText(key: ConfigKey, text: string): unknown {
   }
   return text
 }
+
+/** In the settings file, a duration is a number or a text such as "30s". */
+const withDurations = (file: RawSettings): RawSettings =>
+  Object.fromEntries(
+    Object.entries(file).map(([key, value]) => [
+      key,
+      typeof value === 'string' && key in configSchema.shape && unitOfSetting(key)
+        ? fromText(key as ConfigKey, value)
+        : value,
+    ]),
+  )
 
 async function fromFile(path: string): Promise<RawSettings> {
   let text: string

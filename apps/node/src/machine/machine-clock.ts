@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
-import { impossibleDate } from '@holdfast/api/contract/date-text'
+import { readTime } from '@holdfast/api/contract/date-text'
 import { type TimeView, timeInput } from '@holdfast/api/contract/time'
 import { atomicWriteFile } from '../platform/files.ts'
 import type { AppliancePaths } from './paths.ts'
@@ -60,12 +60,11 @@ export function clockSetAtMachine(paths: AppliancePaths): number | null {
   }
 }
 
-/** A time as people type it, in UTC; null: it is none. */
+/** A date with a time of day, by default in UTC; null: the text is not one. */
 export function typedTime(text: string): number | null {
-  const parts = /^(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(:\d\d)?)$/.exec(text.trim())
-  const utc = `${parts?.[1]}T${parts?.[2]}Z`
-  if (impossibleDate(utc) !== null) return null
-  return timeInput.safeParse({ at: Date.parse(utc) }).data?.at ?? null
+  const reading = readTime(text, 'UTC')
+  if (reading === null || reading.date !== undefined) return null
+  return timeInput.safeParse({ at: reading.at }).data?.at ?? null
 }
 
 /** Called by the daemon. */

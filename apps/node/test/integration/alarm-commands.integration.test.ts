@@ -164,7 +164,7 @@ test('the TypeScript and Python SDKs', async () => {
     user: { name: ann.name, password: testPassword },
   })
   onTestFinished(async () => void (await Promise.all([program.close(), person.close()])))
-  await expect(program.send(channel, 'x', { ack: 'soon' })).rejects.toThrow('not a valid deadline')
+  await expect(program.send(channel, 'x', { ack: 'soon' })).rejects.toThrow('not a valid duration')
   const { seq } = await program.send(channel, 'Hot', { ack: '2h', alarmKey: 'p3' })
   expect((await person.history(channel)).at(-1)).toMatchObject({
     priority: 'urgent',

@@ -78,6 +78,8 @@ export interface AlarmReport {
   from: string
   to: string
   timeZone: string
+  /** Only for an ambiguous time zone, such as EST: how it is read, and the alternative. */
+  timeZoneWarning?: string
   /** An edge node answered without the core, so alarms from other sites and older alarms may be missing. */
   partial: boolean
   total: AlarmFigures

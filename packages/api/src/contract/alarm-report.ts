@@ -1,18 +1,14 @@
 /** The alarm report's input and service. */
+
 import * as z from 'zod'
 import { type AlarmReport, alarmReportLimits } from './alarm-report-view.ts'
 import { type Caller, reference } from './calls.ts'
-import { limits } from './limits.ts'
-import { isTimeZone } from './notifications.ts'
+import { dateSchema, timeZoneSchema } from './time-schemas.ts'
 
-export const reportDate = z.iso
-  .date({ error: 'Use a date such as 2027-03-01.', abort: true })
-  .refine((date) => date >= '1970' && date < '3000', 'Use a year from 1970 to 2999.')
-
-export const reportTimeZone = z
-  .string()
-  .max(limits.nameLength)
-  .refine(isTimeZone, 'Use a time zone such as Europe/Berlin.')
+const reportDate = dateSchema.refine(
+  (date) => date >= '1970' && date < '3000',
+  'Use a year from 1970 to 2999.',
+)
 
 export const alarmReportQuery = z
   .object({
@@ -24,7 +20,7 @@ export const alarmReportQuery = z
     to: reportDate.optional(),
     /** Length of the period, instead of `from`. Default: 30. */
     days: z.int().min(1).max(alarmReportLimits.days).optional(),
-    timeZone: reportTimeZone.default('UTC'),
+    timeZone: timeZoneSchema.default('UTC'),
   })
   .prefault({})
 export type AlarmReportQuery = z.infer<typeof alarmReportQuery>

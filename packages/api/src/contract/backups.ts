@@ -1,13 +1,15 @@
 /** Backups: inputs, views, and the service behind the procedures. */
+
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
+import { timeOfDaySchema } from './time-schemas.ts'
 
 export const backupScheduleSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('off') }),
   z.object({
     kind: z.literal('daily'),
     /** Local time of the node. */
-    at: z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'must be a time such as 02:30'),
+    at: timeOfDaySchema,
   }),
   z.object({ kind: z.literal('hours'), every: z.int().min(1).max(168) }),
 ])

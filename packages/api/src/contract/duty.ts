@@ -1,11 +1,13 @@
 /** Duty roles: inputs, views and the service. Taking and releasing a role are operations, so that they work during an outage. */
+
 import * as z from 'zod'
 import { type Caller, reference } from './calls.ts'
 import { dutyLimits } from './duty-limits.ts'
 import type { OwnDuty, OwnShift, OwnShiftsQuery } from './duty-shifts.ts'
-import { limits } from './limits.ts'
 import { idSchema, lineSchema } from './names.ts'
-import { isTimeZone } from './notifications.ts'
+import type { HasTexts } from './text-fields.ts'
+import { dateSchema, timeOfDaySchema, timeZoneSchema } from './time-schemas.ts'
+import type { ZoneWarning } from './time-zone.ts'
 
 export const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const
 export type Weekday = (typeof weekdays)[number]
@@ -16,20 +18,8 @@ export const dutyName = lineSchema(dutyLimits.nameLength).regex(
   'Enter a name with a letter or digit.',
 )
 
-const timeZone = z
-  .string()
-  .max(limits.nameLength)
-  .refine(isTimeZone, 'Use a time zone such as Europe/Berlin.')
-const timeOfDay = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'Use a time from 00:00 to 23:59.')
-const date = z.iso.date('Use a date such as 2027-03-01.')
-/** Without an offset, it is in the role's time zone. */
-const dateTime = z
-  .string()
-  .max(40)
-  .regex(
-    /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)?)?$/,
-    'Use a time such as 2027-03-01 08:00.',
-  )
+/** Such as `2027-03-01 08:00`. Without an offset or a time zone, it is in the role's. A date alone means 00:00. */
+const dateTime = z.string().max(100)
 const people = z
   .array(reference)
   .min(1, 'Name at least 1 person.')
@@ -38,12 +28,14 @@ const people = z
 export const dutyShift = z.strictObject({
   /** The days on which the shift starts. */
   days: z.array(z.enum(weekdays)).min(1, 'Choose at least 1 day.').max(weekdays.length),
-  from: timeOfDay,
+  from: timeOfDaySchema,
   /** On the next day, unless it is later than `from`. */
-  to: timeOfDay,
+  to: timeOfDaySchema,
   people,
   /** The people take turns of `everyDays` days, the first from `startsOn`. Absent: they hold the role together. */
-  rotation: z.strictObject({ startsOn: date, everyDays: z.int().min(1).max(dutyLimits.turnDays) }).optional(),
+  rotation: z
+    .strictObject({ startsOn: dateSchema, everyDays: z.int().min(1).max(dutyLimits.turnDays) })
+    .optional(),
 })
 export type DutyShift = z.infer<typeof dutyShift>
 
@@ -54,9 +46,9 @@ const planRow = z.strictObject({
     .string()
     .max(dutyLimits.nameLength)
     .regex(/^\P{Cc}*$/u, 'Enter the name of a shift on 1 line.'),
-  from: timeOfDay,
+  from: timeOfDaySchema,
   /** On the next day, unless it is later than `from`. */
-  to: timeOfDay,
+  to: timeOfDaySchema,
   /** 1 text per day: people and groups, separated by `+`, `,` or `;`. `person:NAME` and `group:NAME` resolve an ambiguous name. */
   cells: z
     .array(z.string().max(dutyLimits.cellLength))
@@ -66,7 +58,7 @@ const planRow = z.strictObject({
 
 /** A cycle of days, which begins on `startsOn` and then repeats. A shift belongs to the day on which it starts. */
 export const dutyPlan = z.strictObject({
-  startsOn: date,
+  startsOn: dateSchema,
   rows: z
     .array(planRow)
     .max(dutyLimits.shifts, `A plan can have at most ${dutyLimits.shifts} shifts.`)
@@ -83,7 +75,7 @@ export const dutyCreate = z.object({
   name: dutyName,
   /** Its members can hold the role, and its managers plan it. */
   channel: reference,
-  timeZone,
+  timeZone: timeZoneSchema,
   /** Whether that channel's alarms ring the holder first. */
   ringFirst: z.boolean().default(true),
 })
@@ -93,7 +85,7 @@ export const dutyUpdate = dutyRef.extend({
   /** The version that the change is based on; the call fails with `conflict` if it is outdated. */
   version: z.int().min(0).optional(),
   name: dutyName.optional(),
-  timeZone: timeZone.optional(),
+  timeZone: timeZoneSchema.optional(),
   /** Replaces the plan. The people of overlapping shifts hold the role together. */
   shifts: z
     .array(dutyShift)
@@ -126,7 +118,7 @@ export const dutyOverrideRef = dutyRef.extend({ id: idSchema })
 
 /** `from` is a day in the role's time zone, by default today. */
 export const dutyCalendarQuery = dutyRef.extend({
-  from: date.optional(),
+  from: dateSchema.optional(),
   days: z.int().min(1).max(dutyLimits.calendarDays).default(7),
   /** Includes the recorded holders of the time that has passed. */
   past: z.boolean().optional(),
@@ -164,7 +156,7 @@ export type DutyWarning =
   /** The node doubts its clock, so alarms ignore the plan and ring the whole channel. */
   | { kind: 'clock' }
 
-export interface DutyRoleView {
+export interface DutyRoleView extends ZoneWarning {
   id: string
   name: string
   /** The name in a mention, without `@`. */
@@ -209,7 +201,7 @@ export interface DutyCalendar {
   takeUntil?: number | null
 }
 
-export interface DutyPlanView {
+export interface DutyPlanView extends HasTexts {
   version: number
   /**
    * It starts with the current pass of the cycle, so that appended days do not move the current turn.
@@ -217,12 +209,12 @@ export interface DutyPlanView {
    */
   plan: DutyPlan | null
   allowsGaps: boolean
-  /** Sentences about the people and groups of the plan who cannot hold the role, and about sites that cannot follow it. */
+  /** Sentences about the people and groups of the plan who cannot hold the role, ambiguous shifts and times, and sites that cannot follow it. */
   notes: string[]
 }
 
 /** `row` and `day` count from 0. */
-export interface DutyCellProblem {
+export interface DutyCellProblem extends HasTexts {
   row: number
   day: number
   message: string
@@ -230,7 +222,7 @@ export interface DutyCellProblem {
 
 export type DutyOutlook = Pick<DutyRoleView, 'holders' | 'source' | 'until' | 'next'>
 
-export interface DutyPreview extends Pick<DutyPlanView, 'version' | 'notes'> {
+export interface DutyPreview extends Pick<DutyPlanView, 'version' | 'notes' | 'texts'> {
   before: DutyOutlook
   /** Null: the plan has `problems`. */
   after: DutyOutlook | null
@@ -239,6 +231,14 @@ export interface DutyPreview extends Pick<DutyPlanView, 'version' | 'notes'> {
   firstChange: { from: number; before: DutyPerson[]; after: DutyPerson[] } | null
   /** The first unintended gap in the calendar's range after the change. */
   gap: { from: number; until: number | null } | null
+}
+
+export interface DutyOverrideResult extends HasTexts {
+  id: string
+  from: number
+  until: number
+  /** Only for an ambiguous `from` or `until`: how it is read, and the alternative. */
+  timeWarnings?: string[]
 }
 
 export interface DutyApi {
@@ -258,6 +258,6 @@ export interface DutyApi {
   update(value: DutyUpdate, caller: Caller): Promise<DutyRoleView>
   remove(value: { role: string }, caller: Caller): Promise<void>
   /** Members who are not managers can add and remove only overrides that name themselves alone. */
-  addOverride(value: DutyOverrideInput, caller: Caller): Promise<{ id: string; from: number; until: number }>
+  addOverride(value: DutyOverrideInput, caller: Caller): Promise<DutyOverrideResult>
   removeOverride(value: { role: string; id: string }, caller: Caller): Promise<void>
 }

@@ -1,6 +1,6 @@
 /** A program with a heartbeat raises an alarm when it sends nothing for its interval. */
 
-const unitMs = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 7 * 86_400_000 } as const
+import { unitMs } from './duration.ts'
 
 export const heartbeatIntervalMs = { min: 10 * unitMs.s, max: 35 * unitMs.d } as const
 export const heartbeatAlarmKey = 'holdfast-heartbeat'
@@ -10,13 +10,6 @@ export const heartbeatPath = '/api/v1/heartbeat'
 
 /** A request to this URL records a beat without posting. */
 export const heartbeatUrl = (node: string, token: string): string => `${node}${heartbeatPath}/${token}`
-
-/** `10m` in ms; null: invalid or out of range. */
-export function parseHeartbeatInterval(text: string): number | null {
-  const [, count, unit] = /^(\d{1,7}) ?([smhdw])$/.exec(text.trim()) ?? []
-  const ms = Number(count) * unitMs[unit as keyof typeof unitMs]
-  return ms >= heartbeatIntervalMs.min && ms <= heartbeatIntervalMs.max ? ms : null
-}
 
 export interface HeartbeatView {
   expectEveryMs: number

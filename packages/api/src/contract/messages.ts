@@ -1,11 +1,13 @@
 /** Messages: inputs, views, and the service behind the procedures. */
+
 import * as z from 'zod'
 import { type Caller, listQuery, type Page, reference } from './calls.ts'
 import { bodySchema, type Entry, kindsSchema, messageFilesSchema, type ThreadSummary } from './frames.ts'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
-import { isTimeZone } from './notifications.ts'
 import { alarmFields, formatSchema } from './operations.ts'
+import { timeOfDaySchema, timeZoneSchema } from './time-schemas.ts'
+import type { ZoneWarning } from './time-zone.ts'
 
 export const messagesPage = z.object({
   /** By id or name. */
@@ -156,15 +158,13 @@ export interface ExportView {
 export const messagePin = z.object({ channel: idSchema, seq: seqSchema, pinned: z.boolean() })
 export type MessagePin = z.infer<typeof messagePin>
 
-const timeOfDay = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'use HH:MM, such as 22:00')
-
 export const quietHoursInput = z.object({
   /** Null turns them off. */
   quietHours: z
     .object({
-      from: timeOfDay,
-      to: timeOfDay,
-      timeZone: z.string().max(limits.nameLength).refine(isTimeZone, 'use a time zone such as Europe/Berlin'),
+      from: timeOfDaySchema,
+      to: timeOfDaySchema,
+      timeZone: timeZoneSchema,
     })
     .refine(({ from, to }) => from !== to, 'the start and the end must differ')
     .nullable(),
@@ -238,7 +238,10 @@ export interface MessagesApi {
     caller: Caller,
   ): Promise<{ entries: Entry[]; floor: number; head: number; more: boolean }>
   thread(value: MessagesThread, caller: Caller): Promise<ThreadView>
-  search(value: MessagesSearch, caller: Caller): Promise<{ hits: SearchHit[]; more: boolean; lag: number }>
+  search(
+    value: MessagesSearch,
+    caller: Caller,
+  ): Promise<{ hits: SearchHit[]; more: boolean; lag: number } & ZoneWarning>
   /** The messages that mention the caller, newest first. */
   mentions(value: MessagesMentions, caller: Caller): Promise<{ mentions: MentionView[]; more: boolean }>
   /** The caller's stored message with this client ID; null: there is none. */
@@ -253,7 +256,7 @@ export interface MessagesApi {
   /** Notes in the audit log that the caller takes a copy, and says of what. */
   export(value: MessagesExport, caller: Caller): Promise<ExportView>
   pin(value: MessagePin, caller: Caller): Promise<void>
-  setQuietHours(value: QuietHoursInput, caller: Caller): Promise<void>
+  setQuietHours(value: QuietHoursInput, caller: Caller): Promise<ZoneWarning>
   setAside(caller: Caller): Promise<SetAsideView[]>
   settle(value: MessageSettle, caller: Caller): Promise<SettleResult>
   /** The undelivered messages of programs, oldest first. */

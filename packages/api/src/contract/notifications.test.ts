@@ -58,7 +58,7 @@ test('invalid quiet hours are rejected', () => {
   const accepts = (change: object) =>
     quietHoursInput.safeParse({ quietHours: { ...night, ...change } }).success
   expect(accepts({})).toBe(true)
-  for (const change of [{ from: '24:00' }, { to: '6:00' }, { to: '22:00' }, { timeZone: 'Mars/Olympus' }])
+  for (const change of [{ from: '24:01' }, { to: '6:0' }, { to: '22:00' }, { timeZone: 'Mars/Olympus' }])
     expect(accepts(change)).toBe(false)
 })
 

@@ -1,8 +1,10 @@
 /** The rule for whether an entry notifies a user. It is pure, so that clients and nodes decide alike. */
+
 import type { MessageData } from './message-data.ts'
 import type { Priority } from './names.ts'
 import type { NotifyLevel, QuietHours } from './preferences.ts'
 import { isChange, type OperationKind } from './protocol.ts'
+import { isTimeZone, wallClockMs } from './time-zone.ts'
 
 export interface Recipient {
   personId: string
@@ -41,19 +43,7 @@ export function notifies(
 
 /** Compares wall-clock times, so the period follows daylight saving time. In an unknown time zone it is never quiet. */
 export function isQuiet({ from, to, timeZone }: QuietHours, now: number): boolean {
-  const time = wallClock(timeZone, now)
-  if (time === null) return false
+  if (!isTimeZone(timeZone)) return false
+  const time = new Date(wallClockMs(now, timeZone)).toISOString().slice(11, 16)
   return from <= to ? from <= time && time < to : from <= time || time < to
-}
-
-export const isTimeZone = (name: string): boolean => wallClock(name, 0) !== null
-
-/** `HH:MM`; null: this runtime does not know the time zone. */
-function wallClock(timeZone: string, at: number): string | null {
-  try {
-    const options = { timeZone, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const
-    return new Intl.DateTimeFormat('en-GB', options).format(at)
-  } catch {
-    return null
-  }
 }

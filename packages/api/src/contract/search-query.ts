@@ -1,5 +1,8 @@
 /** The syntax of a search query. The node evaluates it; the browser also parses it, for completion. It imports no schema. */
 
+import { datesOf, readDate, relativeDays } from './date-text.ts'
+import { msg, type NodeText } from './node-text.ts'
+
 export const filterNames = ['from', 'in', 'has', 'before', 'after', 'on'] as const
 export type FilterName = (typeof filterNames)[number]
 
@@ -28,7 +31,7 @@ export interface SearchQuery {
   from: string[]
   in: string[]
   hasFile: boolean
-  /** Each is `YYYY-MM-DD`, `today` or `yesterday`. The named day itself is excluded. */
+  /** Each is `YYYY-MM-DD`, `today`, `yesterday` or `tomorrow`. The named day itself is excluded. */
   before: string[]
   after: string[]
   on: string[]
@@ -90,13 +93,14 @@ export function parseSearchQuery(text: string): SearchQuery {
   for (const { filter, value, start, end } of tokens) {
     const lower = value.toLowerCase()
     const typed = text.slice(start, end)
+    const day = filter === 'before' || filter === 'after' || filter === 'on' ? dayIn(lower) : null
     const negated = negatedFilter.exec(typed)?.[1]
     if (negated !== undefined) query.problem ??= { filter: '-', value: negated }
     else if (exclusion.test(typed)) query.excluded.push(value.slice(1))
     else if (filter === null || value === '' || (filter === 'on' && !dateLike.test(lower))) words.push(typed)
     else if (filter === 'from' || filter === 'in') query[filter].push(value)
     else if (filter === 'has' && (lower === 'file' || lower === 'files')) query.hasFile = true
-    else if (filter !== 'has' && isDay(lower)) query[filter].push(lower)
+    else if (filter !== 'has' && day !== null) query[filter].push(day)
     else query.problem ??= { filter, value }
   }
   if (query.excluded.length === tokens.length) return { ...query, words: text.trim(), excluded: [] }
@@ -107,16 +111,17 @@ export function parseSearchQuery(text: string): SearchQuery {
 export const filterText = (filter: FilterName, value: string): string =>
   /\s/.test(value) ? `${filter}:"${value}"` : `${filter}:${value}`
 
-export function problemText({ filter, value }: QueryProblem): string {
-  if (filter === '-') return `-${value}: is not supported. A minus sign excludes only words and phrases.`
+export function problemText({ filter, value }: QueryProblem): NodeText {
+  if (filter === '-') return msg`-${value}: is not supported. A minus sign excludes only words and phrases.`
+  const [first = '', second] = datesOf(value) ?? []
+  if (filter !== 'has' && second !== undefined)
+    return msg`${filter}:${value} is ambiguous. Write ${first} or ${second}.`
   return filter === 'has'
-    ? `has:${value} is not a filter. Use has:file, or put the text in quotes to search for it.`
-    : `${filter}:${value} is not a valid date. Use YYYY-MM-DD, today or yesterday.`
+    ? msg`has:${value} is not a filter. Use has:file, or put the text in quotes to search for it.`
+    : msg`${filter}:${value} is not a valid date. Use YYYY-MM-DD, today or yesterday.`
 }
 
-function isDay(text: string): boolean {
-  if (text === 'today' || text === 'yesterday') return true
-  const at = /^[12]\d{3}-\d\d-\d\d$/.test(text) ? Date.parse(text) : Number.NaN
-  // Date.parse moves 30 February into March.
-  return !Number.isNaN(at) && new Date(at).toISOString().startsWith(text)
+function dayIn(text: string): string | null {
+  const date = relativeDays.has(text) ? text : readDate(text)
+  return date !== null && /^[12a-z]/.test(date) ? date : null
 }

@@ -2,7 +2,7 @@
 import type { SendOptions as ClientSendOptions } from '../client/client-options.ts'
 import { type AlarmRecipient, type AlarmView, stateOfView } from '../contract/alarm-state.ts'
 import { clientLimits } from '../contract/client-limits.ts'
-import { parseDeadline, parseDuration } from '../contract/deadline.ts'
+import { parseDeadline, parseDuration } from '../contract/duration.ts'
 import { silenceLimits } from '../contract/duty-limits.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { Alarm, AlarmsOptions, Applied, Recipient, SendOptions, ShelveOptions } from './api.ts'

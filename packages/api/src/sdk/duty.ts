@@ -1,5 +1,5 @@
 import { findDutyRole, releaseOperation } from '../client/find-duty-role.ts'
-import { parseDuration } from '../contract/deadline.ts'
+import { parseDuration } from '../contract/duration.ts'
 import type { DutyCalendar, DutyPerson, DutyRoleView } from '../contract/duty.ts'
 import { maxOverrideMs } from '../contract/duty-limits.ts'
 import type { CancelOptions, Duty, DutyPeriod, DutyRole } from './api.ts'

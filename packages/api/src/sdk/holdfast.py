@@ -22,7 +22,7 @@ ANSWER_SECONDS = 20  # for a call
 PART_BYTES = 4 * 1024 * 1024  # of a file in one request
 SMALLEST_PART_BYTES = 32 * 1024  # after a proxy has rejected larger ones
 SILENCE_SECONDS = 5  # until a node is asked whether it is there
-DEADLINE_UNITS = {"s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}  # ms
+UNIT_MS = {"ns": 1e-6, "us": 1e-3, "ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000, "w": 604_800_000, "y": 31_536_000_000}
 DEADLINE_DAYS, SILENCE_DAYS, TAKE_DAYS = 7, 7, 366  # the longest deadline, maintenance silence and take of a duty role
 SHELVE_HOURS = 12
 PAUSES = [0.25, 0.5, 1, 2]  # between rounds in which no node could help; each varies by 50 %
@@ -115,7 +115,7 @@ class Client:
         value |= {"threadOnly": True} if thread_only else {}
         value |= {"files": list(files)} if files else {}
         value |= {"format": format} if format else {}
-        value |= {"ack": {"withinMs": _duration_ms(ack, DEADLINE_DAYS, "deadline"), "from": ack_from}} if ack is not None else {}
+        value |= {"ack": {"withinMs": _duration_ms(ack, DEADLINE_DAYS), "from": ack_from}} if ack is not None else {}
         if roll_call:
             if ack is None or ack_from != "all":
                 raise Refused("A roll call needs a deadline in ack, and waits for everyone.", "bad-request")
@@ -567,11 +567,15 @@ def _given(**fields):
     return {key: value for key, value in fields.items() if value is not None}
 
 
-def _duration_ms(text, limit, noun="duration", unit="d"):
-    match = re.fullmatch(r"(\d{1,6}) ?([smhd])", str(text).strip())
-    ms = int(match[1]) * DEADLINE_UNITS[match[2]] if match else 0
-    if not 0 < ms <= limit * DEADLINE_UNITS[unit]:
-        raise Refused(f'"{text}" is not a valid {noun}. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to {limit}{unit}.', "bad-request")
+def _duration_ms(text, limit, unit="d"):
+    """The grammar of contract/duration.ts, such as "10m", "2 h", "1h30m", "1.5h" and "90 seconds"."""
+    word = r"(?i:[num]s|(?:sec(?:ond)?|min(?:ute)?|h(?:ou)?r|day|w(?:ee)?k|y(?:ea)?r)s?|[smhdwy])"
+    part = rf"(\d{{1,12}}(?:\.\d{{1,9}}|,\d\d?)?)\s*(?!M\b)({word})(?![a-zA-Z])\s*"
+    typed = str(text).strip()
+    parts = re.findall(part, typed) if len(typed) <= 64 and not re.sub(part, "", typed) else []
+    ms = round(sum(float(count.replace(",", ".")) * UNIT_MS.get(name.lower(), UNIT_MS.get(name[0].lower())) for count, name in parts))
+    if not 1000 <= ms <= limit * UNIT_MS[unit]:
+        raise Refused(f'"{text}" is not a valid duration. Give 1s to {limit}{unit}, such as 10m or 1h30m.', "bad-request")
     return ms
 
 

@@ -1,5 +1,5 @@
 import { clientLimits } from '../contract/client-limits.ts'
-import { parseDuration } from '../contract/deadline.ts'
+import { parseDuration } from '../contract/duration.ts'
 import { silenceLimits } from '../contract/duty-limits.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import { findByName, plainName } from '../contract/name-text.ts'

@@ -8,6 +8,7 @@ import { Tag } from '../../../components/chat/tag.tsx'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { AuthorDisc } from '../../../live/people/author.tsx'
+import { TimeZoneWarning } from '../../../live/time-zone-warning.tsx'
 import { useOperation } from '../../../live/use-operation.ts'
 import { useSession } from '../../../session/use-session.ts'
 import buttons from '../card/alarms.module.css'
@@ -59,6 +60,7 @@ export function RoleCard({ role, isDetail = false }: { role: DutyRoleView; isDet
           <p className={css.subtle}>{t`With nobody on duty, the whole channel rings.`}</p>
         )}
         <p className={css.subtle}>{nextText(role, timeZone)}</p>
+        {role.canManage && <TimeZoneWarning timeZone={role.timeZone} className={css.warning} />}
         {warningTexts(role.warnings, timeZone).map((text) => (
           <p key={text} className={css.warning}>
             <ExclamationTriangleIcon /> {text}

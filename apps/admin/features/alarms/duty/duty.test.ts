@@ -1,8 +1,9 @@
+import { addDays } from '@holdfast/api/contract/date-text'
 import type { DutyRoleView } from '@holdfast/api/contract/duty'
 import { expect, test } from 'vitest'
 import { rangeOf, shiftsOn, step } from '../duty-page/calendar/layout.ts'
 import { firstRung } from './roles.ts'
-import { addDays, localDateTime } from './zoned-time.ts'
+import { localDateTime } from './zoned-time.ts'
 
 const person = (id: string) => ({ id, name: id, displayName: id })
 

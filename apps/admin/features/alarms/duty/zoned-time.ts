@@ -1,4 +1,7 @@
 /** Formats times in a role's time zone, by default the browser's. A date is `YYYY-MM-DD`. */
+
+import { dateAt, wallTimeText } from '@holdfast/api/contract/date-text'
+import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import { i18n } from '../../../lib/i18n.ts'
 
 export const dayMs = 86_400_000
@@ -14,7 +17,6 @@ function formatOf(options: Intl.DateTimeFormatOptions, locale = i18n.locale): In
 
 const day = { weekday: 'short', day: 'numeric', month: 'short' } as const
 
-export const browserTimeZone = (): string => formatOf({}).resolvedOptions().timeZone
 export const zonedTime = (at: number, timeZone?: string): string =>
   formatOf({ timeStyle: 'short', timeZone }).format(at)
 export const zonedDay = (at: number, timeZone?: string): string => formatOf({ ...day, timeZone }).format(at)
@@ -31,17 +33,7 @@ export const weekdayTitle = (index: number): string =>
   formatOf({ weekday: 'short', timeZone: 'UTC' }).format(Date.UTC(2024, 0, 1 + index))
 
 /** The value of a `datetime-local` field. */
-export function localDateTime(at: number, timeZone?: string): string {
-  const two = '2-digit'
-  const parts = formatOf(
-    { year: 'numeric', month: two, day: two, hour: two, minute: two, hourCycle: 'h23', timeZone },
-    'en',
-  ).formatToParts(at)
-  const { year, month, day, hour, minute } = Object.fromEntries(parts.map(({ type, value }) => [type, value]))
-  return `${year}-${month}-${day}T${hour}:${minute}`
-}
+export const localDateTime = (at: number, timeZone = localTimeZone()): string =>
+  wallTimeText(at, timeZone).replace(' ', 'T')
 
-export const localDate = (at: number, timeZone?: string): string => localDateTime(at, timeZone).slice(0, 10)
-
-export const addDays = (date: string, days: number): string =>
-  new Date(Date.parse(date) + days * dayMs).toISOString().slice(0, 10)
+export const localDate = (at: number, timeZone = localTimeZone()): string => dateAt(at, timeZone)

@@ -7,12 +7,13 @@ import { useQuery } from '@tanstack/react-query'
 import * as z from 'zod'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { SelectField } from '../../../components/forms/choice-field.tsx'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
+import { durationSchema } from '../../../components/forms/duration-schema.ts'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { HelpLink } from '../../../components/page/help-link.tsx'
 import { trpc } from '../../../lib/api.ts'
-import { formatDuration } from '../../../lib/format.ts'
 import { maintenanceHelp } from '../../../lib/help.ts'
 import { usePerform } from '../../../live/use-operation.ts'
 import { keyText, parseKeyText } from './key-text.ts'
@@ -23,19 +24,13 @@ export interface MaintenanceTarget {
   alarmKey?: string | undefined
 }
 
-const hourMs = 3_600_000
-const durationsMs = [
-  ...[0.25, 0.5, 1, 2, 4, 8, 12, 24, 48, 72].map((hours) => hours * hourMs),
-  silenceLimits.durationMs,
-]
-
 const schema = z
   .object({
     source: z.string(),
     key: z
       .string()
       .refine((text) => parseKeyText(text).length <= limits.alarmKeyLength, t`The alarm key is too long.`),
-    forMs: z.number(),
+    forMs: durationSchema(silenceLimits.durationMs),
     reason: lineSchema(silenceLimits.reasonLength).min(1, t`Enter a reason.`),
   })
   .refine(({ source, key }) => source !== '' || key !== '', {
@@ -72,7 +67,7 @@ function StartForm({
   const givenKey = given.alarmKey ?? ''
   const form = useSchemaForm({
     schema,
-    values: { source: initial?.id ?? '', key: keyText(givenKey), forMs: hourMs, reason: '' },
+    values: { source: initial?.id ?? '', key: keyText(givenKey), forMs: '1h', reason: '' },
     send: async ({ source, key: text, ...terms }) => {
       // The original key may itself contain the separator.
       const key = text === keyText(givenKey) ? givenKey : parseKeyText(text)
@@ -102,11 +97,7 @@ function StartForm({
         isRequired={form.watch('source') === ''}
         help={t`The name that a source gives to 1 of its faults, such as pump-3. Start maintenance in a message’s menu fills it in. Without a key, all messages of the source are silenced.`}
       />
-      <SelectField
-        field={form.field('forMs')}
-        label={t`Duration`}
-        options={durationsMs.map((value) => ({ value, label: formatDuration(value) }))}
-      />
+      <DurationField field={form.field('forMs')} label={t`Duration`} />
       <TextField field={form.field('reason')} label={t`Reason`} isRequired />
     </FormDialog>
   )

@@ -4,11 +4,11 @@ import {
   alarmPolicyLimits,
   type EscalationTarget,
 } from '@holdfast/api/contract/alarm-policy'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
-import { deadlineSchema } from '../../../components/forms/deadline-schema.ts'
 import { DurationField } from '../../../components/forms/duration-field.tsx'
+import { deadlineSchema } from '../../../components/forms/duration-schema.ts'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { TargetsField } from './targets-field.tsx'

@@ -1,6 +1,7 @@
 'use client'
 import type { AlarmReportQuery } from '@holdfast/api/contract/alarm-report'
 import type { AlarmReport } from '@holdfast/api/contract/alarm-report-view'
+import { localTimeZone, timeZoneChoices } from '@holdfast/api/contract/time-zone'
 import { plural, t } from '@lingui/core/macro'
 import { once } from '../../../lib/once.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
@@ -16,14 +17,7 @@ interface ReportFiltersProps {
 
 const presetDays = [7, 30, 90, 365]
 
-export function localTimeZone(): string {
-  const { timeZone } = new Intl.DateTimeFormat().resolvedOptions()
-  return timeZone && timeZone !== 'Etc/Unknown' ? timeZone : 'UTC'
-}
-
-const timeZones = once(() => [
-  ...new Set([localTimeZone(), 'UTC', ...(Intl.supportedValuesOf?.('timeZone') ?? [])]),
-])
+const timeZones = once(() => timeZoneChoices(localTimeZone()))
 
 export function ReportFilters({ filters, shown, onChange }: ReportFiltersProps) {
   const channels = [...useLive((state) => state.channels).values()]

@@ -2,6 +2,7 @@
 import { alarmReportCsv } from '@holdfast/api/client/alarm-report-csv'
 import type { AlarmReportQuery } from '@holdfast/api/contract/alarm-report'
 import { type AlarmReport, alarmReportLimits } from '@holdfast/api/contract/alarm-report-view'
+import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import { t } from '@lingui/core/macro'
 import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left-icon'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
@@ -17,12 +18,13 @@ import { polling } from '../../../lib/connection/polling.ts'
 import { downloadText } from '../../../lib/download.ts'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
+import { TimeZoneWarning } from '../../../live/time-zone-warning.tsx'
 import frame from '../../messaging/panes/frame.module.css'
 import { Loading } from '../../messaging/panes/nothing-open.tsx'
 import { LongStanding } from './alarm-load.tsx'
 import css from './report.module.css'
 import { ReportFigures } from './report-figures.tsx'
-import { localTimeZone, ReportFilters } from './report-filters.tsx'
+import { ReportFilters } from './report-filters.tsx'
 
 const partialRefreshMs = 30_000
 
@@ -66,6 +68,7 @@ export function ReportPage() {
         <ReportFilters filters={filters} shown={report} onChange={setFilters} />
         <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
         {query.isPending && <Loading label={t`Loading…`} />}
+        <TimeZoneWarning timeZone={filters.timeZone} />
         {report?.partial && (
           <p className="hf-callout" role="status">
             {t`Partial report: this site cannot reach the core. Older alarms and those from other sites may be missing.`}

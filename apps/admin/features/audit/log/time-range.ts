@@ -1,6 +1,7 @@
 /** Time ranges of the audit search. Milliseconds since 1970. */
 
-import { impossibleDate, reversedRangeText } from '@holdfast/api/contract/date-text'
+import { readTime, reversedRangeText } from '@holdfast/api/contract/date-text'
+import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import { t } from '@lingui/core/macro'
 import { translateText } from '../../../lib/text/translate-text.ts'
 
@@ -36,10 +37,7 @@ export interface ChosenRange {
 
 export const anyTime: ChosenRange = { name: '', from: '', to: '' }
 
-const parse = (text: string) => {
-  const at = new Date(text).getTime()
-  return Number.isNaN(at) ? undefined : at
-}
+const parse = (text: string) => readTime(text, localTimeZone())?.at
 
 /** What the search takes. Presets move with `now`, which should stand still for a minute so that pages fit together. */
 export function rangeBounds(range: ChosenRange, now: number): { from?: number; to?: number } {
@@ -58,9 +56,11 @@ export function rangeFault(range: ChosenRange): string | null {
     return range.isFromInvalid
       ? t`The start of the range is incomplete or does not exist.`
       : t`The end of the range is incomplete or does not exist.`
-  const fault =
-    impossibleDate(range.from) ?? impossibleDate(range.to) ?? (isBackwards(range) ? reversedRangeText : null)
-  return fault && translateText(fault)
+  const skipped = [range.from, range.to]
+    .map((text) => readTime(text, localTimeZone()))
+    .find((each) => each?.isSkipped)
+  if (skipped) return t`The time does not exist on that day: daylight saving time skips it.`
+  return isBackwards(range) ? translateText(reversedRangeText) : null
 }
 
 /** Whether a chosen range cannot match anything. */

@@ -15,8 +15,8 @@ import * as z from 'zod'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { CheckboxField } from '../../../components/forms/choice-field.tsx'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { NumberField } from '../../../components/forms/number-field.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
@@ -201,7 +201,7 @@ export function OfflineAlertDialog({ device, onClose }: DeviceDialogProps) {
         label={t`Alert when this device is offline`}
         description={t`The alert clears when the device reconnects.`}
       />
-      <NumberField field={form.field('minutes')} label={t`Offline for`} unit={t`minutes`} />
+      <DurationField field={form.field('minutes')} label={t`Offline for`} unit="m" />
     </FormDialog>
   )
 }

@@ -6,6 +6,7 @@ import { plural, t } from '@lingui/core/macro'
 import { FormGroup, TextInput } from '@patternfly/react-core'
 import { useId, useState } from 'react'
 import type { BulkAction } from '../../../components/bulk/bulk.ts'
+import { DurationInput } from '../../../components/forms/duration-field.tsx'
 import { api } from '../../../lib/api.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { ApprovalCode } from './approval-code.tsx'
@@ -36,8 +37,8 @@ export function useDeviceActions(): BulkAction<DeviceView>[] {
   const mayDecide = useMayDecide()
   const fieldId = useId()
   const [reason, setReason] = useState('')
-  const [minutesText, setMinutesText] = useState('10')
-  const minutes = minutesText.trim() === '0' ? null : Number(minutesText)
+  const [typedMinutes, setTypedMinutes] = useState(10)
+  const minutes = typedMinutes === 0 ? null : typedMinutes
   const notAllowed = t`Your role may not change this device.`
   const approve: BulkAction<DeviceView> = {
     key: 'approve',
@@ -60,12 +61,7 @@ export function useDeviceActions(): BulkAction<DeviceView>[] {
         label={t`Minutes offline (1 to ${maxOfflineAlertMinutes}; 0 turns the alert off)`}
         fieldId={fieldId}
       >
-        <TextInput
-          id={fieldId}
-          type="number"
-          value={minutesText}
-          onChange={(_event, text) => setMinutesText(text)}
-        />
+        <DurationInput control={{ id: fieldId }} unit="m" value={typedMinutes} onChange={setTypedMinutes} />
       </FormGroup>
     ),
     isReady: deviceOfflineAlert.shape.minutes.safeParse(minutes).success,

@@ -7,7 +7,7 @@ import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { useUnsavedChanges } from '../../../components/dialogs/unsaved-changes.ts'
 import { CheckboxField } from '../../../components/forms/choice-field.tsx'
-import { NumberField } from '../../../components/forms/number-field.tsx'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { SchemaForm } from '../../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
@@ -101,16 +101,16 @@ export function DirectoryForm({ settings, isReadOnly, onSaved }: DirectoryFormPr
         </FormSection>
         <FormSection title={t`Sync and outages`} titleElement="h2">
           <Grid hasGutter md={6}>
-            <NumberField
+            <DurationField
               field={form.field('syncMinutes')}
               label={t`Sync interval`}
-              unit={t`minutes`}
+              unit="m"
               help={t`A sync suspends people who were disabled or removed in the directory. 0 turns the schedule off.`}
             />
-            <NumberField
+            <DurationField
               field={form.field('offlineHours')}
               label={t`Cached sign-in`}
-              unit={t`hours`}
+              unit="h"
               help={t`While the directory is unreachable, a password works for this long after its last successful sign-in. 0 turns the cache off.`}
             />
           </Grid>

@@ -9,6 +9,7 @@ import { useState } from 'react'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { SecretDialog } from '../../../components/dialogs/secret-dialog.tsx'
 import { CheckboxesField, SelectField } from '../../../components/forms/choice-field.tsx'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { NumberField } from '../../../components/forms/number-field.tsx'
 import { type FormField, useSchemaForm } from '../../../components/forms/use-schema-form.ts'
@@ -78,16 +79,16 @@ export function GrantDialog({ onClose }: { onClose: () => void }) {
       {action === 'scope.retention' && (
         <>
           <ChannelField field={form.field('channelId')} />
-          <NumberField
+          <DurationField
             field={form.field('minDays')}
             label={t`Minimum retention`}
-            unit={t`days`}
+            unit="d"
             help={t`The script cannot delete messages or files that are newer than this.`}
           />
         </>
       )}
       <NumberField field={form.field('uses')} label={t`Usage limit`} unit={t`uses`} />
-      <NumberField field={form.field('days')} label={t`Valid for`} unit={t`days`} />
+      <DurationField field={form.field('days')} label={t`Valid for`} unit="d" />
     </FormDialog>
   )
 }

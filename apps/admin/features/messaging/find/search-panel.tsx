@@ -1,4 +1,5 @@
 'use client'
+import { datesOf } from '@holdfast/api/contract/date-text'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { parseSearchQuery, type QueryProblem } from '@holdfast/api/contract/search-query'
@@ -99,6 +100,9 @@ export function SearchPanel({ channel }: { channel: ChannelState | undefined }) 
 
 function problemText({ filter, value }: QueryProblem): string {
   if (filter === '-') return t`A minus sign excludes only words and phrases, not filters.`
+  const [first, second] = datesOf(value) ?? []
+  if (filter !== 'has' && first !== undefined && second !== undefined)
+    return t`“${value}” is ambiguous. Write ${first} or ${second}.`
   return filter === 'has'
     ? t`“has:${value}” is not a filter. Use has:file, or put the text in quotes to search for it.`
     : t`“${value}” is not a valid date. Use YYYY-MM-DD, “today” or “yesterday”.`

@@ -1,6 +1,7 @@
 'use client'
 import { mayBeServerWritten } from '@holdfast/api/client/translation/entries'
 import type { SearchHit } from '@holdfast/api/contract/messages'
+import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { PaperclipIcon } from '@patternfly/react-icons/dist/esm/icons/paperclip-icon'
@@ -31,7 +32,7 @@ export function SearchResults({ query }: { query: string }) {
   const { data, error, isFetching, hasNextPage, fetchNextPage, refetch } = useInfiniteQuery({
     queryKey: [...trpc.messages.search.queryKey(), 'pages', query],
     queryFn: ({ pageParam: offset, signal }) => {
-      const { timeZone } = Intl.DateTimeFormat().resolvedOptions()
+      const timeZone = localTimeZone()
       return api.messages.search.query(
         { text: query, filters: true, timeZone, offset, limit: pageHits },
         { signal },

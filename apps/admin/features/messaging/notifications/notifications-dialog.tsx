@@ -1,5 +1,6 @@
 'use client'
 import type { QuietHours } from '@holdfast/api/contract/preferences'
+import { localTimeZone, timeZoneChoices } from '@holdfast/api/contract/time-zone'
 import { t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
@@ -7,6 +8,7 @@ import { useState } from 'react'
 import { ActionDialog } from '../../../components/dialogs/action-dialog.tsx'
 import { api } from '../../../lib/api.ts'
 import { paths } from '../../../lib/paths.ts'
+import { TimeZoneWarning } from '../../../live/time-zone-warning.tsx'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { enableSound, playChime } from './alarm-sound.ts'
 import { isOn, type Permission, requestPermission, turn, usePermission } from './browser-settings.ts'
@@ -20,8 +22,6 @@ const permissionTexts: Record<Permission, string> = {
   denied: t`The browser is blocking notifications. Select the icon beside the address, allow notifications for this site, and reload the page.`,
   unsupported: t`This browser cannot show notifications. On an iPhone or iPad, add Holdfast to the Home Screen and open it from there.`,
 }
-
-const localZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone
 
 export function NotificationsDialog({ onClose }: { onClose: () => void }) {
   const stored = useLive((state) => state.quietHours)
@@ -97,7 +97,9 @@ export function NotificationsDialog({ onClose }: { onClose: () => void }) {
           label={t`Quiet hours`}
           isChecked={quietHours !== null}
           onChange={(isChecked) =>
-            setEdited(isChecked ? (stored ?? { from: '22:00', to: '07:00', timeZone: localZone() }) : null)
+            setEdited(
+              isChecked ? (stored ?? { from: '22:00', to: '07:00', timeZone: localTimeZone() }) : null,
+            )
           }
         />
         <p
@@ -131,9 +133,7 @@ const Choice = ({ label, isChecked, isDisabled, onChange }: ChoiceProps) => (
 )
 
 function Period({ value, onChange }: { value: QuietHours; onChange: (value: QuietHours) => void }) {
-  const [zones] = useState(() =>
-    [...new Set([value.timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort(),
-  )
+  const [zones] = useState(() => timeZoneChoices(value.timeZone))
   const bind = (field: keyof QuietHours) => ({
     value: value[field],
     onChange: ({ target }: { target: { value: string } }) => onChange({ ...value, [field]: target.value }),
@@ -160,6 +160,7 @@ function Period({ value, onChange }: { value: QuietHours; onChange: (value: Quie
           </select>
         </label>
       </div>
+      <TimeZoneWarning timeZone={value.timeZone} className={css.problem} />
       {!isPeriod(value) && (
         <p role="alert" className={css.problem}>{t`Enter a start and an end that differ.`}</p>
       )}

@@ -1,9 +1,9 @@
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import type { Priority } from '@holdfast/api/contract/names'
 import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import * as z from 'zod'
-import { deadlineOf } from '../../../components/forms/deadline-schema.ts'
+import { deadlineOf } from '../../../components/forms/duration-schema.ts'
 
 export type AlarmPriority = 'sender' | 'urgent'
 

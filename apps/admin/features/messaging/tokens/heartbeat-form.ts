@@ -1,11 +1,9 @@
-import { parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
-import { t } from '@lingui/core/macro'
+import { heartbeatIntervalMs } from '@holdfast/api/contract/heartbeats'
 import * as z from 'zod'
+import { durationSchema } from '../../../components/forms/duration-schema.ts'
 
-/** Empty: no heartbeat. */
+/** In ms. Empty: no heartbeat, which is null. */
 export const intervalField = z
   .string()
-  .refine(
-    (text) => text.trim() === '' || parseHeartbeatInterval(text) !== null,
-    t`Enter a whole number, for a time from 10 seconds to 35 days.`,
-  )
+  .transform((text) => text.trim() || null)
+  .pipe(durationSchema(heartbeatIntervalMs.max, heartbeatIntervalMs.min).nullable())

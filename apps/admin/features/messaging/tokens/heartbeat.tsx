@@ -1,7 +1,7 @@
 'use client'
 
-import { formatDeadline } from '@holdfast/api/contract/deadline'
-import { type HeartbeatView, heartbeatUrl, parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
+import { formatDeadline } from '@holdfast/api/contract/duration'
+import { type HeartbeatView, heartbeatUrl } from '@holdfast/api/contract/heartbeats'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -83,7 +83,7 @@ export function HeartbeatDialog({ program, onClose }: { program: ProgramView; on
     send: async ({ interval }) => {
       await api.tokens.setHeartbeat.mutate({
         program: program.id,
-        expectEveryMs: parseHeartbeatInterval(interval),
+        expectEveryMs: interval,
       })
       await refreshTokens()
       onClose()

@@ -1,4 +1,3 @@
-import { parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
 import { type Ability, abilities } from '@holdfast/api/contract/policy'
 import { type TokenCreate, tokenCreate } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
@@ -78,7 +77,7 @@ export const tokenForm = fields.transform((form, context): TokenCreate => {
     channels: form.channels,
     can: form.purpose.split(' ') as Ability[],
     networks: from.data ?? [],
-    expectEveryMs: parseHeartbeatInterval(interval.data ?? '') ?? undefined,
+    expectEveryMs: interval.data ?? undefined,
     lifeMs: lifeMsOf(form.days),
   }
 })

@@ -2,8 +2,8 @@
 
 import { caEnd, overlapDays } from '@holdfast/api/contract/ca'
 import { t } from '@lingui/core/macro'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { NumberField } from '../../../components/forms/number-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api } from '../../../lib/api.ts'
 import { refreshCa } from './refresh-ca.ts'
@@ -21,10 +21,10 @@ export function EndCaDialog({ onClose }: { onClose: () => void }) {
   })
   return (
     <FormDialog form={form} title={t`Change overlap period`} confirm={t`Change period`} onClose={onClose}>
-      <NumberField
+      <DurationField
         field={form.field('days')}
         label={t`Keep the previous CA for`}
-        unit={t`days`}
+        unit="d"
         help={t`Counted from now. With 0, browsers that do not trust the new CA show a warning immediately.`}
       />
     </FormDialog>

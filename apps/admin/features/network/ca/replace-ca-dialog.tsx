@@ -6,8 +6,8 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import * as z from 'zod'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { NumberField } from '../../../components/forms/number-field.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api } from '../../../lib/api.ts'
@@ -55,7 +55,7 @@ export function ReplaceCaDialog({ present, onClose }: { present: CaView; onClose
         label={t`Additional host names`}
         help={t`Host names, addresses and networks, separated by commas. Leave empty if no one connects to the nodes over the internet.`}
       />
-      <NumberField field={state.field('days')} label={t`Overlap period`} unit={t`days`} />
+      <DurationField field={state.field('days')} label={t`Overlap period`} unit="d" />
     </FormDialog>
   )
 }

@@ -1,7 +1,8 @@
 'use client'
 
-import { impossibleDate } from '@holdfast/api/contract/date-text'
+import { readTime, wallTimeText } from '@holdfast/api/contract/date-text'
 import { type EdgeView, edgeRemove, type FormerEdgeView } from '@holdfast/api/contract/edges'
+import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Content, TextInput } from '@patternfly/react-core'
@@ -16,20 +17,17 @@ import { api } from '../../../lib/api.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { refreshEdges } from './refresh.ts'
 
-const minuteMs = 60_000
-
 /** The value of a datetime-local input, in the reader's own zone. */
-function localTime(at: number): string {
-  const offsetMs = new Date(at).getTimezoneOffset() * minuteMs
-  return new Date(at - offsetMs).toISOString().slice(0, 16)
-}
+const localTime = (at: number): string => wallTimeText(at, localTimeZone()).replace(' ', 'T')
 
 /** A moment that can be left as it was proposed, to the millisecond. */
 const moment = (proposed: number) =>
   z
     .string()
-    .refine((text) => impossibleDate(text) === null, t`Enter a date and time that exist.`)
-    .transform((text) => (text === localTime(proposed) ? proposed : new Date(text).getTime()))
+    .refine((text) => !readTime(text, localTimeZone())?.isSkipped, t`Enter a date and time that exist.`)
+    .transform((text) =>
+      text === localTime(proposed) ? proposed : (readTime(text, localTimeZone())?.at ?? Number.NaN),
+    )
     .pipe(z.number({ error: t`Enter a date and time.` }))
     .pipe(edgeRemove.shape.since.unwrap().unwrap())
 

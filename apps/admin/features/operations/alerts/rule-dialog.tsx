@@ -8,14 +8,13 @@ import {
   alertRuleDefaults,
   recipientsSchema,
 } from '@holdfast/api/contract/alerts'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { CheckboxField, RadioField, SelectField } from '../../../components/forms/choice-field.tsx'
-import { deadlineOf } from '../../../components/forms/deadline-schema.ts'
 import { DurationField } from '../../../components/forms/duration-field.tsx'
+import { deadlineOf } from '../../../components/forms/duration-schema.ts'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { NumberField } from '../../../components/forms/number-field.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api } from '../../../lib/api.ts'
@@ -136,10 +135,10 @@ export function RuleDialog({ config, rule, onClose }: RuleDialogProps) {
           )}
         </>
       )}
-      <NumberField
+      <DurationField
         field={form.field('delaySeconds')}
         label={t`Delay`}
-        unit={t`seconds`}
+        unit="s"
         help={t`Shorter alerts are not sent. The all-clear waits at least as long.`}
       />
     </FormDialog>

@@ -4,7 +4,8 @@ import { type BackupSchedule, type BackupSettings, backupSettingsInput } from '@
 import { t } from '@lingui/core/macro'
 import { TextInput } from '@patternfly/react-core'
 import { CheckboxField, ChoicesField, RadioField } from '../../../components/forms/choice-field.tsx'
-import { NumberField, NumberInput } from '../../../components/forms/number-field.tsx'
+import { DurationInput } from '../../../components/forms/duration-field.tsx'
+import { NumberField } from '../../../components/forms/number-field.tsx'
 import { EditForm } from '../../../components/forms/schema-form.tsx'
 import { type FormField, useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
@@ -105,11 +106,11 @@ function ScheduleField({ field }: { field: FormField<BackupSchedule> }) {
           isChosen: value.kind === 'hours',
           onChoose: () => onChange({ kind: 'hours', every: 6 }),
           body: value.kind === 'hours' && (
-            <NumberInput
+            <DurationInput
               control={control}
               value={value.every}
               onChange={(every) => onChange({ kind: 'hours', every })}
-              unit={t`hours`}
+              unit="h"
               label={t`Hours between backups`}
             />
           ),

@@ -1,9 +1,11 @@
 'use client'
 
+import { unitOfSetting } from '@holdfast/api/contract/duration'
 import { t } from '@lingui/core/macro'
 import { FormSelect, FormSelectOption, TextArea, TextInput } from '@patternfly/react-core'
 import { ChoicesField } from '../../../components/forms/choice-field.tsx'
 import { CustomField, type FieldProps, type Input } from '../../../components/forms/custom-field.tsx'
+import { DurationInput } from '../../../components/forms/duration-field.tsx'
 import { type LabelledSetting, valueText } from './labelled-settings.ts'
 import type { Draft } from './setting-draft.ts'
 import css from './settings.module.css'
@@ -40,7 +42,7 @@ export function SettingField({ setting, ...props }: FieldProps<Draft> & { settin
 }
 
 function ValueInput({
-  setting: { label, choices, configured },
+  setting: { key, label, choices, configured },
   control,
   value,
   onChange,
@@ -62,6 +64,16 @@ function ValueInput({
   if (Array.isArray(configured))
     return <TextArea {...input} rows={4} resizeOrientation="vertical" spellCheck={false} autoFocus />
   if (label.number === undefined) return <TextInput {...input} spellCheck={false} autoFocus />
+  if (unitOfSetting(key) !== undefined)
+    return (
+      <DurationInput
+        control={control}
+        label={t`Value`}
+        value={value.text}
+        onChange={(text: string) => onChange({ ...value, text })}
+        autoFocus
+      />
+    )
   const { units } = label.number
   return (
     <div className={css.amount}>

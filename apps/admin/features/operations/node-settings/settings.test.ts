@@ -55,9 +55,9 @@ test.each<[string, SettingValue, string]>([
 
 test.each([
   ['', 'Allowed range: 0.05 seconds to 50 seconds.'],
-  ['3000', 'Allowed range: 0.05 seconds to 50 seconds.'],
-  ['1.0005', 'Enter a multiple of 0.001 seconds.'],
-])('"%s" seconds is rejected in the displayed unit', (text, message) => {
+  ['3000s', 'Allowed range: 0.05 seconds to 50 seconds.'],
+  ['1.0005s', 'Enter a multiple of 0.001 seconds.'],
+])('"%s" is rejected in the displayed unit', (text, message) => {
   const shown = setting('raftElectionMs', 1000)
   expect(draftSchema(shown).safeParse({ ...draftOf(shown), text }).error?.issues).toMatchObject([{ message }])
 })

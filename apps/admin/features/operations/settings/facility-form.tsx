@@ -4,6 +4,7 @@ import { type FacilitySettings, settingsUpdate } from '@holdfast/api/contract/se
 import { t } from '@lingui/core/macro'
 import { FormSection } from '@patternfly/react-core'
 import { CheckboxField, RadioField } from '../../../components/forms/choice-field.tsx'
+import { DurationField } from '../../../components/forms/duration-field.tsx'
 import { NumberField } from '../../../components/forms/number-field.tsx'
 import { EditForm } from '../../../components/forms/schema-form.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
@@ -55,22 +56,22 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
           unit={t`wrong passwords in a row`}
           help={t`The first lockout lasts 30 seconds. Each further wrong password doubles it, up to 1 hour. It blocks the address that sent the passwords, but not browsers or devices where the person has signed in before.`}
         />
-        <NumberField
+        <DurationField
           field={form.field('sessionDays')}
           label={t`Session lifetime`}
-          unit={t`days`}
+          unit="d"
           help={t`Users must sign in again after this time. Lowering it also shortens existing sessions.`}
         />
-        <NumberField
+        <DurationField
           field={form.field('sessionIdleDays')}
           label={t`Idle session timeout`}
-          unit={t`days`}
+          unit="d"
           help={t`Does not apply to sessions that are bound to an enrolled device.`}
         />
-        <NumberField
+        <DurationField
           field={form.field('offlineSignInHours')}
           label={t`Offline sign-in lease`}
-          unit={t`hours`}
+          unit="h"
           help={t`How long people can sign in at an edge node after its link fails, up to 720 hours. The site learns of no suspensions meanwhile. 0 turns offline sign-in off.`}
         />
         <FactorRulesField
@@ -78,10 +79,10 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
           label={t`Second factor requirement`}
           help={t`If several rules apply to a person, the strictest is used. A passkey also replaces the password.`}
         />
-        <NumberField
+        <DurationField
           field={form.field('factorGraceDays')}
           label={t`Grace period`}
-          unit={t`days`}
+          unit="d"
           help={t`Starts when the requirement first applies to a person. After that, they must add the factor before they can do anything else.`}
         />
       </FormSection>

@@ -6,6 +6,7 @@ import {
   backupScheduleSchema,
   contentText,
 } from '@holdfast/api/contract/backups'
+import { readDuration, unitMs } from '@holdfast/api/contract/duration'
 import { Command, InvalidArgumentError } from 'commander'
 import { integer, oneOf } from '../arguments.ts'
 import { isGone, type NodeFlags, nodeCommand, openNode } from '../cluster/common.ts'
@@ -90,16 +91,16 @@ async function endDrill(flags: RemoteFlags): Promise<void> {
 }
 
 function schedule(text: string): BackupSchedule {
-  const every = /^(\d{1,3})h$/.exec(text)?.[1]
+  const every = readDuration(text) / unitMs.h
+  // A number alone could be an interval or an hour of the day.
+  const at = /^\d\d?$/.test(text.trim()) ? '' : text
   const value =
-    text === 'off'
-      ? { kind: 'off' }
-      : every !== undefined
-        ? { kind: 'hours', every: Number(every) }
-        : { kind: 'daily', at: text }
+    text === 'off' ? { kind: 'off' } : Number.isNaN(every) ? { kind: 'daily', at } : { kind: 'hours', every }
   const parsed = backupScheduleSchema.safeParse(value)
   if (parsed.success) return parsed.data
-  throw new InvalidArgumentError('Enter off, a time such as 02:30, or an interval from 1h to 168h.')
+  throw new InvalidArgumentError(
+    'Enter off, a time such as 02:30, or an interval of whole hours from 1h to 168h.',
+  )
 }
 
 async function create(flags: NodeFlags): Promise<void> {

@@ -1,8 +1,8 @@
 import { type InvitationView, invitationMinutes } from '@holdfast/api/contract/cluster'
 import type { Command } from 'commander'
-import { integer } from '../arguments.ts'
 import { age, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { durationIn } from '../time-arguments.ts'
 import { carriedOut } from './common.ts'
 
 export function inviteCommand(): Command {
@@ -11,7 +11,7 @@ export function inviteCommand(): Command {
     .option(
       '--minutes <n>',
       'validity of the code in minutes',
-      integer(invitationMinutes.least, invitationMinutes.most),
+      durationIn('m', invitationMinutes.least, invitationMinutes.most),
       invitationMinutes.usual,
     )
     .addHelpText(

@@ -5,9 +5,8 @@ import { findDutyRole } from '@holdfast/api/client/find-duty-role'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { NewOperation } from '@holdfast/api/client/outbox'
-import { parseDuration } from '@holdfast/api/contract/deadline'
 import { features } from '@holdfast/api/contract/features'
-import { type Command, InvalidArgumentError } from 'commander'
+import type { Command } from 'commander'
 import { CommandError } from '../errors.ts'
 import { changeTimeoutMs, demandStore } from '../messages/conversation.ts'
 import { isMissingProcedure } from '../node-admin/missing-procedure.ts'
@@ -15,16 +14,6 @@ import { remoteCommand } from '../remote.ts'
 
 export const roleCommand = (name: string, description: string): Command =>
   remoteCommand(name).description(description).argument('<role>', 'name, handle or id of the duty role')
-
-export const durationUpTo =
-  (maxMs: number) =>
-  (text: string): number => {
-    try {
-      return parseDuration(text, maxMs)
-    } catch (error) {
-      throw new InvalidArgumentError((error as Error).message)
-    }
-  }
 
 export const olderNodeError = (): CommandError =>
   new CommandError(

@@ -1,5 +1,6 @@
 /** Duty roles as text. Times are in the role's time zone, like those that its commands accept. */
-import { addDays } from '@holdfast/api/client/duty-plan/days'
+
+import { addDays, wallTimeText } from '@holdfast/api/contract/date-text'
 import type {
   DutyCalendar,
   DutyPerson,
@@ -7,14 +8,15 @@ import type {
   DutyRoleView,
   DutyWarning,
 } from '@holdfast/api/contract/duty'
+import { shiftWarnings } from '@holdfast/api/contract/duty-shift-warnings'
+import { inEnglish } from '@holdfast/api/contract/node-text'
+import { timeZoneWarning } from '@holdfast/api/contract/time-zone'
 import { count, facts, note, table } from '../output.ts'
 import { formatShift } from './shift-text.ts'
 
 type Zoned = Pick<DutyRoleView, 'timeZone'>
 
-/** `2027-03-01 08:00`, which is the Swedish format. */
-export const wallTime = (at: number, { timeZone }: Zoned): string =>
-  new Date(at).toLocaleString('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'short' })
+export const wallTime = (at: number, { timeZone }: Zoned): string => wallTimeText(at, timeZone)
 
 export const zonedTime = (at: number, role: Zoned): string => `${wallTime(at, role)} (${role.timeZone})`
 
@@ -45,17 +47,23 @@ export function warningText(warning: DutyWarning, role: Zoned): string {
   }
 }
 
+const zoneWarnings = ({ timeZone }: Zoned): string[] =>
+  [timeZoneWarning(timeZone) ?? []].flat().map(inEnglish)
+
 export function noteWarnings(role: DutyRoleView): void {
+  for (const text of zoneWarnings(role)) note(`holdfast: ${role.name}: ${text}`)
   for (const warning of role.warnings) note(`holdfast: ${role.name}: ${warningText(warning, role)}.`)
 }
 
 const dayTitle = (date: string): string =>
   `${new Date(date).toLocaleDateString('en-GB', { weekday: 'short', timeZone: 'UTC' })} ${date}`
 
+const typedShifts = ({ shifts }: Pick<DutyCalendar, 'shifts'>) =>
+  shifts.map((shift) => ({ ...shift, people: shift.people.map(({ name }) => name) }))
+
 /** A cycle has 1 line per day, to fit a terminal. @param view null at a node before 0.5.0 */
 export function planLines({ shifts }: DutyCalendar, view: DutyPlanView | null): string[] {
-  if (shifts.length > 0 || !view?.plan?.rows[0])
-    return shifts.map((shift) => formatShift({ ...shift, people: shift.people.map(({ name }) => name) }))
+  if (shifts.length > 0 || !view?.plan?.rows[0]) return typedShifts({ shifts }).map(formatShift)
   const { startsOn, rows } = view.plan
   const days = [...view.plan.rows[0].cells.keys()]
   return [
@@ -106,9 +114,12 @@ export function calendarLines(calendar: DutyCalendar, view: DutyPlanView | null)
     ]),
     ...section('Overrides', overrides.length > 0 ? overrideLines : []),
     ...section('Warnings', [
+      ...zoneWarnings(role),
       ...role.warnings.map((warning) => warningText(warning, role)),
       ...[...skipped].map((name) => `${name} is suspended or has left the channel, and is skipped`),
-      ...(shifts.length === 0 ? (view?.notes ?? []) : []),
+      ...(shifts.length === 0
+        ? (view?.notes ?? [])
+        : typedShifts(calendar).flatMap(shiftWarnings).map(inEnglish)),
     ]),
   ]
 }

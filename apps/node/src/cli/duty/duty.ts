@@ -1,11 +1,13 @@
 /** `holdfast duty`, with the subcommands that create, list, change and remove roles. */
+
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
-import { isTimeZone } from '@holdfast/api/contract/notifications'
-import { Command, InvalidArgumentError } from 'commander'
+import { localTimeZone, timeZoneWarning } from '@holdfast/api/contract/time-zone'
+import { Command } from 'commander'
 import { characters } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
 import { print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { timeZone, warn } from '../time-arguments.ts'
 import { explainOlderNode, findRole, listRoles, roleCommand } from './common.ts'
 import { holdersText, nextText, noteWarnings, wallTime } from './duty-text.ts'
 import { historyCommand, shiftsCommand } from './history.ts'
@@ -14,11 +16,6 @@ import { planCommand, showCommand } from './plan.ts'
 import { releaseCommand, takeCommand } from './take.ts'
 
 const roleName = characters(1, dutyLimits.nameLength)
-
-function zone(text: string): string {
-  if (isTimeZone(text)) return text
-  throw new InvalidArgumentError('Enter a time zone such as Europe/Berlin.')
-}
 
 export const dutyCommand = (): Command =>
   new Command('duty')
@@ -40,7 +37,7 @@ export const dutyCommand = (): Command =>
         .option(
           '--time-zone <zone>',
           "time zone of the plan, such as Europe/Berlin; default: this computer's",
-          zone,
+          timeZone,
         )
         .option('--no-ring-first', 'use the role only for mentions and escalation')
         .action(create),
@@ -50,7 +47,7 @@ export const dutyCommand = (): Command =>
     .addCommand(
       roleCommand('update', 'Rename a duty role, or change its time zone.')
         .option('--name <name>', 'new name', roleName)
-        .option('--time-zone <zone>', 'new time zone; shifts keep their times of day', zone)
+        .option('--time-zone <zone>', 'new time zone; shifts keep their times of day', timeZone)
         .action(update),
     )
     .addCommand(roleCommand('remove', 'Remove a duty role with its plan and overrides.').action(remove))
@@ -83,18 +80,13 @@ async function create(
   const role = await remote.api.duty.create
     .mutate({ name, channel, timeZone, ringFirst })
     .catch(explainOlderNode)
+  warn(timeZoneWarning(role.timeZone))
   if (flags.json) return printJson(role)
   print(`Created ${role.name} (@${role.handle}) in the time zone ${role.timeZone}.`)
   if (ringFirst) print(`Alarms for anyone in ${role.channel?.name ?? channel} ring its holder first.`)
   print(
     `Nobody is on duty yet. Run "holdfast duty take ${role.handle}", or add shifts with "holdfast duty plan".`,
   )
-}
-
-/** An empty or unknown TZ variable yields no valid name. */
-function localTimeZone(): string {
-  const { timeZone } = Intl.DateTimeFormat().resolvedOptions()
-  return timeZone && isTimeZone(timeZone) ? timeZone : 'UTC'
 }
 
 async function update(
@@ -106,6 +98,7 @@ async function update(
   await using remote = await openRemote(flags)
   const { id } = await findRole(remote.api, reference)
   const role = await remote.api.duty.update.mutate({ role: id, name, timeZone })
+  warn(timeZoneWarning(role.timeZone))
   if (flags.json) printJson(role)
   else print(`Saved ${role.name} (@${role.handle}) in the time zone ${role.timeZone}.`)
 }

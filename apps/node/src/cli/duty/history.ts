@@ -1,24 +1,20 @@
 /** `holdfast duty history` and `shifts`. */
+
+import { addDays, dateAt, startOfDate } from '@holdfast/api/contract/date-text'
 import type { DutyCalendar, DutyPeriod } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { features } from '@holdfast/api/contract/features'
-import { type Command, InvalidArgumentError } from 'commander'
-import { integer } from '../arguments.ts'
+import { localTimeZone } from '@holdfast/api/contract/time-zone'
+import type { Command } from 'commander'
 import { CommandError } from '../errors.ts'
 import { isMissingProcedure } from '../node-admin/missing-procedure.ts'
 import { printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { date, durationIn } from '../time-arguments.ts'
 import { findRole, roleCommand } from './common.ts'
 import { holdersText, wallTime } from './duty-text.ts'
 
-const dayMs = 86_400_000
-
 type RangeFlags = RemoteFlags & { from?: string; days: number }
-
-function date(text: string): string {
-  if (new Date(text).toJSON()?.slice(0, 10) === text && text >= '1971') return text
-  throw new InvalidArgumentError('Enter a date such as 2027-03-01.')
-}
 
 const olderNodeError = () =>
   new CommandError(`This command needs version ${features.dutyHistory}. Update the node.`)
@@ -30,22 +26,21 @@ export const historyCommand = (): Command =>
       "first day in the role's time zone, such as 2027-03-01; default: so that today is the last",
       date,
     )
-    .option('--days <n>', 'number of days', integer(1, dutyLimits.calendarDays), 7)
+    .option('--days <n>', 'number of days', durationIn('d', 1, dutyLimits.calendarDays), 7)
     .action(history)
 
 export const shiftsCommand = (): Command =>
   remoteCommand('shifts')
     .description('List your past or coming shifts in all duty roles.')
     .option('--from <date>', "first day in this computer's time zone, such as 2027-03-01; default: now", date)
-    .option('--days <n>', 'number of days', integer(1, dutyLimits.calendarDays), 14)
+    .option('--days <n>', 'number of days', durationIn('d', 1, dutyLimits.calendarDays), 14)
     .action(shifts)
 
 async function history(reference: string, flags: RangeFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const role = await findRole(remote.api, reference)
   const { now } = await remote.api.duty.list.query()
-  const today = Date.parse(wallTime(now, role).slice(0, 10))
-  const { days, from = new Date(today - (days - 1) * dayMs).toJSON().slice(0, 10) } = flags
+  const { days, from = addDays(dateAt(now, role.timeZone), 1 - days) } = flags
   const calendar = await remote.api.duty.calendar.query({ role: role.id, from, days, past: true })
   if (calendar.takeUntil === undefined) throw olderNodeError()
   printRows(pastPeriods(calendar, now), {
@@ -72,7 +67,7 @@ function pastPeriods({ days }: DutyCalendar, now: number): DutyPeriod[] {
 
 async function shifts(flags: RangeFlags): Promise<void> {
   await using remote = await openRemote(flags)
-  const from = flags.from === undefined ? undefined : Date.parse(`${flags.from}T00:00`)
+  const from = flags.from === undefined ? undefined : startOfDate(flags.from, localTimeZone())
   const found = await remote.api.duty.shifts.query({ from, days: flags.days }).catch((error: Error) => {
     throw isMissingProcedure(error, /\bduty\.shifts\b/) ? olderNodeError() : error
   })

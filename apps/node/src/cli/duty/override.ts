@@ -1,10 +1,12 @@
 /** `holdfast duty override`. */
+
 import type { DutyOverrideInput } from '@holdfast/api/contract/duty'
 import { type Command, Option } from 'commander'
 import { names } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { print, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
+import { warn } from '../time-arguments.ts'
 import { findRole, roleCommand } from './common.ts'
 import { wallTime, zonedTime } from './duty-text.ts'
 import { explainMissingPlans, printDryRun } from './preview.ts'
@@ -24,7 +26,7 @@ export const overrideCommand = (): Command =>
   )
     .argument('[people]', 'names, separated by commas', (text) => names(text))
     .option('--from <time>', 'start in the role\'s time zone, such as "2027-03-01 08:00"; default: now')
-    .option('--until <time>', 'end in the same format; a date alone means 00:00')
+    .option('--until <time>', 'end in the same format; a date alone means 00:00, and so excludes that day')
     .option(
       '--replaces <person>',
       'cover only this person, and leave the rest of the crew and the other shifts alone',
@@ -61,6 +63,7 @@ async function addOverride(
     if (flags.dryRun) return printDryRun(preview, role, flags)
   }
   const added = await remote.api.duty.addOverride.mutate({ role: role.id, ...override })
+  for (const warning of added.timeWarnings ?? []) warn(warning)
   if (flags.json) return printJson(added)
   const replaced = override.replaces === undefined ? '' : ` instead of ${override.replaces}`
   print(

@@ -1,6 +1,6 @@
 /** `holdfast duty show` and `plan`. */
+
 import type { Api } from '@holdfast/api/client/api'
-import { addDays } from '@holdfast/api/client/duty-plan/days'
 import { type PlanTable, writePlanTable } from '@holdfast/api/client/duty-plan/table'
 import {
   planFromTemplate,
@@ -8,13 +8,15 @@ import {
   templateCrews,
   templateNames,
 } from '@holdfast/api/client/duty-plan/templates'
-import { type DutyRoleView, type DutyShift, dutyPlan } from '@holdfast/api/contract/duty'
+import { addDays } from '@holdfast/api/contract/date-text'
+import type { DutyRoleView, DutyShift } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
-import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type Command, Option } from 'commander'
 import { integer, names, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printExact, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
+import { date, durationIn } from '../time-arguments.ts'
 import { findRole, roleCommand } from './common.ts'
 import { calendarLines, holdersText, noteWarnings, planLines, wallTime } from './duty-text.ts'
 import { readPlanFile, refuseTable } from './plan-file.ts'
@@ -47,14 +49,9 @@ Times are in the role's time zone. A shift across midnight belongs to the day on
 
 export const showCommand = (): Command =>
   roleCommand('show', "Show a duty role's calendar, plan, overrides and warnings.")
-    .option('--from <date>', 'first day of the calendar, such as 2027-03-01; default: today')
-    .option('--days <n>', 'number of days', integer(1, dutyLimits.calendarDays), 7)
+    .option('--from <date>', 'first day of the calendar, such as 2027-03-01; default: today', date)
+    .option('--days <n>', 'number of days', durationIn('d', 1, dutyLimits.calendarDays), 7)
     .action(show)
-
-function date(text: string): string {
-  if (dutyPlan.shape.startsOn.safeParse(text).success) return text
-  throw new InvalidArgumentError('Enter a date such as 2027-03-01.')
-}
 
 export const planCommand = (): Command =>
   roleCommand('plan', "Show, export or replace a duty role's plan.")

@@ -1,4 +1,5 @@
 /** `holdfast shelve` and `unshelve`. Shelving is a short silence of 1 fault, which also works at a site during an outage. */
+
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
 import type { Command } from 'commander'
@@ -8,12 +9,13 @@ import { findAlarm, locate, onAlarm, type TypedAlarm } from '../messages/find-al
 import type { TypedMessage } from '../messages/message-argument.ts'
 import { dateTime, excerpt, print, printJson } from '../output.ts'
 import { openRemote, type Remote, type RemoteFlags } from '../remote.ts'
-import { durationUpTo, siteOnlyText, submit } from './common.ts'
+import { duration } from '../time-arguments.ts'
+import { siteOnlyText, submit } from './common.ts'
 import { reasonOption, silencesIn } from './silence.ts'
 
 export const shelveCommand = (): Command =>
   onAlarm('shelve')
-    .requiredOption('--for <duration>', 'such as 30m or 2h, up to 12h', durationUpTo(silenceLimits.shelveMs))
+    .requiredOption('--for <duration>', 'such as 30m or 2h, up to 12h', duration(silenceLimits.shelveMs))
     .requiredOption(...reasonOption)
     .addHelpText(
       'after',

@@ -40,15 +40,16 @@ test('a mistyped shift is either valid for the API or a usage error', () => {
 
 test.each([
   [' Fri-Mon  6:00-24:00 @anna, bo ', 'mon,fri-sun 06:00-00:00 anna,bo'],
+  ['mon 9am-5pm a,b every 1 week from 4.1.2027', 'mon 09:00-17:00 a,b every 7d from 2027-01-04'],
   ['tue-mon,wed 22:00-06:00 a,b every 2w from 2027-01-04', 'daily 22:00-06:00 a,b every 14d from 2027-01-04'],
 ])('"%s" means "%s"', (typed, printed) => expect(formatShift(parseShift(typed))).toBe(printed))
 
 test.each([
   ['mon 06:00-14:00', 'Enter days, hours and people'],
   ['mon-fry 06:00-14:00 anna', '"mon-fry" is not a day'],
-  ['mon 6-14 anna', '"6-14" is not a time range'],
+  ['mon 6 anna', '"6" is not a time range'],
   ['mon 06:00-25:00 anna', '00:00 to 23:59'],
   ['mon 06:00-14:00 anna bo', 'Separate people with commas'],
   ['mon 06:00-14:00 anna,bo every 0d from 2027-01-04', '1d to 31d'],
-  ['mon 06:00-14:00 anna,bo every 7d from 2027-02-30', 'Use a date'],
+  ['mon 06:00-14:00 anna,bo every 7d from 2027-02-30', 'The date 2027-02-30 does not exist'],
 ])('"%s" is refused with its cause', (typed, cause) => expect(() => parseShift(typed)).toThrow(cause))

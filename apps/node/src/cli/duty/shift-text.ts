@@ -1,8 +1,12 @@
 /** A shift as text: `mon-fri 06:00-14:00 anna,bo`, or `daily 22:00-06:00 cem,dora every 7d from 2027-01-04`. */
+
+import { readHours } from '@holdfast/api/contract/date-text'
+import { readDuration, unitMs } from '@holdfast/api/contract/duration'
 import { type DutyShift, dutyShift, type Weekday, weekdays } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { InvalidArgumentError } from 'commander'
 import { names } from '../arguments.ts'
+import { date } from '../time-arguments.ts'
 
 /** @throws InvalidArgumentError that names the invalid part */
 export function parseShift(text: string): DutyShift {
@@ -38,21 +42,25 @@ function parseDays(text: string): Weekday[] {
 }
 
 function parseHours(text: string): Pick<DutyShift, 'from' | 'to'> {
-  const [, from, to] = /^(\d?\d:\d\d)-(\d?\d:\d\d)$/.exec(text) ?? []
-  if (!from || !to) throw new InvalidArgumentError(`"${text}" is not a time range such as 06:00-14:00.`)
-  return { from: from.padStart(5, '0'), to: to === '24:00' ? '00:00' : to.padStart(5, '0') }
+  const hours = readHours(text)
+  if (hours?.label === '') return { from: hours.from, to: hours.to }
+  throw new InvalidArgumentError(
+    `"${text}" is not a time range such as 06:00-14:00. Use times from 00:00 to 23:59.`,
+  )
 }
 
 function parseRotation(text: string): DutyShift['rotation'] {
-  const [, count, unit, startsOn] = /^every (\d+)([dw]) from (\S+)$/.exec(text.toLowerCase()) ?? []
+  const [, turn = '', startsOn] = /^every (.+) from (.+)$/.exec(text.toLowerCase()) ?? []
   if (!startsOn)
     throw new InvalidArgumentError(
       `"${text}" is not a rotation such as "every 7d from 2027-01-04". Separate people with commas.`,
     )
-  const everyDays = Number(count) * (unit === 'w' ? weekdays.length : 1)
-  if (everyDays < 1 || everyDays > dutyLimits.turnDays)
-    throw new InvalidArgumentError(`A turn of a rotation lasts from 1d to ${dutyLimits.turnDays}d.`)
-  return { startsOn, everyDays }
+  const everyDays = readDuration(turn) / unitMs.d
+  if (!Number.isInteger(everyDays) || everyDays < 1 || everyDays > dutyLimits.turnDays)
+    throw new InvalidArgumentError(
+      `A turn of a rotation lasts whole days, from 1d to ${dutyLimits.turnDays}d.`,
+    )
+  return { startsOn: date(startsOn), everyDays }
 }
 
 /** In the syntax of `parseShift`, so that a printed plan can be edited and saved again. */

@@ -1,4 +1,5 @@
 /** `holdfast silence`. It uses only calls that an edge node answers during an outage. */
+
 import type { Api } from '@holdfast/api/client/api'
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
 import { limits } from '@holdfast/api/contract/limits'
@@ -11,7 +12,8 @@ import { channelId } from '../messages/conversation.ts'
 import { count, dateTime, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findPerson } from '../resolve.ts'
-import { demandCurrentNode, durationUpTo, explainOlderNode, siteOnlyText, submit } from './common.ts'
+import { duration } from '../time-arguments.ts'
+import { demandCurrentNode, explainOlderNode, siteOnlyText, submit } from './common.ts'
 
 interface ScopeFlags extends RemoteFlags {
   source?: string
@@ -38,11 +40,7 @@ export const silenceCommand = (): Command =>
         'add',
         'Silence a source, an alarm key, or 1 key of a source. Alarms that are still open at the end ring.',
       )
-        .requiredOption(
-          '--for <duration>',
-          'such as 30m or 2h, up to 7d',
-          durationUpTo(silenceLimits.durationMs),
-        )
+        .requiredOption('--for <duration>', 'such as 30m or 2h, up to 7d', duration(silenceLimits.durationMs))
         .requiredOption(...reasonOption)
         .addHelpText('after', '\nTo extend or shorten a silence, add it again with the same source and key.')
         .action(add),

@@ -1,4 +1,5 @@
 /** `holdfast duty take` and `release`. They use only calls that an edge node answers during an outage. */
+
 import type { Api } from '@holdfast/api/client/api'
 import { nextShift } from '@holdfast/api/client/duty-plan/next-shift'
 import { releaseOperation } from '@holdfast/api/client/find-duty-role'
@@ -9,7 +10,8 @@ import { CommandError } from '../errors.ts'
 import { alarmColumns } from '../messages/alarm-table.ts'
 import { note, print, printJson, table } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
-import { durationUpTo, findRole, roleCommand, siteOnlyText, submit } from './common.ts'
+import { duration } from '../time-arguments.ts'
+import { findRole, roleCommand, siteOnlyText, submit } from './common.ts'
 import { holdersText, peopleText, zonedTime } from './duty-text.ts'
 
 export const takeCommand = (): Command =>
@@ -17,7 +19,7 @@ export const takeCommand = (): Command =>
     .option(
       '--for <duration>',
       'such as 30m, 8h or 7d; default: until the next planned handover, or without one until released',
-      durationUpTo(dutyLimits.overrideMs),
+      duration(dutyLimits.overrideMs),
     )
     .addOption(
       new Option('--next-shift', 'keep the role through the next shift, as its stand-in').conflicts('for'),

@@ -8,12 +8,13 @@ import {
 } from '@holdfast/api/contract/edges'
 import { limits } from '@holdfast/api/contract/limits'
 import { Command, Option } from 'commander'
-import { integer, moment, names } from '../arguments.ts'
+import { integer, names } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
 import { age, bytes, count, dateTime, note, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findChannel, findGroup, idsIn } from '../resolve.ts'
 import { ask } from '../secrets.ts'
+import { durationIn, moment } from '../time-arguments.ts'
 import { joinEdgeCommand } from './join.ts'
 import { pathsCommand } from './paths.ts'
 import { usersCommand } from './users.ts'
@@ -29,7 +30,7 @@ export function edgeCommand(): Command {
         .option(
           '--days <n>',
           'days of channel history to backfill; default: all',
-          integer(1, limits.retentionDaysMax),
+          durationIn('d', 1, limits.retentionDaysMax),
         )
         .addOption(
           new Option(
@@ -40,7 +41,7 @@ export function edgeCommand(): Command {
         .option(
           '--minutes <n>',
           'validity of the code in minutes',
-          integer(edgeInvitationMinutes.least, edgeInvitationMinutes.most),
+          durationIn('m', edgeInvitationMinutes.least, edgeInvitationMinutes.most),
           edgeInvitationMinutes.usual,
         )
         .addHelpText(

@@ -1,4 +1,5 @@
 /** The flags that describe 1 rule of a source. */
+
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import {
   type RuleAction,
@@ -12,7 +13,8 @@ import {
 import { type Command, InvalidArgumentError } from 'commander'
 import { oneOf } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
-import { type AckFlags, ackOf, deadline, withAckFlags } from '../messages/ack-flags.ts'
+import { type AckFlags, ackOf, withAckFlags } from '../messages/ack-flags.ts'
+import { deadline } from '../time-arguments.ts'
 
 type FieldCondition = NonNullable<SourceRule['when']['fields']>[number]
 

@@ -1,6 +1,6 @@
 /** Describes rules and their outcomes. */
 
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import type { InputOutcome } from '@holdfast/api/contract/equipment'
 import type { MatchedRule, SourceRule } from '@holdfast/api/contract/source-rules'
 

@@ -1,4 +1,5 @@
 /** The settings of the directory connection as flags. Each flag changes one setting and keeps the others. */
+
 import {
   keepsBindPassword,
   type LdapConfig,
@@ -13,10 +14,11 @@ import {
 } from '@holdfast/api/contract/ldap'
 import { maxPushCaBytes } from '@holdfast/api/contract/tokens'
 import { type Command, InvalidArgumentError } from 'commander'
-import { integer, matching, oneOf } from '../arguments.ts'
+import { matching, oneOf } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
 import { readShortFile } from '../files.ts'
 import { readPassword } from '../secrets.ts'
+import { durationIn } from '../time-arguments.ts'
 
 export interface ConfigFlags extends Partial<Omit<LdapConfig, 'urls' | 'ca' | 'groupBase' | 'mappings'>> {
   url?: string[]
@@ -78,12 +80,12 @@ export function withAccountOptions(command: Command): Command {
     .option(
       '--offline-hours <hours>',
       `validity of the last sign-in while the directory is unreachable; 0: none; initially ${ldapDefaults.offlineHours}`,
-      integer(0, hours.maxValue ?? 0),
+      durationIn('h', 0, hours.maxValue ?? 0),
     )
     .option(
       '--sync-minutes <minutes>',
       `interval of the scheduled sync; 0: only on request; initially ${ldapDefaults.syncMinutes}`,
-      integer(0, minutes.maxValue ?? 0),
+      durationIn('m', 0, minutes.maxValue ?? 0),
     )
     .option('--create-accounts', 'let the sync create accounts before their first sign-in')
     .option('--no-create-accounts', 'create each account at its first sign-in')

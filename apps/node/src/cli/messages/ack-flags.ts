@@ -1,9 +1,10 @@
 /** The flags that ask for acknowledgement. */
+
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
-import { parseDeadline } from '@holdfast/api/contract/deadline'
-import { type Command, InvalidArgumentError } from 'commander'
+import type { Command } from 'commander'
 import { oneOf } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
+import { deadline } from '../time-arguments.ts'
 
 export interface AckFlags {
   /** ms */
@@ -27,14 +28,6 @@ export const withAckFlags = (command: Command, defaultFrom: AckRequest['from']):
       oneOf(['any', 'all']),
     )
     .option('--roll-call', rollCallHelp)
-
-export function deadline(text: string): number {
-  try {
-    return parseDeadline(text)
-  } catch (error) {
-    throw new InvalidArgumentError((error as Error).message)
-  }
-}
 
 /** @throws UsageError */
 export function ackOf(

@@ -9,13 +9,14 @@ import {
   type EscalationTarget,
   type TargetProblem,
 } from '@holdfast/api/contract/alarm-policy'
-import { formatDeadline, parseDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { deadline } from '../time-arguments.ts'
 import { ackOf, rollCallHelp } from './ack-flags.ts'
 import {
   changesRules,
@@ -27,14 +28,6 @@ import {
   rulesOf,
   withRuleFlags,
 } from './alarm-rules.ts'
-
-function delay(text: string): number {
-  try {
-    return parseDeadline(text)
-  } catch {
-    throw new InvalidArgumentError('Enter a duration such as 30s, 10m, 2h or 1d, up to 7d.')
-  }
-}
 
 interface TypedStep {
   afterMs: number | null
@@ -77,7 +70,7 @@ export function templateCommand(): Command {
         .argument('<text>', 'text of the alarm', matching(alarmTemplate.shape.text))
         .addOption(
           new Option('--require-ack <duration>', 'deadline for acknowledgement')
-            .argParser(delay)
+            .argParser(deadline)
             .default(10 * 60_000, '10m'),
         )
         .option('--ack-from <who>', 'any (one recipient) or all', oneOf(['any', 'all']), 'all')
@@ -103,7 +96,7 @@ function parseStep(text: string, before: readonly TypedStep[] = []): TypedStep[]
     throw new InvalidArgumentError('Enter @people, %duty-roles and channels, separated by commas.')
   const roles = targets.filter((name) => name.startsWith('%')).map((name) => name.slice(1))
   const step = {
-    afterMs: colon < 0 ? null : delay(text.slice(0, colon)),
+    afterMs: colon < 0 ? null : deadline(text.slice(0, colon)),
     people: targets.filter((name) => name.startsWith('@')).map((name) => name.slice(1)),
     channels: targets.filter((name) => !/^[@%]/.test(name)).map(channelName),
     ...(roles.length > 0 && { roles }),

@@ -1,6 +1,6 @@
 /** `holdfast alarms report`. It is not a subcommand, because `report` can also be the channel of `holdfast alarms CHANNEL`. */
+
 import { alarmReportCsv } from '@holdfast/api/client/alarm-report-csv'
-import { reportDate, reportTimeZone } from '@holdfast/api/contract/alarm-report'
 import {
   type AlarmDay,
   type AlarmFigures,
@@ -10,12 +10,12 @@ import {
   alarmReportLimits,
   type LongStandingFault,
 } from '@holdfast/api/contract/alarm-report-view'
-import { type Command, InvalidArgumentError, Option } from 'commander'
-import type { ZodType } from 'zod'
-import { integer } from '../arguments.ts'
+import { localTimeZone, timeZoneWarning } from '@holdfast/api/contract/time-zone'
+import { type Command, Option } from 'commander'
 import { UsageError } from '../errors.ts'
 import { type Column, dateTime, facts, note, print, printExact, printJson, table } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
+import { date, durationIn, timeZone, warn } from '../time-arguments.ts'
 import { channelId, knownChannel } from './conversation.ts'
 
 export interface ReportFlags extends RemoteFlags {
@@ -30,25 +30,16 @@ export interface ReportFlags extends RemoteFlags {
 const keyword = 'report'
 const listOptions = ['all', 'taken']
 
-/** For a schema whose messages are whole sentences. */
-const validated =
-  (schema: ZodType<string>) =>
-  (text: string): string => {
-    const [issue] = schema.safeParse(text).error?.issues ?? []
-    if (issue !== undefined) throw new InvalidArgumentError(issue.message)
-    return text
-  }
-
 const reportOptions = (): Option[] => [
   new Option('--report', 'print the alarm report, like "holdfast alarms report"'),
   new Option('--channel <channel>', 'report: only this channel'),
   new Option('--days <count>', `report: number of days; default: ${alarmReportLimits.defaultDays}`)
-    .argParser(integer(1, alarmReportLimits.days))
+    .argParser(durationIn('d', 1, alarmReportLimits.days))
     .conflicts('from'),
-  new Option('--from <date>', 'report: first day, such as 2027-03-01').argParser(validated(reportDate)),
-  new Option('--to <date>', 'report: last day; default: today').argParser(validated(reportDate)),
+  new Option('--from <date>', 'report: first day, such as 2027-03-01').argParser(date),
+  new Option('--to <date>', 'report: last day, which is included; default: today').argParser(date),
   new Option('--time-zone <zone>', "report: time zone of the days; default: this computer's").argParser(
-    validated(reportTimeZone),
+    timeZone,
   ),
   new Option('--csv', 'report: print CSV').conflicts('json'),
 ]
@@ -90,10 +81,9 @@ export async function showReport(reference: string | undefined, flags: ReportFla
   await using remote = await openRemote(flags)
   const channel =
     reference && (await channelId(await remote.connect({ follow: () => false }), remote.api, reference))
-  // With an invalid TZ variable, the node's default applies.
-  const localZone = reportTimeZone.safeParse(new Intl.DateTimeFormat().resolvedOptions().timeZone).data
-  const { days, from, to, timeZone = localZone } = flags
+  const { days, from, to, timeZone = localTimeZone() } = flags
   const report = await remote.api.alarms.report.query({ channel, days, from, to, timeZone })
+  warn(timeZoneWarning(timeZone))
   if (report.partial)
     note(
       'Partial report: this site cannot reach the core. Older alarms and those from other sites may be missing.',

@@ -1,17 +1,18 @@
 /** The flags of `holdfast channel escalation` for ring-first roles, follow-through and shelving. */
+
 import {
   type AlarmPolicySet,
   type AlarmPolicyView,
   alarmPolicyLimits,
 } from '@holdfast/api/contract/alarm-policy'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
-import { limits } from '@holdfast/api/contract/limits'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import { type Command, Option } from 'commander'
 import { integer, names, onOrOff } from '../arguments.ts'
-import { durationUpTo, olderNodeError } from '../duty/common.ts'
+import { olderNodeError } from '../duty/common.ts'
 import { olderNodeError as withoutShelvingError } from '../equipment/source.ts'
 import { UsageError } from '../errors.ts'
 import { count, facts } from '../output.ts'
+import { deadline } from '../time-arguments.ts'
 
 export const defaultDelayMs = 5 * 60_000
 
@@ -29,8 +30,6 @@ type RuleName = 'ringFirst' | 'repeat' | 'clearWithinMs'
 /** A node before 0.5.0 has no shelving. */
 type Rules = Pick<AlarmPolicyView, RuleName> & { allowsShelving?: boolean }
 
-const delay = durationUpTo(limits.ackDeadlineMs)
-
 export const withRuleFlags = (command: Command): Command =>
   command
     .addOption(
@@ -45,9 +44,13 @@ export const withRuleFlags = (command: Command): Command =>
       `repeat the steps n times, up to ${alarmPolicyLimits.repeats}`,
       integer(0, alarmPolicyLimits.repeats),
     )
-    .option('--repeat-after <duration>', 'delay between the last step and a repeat; initially 5m', delay)
+    .option('--repeat-after <duration>', 'delay between the last step and a repeat; initially 5m', deadline)
     .option('--no-repeat', 'run the steps once')
-    .option('--clear-within <duration>', 'ring again if a taken alarm is not cleared within this time', delay)
+    .option(
+      '--clear-within <duration>',
+      'ring again if a taken alarm is not cleared within this time',
+      deadline,
+    )
     .option('--no-clear-within', 'do not ring again for a taken alarm')
     .option(
       '--shelving <on|off>',

@@ -1,6 +1,6 @@
 /** Describes alarms and their states. */
 import { type AlarmView, isUnacknowledged, stateOfView } from '@holdfast/api/contract/alarm-state'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import { type Column, count, dateTime, excerpt, indented } from '../output.ts'
 
 /** Characters of an alarm's text in the table. */

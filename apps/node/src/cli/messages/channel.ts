@@ -3,12 +3,13 @@ import { limits } from '@holdfast/api/contract/limits'
 import { findByName } from '@holdfast/api/contract/name-text'
 import { memberRoles, nameSchema } from '@holdfast/api/contract/names'
 import { Command } from 'commander'
-import { integer, matching, names, oneOf } from '../arguments.ts'
+import { matching, names, oneOf } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
 import { age, count, facts, note, print, printJson, printRows } from '../output.ts'
 import { noteUnassigned } from '../people/unassigned-note.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { allRows, findChannel, findPerson } from '../resolve.ts'
+import { durationIn } from '../time-arguments.ts'
 import { type GrantFileFlag, grantOption, useGrant } from '../use-grant.ts'
 import { escalationCommand, templateCommand } from './alarm-policy.ts'
 import { notifyCommand } from './notify.ts'
@@ -40,12 +41,12 @@ export function channelCommand(): Command {
         .option(
           '--retention-days <days>',
           'delete messages after this many days',
-          integer(1, limits.retentionDaysMax),
+          durationIn('d', 1, limits.retentionDaysMax),
         )
         .option(
           '--file-retention-days <days>',
           'delete files after this many days, earlier than their messages',
-          integer(1, limits.retentionDaysMax),
+          durationIn('d', 1, limits.retentionDaysMax),
         )
         .action(create),
     )
@@ -98,12 +99,12 @@ export function channelCommand(): Command {
         .option(
           '--retention-days <days>',
           'delete messages after this many days; 0 keeps them indefinitely',
-          integer(0, limits.retentionDaysMax),
+          durationIn('d', 0, limits.retentionDaysMax),
         )
         .option(
           '--file-retention-days <days>',
           'delete files after this many days; 0 keeps them as long as their messages',
-          integer(0, limits.retentionDaysMax),
+          durationIn('d', 0, limits.retentionDaysMax),
         )
         .option(...grantOption)
         .action(set),

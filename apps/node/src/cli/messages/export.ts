@@ -1,10 +1,11 @@
 import { byteOrderMark } from '@holdfast/api/client/byte-order-mark'
 import { type ExportFormat, exportFormats, exportMessages } from '@holdfast/api/client/export-messages'
 import type { Command } from 'commander'
-import { demandRange, lastMoment, moment, oneOf } from '../arguments.ts'
+import { oneOf } from '../arguments.ts'
 import { writeNewFile } from '../files.ts'
 import { count, note, print, printExact, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { demandRange, lastMoment, moment } from '../time-arguments.ts'
 import { missingText } from './conversation.ts'
 
 interface ExportFlags extends RemoteFlags {

@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { messagesSearch, type SearchHit } from '@holdfast/api/contract/messages'
 import { parseSearchQuery, queryTokens, withJoinedFilters } from '@holdfast/api/contract/search-query'
+import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import type { Command } from 'commander'
 import { integer, matching } from '../arguments.ts'
 import { bold, dateTime, dim, note, print, printJson } from '../output.ts'
@@ -46,7 +47,7 @@ async function search(text: string, flags: SearchFlags): Promise<void> {
   const { api } = remote
   const query = {
     text,
-    timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+    timeZone: localTimeZone(),
     limit: flags.limit,
     ...(flags.channel === undefined ? {} : { channel: (await findChannel(api, flags.channel)).id }),
     ...(flags.from === undefined ? {} : { from: (await findPerson(api, flags.from)).id }),

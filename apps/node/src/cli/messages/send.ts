@@ -12,12 +12,13 @@ import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { type Command, Option } from 'commander'
 import { filesWaitVariable } from '../../config/env.ts'
-import { characters, integer, oneOf } from '../arguments.ts'
+import { characters, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { directNames, findPerson } from '../resolve.ts'
 import { readStdin } from '../secrets.ts'
+import { durationIn } from '../time-arguments.ts'
 import { type AckFlags, ackOf, withAckFlags } from './ack-flags.ts'
 import { hintAtRingFirst, tellOfUnreachable } from './alarms.ts'
 import { channelId, demandStore, printSent } from './conversation.ts'
@@ -64,7 +65,9 @@ export function sendCommand(): Command {
         `time that an alarm or urgent message waits for its files; default: ${filesWaitSeconds} s`,
       )
         .env(filesWaitVariable)
-        .argParser((text) => (text === '' ? filesWaitSeconds : integer(0, timeoutSeconds.files)(text))),
+        .argParser((text) =>
+          text === '' ? filesWaitSeconds : durationIn('s', 0, timeoutSeconds.files)(text),
+        ),
     )
     .option('--id <client-id>', 'idempotency key: a message sent twice with the same id is stored once')
     .option('--markdown', 'format the text as Markdown; default: plain text')
@@ -82,7 +85,7 @@ export function sendCommand(): Command {
     .option(
       '--timeout <seconds>',
       `time to wait until the node has stored the message; default: ${timeoutSeconds.text} s, or with files ${timeoutSeconds.files} s plus 1 s per MB`,
-      integer(1, 3600),
+      durationIn('s', 1, 3600),
     )
     .addHelpText(
       'after',

@@ -1,4 +1,5 @@
 /** `holdfast alert-rule`: the notification rules. */
+
 import {
   type AlertConfig,
   type AlertRule,
@@ -7,13 +8,13 @@ import {
   alertLimits,
   alertRuleDefaults,
 } from '@holdfast/api/contract/alerts'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import { Command } from 'commander'
-import { integer, names, oneOf } from '../arguments.ts'
+import { names, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
-import { deadline } from '../messages/ack-flags.ts'
 import { note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { deadline, durationIn } from '../time-arguments.ts'
 
 interface RuleFlags extends RemoteFlags {
   channel?: string
@@ -49,7 +50,7 @@ export function alertRuleCommand(): Command {
         .option(
           '--delay <seconds>',
           `do not send shorter alerts; default: ${delaySeconds}`,
-          integer(0, alertLimits.delaySeconds),
+          durationIn('s', 0, alertLimits.delaySeconds),
         )
         .action(set),
     )

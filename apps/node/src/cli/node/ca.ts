@@ -3,10 +3,10 @@ import { domainSchema, isPublicName, publicNamesSchema } from '@holdfast/api/con
 import { Command } from 'commander'
 import { readEnvironment } from '../../config/env.ts'
 import { loadConfig } from '../../config/load-config.ts'
-import { integer } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
 import { dateTime, facts, note, print, printJson, printRows } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { durationIn } from '../time-arguments.ts'
 
 interface ReplaceFlags extends RemoteFlags {
   domain?: string
@@ -41,7 +41,12 @@ export function caCommand(): Command {
           '--permit <name...>',
           'additional public host names, addresses or networks that the CA may sign for; default: the current list',
         )
-        .option('--days <n>', 'days for which the current CA stays valid', integer(least, most), usual)
+        .option(
+          '--days <n>',
+          'days for which the current CA stays valid',
+          durationIn('d', least, most),
+          usual,
+        )
         .addHelpText(
           'after',
           '\nEvery computer and phone must trust the new CA before the current one expires. See https://NODE/trust for instructions.',
@@ -51,7 +56,7 @@ export function caCommand(): Command {
     .addCommand(
       provenCommand(remoteCommand('end'))
         .description('Change when the previous CA expires.')
-        .argument('<days>', 'days from now; 0 expires it immediately', integer(0, most))
+        .argument('<days>', 'days from now; 0 expires it immediately', durationIn('d', 0, most))
         .action(end),
     )
 }

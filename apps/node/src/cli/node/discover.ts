@@ -1,6 +1,6 @@
 import { Command } from 'commander'
-import { integer } from '../arguments.ts'
 import { age, printRows } from '../output.ts'
+import { durationIn } from '../time-arguments.ts'
 
 interface DiscoverFlags {
   timeout: number
@@ -13,7 +13,7 @@ const timeoutSeconds = 2
 
 export function discoverCommand(): Command {
   return new Command('discover')
-    .option('--timeout <seconds>', 'how long to listen', integer(1, 60), timeoutSeconds)
+    .option('--timeout <seconds>', 'how long to listen', durationIn('s', 1, 60), timeoutSeconds)
     .option('--host <address...>', 'also query these addresses, for nodes outside the LAN')
     .option('--interface <name...>', 'query only these interfaces; default: all LAN interfaces')
     .option('--json', 'print JSON, one value per line')

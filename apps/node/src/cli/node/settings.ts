@@ -1,12 +1,13 @@
+import { readCount, unitOfSetting } from '@holdfast/api/contract/duration'
 import { limits } from '@holdfast/api/contract/limits'
 import { type FacilitySettings, type RetentionPreview, settingsUpdate } from '@holdfast/api/contract/settings'
 import { Command } from 'commander'
 import * as z from 'zod'
-import { integer } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { count, facts, note, print, printJson } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { ask } from '../secrets.ts'
+import { durationIn } from '../time-arguments.ts'
 import { type GrantFileFlag, grantOption, useGrant } from '../use-grant.ts'
 
 /** What can be set; the version only guards against a second writer. */
@@ -28,7 +29,10 @@ export function settingsCommand(): Command {
       provenCommand(remoteCommand('set'))
         .description("Change one of the facility's settings.")
         .argument('<setting>', keys.join(', '))
-        .argument('<value>', 'new value: true, false, a number, a word, JSON, or none to unset it')
+        .argument(
+          '<value>',
+          'new value: true, false, a number, a duration such as 2w, a word, JSON, or none to unset it',
+        )
         .option(...grantOption)
         .option('--yes', 'do not ask for confirmation before messages in direct conversations are deleted')
         .action(set),
@@ -39,7 +43,7 @@ export function settingsCommand(): Command {
         .argument(
           '[days]',
           'retention period; default: defaultRetentionDays',
-          integer(1, limits.retentionDaysMax),
+          durationIn('d', 1, limits.retentionDaysMax),
         )
         .action(preview),
     )
@@ -113,6 +117,8 @@ async function confirmDeletion(
 function parseValue(key: Key, value: string): unknown {
   const readings: unknown[] = [value]
   if (/^-?\d{1,15}$/.test(value)) readings.unshift(Number(value))
+  const unit = unitOfSetting(key)
+  if (unit !== undefined && !Number.isNaN(readCount(value, unit))) readings.unshift(readCount(value, unit))
   if (value === 'true' || value === 'false') readings.unshift(value === 'true')
   if (value === 'none') readings.unshift(null, '')
   if (value.startsWith('{')) readings.unshift(parseJson(value))

@@ -1,9 +1,10 @@
-import { impossibleDate } from '@holdfast/api/contract/date-text'
+import { overflowsMonth, type TimeReading } from '@holdfast/api/contract/date-text'
 import { type TimeView, timeInput } from '@holdfast/api/contract/time'
 import { Command } from 'commander'
 import { UsageError } from '../errors.ts'
 import { dateTime, facts, print, printJson } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { localTime, warn } from '../time-arguments.ts'
 
 const servers: Record<TimeView['timeServer'], string> = {
   reached: 'responding',
@@ -43,12 +44,27 @@ async function confirm(flags: RemoteFlags): Promise<void> {
   tell(await remote.api.time.confirm.mutate({ at: Date.now() }), flags)
 }
 
+/** A wrong clock can delete messages, so a day or hour that does not exist is refused. @throws UsageError */
+export function clockTime(typed: string): number {
+  const text = typed.trim()
+  const released = timeInput.safeParse({ at: Date.parse(text) }).data?.at
+  if (released !== undefined && overflowsMonth(text)) throw new UsageError(`The date ${text} does not exist.`)
+  let reading: TimeReading
+  try {
+    reading = localTime(text, released ?? Number.NaN)
+  } catch (cause) {
+    throw new UsageError((cause as Error).message)
+  }
+  if (reading.isSkipped)
+    throw new UsageError(`The time ${text} does not exist: daylight saving time skips it.`)
+  if (!timeInput.safeParse({ at: reading.at }).success)
+    throw new UsageError(`"${typed}" is not a valid time. Use a format such as 2026-12-18T17:05.`)
+  warn(reading.warning)
+  return reading.at
+}
+
 async function set(when: string | undefined, flags: RemoteFlags): Promise<void> {
-  const fault = impossibleDate(when?.trim() ?? '')
-  if (fault !== null) throw new UsageError(fault)
-  const { data } = timeInput.safeParse({ at: when === undefined ? Date.now() : Date.parse(when.trim()) })
-  if (data === undefined)
-    throw new UsageError(`"${when}" is not a valid time. Use a format such as 2026-12-18T17:05.`)
+  const data = { at: when === undefined ? Date.now() : clockTime(when) }
   await using remote = await openRemote(flags)
   tell(await remote.api.time.set.mutate(data), flags)
 }

@@ -7,12 +7,13 @@ import {
   maxOfflineAlertMinutes,
 } from '@holdfast/api/contract/devices'
 import { limits } from '@holdfast/api/contract/limits'
-import { Command, InvalidArgumentError } from 'commander'
+import { Command } from 'commander'
 import { oneOf } from '../arguments.ts'
 import { age, type Column, dateTime, facts, print, printJson, printRows } from '../output.ts'
 import { loadProfile, profilePaths, saveProfile } from '../profile.ts'
 import { deviceName, openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { allRows, findDevice, findPerson } from '../resolve.ts'
+import { durationIn } from '../time-arguments.ts'
 
 const statuses = ['pending', 'approved', 'revoked'] as const
 
@@ -59,9 +60,7 @@ export function deviceCommand(): Command {
 }
 
 function minutesOrOff(text: string): number | 'off' {
-  if (text === 'off') return text
-  if (/^[1-9]\d*$/.test(text) && Number(text) <= maxOfflineAlertMinutes) return Number(text)
-  throw new InvalidArgumentError(`Expected a whole number from 1 to ${maxOfflineAlertMinutes}, or off.`)
+  return text === 'off' ? text : durationIn('m', 1, maxOfflineAlertMinutes)(text)
 }
 
 const columns: Column<DeviceView>[] = [

@@ -1,4 +1,5 @@
 /** Grants: calls that an owner prepares on a terminal, and that a script makes later with the code alone. */
+
 import { invitationMinutes } from '@holdfast/api/contract/cluster'
 import { isScopeAction, scopeCommands, settingKeys, staffRoles } from '@holdfast/api/contract/grant-scopes'
 import {
@@ -16,6 +17,7 @@ import { findMember } from '../cluster/common.ts'
 import { dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findChannel, findPerson } from '../resolve.ts'
+import { durationIn } from '../time-arguments.ts'
 import { useGrant } from '../use-grant.ts'
 
 /** A gateway joins as soon as it has its invitation. */
@@ -57,7 +59,7 @@ function createCommand(): Command {
       .option(
         '--days <n>',
         'validity of the grant in days',
-        integer(grantDays.least, grantDays.most),
+        durationIn('d', grantDays.least, grantDays.most),
         grantDays.usual,
       )
   return new Command('create')
@@ -67,7 +69,7 @@ function createCommand(): Command {
         .option(
           '--minutes <n>',
           'validity of each join code in minutes',
-          integer(invitationMinutes.least, invitationMinutes.most),
+          durationIn('m', invitationMinutes.least, invitationMinutes.most),
           invitationMinutes.usual,
         )
         .action((flags: GrantFlags & { minutes: number }) =>
@@ -150,7 +152,7 @@ function createCommand(): Command {
         .requiredOption(
           '--min-days <days>',
           'the shortest retention that the script may set',
-          integer(1, limits.retentionDaysMax),
+          durationIn('d', 1, limits.retentionDaysMax),
         )
         .action((named: string[], flags: GrantFlags & { minDays: number }) =>
           create(flags, async ({ api }) => {

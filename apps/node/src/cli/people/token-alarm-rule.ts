@@ -1,6 +1,6 @@
 /** `holdfast token alarm-rule`: makes the input of equipment or a webhook ask for acknowledgement. */
 import type { Api } from '@holdfast/api/client/api'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import type { Command } from 'commander'

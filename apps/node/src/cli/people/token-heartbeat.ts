@@ -1,11 +1,13 @@
 /** `holdfast token heartbeat`, and the heartbeat option of the commands that create a program. */
-import { formatDeadline } from '@holdfast/api/contract/deadline'
-import { type HeartbeatView, heartbeatUrl, parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
+
+import { formatDeadline } from '@holdfast/api/contract/duration'
+import { type HeartbeatView, heartbeatIntervalMs, heartbeatUrl } from '@holdfast/api/contract/heartbeats'
 import type { NewToken } from '@holdfast/api/contract/tokens'
-import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type Command, Option } from 'commander'
 import { CommandError, UsageError } from '../errors.ts'
 import { print, printJson } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { duration } from '../time-arguments.ts'
 
 export interface HeartbeatFlags {
   expectEvery?: number
@@ -15,11 +17,7 @@ export const expectEveryOption = (): Option =>
   new Option(
     '--expect-every <time>',
     'raise an alarm when the program sends nothing for this long: 10s to 35d',
-  ).argParser((text) => {
-    const ms = parseHeartbeatInterval(text)
-    if (ms === null) throw new InvalidArgumentError('Enter an interval from 10s to 35d, such as 10m or 25h.')
-    return ms
-  })
+  ).argParser(duration(heartbeatIntervalMs.max, heartbeatIntervalMs.min))
 
 export const heartbeatText = ({ state, expectEveryMs, site }: HeartbeatView): string =>
   `${state}, every ${formatDeadline(expectEveryMs)}${site === null ? '' : ` at ${site}`}`

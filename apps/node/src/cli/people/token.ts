@@ -1,11 +1,13 @@
 /** Tokens, by which programs come in. */
+
 import { nameSchema } from '@holdfast/api/contract/names'
 import { type Ability, abilities } from '@holdfast/api/contract/policy'
 import { type NewToken, type ProgramView, tokenLifeMs, tokenOverlapMs } from '@holdfast/api/contract/tokens'
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { duration, matching, names } from '../arguments.ts'
+import { matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { duration } from '../time-arguments.ts'
 import {
   alarmRuleCommand,
   demandRuleSupport,
@@ -52,7 +54,7 @@ export function tokenCommand(): Command {
         .argument('<name>', 'name of the program')
         .addOption(
           new Option('--overlap <time>', 'how long previous tokens stay valid; 0h expires them immediately')
-            .argParser(duration(0, tokenOverlapMs.most))
+            .argParser(duration(tokenOverlapMs.most, 0))
             .default(tokenOverlapMs.usual, `${tokenOverlapMs.usual / 86_400_000}d`),
         )
         .action(rotate),
@@ -73,7 +75,7 @@ const withLife = (command: Command): Command =>
   command.option(
     '--expires <time>',
     'lifetime of the token, such as 90d or 1y; default: valid until revoked',
-    duration(tokenLifeMs.least, tokenLifeMs.most),
+    duration(tokenLifeMs.most, tokenLifeMs.least),
   )
 
 export const makingToken = (name: string, summary: string): Command =>

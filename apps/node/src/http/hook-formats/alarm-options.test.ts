@@ -31,8 +31,8 @@ test('the URL and the JSON body open and clear an alarm', async () => {
 })
 
 test('a mistake is refused, but fields of the same name in other formats are ignored', async () => {
-  await expect(fields('hot', 'ack=10')).rejects.toThrow('not a valid deadline')
-  await expect(fields({ text: 'hot', ack: true })).rejects.toThrow('not a valid deadline')
+  await expect(fields('hot', 'ack=10')).rejects.toThrow('not a valid duration')
+  await expect(fields({ text: 'hot', ack: true })).rejects.toThrow('not a valid duration')
   await expect(fields('hot', 'ack=10m&ackFrom=me')).rejects.toThrow('any or all')
   await expect(fields('cool', 'clear=true')).rejects.toThrow('needs the key')
   expect(await fields('hot', 'key=secret')).toEqual({})

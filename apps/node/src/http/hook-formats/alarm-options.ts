@@ -1,7 +1,7 @@
 /** The options with which a webhook or an ntfy request opens and closes an alarm. */
 import { createHash } from 'node:crypto'
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
-import { parseDeadline } from '@holdfast/api/contract/deadline'
+import { parseDeadline } from '@holdfast/api/contract/duration'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessagePost } from '@holdfast/api/contract/messages'

@@ -1,5 +1,7 @@
 /** Parses the requests of ntfy's subscribe protocol. */
+
 import type { IncomingMessage } from 'node:http'
+import { readDuration } from '@holdfast/api/contract/duration'
 import type { Since } from '../../services/alarms/pagers/feed/catch-up.ts'
 import { isEventId } from '../../services/alarms/pagers/feed/event-ids.ts'
 import { SubscribeError } from './subscribe-errors.ts'
@@ -48,18 +50,13 @@ export function subscribeParameters(
   return { isPoll, since: parseSince(since, now) }
 }
 
-const unitMs = { ns: 1e-6, us: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const
-const durationPart = /(\d{1,12}(?:\.\d{1,9})?)(ns|us|ms|s|m|h)/g
-
 export function parseSince(text: string, now: number): Since {
   if (text === 'none' || text === 'latest') return text
   if (text === 'all') return { from: 0 }
   if (/^\d{1,19}$/.test(text)) return { from: Number(text) * 1000 }
-  if (text.length <= 64 && text.replace(durationPart, '') === '') {
-    const parts = [...text.matchAll(durationPart)]
-    const ms = parts.reduce((sum, [, n, unit]) => sum + Number(n) * unitMs[unit as keyof typeof unitMs], 0)
-    return { from: now - ms }
-  }
+  const ms = readDuration(text)
+  // An ID can look like a duration in days or weeks, which are not units of the ntfy protocol.
+  if (ms >= 0 && !(isEventId(text) && /[^\dhmnsu]/.test(text))) return { from: now - ms }
   if (isEventId(text)) return { after: text }
   throw new SubscribeError(
     'invalidSince',

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { createInterface, type Interface } from 'node:readline/promises'
 import type { Readable, Writable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { wallTimeText } from '@holdfast/api/contract/date-text'
 import { printable } from '@holdfast/api/contract/printable'
 import { syncFolder } from '../../platform/files.ts'
 import { giveProof } from '../../trust/local-proof.ts'
@@ -147,7 +148,7 @@ export class ConsoleScreen {
   }
 
   async #clock(): Promise<void> {
-    const now = new Date().toISOString().slice(0, 16).replace('T', ' ')
+    const now = wallTimeText(Date.now(), 'UTC')
     const typed = await this.#ask(
       `The clock shows ${now} UTC.\r\nDate and time in UTC, such as ${now}, or Enter to keep it`,
     )
@@ -161,7 +162,7 @@ export class ConsoleScreen {
     )
     if (sure.toLowerCase() !== 'yes') return await this.#tell('The clock was not set.')
     await setClockAtMachine(this.#paths, at, this.#run)
-    await this.#tell(`The clock is set to ${typed} UTC.`)
+    await this.#tell(`The clock is set to ${wallTimeText(at, 'UTC')} UTC.`)
   }
 
   async #restart(): Promise<void> {

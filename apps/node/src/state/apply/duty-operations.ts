@@ -1,7 +1,7 @@
 /** Takes and releases duty roles, and starts and ends silences. Each change appends a notice, whose client ID also detects a retry. */
 
 import { hash } from 'node:crypto'
-import { deadlineValue } from '@holdfast/api/contract/deadline'
+import { deadlineValue } from '@holdfast/api/contract/duration'
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { operations } from '@holdfast/api/contract/operations'
 import { newAlarmSender } from '../alarm-policy.ts'

@@ -2,12 +2,14 @@
  * A duty plan as a table, in CSV or tab-separated text: 1 row per shift with its hours, and 1 column per day. A table with 1 row per
  * day is read too. The node resolves the names in the cells.
  */
+
 import Papa from 'papaparse'
+import { addDays, type Hours, readHours } from '../../contract/date-text.ts'
 import type { DutyPlan } from '../../contract/duty.ts'
 import { dutyLimits } from '../../contract/duty-limits.ts'
 import { csvLines } from '../csv-lines.ts'
-import { addDays, type Header, readHeader, weekdayOf } from './days.ts'
-import { type Hours, hoursInCell, hoursInCells } from './hours.ts'
+import { type Header, readHeader, weekdayOf } from './days.ts'
+import { hoursInCells } from './hours.ts'
 
 export const maxTableLength = 512 * 1024
 const separators = ['\t', ';', ',', '|']
@@ -121,7 +123,7 @@ function hoursOf(
 ): (Hours & { label?: string }) | null {
   const [first = '', second = ''] = row.slice(hoursColumn, firstDayColumn)
   if (first.length > 2 * dutyLimits.nameLength) return null
-  return firstDayColumn - hoursColumn === 1 ? hoursInCell(first) : hoursInCells(first, second)
+  return firstDayColumn - hoursColumn === 1 ? readHours(first) : hoursInCells(first, second)
 }
 
 function readSheet(

@@ -1,4 +1,6 @@
 'use client'
+import { addDays, startOfDate } from '@holdfast/api/contract/date-text'
+import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import { t } from '@lingui/core/macro'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { TextButton } from '../../../../components/chat/text-button.tsx'
@@ -7,11 +9,10 @@ import { trpc } from '../../../../lib/api.ts'
 import { changeQuery } from '../../../../lib/navigation/page-query.ts'
 import { paths } from '../../../../lib/paths.ts'
 import { reloadDuty } from '../../duty/use-duty-roles.ts'
-import { addDays, browserTimeZone } from '../../duty/zoned-time.ts'
 import { Grid, initialsOf, type Shift } from './grid.tsx'
 import { Navigation, useRange } from './navigation.tsx'
 
-const midnight = (date: string): number => Date.parse(`${date}T00:00`)
+const midnight = (date: string): number => startOfDate(date, localTimeZone())
 
 /** The user's shifts in all roles, in the browser's time zone. */
 export function MyShifts() {
@@ -46,7 +47,7 @@ export function MyShifts() {
   const isKnown = data !== undefined && !isPlaceholderData
   return (
     <section aria-label={t`My shifts`}>
-      <Navigation title={t`My shifts`} zone={browserTimeZone()} range={range} />
+      <Navigation title={t`My shifts`} zone={localTimeZone()} range={range} />
       <FailureAlert error={error} onRetry={reloadDuty} />
       <Grid range={range} days={days} shifts={shifts} emptyText={isKnown ? t`No shift` : ''} />
     </section>

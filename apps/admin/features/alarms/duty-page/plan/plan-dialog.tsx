@@ -1,6 +1,7 @@
 'use client'
 import { writePlanTable } from '@holdfast/api/client/duty-plan/table'
 import type { DutyPlanView, DutyRoleView } from '@holdfast/api/contract/duty'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { plural, t } from '@lingui/core/macro'
 import { Alert, Button, Checkbox } from '@patternfly/react-core'
 import { useEffect, useId, useRef, useState } from 'react'
@@ -8,7 +9,7 @@ import { ActionDialog } from '../../../../components/dialogs/action-dialog.tsx'
 import { confirmLeave, useUnsavedChanges } from '../../../../components/dialogs/unsaved-changes.ts'
 import { downloadText } from '../../../../lib/download.ts'
 import { translateText } from '../../../../lib/text/translate-text.ts'
-import { ServerText } from '../../../../live/use-server-text.ts'
+import { RenderedText } from '../../../../live/use-node-text.ts'
 import text from '../../duty/duty.module.css'
 import { CellEditor, cellTitle, focusCell } from './grid/cell-editor.tsx'
 import { withCells } from './grid/draft.ts'
@@ -164,7 +165,7 @@ function Review({
                 <button type="button" onClick={() => focusCell(problem)}>
                   {cellTitle(plan, problem)}
                 </button>
-                : <ServerText text={problem.message} />
+                : <RenderedText text={textOf(problem, 'message')} />
               </li>
             ))}
           </ul>

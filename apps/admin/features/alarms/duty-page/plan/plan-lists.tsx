@@ -49,7 +49,7 @@ export function Plan({ calendar: { role, shifts }, canEdit }: ListProps) {
       )}
       {(error || view?.plan === null) && <WeeklyShifts shifts={shifts} />}
       {view?.allowsGaps && <p className={css.subtle}>{t`Times without a shift are intended`}</p>}
-      <Notes notes={view?.notes ?? []} />
+      {view && <Notes view={view} />}
     </section>
   )
 }

@@ -1,11 +1,12 @@
 'use client'
 import type { DutyOutlook, DutyPreview, DutyPreviewQuery, DutyRoleView } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useSettled } from '../../../../components/hooks/use-settled.ts'
 import { api } from '../../../../lib/api.ts'
-import { ServerText } from '../../../../live/use-server-text.ts'
+import { RenderedText } from '../../../../live/use-node-text.ts'
 import text from '../../duty/duty.module.css'
 import { holderNames, momentText, warningText } from '../../duty/duty-text.ts'
 import css from './grid/grid.module.css'
@@ -16,7 +17,7 @@ const idsOf = ({ holders }: DutyOutlook): string => holders.map(({ id }) => id).
 
 /** The current and the next holders, before and after a change. */
 export function Preview({ preview, timeZone }: { preview: DutyPreview; timeZone: string }) {
-  const { before, after, firstChange, gap, notes } = preview
+  const { before, after, firstChange, gap } = preview
   if (after === null) return null
   const time = (at: number) => momentText(at, timeZone)
   const row = (title: string, { holders, until, next }: DutyOutlook) => (
@@ -54,15 +55,15 @@ export function Preview({ preview, timeZone }: { preview: DutyPreview; timeZone:
         </tbody>
       </table>
       {gap && <p className={text.warning}>{warningText({ kind: 'gap', ...gap }, timeZone)}</p>}
-      <Notes notes={notes} />
+      <Notes view={preview} />
     </section>
   )
 }
 
-export const Notes = ({ notes }: { notes: string[] }) =>
-  notes.map((note) => (
-    <p key={note} className={text.warning}>
-      <ServerText text={note} />
+export const Notes = ({ view }: { view: Pick<DutyPreview, 'notes' | 'texts'> }) =>
+  textOf(view, 'notes').map((note, index) => (
+    <p key={view.notes[index]} className={text.warning}>
+      <RenderedText text={note} />
     </p>
   ))
 

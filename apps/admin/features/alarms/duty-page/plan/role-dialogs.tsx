@@ -1,5 +1,6 @@
 'use client'
 import { type DutyCalendar, dutyCreate } from '@holdfast/api/contract/duty'
+import { localTimeZone, timeZoneChoices } from '@holdfast/api/contract/time-zone'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { CheckboxField, SelectField } from '../../../../components/forms/choice-field.tsx'
@@ -9,8 +10,8 @@ import { useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
 import { api } from '../../../../lib/api.ts'
 import { changeQuery } from '../../../../lib/navigation/page-query.ts'
 import { paths } from '../../../../lib/paths.ts'
+import { TimeZoneWarning } from '../../../../live/time-zone-warning.tsx'
 import { reloadDuty } from '../../duty/use-duty-roles.ts'
-import { browserTimeZone } from '../../duty/zoned-time.ts'
 import { LivePreview } from './preview.tsx'
 import { usePlannableChannels } from './use-plannable-channels.ts'
 
@@ -20,10 +21,7 @@ const createSchema = editSchema.extend({
   ringFirst: z.boolean(),
 })
 
-const zoneOptions = (current: string) =>
-  [...new Set([current, 'UTC', ...Intl.supportedValuesOf('timeZone')])]
-    .sort()
-    .map((value) => ({ value, label: value }))
+const zoneOptions = (current: string) => timeZoneChoices(current).map((value) => ({ value, label: value }))
 
 export function CreateDialog({ onClose }: { onClose: () => void }) {
   const channels = usePlannableChannels()
@@ -31,7 +29,7 @@ export function CreateDialog({ onClose }: { onClose: () => void }) {
     .sort((a, b) => a.label.localeCompare(b.label))
   const form = useSchemaForm({
     schema: createSchema,
-    values: { name: '', channel: '', timeZone: browserTimeZone(), ringFirst: true },
+    values: { name: '', channel: '', timeZone: localTimeZone(), ringFirst: true },
     refusals: { 'name-taken': 'name', forbidden: 'channel' },
     send: async (role) => {
       const { id } = await api.duty.create.mutate(role)
@@ -53,8 +51,9 @@ export function CreateDialog({ onClose }: { onClose: () => void }) {
       <SelectField
         field={form.field('timeZone')}
         label={t`Time zone`}
-        options={zoneOptions(browserTimeZone())}
+        options={zoneOptions(localTimeZone())}
       />
+      <TimeZoneWarning timeZone={form.watch('timeZone')} />
       <CheckboxField field={form.field('ringFirst')} label={t`The channel’s alarms ring the holder first`} />
     </FormDialog>
   )
@@ -83,6 +82,7 @@ export function EditDialog({ calendar: { role }, onClose }: { calendar: DutyCale
         help={t`Shifts keep their times of day in the new zone.`}
         options={zoneOptions(role.timeZone)}
       />
+      <TimeZoneWarning timeZone={timeZone} />
       <LivePreview role={role} change={timeZone === role.timeZone ? null : { timeZone }} />
     </FormDialog>
   )

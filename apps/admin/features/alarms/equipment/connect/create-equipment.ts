@@ -1,5 +1,5 @@
-import { formatDeadline } from '@holdfast/api/contract/deadline'
-import { heartbeatUrl, parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
+import { formatDeadline } from '@holdfast/api/contract/duration'
+import { heartbeatUrl } from '@holdfast/api/contract/heartbeats'
 import type { InputKey, InputsView } from '@holdfast/api/contract/node-config'
 import { hookAddress, type NewToken, type ProgramView } from '@holdfast/api/contract/tokens'
 import { api } from '../../../../lib/api.ts'
@@ -80,7 +80,7 @@ export async function createEquipment({ protocol, site }: Route, details: Detail
     displayName: title,
     channels: [channel],
     can: ['post'],
-    expectEveryMs: parseHeartbeatInterval(details.interval) ?? undefined,
+    expectEveryMs: details.interval ?? undefined,
     ...(rings && { alarmRule: { ack: { withinMs, from: 'any' }, keepsPriority: true } }),
     ...(target === null && { can: ['post', 'device'], networks: splitAddresses(details.address) }),
   })

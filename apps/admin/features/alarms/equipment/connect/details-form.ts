@@ -35,6 +35,7 @@ const fields = z.object({
   /** Empty: the suggested port. */
   port: z.string().trim(),
 })
+export type DetailsForm = z.input<typeof fields>
 export type Details = z.output<typeof fields>
 
 export const detailsSchema = (protocol: Protocol, programs: readonly ProgramView[]) =>

@@ -18,7 +18,7 @@ import { HeartbeatField } from '../../../messaging/tokens/heartbeat.tsx'
 import { useInputs } from '../use-inputs.ts'
 import css from './connect.module.css'
 import { type Created, closedInputs, createEquipment, turnOn } from './create-equipment.ts'
-import { type Details, detailsSchema, newChannel, slugOf } from './details-form.ts'
+import { type Details, type DetailsForm, detailsSchema, newChannel, slugOf } from './details-form.ts'
 import { inputProtocols, type Route, suggestedPort } from './route.ts'
 import { Steps } from './steps.tsx'
 
@@ -67,7 +67,7 @@ export function DetailsStep({ route, address, onCreated, onBack, onClose }: Deta
     form.setValue('channel', id, { shouldDirty: true })
     return id
   }
-  const form = useSchemaForm<Details, Details>({
+  const form = useSchemaForm<DetailsForm, Details>({
     schema: detailsSchema(protocol, programs.data ?? []),
     values: {
       title: '',

@@ -1,7 +1,7 @@
 /** Converts between a rule and the fields of its form. */
 
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
-import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { formatDeadline } from '@holdfast/api/contract/duration'
 import type { InputView } from '@holdfast/api/contract/equipment'
 import type { Priority } from '@holdfast/api/contract/names'
 import {
@@ -13,7 +13,7 @@ import {
 } from '@holdfast/api/contract/source-rules'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
-import { deadlineOf } from '../../../../components/forms/deadline-schema.ts'
+import { deadlineOf } from '../../../../components/forms/duration-schema.ts'
 
 export interface FieldCondition {
   name: string

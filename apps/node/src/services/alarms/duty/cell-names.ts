@@ -1,6 +1,9 @@
 /** Converts between the text of a plan's cells and the IDs of people and groups. */
+
 import type { DutyCellProblem, DutyPlan } from '@holdfast/api/contract/duty'
 import { plainName } from '@holdfast/api/contract/name-text'
+import { inEnglish, joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import { isMember } from '../../../state/conversation.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { canHold } from '../../../state/duty/admit.ts'
@@ -60,7 +63,7 @@ export class CellNames {
       ...{ name: name.trim(), from, to },
       cells: cells.map((text, day) => {
         const { ids, faults } = this.#readCell(text)
-        if (faults.length > 0) problems.push({ row, day, message: faults.join(' ') })
+        if (faults.length > 0) problems.push({ row, day, ...withTexts({ message: joinTexts(faults) }) })
         return ids
       }),
     }))
@@ -86,10 +89,10 @@ export class CellNames {
     return matches.length === 1 ? name : (matches.find((each) => each.id === id)?.qualifiedName ?? id)
   }
 
-  #readCell(text: string): { ids: string[]; faults: string[] } {
+  #readCell(text: string): { ids: string[]; faults: NodeText[] } {
     // Names and separators alternate.
     const parts = text.split(separator)
-    const [ids, faults] = [new Set<string>(), new Set<string>()]
+    const [ids, faults] = [new Set<string>(), new Map<string, NodeText>()]
     for (let start = 0; start < parts.length; start += 2) {
       if (noName.test(parts[start] ?? '')) continue
       let length = Math.min(2 * maxNameParts - 1, parts.length - start)
@@ -101,25 +104,25 @@ export class CellNames {
         .flatMap((part, index) => (index % 2 === 0 ? [this.#matches(part)] : []))
       if (length > 1 && separate.every((each) => each.length > 0)) matches.push(...separate.flat())
       const fault = this.#faultOf(joined().trim().slice(0, excerptLength), [...new Set(matches)])
-      if (fault !== null) faults.add(fault)
+      if (fault !== null) faults.set(inEnglish(fault), fault)
       else ids.add((matches[0] as Candidate).id)
       start += length - 1
     }
-    return { ids: [...ids], faults: [...faults] }
+    return { ids: [...ids], faults: [...faults.values()] }
   }
 
-  #faultOf(name: string, matches: readonly Candidate[]): string | null {
+  #faultOf(name: string, matches: readonly Candidate[]): NodeText | null {
     const [match] = matches
-    if (match === undefined) return `There is no person or group "${name}".`
+    if (match === undefined) return msg`There is no person or group "${name}".`
     if (matches.length > 1 && match.isAllowed) {
       const choices = matches.map(({ qualifiedName }) => qualifiedName).join(', ')
-      return `"${name}" is ambiguous. Write one of these: ${choices}.`
+      return msg`"${name}" is ambiguous. Write one of these: ${choices}.`
     }
     if (match.isAllowed) return null
     const { channels, people } = this.#directory
     const channel = channels.get(this.#role.channel)
     return channel !== undefined && !isMember(channel, people.get(match.id)?.no ?? 0)
-      ? `"${name}" is not a member of #${channel.name}.`
-      : `"${name}" cannot hold this role: only active people who can acknowledge alarms can.`
+      ? msg`"${name}" is not a member of #${channel.name ?? ''}.`
+      : msg`"${name}" cannot hold this role: only active people who can acknowledge alarms can.`
   }
 }

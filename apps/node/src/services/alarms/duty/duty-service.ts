@@ -13,6 +13,8 @@ import type {
 } from '@holdfast/api/contract/duty'
 import type { OwnDuty, OwnShiftsQuery } from '@holdfast/api/contract/duty-shifts'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { joinTexts, msg } from '@holdfast/api/contract/node-text'
+import { textOf, withTexts } from '@holdfast/api/contract/text-fields'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { newId } from '../../../platform/random.ts'
@@ -108,9 +110,9 @@ export class DutyService implements Part, DutyApi {
     if (problems.length > 0) {
       const cells = problems
         .slice(0, listedProblems)
-        .map(({ row, day, message }) => `Shift ${row + 1}, day ${day + 1}: ${message}`)
-      const summary = `Nothing was saved. Cells to correct: ${problems.length}.`
-      throw new HoldfastError('bad-request', [summary, ...cells].join('\n'))
+        .map((cell) => msg`Shift ${cell.row + 1}, day ${cell.day + 1}: ${textOf(cell, 'message')}`)
+      const summary = msg`Nothing was saved. Cells to correct: ${problems.length}.`
+      throw new HoldfastError('bad-request', joinTexts([summary, ...cells], '\n'))
     }
     if (name && name !== role.name) await refuseLookAlikeRole(this.#o.directory, name, role.id)
     const command = changes.cycle || 'allowsGaps' in changes ? 'duty.updateCycle' : 'duty.update'
@@ -128,10 +130,16 @@ export class DutyService implements Part, DutyApi {
 
   async addOverride(value: DutyOverrideInput, caller: Caller): ReturnType<DutyApi['addOverride']> {
     const role = this.#role(value.role)
-    const override = { id: newId('do'), ...this.#planner.override(role, value, caller.personId) }
+    const { warnings, ...terms } = this.#planner.override(role, value, caller.personId)
+    const override = { id: newId('do'), ...terms }
     const command = override.replaces === undefined ? 'duty.addOverride' : 'duty.addCover'
     await this.#o.proposer.propose(command, callerActor(caller), { ...override, role: role.id })
-    return { id: override.id, from: override.from, until: override.until }
+    return {
+      id: override.id,
+      from: override.from,
+      until: override.until,
+      ...(warnings.length > 0 && withTexts({ timeWarnings: warnings })),
+    }
   }
 
   async removeOverride({ role, id }: { role: string; id: string }, caller: Caller): Promise<void> {
@@ -149,7 +157,7 @@ export class DutyService implements Part, DutyApi {
   #readable(reference: string, caller: Caller): DutyRole {
     const role = this.#role(reference)
     if (!mayRead(this.#o.directory.channels.get(role.channel), this.#me(caller).no))
-      throw new HoldfastError('not-member', `You are not in the channel of the duty role "${role.name}".`)
+      throw new HoldfastError('not-member', msg`You are not in the channel of the duty role "${role.name}".`)
     return role
   }
 
@@ -157,7 +165,7 @@ export class DutyService implements Part, DutyApi {
   #me({ personId, role }: Caller): PersonRecord {
     const person = this.#o.directory.people.get(personId)
     if (person === undefined)
-      throw new HoldfastError('session-ended', 'This session has ended; sign in again.')
+      throw new HoldfastError('session-ended', msg`This session has ended; sign in again.`)
     return { ...person, role }
   }
 }

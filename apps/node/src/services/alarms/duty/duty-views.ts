@@ -1,3 +1,4 @@
+import { dateOf, dayOf } from '@holdfast/api/contract/date-text'
 import type {
   DutyCalendar,
   DutyCalendarQuery,
@@ -8,6 +9,7 @@ import type {
 } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { dutyPlanRefusal, dutyReleaseRefusal } from '@holdfast/api/contract/permissions/duty'
+import { zoneWarningOf } from '@holdfast/api/contract/time-zone'
 import type { Clock } from '../../../platform/clock.ts'
 import { factsOf, isMember, mayRead } from '../../../state/conversation.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
@@ -17,7 +19,7 @@ import type { Presence } from '../../devices/presence/presence.ts'
 import { firstGap } from './gaps.ts'
 import type { Roster } from './roster.ts'
 import { afterHandover } from './schedule.ts'
-import { dateOf, dayAt, dayOf, instantOf } from './zoned-time.ts'
+import { dayAt, instantOf } from './zoned-time.ts'
 
 export interface DutyViewsOptions {
   directory: Directory
@@ -47,6 +49,7 @@ export class DutyViews {
       ...{ name, people: holders.map((each) => each.name), id, handle, timeZone, holders, canManage },
       channel: channel ? { id: channel.id, name: channel.name ?? '' } : null,
       ...outlook,
+      ...zoneWarningOf(timeZone),
       ringsFirstIn: [...directory.channelsOf(me.no)]
         .filter(
           (each) =>

@@ -92,7 +92,7 @@ test('every wrong cell is reported, and nothing is saved', async () => {
   ]
   const { problems, after } = await call('preview', { plan: { startsOn: monday, rows } })
   expect(after).toBeNull()
-  expect(problems).toEqual([
+  expect(problems).toMatchObject([
     { row: 0, day: 0, message: 'There is no person or group "zed".' },
     { row: 0, day: 1, message: '"Kim Lee" is ambiguous. Write one of these: person:kim1, person:kim2.' },
     { row: 1, day: 1, message: '"GUEST" is not a member of #channel1.' },

@@ -1,4 +1,6 @@
 /** Turns a planner's input into changes of a role, and computes their effect before they are saved. */
+
+import { addDays, hoursWarning, parseTime } from '@holdfast/api/contract/date-text'
 import type {
   DutyCellProblem,
   DutyOverrideInput,
@@ -7,8 +9,11 @@ import type {
   DutyPreviewQuery,
 } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
+import { shiftWarnings } from '@holdfast/api/contract/duty-shift-warnings'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import { canHold } from '../../../state/duty/admit.ts'
 import { admitUpdate, demandHolders, demandPlanner } from '../../../state/duty/planning.ts'
 import { type DutyRole, plannedIds, type RoleChanges, withoutCovers } from '../../../state/duty/roles.ts'
@@ -19,13 +24,15 @@ import { firstGap } from './gaps.ts'
 import { horizonMs } from './roster.ts'
 import { entryCount, gridOf } from './rows.ts'
 import { firstDifference, periodsOf } from './schedule.ts'
-import { canonicalZone, dayMs, parseTime } from './zoned-time.ts'
+import { canonicalZone, dayMs } from './zoned-time.ts'
 
 interface NewOverride {
   from: number
   until: number
   people: string[]
   replaces?: string
+  /** About ambiguous times. */
+  warnings: NodeText[]
 }
 
 export class Planner {
@@ -43,7 +50,7 @@ export class Planner {
       version: role.version,
       plan: grid && new CellNames(this.#o.directory, role).write(grid),
       allowsGaps: role.allowsGaps ?? false,
-      notes: this.#notes(role),
+      ...withTexts({ notes: this.#notes(role) }),
     }
   }
 
@@ -55,8 +62,11 @@ export class Planner {
     if (problems.length > 0) return { ...known, after: null, firstChange: null, gap: null, notes: [] }
     const now = clock.now()
     let after = admitUpdate(directory, before, changes, input.version)
+    const timeWarnings: NodeText[] = []
     if (override !== undefined) {
-      const added = { ...this.override(after, override, personId), id: '', at: now }
+      const { warnings, ...terms } = this.override(after, override, personId)
+      const added = { ...terms, id: '', at: now }
+      timeWarnings.push(...warnings)
       demandPlanner(directory, after, personId, added.people)
       demandHolders(directory, after, added.people)
       after = { ...after, overrides: [...after.overrides, added] }
@@ -74,7 +84,7 @@ export class Planner {
           }
         : null,
       gap: firstGap(after, periods, now, horizonMs) ?? null,
-      notes: this.#notes(after),
+      ...withTexts({ notes: [...timeWarnings, ...this.#notes(after)] }),
     }
   }
 
@@ -85,7 +95,8 @@ export class Planner {
     personId: string,
   ): { changes: RoleChanges; problems: DutyCellProblem[] } {
     const { directory } = this.#o
-    if (shifts && plan) throw new HoldfastError('bad-request', 'Give the plan or its shifts, but not both.')
+    if (shifts && plan)
+      throw new HoldfastError('bad-request', msg`Give the plan or its shifts, but not both.`)
     if (plan || allowsGaps !== undefined) demandFeature(directory, 'dutyCycles')
     // The problems of a plan reveal the members of the channel.
     if (plan) demandPlanner(directory, role, personId)
@@ -93,7 +104,7 @@ export class Planner {
     if (cycle && entryCount(cycle) > dutyLimits.planEntries)
       throw new HoldfastError(
         'bad-request',
-        `A plan can have ${dutyLimits.planEntries} names. Put each crew in a group, and name the group.`,
+        msg`A plan can have ${dutyLimits.planEntries} names. Put each crew in a group, and name the group.`,
       )
     const changes = {
       ...(timeZone && { timeZone: canonicalZone(timeZone) }),
@@ -109,20 +120,25 @@ export class Planner {
   override(role: DutyRole, value: Omit<DutyOverrideInput, 'role'>, personId: string): NewOverride {
     const { directory, roster, clock } = this.#o
     const [now, { timeZone }] = [clock.now(), role]
-    const from = value.from === undefined ? now : parseTime(value.from, timeZone)
-    const until = parseTime(value.until, timeZone)
+    const start = value.from === undefined ? undefined : parseTime(value.from, timeZone, now)
+    const end = parseTime(value.until, timeZone, now)
+    const [from, until] = [start?.at ?? now, end.at]
+    const excluded =
+      end.date &&
+      msg`The override ends at 00:00 on ${end.date}. To include that day, end it on ${addDays(end.date, 1)}.`
+    const warnings = [start?.warning, end.warning, excluded].flatMap((each) => each || [])
     if (until <= Math.max(from, now))
       throw new HoldfastError(
         'bad-request',
-        `An override must end in the future, and after its start. Times are in ${timeZone}.`,
+        msg`An override must end in the future, and after its start. Times are in ${timeZone}.`,
       )
     if (until - from > dutyLimits.overrideMs)
       throw new HoldfastError(
         'bad-request',
-        `An override can last up to ${dutyLimits.overrideMs / dayMs} days.`,
+        msg`An override can last up to ${dutyLimits.overrideMs / dayMs} days.`,
       )
     const people = [...new Set(value.people.map((each) => this.#idOf(each)))]
-    if (value.replaces === undefined) return { from, until, people }
+    if (value.replaces === undefined) return { from, until, people, warnings }
     demandPlanner(directory, role, personId, people)
     demandFeature(directory, 'dutyCycles')
     const replaces = this.#idOf(value.replaces)
@@ -131,18 +147,18 @@ export class Planner {
     if (!periods.some((each) => each.people.includes(replaces)))
       throw new HoldfastError(
         'bad-request',
-        `${directory.people.get(replaces)?.name} is not on duty during this time, so the cover would change nothing.`,
+        msg`${directory.people.get(replaces)?.name ?? replaces} is not on duty during this time, so the cover would change nothing.`,
       )
-    return { from, until, people, replaces }
+    return { from, until, people, replaces, warnings }
   }
 
   #idOf(reference: string): string {
     const person = this.#o.directory.findPerson(reference)
-    if (person === undefined) throw new HoldfastError('not-found', `There is no person ${reference}.`)
+    if (person === undefined) throw new HoldfastError('not-found', msg`There is no person ${reference}.`)
     return person.id
   }
 
-  #notes(role: DutyRole): string[] {
+  #notes(role: DutyRole): NodeText[] {
     const { directory, roster } = this.#o
     const ids = [...plannedIds(role)]
     const skipped = this.#views
@@ -156,6 +172,7 @@ export class Planner {
       .filter(({ members }) => members.size === 0)
       .map(({ name }) => name)
       .join(', ')
+    const nameOf = (id: string) => directory.people.get(id)?.name ?? id
     const isRemoved = (id: string) => !directory.groups.has(id) && !directory.people.has(id)
     const isNewKind = role.cycle !== undefined || withoutCovers(role) !== role
     const sites = [...directory.edges.values()]
@@ -163,10 +180,13 @@ export class Planner {
       .map(({ name }) => name)
       .join(', ')
     return [
-      skipped && `These people are suspended or not in the channel, and are skipped: ${skipped}.`,
-      empty && `These groups have no members: ${empty}.`,
-      ids.some(isRemoved) && 'The plan names a group that has been removed.',
-      sites && `These sites ring the whole channel until they have version ${features.dutyCycles}: ${sites}.`,
-    ].filter((note): note is string => Boolean(note))
+      skipped && msg`These people are suspended or not in the channel, and are skipped: ${skipped}.`,
+      empty && msg`These groups have no members: ${empty}.`,
+      ids.some(isRemoved) && msg`The plan names a group that has been removed.`,
+      sites &&
+        msg`These sites ring the whole channel until they have version ${features.dutyCycles}: ${sites}.`,
+      ...role.shifts.flatMap((shift) => shiftWarnings({ ...shift, people: shift.people.map(nameOf) })),
+      ...(role.cycle?.rows.map(hoursWarning) ?? []),
+    ].flatMap((note) => note || [])
   }
 }

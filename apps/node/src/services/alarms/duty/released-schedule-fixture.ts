@@ -1,8 +1,9 @@
 /** The evaluator of 0.4.0, unchanged. Tests compare the current one with it, and use it as an edge node of that version. */
+import { dayOf } from '@holdfast/api/contract/date-text'
 import { type DutyShift, weekdays } from '@holdfast/api/contract/duty'
 import type { DutyRole } from '../../../state/duty/roles.ts'
 import type { Period } from './schedule.ts'
-import { dayAt, dayOf, instantOf } from './zoned-time.ts'
+import { dayAt, instantOf } from './zoned-time.ts'
 
 type Plan = Pick<DutyRole, 'timeZone' | 'shifts' | 'overrides'>
 

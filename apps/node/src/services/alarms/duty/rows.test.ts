@@ -1,3 +1,4 @@
+import { dateOf, dayOf } from '@holdfast/api/contract/date-text'
 import { weekdays } from '@holdfast/api/contract/duty'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -5,7 +6,7 @@ import { withoutCovers } from '../../../state/duty/roles.ts'
 import { releasedPeriodsOf } from './released-schedule-fixture.ts'
 import { gridOf } from './rows.ts'
 import { firstOverlap, periodsOf } from './schedule.ts'
-import { dateOf, dayMs, dayOf } from './zoned-time.ts'
+import { dayMs } from './zoned-time.ts'
 
 const hourMs = 3_600_000
 const person = fc.constantFrom('an', 'bo', 'cy', 'di', 'ed')

@@ -1,8 +1,9 @@
 /** The 1 model of a plan: rows of cells that repeat. A stored cycle and the weekly shifts of 0.4.0 both become rows. */
+import { dateOf, dayOf } from '@holdfast/api/contract/date-text'
 import { type DutyShift, weekdays } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import type { Cycle, DutyRole } from '../../../state/duty/roles.ts'
-import { dateOf, dayAt, dayOf, instantOf } from './zoned-time.ts'
+import { dayAt, instantOf } from './zoned-time.ts'
 
 export interface Row {
   from: string

@@ -1,9 +1,10 @@
+import { parseTime } from '@holdfast/api/contract/date-text'
 import { weekdays } from '@holdfast/api/contract/duty'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { afterRelease, afterTake, handleOf } from '../../../state/duty/roles.ts'
 import { periodsOf } from './schedule.ts'
-import { canonicalZone, dayMs, parseTime } from './zoned-time.ts'
+import { canonicalZone, dayMs } from './zoned-time.ts'
 
 const utc = (text) => Date.parse(`2027-${text}Z`)
 const daily = (from, to, people, more = {}) => ({ days: weekdays, from, to, people, ...more })
@@ -119,7 +120,7 @@ test.each([
   ['America/Inuvik', '12:00'],
 ])('regression: %s keeps the same offset throughout 2027', (zone, time) => {
   for (const date of ['01-15', '07-15', '12-15'])
-    expect(parseTime(`2027-${date}T06:00`, zone)).toBe(utc(`${date}T${time}`))
+    expect(parseTime(`2027-${date}T06:00`, zone).at).toBe(utc(`${date}T${time}`))
 })
 
 test('names, zones and times', () => {
@@ -129,8 +130,8 @@ test('names, zones and times', () => {
     '当直医',
   ])
   expect(canonicalZone('europe/berlin')).toBe('Europe/Berlin')
-  expect(() => canonicalZone('BST')).toThrow('unknown')
-  expect(parseTime('2027-07-01 08:00', 'Europe/Berlin')).toBe(utc('07-01T06:00'))
-  expect(parseTime('2027-07-01T08:00-04:00', 'Europe/Berlin')).toBe(utc('07-01T12:00'))
-  expect(() => parseTime('2027-02-30', 'UTC')).toThrow('not a valid date')
+  expect(() => canonicalZone('BST')).toThrow('Europe/London')
+  expect(parseTime('2027-07-01 08:00', 'Europe/Berlin').at).toBe(utc('07-01T06:00'))
+  expect(parseTime('2027-07-01T08:00-04:00', 'Europe/Berlin').at).toBe(utc('07-01T12:00'))
+  expect(() => parseTime('2027-02-30', 'UTC')).toThrow('does not exist')
 })

@@ -1,13 +1,14 @@
 /** Converts between wall-clock times and instants. A day is a date, counted from 1970-01-01. */
+
+import { dateOf, dayOf } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { joinTexts, msg } from '@holdfast/api/contract/node-text'
+import { parseTimeZone, timeZoneWarning } from '@holdfast/api/contract/time-zone'
 import { Temporal } from 'temporal-polyfill'
 
 export const dayMs = 86_400_000
 const cachedInstants = 10_000
 const instants = new Map<string, number>()
-
-export const dayOf = (date: string): number => Date.parse(date) / dayMs
-export const dateOf = (day: number): string => new Date(day * dayMs).toISOString().slice(0, 10)
 
 export const zonedTime = (at: number, timeZone: string): Temporal.ZonedDateTime =>
   Temporal.Instant.fromEpochMilliseconds(Math.floor(at)).toZonedDateTimeISO(timeZone)
@@ -18,32 +19,27 @@ export const dayAt = (at: number, timeZone: string): number =>
 /** As in RFC 5545, section 3.3.5, a repeated time means the first, and a skipped one moves forward by the length of the gap. */
 export function instantOf(day: number, time: string, timeZone: string): number {
   const key = `${day} ${time} ${timeZone}`
-  const at = instants.get(key) ?? parseTime(`${dateOf(day)}T${time}`, timeZone)
+  const at =
+    instants.get(key) ??
+    Temporal.PlainDateTime.from(`${dateOf(day)}T${time}`).toZonedDateTime(timeZone).epochMilliseconds
   if (instants.size >= cachedInstants) instants.clear()
   instants.set(key, at)
   return at
 }
 
-/** @throws HoldfastError `bad-request` */
-export function parseTime(text: string, timeZone: string): number {
-  try {
-    const hasOffset = /(Z|[+-]\d\d:\d\d)$/.test(text)
-    return (
-      hasOffset ? Temporal.Instant.from(text) : Temporal.PlainDateTime.from(text).toZonedDateTime(timeZone)
-    ).epochMilliseconds
-  } catch {
-    throw new HoldfastError('bad-request', `"${text}" is not a valid date and time.`)
-  }
-}
-
-/** `Intl` also accepts abbreviations such as BST, which it reads as Bangladesh. @throws HoldfastError `bad-request` */
+/**
+ * The name under which a role stores its zone. Every node plans with Temporal, which lacks most abbreviations, such as BST.
+ * @throws HoldfastError `bad-request`
+ */
 export function canonicalZone(timeZone: string): string {
+  const name = parseTimeZone(timeZone)
   try {
     return zonedTime(0, timeZone).timeZoneId
   } catch {
+    const advice = timeZoneWarning(timeZone) ?? msg`Use ${name}.`
     throw new HoldfastError(
       'bad-request',
-      `The time zone ${timeZone} is unknown. Use a name such as Europe/Berlin.`,
+      joinTexts([msg`A duty role needs the full name of its time zone.`, advice]),
     )
   }
 }

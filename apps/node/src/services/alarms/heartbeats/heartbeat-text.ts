@@ -1,4 +1,4 @@
-import { deadlineValue } from '@holdfast/api/contract/deadline'
+import { deadlineValue } from '@holdfast/api/contract/duration'
 import { inEnglish, joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { utcValue } from '../../../platform/alerts.ts'
 

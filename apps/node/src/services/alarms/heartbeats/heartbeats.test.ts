@@ -1,5 +1,6 @@
 import type { Caller } from '@holdfast/api/contract/calls'
-import { parseHeartbeatInterval } from '@holdfast/api/contract/heartbeats'
+import { parseDuration } from '@holdfast/api/contract/duration'
+import { heartbeatIntervalMs } from '@holdfast/api/contract/heartbeats'
 import { expect, test } from 'vitest'
 import { JobClock, startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { version } from '../../../platform/version.ts'
@@ -235,6 +236,7 @@ test('only a later beat shortens a silence', () => {
 })
 
 test('an interval is 10 s to 35 days', () => {
-  const parsed = ['10s', '5w', '9s', '36d', '10', '1.5h'].map(parseHeartbeatInterval)
-  expect(parsed).toEqual([10_000, 35 * dayMs, null, null, null, null])
+  const parse = (text: string) => parseDuration(text, heartbeatIntervalMs.max, heartbeatIntervalMs.min)
+  expect(['10s', '5w', '1.5h', '10 min'].map(parse)).toEqual([10_000, 3_024_000_000, 5_400_000, 600_000])
+  for (const text of ['9s', '36d', '10']) expect(() => parse(text)).toThrow('10s to 35d')
 })

@@ -1,4 +1,4 @@
-import { deadlineValue } from '@holdfast/api/contract/deadline'
+import { deadlineValue } from '@holdfast/api/contract/duration'
 import { expect, test } from 'vitest'
 import { createSay, english } from './pager-languages.ts'
 

@@ -2,6 +2,7 @@ import type { AlarmReportApi, AlarmReportQuery } from '@holdfast/api/contract/al
 import { type AlarmReport, alarmReportLimits } from '@holdfast/api/contract/alarm-report-view'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { zoneWarningOf } from '@holdfast/api/contract/time-zone'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -12,6 +13,7 @@ import type { Directory } from '../../../state/directory.ts'
 import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { Budgets } from '../../messaging/budgets/budgets.ts'
 import type { AlarmBoard } from '../runtime/alarm-board.ts'
+import { periodOf } from './period.ts'
 
 interface AlarmReportOptions {
   directory: Directory
@@ -37,8 +39,6 @@ export class AlarmReportService implements Part, AlarmReportApi {
     const { directory, clock, standing, budgets } = this.#o
     demandDevice(directory, caller)
     budgets.demand('searching', caller.personId, 0)
-    // The time zone library is loaded on first use.
-    const { periodOf } = await import('./period.ts')
     const startedAt = performance.now()
     const { from, to, dates, boundaries } = periodOf(query, clock.now())
     budgets.spend('searching', caller.personId, performance.now() - startedAt)
@@ -51,6 +51,7 @@ export class AlarmReportService implements Part, AlarmReportApi {
       from,
       to,
       timeZone: query.timeZone,
+      ...zoneWarningOf(query.timeZone),
       partial: standing.home !== null,
       total,
       days: days.map((figures, index) => ({ date: dates[index]!, ...figures })),

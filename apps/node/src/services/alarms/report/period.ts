@@ -1,7 +1,7 @@
 import type { AlarmReportQuery } from '@holdfast/api/contract/alarm-report'
 import { alarmReportLimits } from '@holdfast/api/contract/alarm-report-view'
+import { addDays, dateAt, dayOf, startOfDate } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { Temporal } from 'temporal-polyfill'
 
 export interface Period {
   from: string
@@ -15,23 +15,13 @@ export interface Period {
 export function periodOf({ from, to, days, timeZone }: AlarmReportQuery, now: number): Period {
   if (from !== undefined && days !== undefined)
     throw new HoldfastError('bad-request', 'Give either the first day or the number of days.')
-  // Intl, which validated the name, accepts aliases that Temporal rejects.
-  const zone = new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone
-  const last = Temporal.PlainDate.from(
-    to ?? Temporal.Instant.fromEpochMilliseconds(Math.floor(now)).toZonedDateTimeISO(zone),
-  )
-  const first = Temporal.PlainDate.from(
-    from ?? last.subtract({ days: (days ?? alarmReportLimits.defaultDays) - 1 }),
-  )
-  const length = first.until(last).days + 1
+  const last = to ?? dateAt(now, timeZone)
+  const first = from ?? addDays(last, 1 - (days ?? alarmReportLimits.defaultDays))
+  const length = dayOf(last) - dayOf(first) + 1
   if (length < 1) throw new HoldfastError('bad-request', 'The first day must not be after the last day.')
   if (length > alarmReportLimits.days)
     throw new HoldfastError('bad-request', `Choose a period of at most ${alarmReportLimits.days} days.`)
-  const dates = Array.from({ length: length + 1 }, (_, index) => first.add({ days: index }))
-  return {
-    from: first.toString(),
-    to: last.toString(),
-    dates: dates.slice(0, -1).map(String),
-    boundaries: dates.map((date) => date.toZonedDateTime(zone).epochMilliseconds),
-  }
+  const dates = Array.from({ length: length + 1 }, (_, index) => addDays(first, index))
+  const boundaries = dates.map((date) => startOfDate(date, timeZone))
+  return { from: first, to: last, dates: dates.slice(0, -1), boundaries }
 }

@@ -1,7 +1,10 @@
 /** Generates the first table of docs/reference/limits.md from the constants that the product enforces. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { markdownLimits } from '@holdfast/api/client/markdown/parse'
+import { unitMs } from '@holdfast/api/contract/duration'
+import { dutyLimits, silenceLimits } from '@holdfast/api/contract/duty-limits'
 import { limits } from '@holdfast/api/contract/limits'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { maxEdges } from '../../../state/apply/edges.ts'
@@ -40,6 +43,18 @@ const rows: Row[] = [
   ['Size of a people file', sizeText(limits.importFileBytes), 'Split the file.'],
   ['Rows of a people file', limits.importRows, 'Split the file.'],
   ['Rows in a list page of the API', limits.listRows, 'Request the next page.'],
+  ['Duty roles per facility', dutyLimits.roles],
+  ['Duty roles that a channel rings first', dutyLimits.ringFirst],
+  ['Shifts per duty role', dutyLimits.shifts],
+  ['People per weekly shift or override', dutyLimits.people, 'Use a group in a plan.'],
+  ['Turn of a rotation, in days', dutyLimits.turnDays],
+  ['Cycle of a duty plan, in days', dutyLimits.cycleDays],
+  ['Names in all cells of a duty plan', dutyLimits.planEntries, 'Put each crew in a group.'],
+  ['Current and future overrides per duty role', dutyLimits.overrides],
+  ['Override, in days', dutyLimits.overrideMs / dayMs],
+  ['Maintenance silences per channel', silenceLimits.perChannel],
+  ['Maintenance silence, in days', silenceLimits.durationMs / dayMs],
+  ['Shelving of an alarm, in hours', silenceLimits.shelveMs / unitMs.h],
   ['Edge nodes per facility', maxEdges],
 ]
 

@@ -24,6 +24,7 @@ import type {
   ThreadView,
 } from '@holdfast/api/contract/messages'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
+import { type ZoneWarning, zoneWarningOf } from '@holdfast/api/contract/time-zone'
 import type Database from 'better-sqlite3'
 import type { Home } from '../../../data/standing.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -107,7 +108,7 @@ export class MessagesService {
   private async searchPage(
     value: MessagesSearch,
     caller: Caller,
-  ): Promise<{ hits: SearchHit[]; more: boolean; lag: number }> {
+  ): Promise<{ hits: SearchHit[]; more: boolean; lag: number } & ZoneWarning> {
     const { directory, searches, views, conversations } = this.options
     const me = this.personNo(caller)
     const scope = searchScope(value, { directory, meNo: me, now: this.options.clock.now() })
@@ -132,6 +133,7 @@ export class MessagesService {
     const stored = hits.map(({ entry, snippet }) => ({ ...(JSON.parse(entry) as Entry), snippet }))
     const waiting = value.offset > 0 ? [] : await this.queuedIn(scope, value.limit)
     return {
+      ...zoneWarningOf(value.timeZone),
       more,
       lag,
       hits: [...waiting, ...stored].flatMap((hit) => {
@@ -250,9 +252,10 @@ export class MessagesService {
     await this.perform({ t: 'pin', id: newId('m'), ...value }, caller)
   }
 
-  async setQuietHours(value: QuietHoursInput, caller: Caller): Promise<void> {
+  async setQuietHours(value: QuietHoursInput, caller: Caller): Promise<ZoneWarning> {
     this.personNo(caller)
     await this.options.proposer.propose('preference.setQuietHours', callerActor(caller), value)
+    return zoneWarningOf(value.quietHours?.timeZone)
   }
 
   async setAside(caller: Caller) {

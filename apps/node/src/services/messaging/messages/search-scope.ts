@@ -1,8 +1,10 @@
 /** Resolves the filters of a search query to channels, senders and times. */
+
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagesSearch } from '@holdfast/api/contract/messages'
 import { nameWords } from '@holdfast/api/contract/name-match'
 import { findByName } from '@holdfast/api/contract/name-text'
+import { msg } from '@holdfast/api/contract/node-text'
 import { parseSearchQuery, problemText, withJoinedFilters } from '@holdfast/api/contract/search-query'
 import type { SearchFilters } from '../../../reader/protocol.ts'
 import { findDirect } from '../../../state/direct-pairs.ts'
@@ -69,7 +71,7 @@ class Names {
   sender(typed: string): PersonRecord {
     const person = this.#person(typed)
     if (person !== undefined) return person
-    throw new HoldfastError('not-found', `There is no person called ${typed.replace(/^@/, '')}.`)
+    throw new HoldfastError('not-found', msg`There is no person called ${typed.replace(/^@/, '')}.`)
   }
 
   /** Only the user's own channels are consulted, so the answer is the same whether or not another channel has the name. */
@@ -81,7 +83,7 @@ class Names {
     if (channel !== undefined) return [channel]
     const person = typed.startsWith('#') ? undefined : this.#person(typed)
     if (person !== undefined) return this.#direct(person)
-    throw new HoldfastError('not-found', `You are not in a channel called ${name}.`)
+    throw new HoldfastError('not-found', msg`You are not in a channel called ${name}.`)
   }
 
   #direct(peer: PersonRecord): ChannelRecord[] {
@@ -115,7 +117,7 @@ class Names {
     const logins = found.slice(0, namedMatches).map(({ person }) => `@${person.name}`)
     throw new HoldfastError(
       'bad-request',
-      `${found.length} people are called ${name}. Use a login name, such as ${logins.join(', ')}.`,
+      msg`${found.length} people are called ${name}. Use a login name, such as ${logins.join(', ')}.`,
     )
   }
 

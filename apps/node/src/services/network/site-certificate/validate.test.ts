@@ -70,6 +70,15 @@ test('explains a missing or wrong passphrase, and accepts an empty one', async (
   await expect(check('out')).rejects.toThrow('iterations')
 })
 
+test.each([
+  'pkcs8 -topk8 -in ec.key -v1 PBE-MD5-DES',
+  'pkey -in ec.key -traditional -des',
+  'pkcs12 -export -in ec.crt -inkey ec.key -certpbe PBE-SHA1-RC4-128',
+])('blames the cipher of openssl %s instead of the passphrase', async (command) => {
+  pki.openssl(`${command} -provider legacy -provider default -passout pass:right -out out`)
+  await expect(check('out', { passphrase: 'right' })).rejects.toThrow('unsupported cipher')
+})
+
 pki.write('cut', pki.text('ec.crt').slice(0, -100))
 pki.write('empty', '')
 pki.issue('limited', [], {

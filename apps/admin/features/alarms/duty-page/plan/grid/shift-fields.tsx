@@ -1,4 +1,5 @@
 'use client'
+import { readDate, readTimeOfDay } from '@holdfast/api/contract/date-text'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { t } from '@lingui/core/macro'
 import { FormGroup, TextInput } from '@patternfly/react-core'
@@ -45,8 +46,8 @@ export function CheckedInput({
   )
 }
 
-export const isDate = (text: string): boolean => /^2\d{3}-\d\d-\d\d$/.test(text)
-const isTime = (text: string): boolean => /^\d\d:\d\d$/.test(text)
+export const isDate = (text: string): boolean => text.startsWith('2') && readDate(text) === text
+const isTime = (text: string): boolean => readTimeOfDay(text) === text
 const isLength = (text: string): boolean => /^[1-9]\d*$/.test(text) && Number(text) <= dutyLimits.cycleDays
 
 export function CycleFields({ draft, onChange }: FieldsProps) {

@@ -1,4 +1,5 @@
 /** Reads a role's periods across the present: recorded ones before now, and planned ones afterwards. */
+import { dateOf, dayOf } from '@holdfast/api/contract/date-text'
 import type { DutyCalendar, DutyCalendarQuery, DutyPerson } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import type { OwnDuty, OwnShift, OwnShiftsQuery } from '@holdfast/api/contract/duty-shifts'
@@ -11,7 +12,7 @@ import type { RecordedHolders } from '../../../../state/duty/record.ts'
 import { type DutyRole, plannedIds } from '../../../../state/duty/roles.ts'
 import type { Roster } from '../roster.ts'
 import type { Period } from '../schedule.ts'
-import { dateOf, dayAt, dayMs, dayOf, instantOf } from '../zoned-time.ts'
+import { dayAt, dayMs, instantOf } from '../zoned-time.ts'
 import { joinPeriods, sinceRecord } from './next-record.ts'
 import { clip, type Span, upcomingShifts } from './spans.ts'
 

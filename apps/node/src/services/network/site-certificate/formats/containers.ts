@@ -44,8 +44,8 @@ function at(node: Asn1, ...path: number[]): Asn1 {
   }, node)
 }
 
-/** @param wrongPassphrase is thrown if decryption fails */
-export function readContainer(der: Buffer, passphrase: string, wrongPassphrase: Error): Item[] {
+/** @param failure turns the error of a failed decryption into a refusal */
+export function readContainer(der: Buffer, passphrase: string, failure: (cause: unknown) => Error): Item[] {
   let iterations = 0
 
   function decrypt<T>(algorithm: Asn1, run: () => T): T {
@@ -57,8 +57,8 @@ export function readContainer(der: Buffer, passphrase: string, wrongPassphrase: 
       )
     try {
       return run()
-    } catch {
-      throw wrongPassphrase
+    } catch (cause) {
+      throw failure(cause)
     }
   }
 
@@ -74,7 +74,7 @@ export function readContainer(der: Buffer, passphrase: string, wrongPassphrase: 
     return decrypt(algorithm, () => {
       const cipher = pbe.getCipher(oidOf(algorithm), at(algorithm, 1), password)
       cipher.update(forge.util.createBuffer(bytesOf(at(encrypted, 2))))
-      if (!cipher.finish()) throw wrongPassphrase
+      if (!cipher.finish()) throw new Error('Invalid padding')
       return childrenOf(parse(cipher.output.getBytes()))
     })
   }

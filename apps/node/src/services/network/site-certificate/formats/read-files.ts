@@ -1,7 +1,9 @@
 /** Finds certificates and private keys in files by their content, because extensions such as .cer and .crt have no fixed format. */
+
 import { createPrivateKey, KeyObject, X509Certificate } from 'node:crypto'
 import { decodeText } from '@holdfast/api/client/text-file'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { quote } from '../../../../trust/certificate-problem.ts'
 import { refusal } from '../refusal.ts'
 
@@ -40,14 +42,21 @@ export async function readFiles(files: readonly CertificateFile[], passphrase = 
 }
 
 async function readFile(name: string, bytes: Buffer, passphrase: string): Promise<Item[]> {
-  const wrongPassphrase = refusal(
-    passphrase === ''
-      ? `${name} is encrypted. Provide its passphrase.`
-      : `The passphrase of ${name} is wrong.`,
-  )
+  const failure = (cause: unknown) =>
+    isUnsupportedCipher(cause)
+      ? new HoldfastError(
+          'bad-request',
+          msg`${name} is encrypted with an unsupported cipher, such as DES, RC2 or RC4. Export it with AES, or convert a key with: openssl pkey -provider legacy -provider default -aes256 -in OLD -out NEW`,
+        )
+      : new HoldfastError(
+          'bad-request',
+          passphrase === ''
+            ? msg`${name} is encrypted. Provide its passphrase.`
+            : msg`The passphrase of ${name} is wrong.`,
+        )
   const readDer = async (der: Buffer): Promise<Item[]> => {
     const item = plainItem(der)
-    return item ? [item] : (await import('./containers.ts')).readContainer(der, passphrase, wrongPassphrase)
+    return item ? [item] : (await import('./containers.ts')).readContainer(der, passphrase, failure)
   }
   const { text } = decodeText(bytes)
   if (text.trim() === '') return []
@@ -67,15 +76,22 @@ async function readFile(name: string, bytes: Buffer, passphrase: string): Promis
       )
     if (body.includes('DEK-Info:')) {
       // OpenSSL's traditional key encryption has its parameters in PEM headers.
-      const key = attempt(() => createPrivateKey({ key: `-----BEGIN ${block}`, passphrase }))
-      if (key === null) throw wrongPassphrase
-      items.push(key)
+      try {
+        items.push(createPrivateKey({ key: `-----BEGIN ${block}`, passphrase }))
+      } catch (cause) {
+        throw failure(cause)
+      }
     } else if (/(CERTIFICATE|PRIVATE\sKEY|PKCS7|SIGNED\sDATA|CMS)$/.test(label))
       // The label is not reliable: Windows CAs label a PKCS #7 chain as CERTIFICATE.
       items.push(...(await readDer(fromBase64(body))))
   }
   return items
 }
+
+/** OpenSSL has a code for it. node-forge's error carries the cipher's OID. */
+const isUnsupportedCipher = (cause: unknown): boolean =>
+  cause instanceof Error &&
+  ('oid' in cause || (cause as NodeJS.ErrnoException).code === 'ERR_OSSL_EVP_UNSUPPORTED')
 
 const fromBase64 = (text: string): Buffer => Buffer.from(text.replaceAll(/[^\w+/]/g, ''), 'base64')
 
