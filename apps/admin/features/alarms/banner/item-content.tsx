@@ -25,16 +25,16 @@ const messageLines = 3
 /** An older message is shown with its date. */
 const recentMs = 12 * 3600_000
 
-const idOf = ({ key, from }: UrgentMessage): string => key.slice(from.length + 1)
+const withId = (message: UrgentMessage) => ({ ...message, id: message.key.slice(message.from.length + 1) })
 
 /** Plain text, in the user's language if the node wrote it. */
 export function useItemText(item: AlarmItem | MessageItem): string {
-  const plain = usePlainText(item.kind === 'message' ? item.message : { body: '' })
-  const [text, entry] =
-    item.kind === 'alarm'
-      ? [item.alarm.text, item.alarm]
-      : [plain, { id: idOf(item.message), from: item.message.from }]
-  return useEntryText(text, entry)
+  const plain = usePlainText(item.kind === 'message' ? withId(item.message) : { body: '' })
+  const alarmText = useEntryText(
+    item.kind === 'alarm' ? item.alarm.text : '',
+    item.kind === 'alarm' ? item.alarm : {},
+  )
+  return item.kind === 'alarm' ? alarmText : plain
 }
 
 export function AlarmContent({ item, count }: { item: AlarmItem; count: string }) {
@@ -74,7 +74,7 @@ export function MessageContent({ message, count }: { message: UrgentMessage; cou
   const now = useNow()
   const title = channel === undefined ? '' : channelTitle(channel)
   const isDirect = channel?.kind === 'direct'
-  const text = useEntryText(usePlainText(message), { id: idOf(message), from: message.from })
+  const text = usePlainText(withId(message))
   const shown = shorten(text, shortCharacters, messageLines)
   return (
     <>

@@ -8,6 +8,7 @@ import { SidePanel } from '../../../components/chat/side-panel.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { EntryText } from '../../../live/use-server-text.ts'
 import { useSession } from '../../../session/use-session.ts'
 import { Loading } from '../../messaging/panes/nothing-open.tsx'
 import { eventsFor, rowsOf } from './rows.ts'
@@ -50,7 +51,9 @@ function Timeline({ timeline }: { timeline: AlarmTimeline }) {
   return (
     <div className={css.timeline}>
       <header>
-        <p dir="auto">{alarm.text}</p>
+        <p dir="auto">
+          <EntryText text={alarm.text} of={alarm} />
+        </p>
         <small>
           <bdi>{alarm.senderName}</bdi> {alarm.channelName !== null && <bdi>#{alarm.channelName}</bdi>}
         </small>

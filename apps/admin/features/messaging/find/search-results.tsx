@@ -16,7 +16,6 @@ import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { useEntryText } from '../../../live/use-server-text.ts'
 import { snippetParts } from '../messages/text-parts.ts'
-import { usePlainText } from '../rich-text/use-tree.ts'
 import find from './find.module.css'
 import css from './search.module.css'
 import { translatedSnippet } from './translated-snippet.ts'
@@ -100,7 +99,7 @@ function Hit({ hit }: { hit: SearchHit }) {
   const address = usePageQuery()
   const channel = useLive((state) => state.channels.get(hit.channel))
   const title = channel ? channelTitle(channel) : hit.channelTitle
-  const english = usePlainText(mayBeServerWritten(hit) ? { body: hit.body, data: hit.data } : { body: '' })
+  const english = hit.data?.nodeText || mayBeServerWritten(hit) ? hit.body : ''
   const translation = useEntryText(english, hit)
   const snippet = translation === english ? hit.snippet : translatedSnippet(hit.snippet, translation)
   return (

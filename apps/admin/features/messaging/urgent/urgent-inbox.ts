@@ -133,8 +133,7 @@ export class UrgentInbox {
     )
     if (target === undefined) return false
     if (entry.kind === 'delete') known?.delete(target.key)
-    if (entry.kind === 'edit')
-      known?.set(target.key, { ...target, body: entry.body, ...(entry.data?.format && { data: entry.data }) })
+    if (entry.kind === 'edit') known?.set(target.key, { ...target, body: entry.body, data: entry.data ?? {} })
     return true
   }
 
