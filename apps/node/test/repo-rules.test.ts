@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { memberRoles } from '@holdfast/api/contract/names'
+import { roles } from '@holdfast/api/contract/policy'
 import { describe, expect, it } from 'vitest'
 import { type Import, readImports, repoRoot, type SourceFile, sourceFiles } from './source-files.ts'
 
@@ -359,6 +361,20 @@ describe('how files look', () => {
       ({ path, text }) => path.startsWith('apps/admin/') && text.includes('refetchInterval'),
     )
     expect(polls.map((file) => file.path)).toEqual(['apps/admin/lib/connection/polling.ts'])
+  })
+
+  it('pages ask contract/permissions/ or the policy table instead of comparing roles', () => {
+    const name = `'(?:${[...roles, ...memberRoles].join('|')})'`
+    const comparison = new RegExp(
+      `role\\)? [!=]== ${name}|${name} [!=]== [\\w.?]*role\\b|${name}\\]\\.includes\\([\\w.?]*role\\)|switch \\([\\w.?]*role\\)`,
+      'i',
+    )
+    // This file only labels and sorts the members of a channel.
+    const labels = 'apps/admin/features/messaging/channels/member-roles.ts'
+    const found = files
+      .filter(({ path }) => path.startsWith('apps/admin/') && !/\/e2e\/|\.test\.tsx?$/.test(path))
+      .filter(({ text }) => comparison.test(text))
+    expect(found.map(({ path }) => path)).toEqual([labels])
   })
 
   it('no comment switches the type checker off', () => {

@@ -12,7 +12,7 @@ function twoNodes() {
   let sent = 0
   let hear: (payload: unknown, from: string) => void = () => {}
   const directory = {
-    channels: new Map([['c_1', { id: 'c_1', no: 7, members: new Map([[1, 'member']]) }]]),
+    channels: new Map([['c_1', { id: 'c_1', no: 7, members: new Map([[1, { role: 'member' }]]) }]]),
     people: new Map([
       ['p_anna', { id: 'p_anna', no: 1 }],
       ['p_bert', { id: 'p_bert', no: 2 }],

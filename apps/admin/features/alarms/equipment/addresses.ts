@@ -1,4 +1,5 @@
 import { networkSchema } from '@holdfast/api/contract/networks'
+import { addressesRefusal, type Program } from '@holdfast/api/contract/permissions/programs'
 import { maxNetworks, type ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 
@@ -36,8 +37,7 @@ export const equipmentAt = <Row extends Equipment>(
       networks.some((each) => overlaps(each, network)),
   )
 
-export const hasEditableAddresses = ({ can }: Pick<ProgramView, 'can'>): boolean =>
-  can.includes('device') && !can.includes('read')
+export const hasEditableAddresses = (program: Program): boolean => addressesRefusal(program) === null
 
 export const splitAddresses = (text: string): string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))]
 

@@ -1,5 +1,6 @@
 'use client'
 
+import { setHeartbeatRefusal, snmpUserRefusal } from '@holdfast/api/contract/permissions/programs'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -168,10 +169,10 @@ export function ProgramList() {
     ...(may('tokens.setAlarmRule') && isSource(program)
       ? [{ title: t`Alarm rule…`, onClick: () => setRuledDevice(program) }]
       : []),
-    ...(may('tokens.setHeartbeat') && !program.isBuiltIn && program.can.some((each) => each !== 'read')
+    ...(may('tokens.setHeartbeat') && setHeartbeatRefusal(program) === null
       ? [{ title: t`Heartbeat…`, onClick: () => setMonitoring(program) }]
       : []),
-    ...(may('tokens.setSnmpUser') && program.can.includes('device')
+    ...(may('tokens.setSnmpUser') && snmpUserRefusal(program) === null
       ? [{ title: t`SNMPv3 user…`, onClick: () => setSnmpDevice(program) }]
       : []),
     ...(may('tokens.revoke') && program.tokens.length > 0

@@ -42,7 +42,6 @@ describe('what is offered for a person', () => {
     ])
     expect(personActions(owner, person({ id: 'p_1', role: 'owner' }))).toEqual([
       'update',
-      'setPassword',
       'invite',
       'endSessions',
     ])

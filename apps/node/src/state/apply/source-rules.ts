@@ -1,8 +1,10 @@
 import { msg } from '@holdfast/api/contract/node-text'
+import { rulesRefusal } from '@holdfast/api/contract/permissions/programs'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import type { SourceRule, SourceSettings } from '@holdfast/api/contract/source-rules'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
-import { demandSource, demandSpeaker, programOf } from './tokens.ts'
+import { demandSpeaker, programOf } from './tokens.ts'
 
 /** A source's rules can take megabytes, and an audit event is kept for ever and forwarded by syslog. */
 const auditLimits = {
@@ -23,7 +25,7 @@ const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.
 const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...changes }, actor) => {
   demandSpeaker(applying, actor)
   const program = programOf(applying, id)
-  demandSource(program)
+  demand(rulesRefusal(program))
   const { settings } = applying.directory
   const key = `alarms.source.${program.id}` as const
   if (version !== undefined && version !== settings.version(key))

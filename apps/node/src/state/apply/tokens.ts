@@ -2,6 +2,14 @@
  * Tokens of programs. A program is an account that has no password: its sessions are its tokens. What it may do stands on the
  * account, where it can do it is where the account is a member, and each token is one more key to the same.
  */
+
+import {
+  addressesRefusal,
+  rulesRefusal,
+  setHeartbeatRefusal,
+  snmpUserRefusal,
+} from '@holdfast/api/contract/permissions/programs'
+import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Ability, maySpeakForServices } from '@holdfast/api/contract/policy'
 import { redactUrl } from '@holdfast/api/contract/redact-url'
 import { type DeviceRule, maxTokens } from '@holdfast/api/contract/tokens'
@@ -177,12 +185,8 @@ const createWithPushCa: Handler<Parameters<typeof create>[1] & { pushTo: string;
 
 const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (applying, p, actor) => {
   demandSpeaker(applying, actor)
-  const { id, name, can, status } = programOf(applying, p.program)
-  if (!can?.includes('device') || status === 'erased')
-    refuse(
-      'conflict',
-      `${name} is not a device. Only a program with the ability "device" has an SNMPv3 user.`,
-    )
+  const { id, name, can } = programOf(applying, p.program)
+  demand(snmpUserRefusal({ name, can }))
   const user =
     p.user ?? snmpUserOf(applying.directory, id) ?? refuse('not-found', `${name} has no SNMPv3 user.`)
   if (p.user === null) deleteSetting(applying, `snmp.user.${id}`)
@@ -194,14 +198,9 @@ const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (
   })
 }
 
-export function demandSource({ name, can }: Pick<PersonRecord, 'name' | 'can'>): void {
-  if (!can?.includes('post') && !can?.includes('device'))
-    refuse('conflict', `${name} cannot have rules: it needs the permission post or device.`)
-}
-
 /** A node of 0.4.0 applies an alarm rule only to a device. */
 function demandRuleFor({ directory }: Applying, program: Pick<PersonRecord, 'name' | 'can'>): void {
-  if (coreSupports(directory, 'alarmStates')) demandSource(program)
+  if (coreSupports(directory, 'alarmStates')) demand(rulesRefusal(program))
   else if (!program.can?.includes('device'))
     refuse(
       'conflict',
@@ -237,17 +236,10 @@ const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: D
   setAlarmRule(applying, { program: p.id, alarmRule: p.alarmRule }, actor)
 }
 
-function demandPoster({ name, can }: Pick<PersonRecord, 'name' | 'can'>): void {
-  if (!can?.includes('post') && !can?.includes('device'))
-    refuse('conflict', `${name} cannot have a heartbeat: its alarm needs the permission post or device.`)
-}
-
 const setHeartbeat: Handler<{ program: string; expectEveryMs: number | null }> = (applying, p, actor) => {
   demandSpeaker(applying, actor)
   const { id, name, can } = programOf(applying, p.program)
-  demandPoster({ name, can })
-  if (isBuiltIn(applying.directory, id))
-    refuse('conflict', `${name} is built in, so it cannot have a heartbeat.`)
+  demand(setHeartbeatRefusal({ name, can, isBuiltIn: isBuiltIn(applying.directory, id) }))
   const { expectEveryMs: everyMs } = p
   storeSetting(applying, `heartbeat.${id}`, everyMs === null ? null : { everyMs, setAt: applying.at })
   applying.audit(actor, {
@@ -261,21 +253,16 @@ const setHeartbeat: Handler<{ program: string; expectEveryMs: number | null }> =
 const createWithHeartbeat: Handler<
   Parameters<typeof create>[1] & { expectEveryMs: number; alarmRule?: DeviceRule | undefined }
 > = (applying, { alarmRule, expectEveryMs, ...p }, actor) => {
-  demandPoster(p)
+  demand(setHeartbeatRefusal(p))
   if (alarmRule) createWithAlarmRule(applying, { ...p, alarmRule }, actor)
   else create(applying, p, actor)
   setHeartbeat(applying, { program: p.id, expectEveryMs }, actor)
 }
 
-/** Programs that read are excluded, because an older edge node keeps connections from a removed address open. */
 const setNetworks: Handler<{ program: string; networks: string[] }> = (applying, p, actor) => {
   demandSpeaker(applying, actor)
-  const { id, name, can, status, networks: previous } = programOf(applying, p.program)
-  if (!can?.includes('device') || can.includes('read') || status === 'erased')
-    refuse(
-      'conflict',
-      `The addresses of ${name} are fixed. Only a device that cannot read messages can change them.`,
-    )
+  const { id, name, can, networks: previous } = programOf(applying, p.program)
+  demand(addressesRefusal({ name, can }))
   applying.run('UPDATE person SET networks = ? WHERE id = ?', p.networks.join(' '), id)
   applying.changed('person', id)
   applying.audit(actor, {

@@ -64,7 +64,7 @@ export class TestFacility {
         lastAt: 0,
         head: 0,
         archivedAt: null as number | null,
-        members: new Map([[1, {}]]),
+        members: new Map([[1, { role: 'member' }]]),
       }
     })
   }
