@@ -156,6 +156,16 @@ test('staff create and archive a channel in the chat, and a member manages it', 
   await panel.getByRole('button', { name: /^tides\.txt/ }).click()
   await expect(mia.page.getByRole('dialog')).toContainText('High water 06:12')
 
+  await mia.page.keyboard.press('Escape')
+  const others = mia.page.getByRole('article').filter({ hasText: 'tides.txt' })
+  await others.hover()
+  await others.getByRole('button', { name: 'More actions' }).click()
+  await expect(mia.page.getByRole('menuitem', { name: 'Delete' })).toBeVisible()
+  await expect(mia.page.getByRole('menuitem', { name: 'Edit' })).toHaveCount(0)
+  await mia.page.getByRole('menuitem', { name: 'Delete' }).click()
+  await mia.page.getByRole('button', { name: 'Delete', exact: true }).click()
+  await expect(page.getByText('This message was deleted.')).toBeVisible()
+
   await page.getByRole('tab', { name: 'About' }).click()
   await expectAccessible(page)
   await page.getByRole('button', { name: 'Archive channel' }).click()

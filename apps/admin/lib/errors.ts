@@ -38,7 +38,7 @@ export const errorTitles: Record<ErrorCode | 'unreachable', string> = {
   forbidden: t`Your role does not allow this`,
   'not-found': t`Not found`,
   'name-taken': t`That name is taken`,
-  conflict: t`Someone else has changed this`,
+  conflict: t`This action is not possible`,
   'wrong-key': t`This key cannot decrypt the backup`,
   'already-set-up': t`This node is already set up`,
   'wrong-code': t`Incorrect code`,
