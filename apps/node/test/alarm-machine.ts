@@ -40,8 +40,9 @@ export function facility(version = '0.5.0') {
       seen,
     }
     queued?.({ ...operation, at: now })
-    const [{ value, refused }] = machine.apply([JSON.parse(operationText(operation))], now).outcomes
-    return { ref, operation, channelNo, at: now, seq: value?.seq, code: refused?.[0] }
+    const [outcome] = machine.apply([JSON.parse(operationText(operation))], now).outcomes
+    const seq = typeof outcome === 'number' ? outcome : outcome.value?.seq
+    return { ref, operation, channelNo, at: now, seq, code: outcome.refused?.[0] }
   }
   const send = (body, frame = {}, by = anna) =>
     perform(by, { t: 'send', body, ack: any, alarmKey: 'k', ...frame })

@@ -6,8 +6,8 @@ const intervalMs = 10_000
 /** The writer waits this long for readers. After that, the next interval tries again. */
 const busyTimeoutMs = 50
 
-/** The tables of cluster.db that hold message text in the column `body`. */
-export const textTables = { message: 'body', set_aside: 'body' }
+/** The columns of cluster.db whose change removes a text. An erasure changes a person's `name`, which purges the other names too. */
+export const textTables = { message: 'body, files, data', set_aside: 'body', person: 'name' }
 
 /** @param run asks the thread that writes the databases */
 export const walPurgeJob = (run: () => Promise<unknown>): Job =>
@@ -16,7 +16,7 @@ export const walPurgeJob = (run: () => Promise<unknown>): Job =>
 /**
  * Empties a database's write-ahead log soon after text was deleted or replaced, because the log keeps earlier versions of
  * each page. Temporary triggers notice every such statement and cost inserts nothing.
- * @param tables the text column of each table
+ * @param tables the text columns of each table, as an SQL list
  * @returns the function that purges the log if that is due
  */
 export function purgeWal(db: Database.Database, tables: Record<string, string>): () => void {
@@ -28,10 +28,11 @@ export function purgeWal(db: Database.Database, tables: Record<string, string>):
   })
   // Otherwise INSERT OR REPLACE fires no delete trigger.
   db.pragma('recursive_triggers = ON')
-  for (const [table, column] of Object.entries(tables))
+  for (const [table, columns] of Object.entries(tables))
     db.exec(`
       CREATE TEMP TRIGGER ${table}_deleted AFTER DELETE ON main.${table} BEGIN SELECT text_removed(); END;
-      CREATE TEMP TRIGGER ${table}_replaced AFTER UPDATE OF ${column} ON main.${table} BEGIN SELECT text_removed(); END;
+      CREATE TEMP TRIGGER ${table}_replaced AFTER UPDATE OF ${columns} ON main.${table}
+        WHEN (${columns.replaceAll(/\w+/g, 'old.$&')}) IS NOT (${columns.replaceAll(/\w+/g, 'new.$&')}) BEGIN SELECT text_removed(); END;
     `)
   return () => {
     if (isDue) isDue = !truncate(db)

@@ -8,6 +8,7 @@ import type { UserChannel } from '@holdfast/api/contract/permissions/facts'
 import {
   type ConversationAction,
   conversationRefusal,
+  type MessageFacts,
   messageChangeRefusal,
   notMember,
   suspended,
@@ -75,15 +76,13 @@ export function admitReader(
 /** @throws HoldfastError unless the person may edit or delete the message */
 export function admitChange(
   action: 'edit' | 'delete',
-  { sender, isAccessNotice = false }: { sender: number; isAccessNotice?: boolean },
+  { sender, ...facts }: { sender: number } & Omit<MessageFacts, 'isOwn'>,
   by: { channel: ChannelRecord | undefined; person: PersonRecord | undefined },
 ): void {
-  const { channel, person } = admit('change', by.channel, by.person)
+  const { channel, person } = by
+  if (channel === undefined || person === undefined) throw errorOf(notMember)
   demand(
-    messageChangeRefusal(action, person, factsOf(channel, person), {
-      isOwn: sender === person.no,
-      isAccessNotice,
-    }),
+    messageChangeRefusal(action, person, factsOf(channel, person), { isOwn: sender === person.no, ...facts }),
   )
 }
 

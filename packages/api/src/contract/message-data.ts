@@ -41,6 +41,8 @@ export interface MessageData {
   /** The message is an escalation step of this alarm. Only a node sets it. */
   escalates?: AlarmRef & {
     step: number
+    /** The sequence of the alarm's message; absent: it was queued at a site. */
+    seq?: number | undefined
     /** Of a repeat: the step whose copy it replaces. */
     replaces?: number | undefined
     /** The revision whose text it copies; absent: the first. */

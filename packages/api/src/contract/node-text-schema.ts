@@ -28,6 +28,8 @@ function usesValuesOnce(id: string): boolean {
 const nestedUpTo = (depth: number): z.ZodType<NodeText, NodeText> =>
   z.object({
     id: z.string().refine(usesValuesOnce, 'repeats a placeholder'),
+    quotes: z.string().optional(),
+    quotesFiles: z.string().optional(),
     values: z
       .array(z.union(depth > 1 ? [...plainValues, nestedUpTo(depth - 1)] : plainValues))
       .max(nodeTextLimits.values)

@@ -6,6 +6,10 @@
 export interface NodeText {
   id: string
   values?: TextValue[] | undefined
+  /** This part copies the text of the message with this sender ID and client ID, and follows its changes. */
+  quotes?: string | undefined
+  /** The same for the names of its files. */
+  quotesFiles?: string | undefined
 }
 
 /** A value that each language formats for itself. `english` is its form in the English text. */

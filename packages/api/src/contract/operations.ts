@@ -90,6 +90,7 @@ export const alarmDataSchema = z.object({
     .extend({
       channel: idSchema,
       step: z.int().min(1).max(255),
+      seq: seqSchema.optional(),
       replaces: z.int().min(1).max(255).optional(),
       revision: clientIdSchema.optional(),
       help: z.string().max(40).optional(),

@@ -38,5 +38,9 @@ export type OperationKind = (typeof operationKinds)[number]
 /** The error message for a queued message that its author withdrew, and for the operations on it. */
 export const withdrawnText = 'The message was withdrawn by its author.'
 
+/** The ID of an edit or deletion with which the core updates a copy. A client's ID cannot contain a space. */
+export const rewriteId = (key: number): string => `rewrite ${key}`
+export const isRewrite = (id: string): boolean => id.startsWith('rewrite ')
+
 /** Whether an entry only changes an earlier one: nobody has to read it. */
 export const isChange = (kind: OperationKind): boolean => kind !== 'text' && kind !== 'notice'

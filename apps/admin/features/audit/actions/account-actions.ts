@@ -242,6 +242,10 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Undelivered messages discarded`,
     meaning: t`Staff discarded a program's undelivered messages.`,
   },
+  'message.undelivered-expired': {
+    title: t`Undelivered messages removed by retention`,
+    meaning: t`Undelivered messages older than their channel’s retention period were deleted.`,
+  },
   'message.set-aside': {
     title: t`Messages undelivered`,
     meaning: t`A node accepted messages that the facility did not store. The senders are asked to post them again or discard them.`,

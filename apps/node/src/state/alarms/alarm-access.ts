@@ -37,10 +37,19 @@ export const isAlarmOperation = (name: OperationName): boolean =>
 /** Checks an operation's channel permission. The alarm program reopens alarms without being a member, which a site could not arrange. */
 export function admitParticipant(
   directory: Directory,
-  { name, channelNo }: Operation,
+  { name, channelNo, queued }: Operation,
   person: PersonRecord | undefined,
 ): Participant {
   const channel = directory.channelsByNo.get(channelNo)
+  // `admitTarget` decides, because an owner may delete a closed escalation in any channel.
+  if (
+    name === 'delete' &&
+    !queued &&
+    channel &&
+    person?.role === 'owner' &&
+    coreSupports(directory, 'linkedCopies')
+  )
+    return { channel, person }
   if (name !== 'reopenAlarm') return admit(operations[name].permission, channel, person)
   if (channel && person?.id === directory.settings.get('alarms.sender')) return { channel, person }
   throw new HoldfastError('forbidden', msg`Only the node itself may reopen an alarm.`)

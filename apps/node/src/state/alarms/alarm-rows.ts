@@ -271,10 +271,22 @@ export class AlarmRows implements AlarmSource {
   }
 
   /** Undefined: an edge node does not have the message. */
-  message(channelNo: number, seq: number): { body: string; data?: MessageData } | undefined {
-    const sql = 'SELECT body, data FROM message WHERE key = ? AND kind = 0'
-    const [row] = this.#rows.all<{ body: string; data: string | null }>(sql, messageKey(channelNo, seq))
-    return row && { body: row.body, ...(row.data !== null && { data: JSON.parse(row.data) }) }
+  message(
+    channelNo: number,
+    seq: number,
+  ): { clientId: string; body: string; data?: MessageData } | undefined {
+    const sql = 'SELECT clientId, body, data FROM message WHERE key = ? AND kind = 0'
+    const [row] = this.#rows.all<Row<'message', 'clientId' | 'body' | 'data'>>(
+      sql,
+      messageKey(channelNo, seq),
+    )
+    return (
+      row && {
+        clientId: row.clientId,
+        body: row.body,
+        ...(row.data !== null && { data: JSON.parse(row.data) }),
+      }
+    )
   }
 
   /** The files of a message, and of the first replies with files that its sender wrote to it. */

@@ -215,7 +215,12 @@ export function cancelAlarmOf(applying: Applying, key: number, actor: Actor): vo
   const alarms = new StoredAlarms(applying, actor)
   const alarm = alarms.ofMessage(channelNoOf(key), seqOf(key))
   const by = applying.directory.people.get(actor.id)?.no ?? null
-  if (alarm?.seq === seqOf(key)) alarms.rules.close(alarm.id, 'cancelled', applying.at, by)
+  if (alarm?.seq !== seqOf(key)) return
+  alarms.rules.close(alarm.id, 'cancelled', applying.at, by)
+  if (alarm.alarmKey === null || !coreSupports(applying.directory, 'linkedCopies')) return
+  // The key is part of the message, and often says as much as its text.
+  applying.run('UPDATE alarm SET alarmKey = NULL WHERE id = ?', alarm.id)
+  applying.changed('alarm', alarm.id)
 }
 
 export function cancelAlarmsIn(applying: Applying, channel: ChannelRecord, actor: Actor): void {

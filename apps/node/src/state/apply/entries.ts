@@ -9,6 +9,7 @@ import type { PendingEffect } from '../effects.ts'
 import { entryText } from '../entry-text.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import { nodeTextData } from '../node-text-data.ts'
+import { storeReferences } from '../references/reference-rows.ts'
 
 /** Result of an operation: the sequence, and whether the id had been stored before. */
 export interface Stored {
@@ -74,6 +75,7 @@ export function append(applying: Applying, entry: NewEntry): Stored {
         entry.kind === 'edit' ? null : data,
       )
   if (inserted.changes === 0) return duplicate(applying, entry)
+  if (data !== null && entry.kind !== 'edit') storeReferences(applying, key, data)
   const row = {
     key,
     clientId,

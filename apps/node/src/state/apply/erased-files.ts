@@ -5,6 +5,7 @@ import type { FileView } from '@holdfast/api/contract/files'
 import type { Row } from '@holdfast/db'
 import type { Applying } from '../applying.ts'
 import { erasedFileName } from '../erased.ts'
+import { followOriginal } from './references.ts'
 
 export interface MessageWithFiles extends Row<'message', 'key' | 'body'> {
   files: string
@@ -20,8 +21,10 @@ export function scrubFileNames(
   if (!before.some(({ id }) => ids.has(id))) return
   const after = before.map((view) => (ids.has(view.id) ? { ...view, name: erasedFileName } : view))
   const text = body === fileNames(before) ? fileNames(after) : body
-  applying.run('UPDATE message SET body = ?, files = ? WHERE key = ?', text, JSON.stringify(after), key)
+  const sql = 'UPDATE message SET body = ?, files = ? WHERE key = ? RETURNING data'
+  const data = applying.get<Row<'message', 'data'>>(sql, text, JSON.stringify(after), key)?.data ?? null
   applying.changed('messages', `${key}-${key}`)
+  followOriginal(applying, { key, body, data })
 }
 
 const withExpiredSql = `SELECT key, sender, body, files FROM message WHERE instr(files, '"expired":true') > 0`

@@ -2,15 +2,23 @@
  * Removes the names of erased people from text that Holdfast wrote: notices, file names and "approved by" fields. Text that people
  * wrote stays, and so does the audit log, which supplies the former names.
  */
+
 import type { Applying, Handler, Handlers } from '../applying.ts'
+import { builtInPrograms } from '../built-in-programs.ts'
 import type { PersonRecord } from '../directory.ts'
-import { erasedFileName, erasedPersonName, unscrubbedPeople } from '../erased.ts'
+import { erasedFileName, erasedPersonName, scrubbedPeopleKey, unscrubbedPeople } from '../erased.ts'
+import { coreSupports } from '../feature-gates.ts'
+import {
+  handoverNames,
+  namePatterns,
+  replaceItems,
+  withoutLegacyFiles,
+  withoutLegacyNames,
+} from '../references/legacy-texts.ts'
 import { storeSetting } from '../store-setting.ts'
 import { scrubExpiredFiles } from './erased-files.ts'
 import { addedNoticeSql, parseAddedNotice } from './members.ts'
-
-/** The list of names in a handover notice (services/alarms/duty/notices/notice-text.ts). */
-const handoverNames = /(?<=^(?:You relieve|Now on duty:) ).+(?=\.$)/m
+import { followErasure, rewriteText } from './references.ts'
 
 /** A display name, and the audit events between which the person had it. */
 interface HeldName {
@@ -20,6 +28,8 @@ interface HeldName {
 }
 
 interface FormerNames {
+  id: string
+  erasedAt: number
   no: number
   logins: string[]
   displayNames: HeldName[]
@@ -36,12 +46,13 @@ export function scrubNames(
 ): void {
   const erased = people.map((person) => formerNames(applying, person))
   const nos = people.map(({ no }) => no)
+  for (const { id } of people) followErasure(applying, id)
   scrubChannelNotices(applying, erased)
-  scrubHandoverNotices(applying, erased)
+  scrubLegacyTexts(applying, erased)
   scrubUndelivered(applying, erased, [...fileNames, ...scrubExpiredFiles(applying, nos)])
   for (const login of erased.flatMap(({ logins }) => logins)) scrubLogin(applying, login)
-  const before = applying.directory.settings.get('scrubbed-people')
-  storeSetting(applying, 'scrubbed-people', [...before, ...nos])
+  const key = scrubbedPeopleKey(applying.directory)
+  storeSetting(applying, key, [...applying.directory.settings.get(key), ...nos])
 }
 
 function formerNames(applying: Applying, person: PersonRecord): FormerNames {
@@ -72,18 +83,18 @@ function formerNames(applying: Applying, person: PersonRecord): FormerNames {
   const logins = [...new Set([person.name, events[0]?.name, asActor?.name])].filter(
     (name): name is string => typeof name === 'string' && !applying.directory.peopleByName.has(name),
   )
-  return { no: person.no, logins, displayNames }
+  const erasedAt = applying.directory.people.get(person.id)?.updatedAt ?? applying.at
+  return { id: person.id, erasedAt, no: person.no, logins, displayNames }
 }
 
 function scrubChannelNotices(applying: Applying, erased: readonly FormerNames[]): void {
   // The condition on the sender lets SQLite use the index on sender and client id.
   for (const { key, ...row } of applying.all<{ key: number; clientId: string; body: string }>(
-    `SELECT key, clientId, body FROM message WHERE sender IN (SELECT no FROM person) AND ${addedNoticeSql} ORDER BY key`,
+    `SELECT key, clientId, body FROM message WHERE sender IN (SELECT no FROM person) AND ${addedNoticeSql}
+     AND data ->> 'nodeText' IS NULL ORDER BY key`,
   )) {
     const body = scrubbedNotice(applying, row, erased)
-    if (body === row.body) continue
-    applying.run('UPDATE message SET body = ? WHERE key = ?', body, key)
-    applying.changed('messages', `${key}-${key}`)
+    if (body !== row.body) rewriteText(applying, key, body)
   }
 }
 
@@ -108,48 +119,61 @@ function scrubbedNotice(
   return before + replaceItems(names, held, erasedPersonName) + after
 }
 
-/** These notices do not identify the people whom they name, so a namesake loses the name there too. */
-function scrubHandoverNotices(applying: Applying, erased: readonly FormerNames[]): void {
-  const { people, settings } = applying.directory
-  const names = erased.flatMap(({ displayNames }) => displayNames.map(({ name }) => name))
-  for (const { key, body } of applying.all<{ key: number; body: string }>(
-    `SELECT key, body FROM message WHERE sender = ? AND clientId > 'handover-' AND clientId < 'handover.'
-     AND EXISTS (SELECT 1 FROM json_each(?) WHERE instr(body, value) > 0) ORDER BY clientId`,
-    people.get(settings.get('alarms.sender') ?? '')?.no ?? 0,
-    JSON.stringify(names),
-  )) {
-    const scrubbed = body.replace(handoverNames, (list) => replaceItems(list, names, erasedPersonName))
-    if (scrubbed === body) continue
-    applying.run('UPDATE message SET body = ? WHERE key = ?', scrubbed, key)
-    applying.changed('messages', `${key}-${key}`)
+/** These texts do not identify the people whom they name, so a namesake loses the name there too. */
+function scrubLegacyTexts(applying: Applying, erased: readonly FormerNames[]): void {
+  const { directory } = applying
+  const isLinked = coreSupports(directory, 'linkedCopies')
+  const senders = isLinked
+    ? builtInPrograms(directory)
+    : [directory.people.get(directory.settings.get('alarms.sender') ?? '') ?? []].flat()
+  // Until then, every node must change the same rows as 0.4.0.
+  const [scope, patterns] = isLinked
+    ? ["data ->> 'nodeText' IS NULL", namePatterns]
+    : ["clientId > 'handover-' AND clientId < 'handover.'", [handoverNames]]
+  for (const { id, erasedAt, displayNames } of erased) {
+    const names = displayNames.map(({ name }) => name)
+    for (const { key, body, source } of applying.all<{ key: number; body: string; source: string | null }>(
+      `SELECT key, body, data ->> '$.escalates.from' AS source FROM message
+       WHERE sender IN (SELECT value FROM json_each(?)) AND +at <= ? AND ${scope}
+       AND EXISTS (SELECT 1 FROM json_each(?) WHERE instr(body, value) > 0) ORDER BY +key`,
+      ...[
+        JSON.stringify(senders.map(({ no }) => no)),
+        isLinked ? erasedAt : Number.MAX_SAFE_INTEGER,
+        JSON.stringify(names),
+      ],
+    )) {
+      const scrubbed = withoutLegacyNames(source === id ? withoutLegacyFiles(body) : body, patterns, names)
+      if (scrubbed !== body) rewriteText(applying, key, scrubbed)
+    }
   }
 }
 
-/** Replaces whole items of a comma-separated list. An item may itself contain commas, as "Berg, Ida" does. */
-function replaceItems(list: string, items: readonly string[], placeholder: string): string {
-  let padded = `, ${list}, `
-  for (const item of items.toSorted((a, b) => b.length - a.length)) {
-    // Adjacent items share a separator, so one pass replaces only every second one.
-    for (let pass = 0; pass < 2; pass++) padded = padded.replaceAll(`, ${item}, `, `, ${placeholder}, `)
-  }
-  return padded.slice(2, -2)
-}
-
-/** Other people's undelivered messages: a notice that a recovery rolled back, or a forwarded file. */
+/** Other people's undelivered messages: a node's text that a recovery rolled back, or a forwarded file. */
 function scrubUndelivered(
   applying: Applying,
   erased: readonly FormerNames[],
   files: readonly string[],
 ): void {
+  const { directory } = applying
+  // An undelivered message has only its English text.
+  const programs = coreSupports(directory, 'linkedCopies')
+    ? builtInPrograms(directory).map(({ id }) => id)
+    : []
+  const names = erased.flatMap(({ displayNames }) => displayNames.map(({ name }) => name))
   const withoutFiles = (list: string) => replaceItems(list, files, erasedFileName)
   for (const row of applying.all<{ personId: string; clientId: string; body: string; reason: string | null }>(
     `SELECT personId, clientId, body, reason FROM set_aside
      WHERE ${addedNoticeSql} OR instr(reason, 'send its files again') > 0 OR operation -> 'files' IS NOT NULL
+       OR personId IN (SELECT value FROM json_each(?))
      ORDER BY personId, clientId`,
+    JSON.stringify(programs),
   )) {
     const { personId, clientId } = row
-    const body =
-      parseAddedNotice(row) === null ? withoutFiles(row.body) : scrubbedNotice(applying, row, erased)
+    const body = programs.includes(personId)
+      ? withoutLegacyNames(row.body, namePatterns, names)
+      : parseAddedNotice(row) === null
+        ? withoutFiles(row.body)
+        : scrubbedNotice(applying, row, erased)
     const reason = row.reason?.replace(/(?<=send its files again: ).*/s, withoutFiles) ?? null
     if (body === row.body && reason === row.reason) continue
     const sql = 'UPDATE set_aside SET body = ?, reason = ? WHERE personId = ? AND clientId = ?'

@@ -27,6 +27,7 @@ import { keptDataSql } from '../operations/thread-only-sql.ts'
 import { cancelAlarmOf } from './alarms.ts'
 import { append } from './entries.ts'
 import { type MessageWithFiles, scrubFileNames } from './erased-files.ts'
+import { followOriginal } from './references.ts'
 
 /** Messages that lose their files by one command, so that no batch stops the writer for long. */
 const expiredMessages = 500
@@ -351,7 +352,8 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
     // A text that only names the files names those that are left. With the last file, the message is deleted.
     const followsFiles = left.length > 0 || coreSupports(applying.directory, 'nameScrubbing')
     const text = followsFiles && body === fileNames(before) ? fileNames(left) : body
-    const data = text === '' ? null : (applying.get<TargetRow>(targetSql, key)?.data ?? null)
+    const formerData = applying.get<TargetRow>(targetSql, key)?.data ?? null
+    const data = text === '' ? null : formerData
     const { seq } = append(applying, {
       channel,
       person,
@@ -377,6 +379,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
     if (text === '') cancelAlarmOf(applying, key, actor)
     if (text === '' && applying.run('DELETE FROM pin WHERE key = ?', key).changes > 0)
       applying.changed('channel', channel.id)
+    followOriginal(applying, { key, body, data: formerData })
   }
   drop(applying, file)
   applying.audit(actor, {

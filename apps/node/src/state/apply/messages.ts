@@ -21,6 +21,7 @@ import { keptDataSql } from '../operations/thread-only-sql.ts'
 import { cancelAlarmOf, dropAlarms, reviseAlarm, withAlarm } from './alarms.ts'
 import { append, type Stored, storedBefore } from './entries.ts'
 import { releaseFiles, useFiles } from './files.ts'
+import { followExpiry, followOriginal } from './references.ts'
 
 /** Messages that one retention command removes, so that no batch stops the writer for long. */
 export const retentionRows = 2000
@@ -112,6 +113,7 @@ export const applyEdit: OnMessage = (applying, operation, { channel, person, row
     detail: { seq: target, by: stored.seq, before: digest(row.body), after: digest(body) },
   })
   if (row.data !== null && body !== row.body) reviseAlarm(applying, operation, person, stored.seq)
+  followOriginal(applying, row)
   return stored
 }
 
@@ -143,6 +145,7 @@ export const applyDelete: OnMessage = (applying, { clientId, edge }, { channel, 
     target: channel.id,
     detail: { seq: target, by: stored.seq, before: digest(row.body) },
   })
+  followOriginal(applying, row)
   return stored
 }
 
@@ -226,12 +229,14 @@ const expire: Handler<{ id: string; floor: number }> = (applying, p, actor) => {
   const floor = Math.min(p.floor, kept, channel.floor + retentionRows)
   if (floor <= channel.floor) return 0
   const range = [messageKey(channel.no, channel.floor), messageKey(channel.no, floor)] as const
-  applying.run('DELETE FROM message WHERE key >= ? AND key < ?', ...range)
-  releaseFiles(applying, ...range)
-  dropAlarms(applying, channel, floor)
-  applying.run('UPDATE channel SET floor = ? WHERE id = ?', floor, p.id)
   const removed = floor - channel.floor
-  applying.changed('channel', p.id)
+  followExpiry(applying, range, () => {
+    releaseFiles(applying, ...range)
+    dropAlarms(applying, channel, floor)
+    applying.run('UPDATE channel SET floor = ? WHERE id = ?', floor, p.id)
+    applying.changed('channel', p.id)
+  })
+  applying.run('DELETE FROM message WHERE key >= ? AND key < ?', ...range)
   applying.effects.push({ e: 'expired', channelNo: channel.no, floor })
   applying.audit(actor, {
     action: 'channel.expired',

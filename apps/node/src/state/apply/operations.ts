@@ -13,6 +13,7 @@ import { applyRelease, applySilence, applyTake } from './duty-operations.ts'
 import { type Stored, storedBefore } from './entries.ts'
 import { applyDelete, applyMessage, applyPin, applyWithdrawal, type OnMessage } from './messages.ts'
 import { applyPreference } from './preferences.ts'
+import { withCurrentText } from './references.ts'
 import { editWithThread, withThread } from './thread-replies.ts'
 
 type Handler = (applying: Applying, operation: Operation, by: Participant) => Stored
@@ -20,7 +21,9 @@ type Handler = (applying: Applying, operation: Operation, by: Participant) => St
 /** A handler must refuse before it writes: operations have no savepoint. */
 const handlers: Record<OperationName, Handler> = {
   send: (applying, operation, by) =>
-    withThread(applying, operation, by, (message) => applyMessage(applying, message, by)),
+    withThread(applying, operation, by, (message) =>
+      withCurrentText(applying, message, (current) => applyMessage(applying, current, by)),
+    ),
   edit: onMessage(editWithThread),
   delete: onMessage(applyDelete),
   pin: onMessage(applyPin),

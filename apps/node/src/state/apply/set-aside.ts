@@ -3,10 +3,19 @@
  * a majority, when a node's state is replaced by that of the others, or when they had waited at a site and are refused. They wait
  * here until their sender posts them again, under the same id, or discards them.
  */
+
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import type { Row } from '@holdfast/db'
+import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import type { RowReader } from '../authors.ts'
+import type { Directory } from '../directory.ts'
+import { retentionDaysOf } from '../facility-settings.ts'
 import { coreSupports } from '../feature-gates.ts'
+import { channelNoOf, seqOf } from '../keys.ts'
 import { frameFieldsOf, type Operation } from '../operations/codec.ts'
 import { idSql } from '../record-key.ts'
+import { CurrentCopy } from '../references/current-copy.ts'
 
 export interface LeftMessage {
   /** Id of the sender. */
@@ -79,6 +88,13 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
   )
   if (stored !== undefined) return false
   if (applying.get(wasSetAsideSql, { from: sender.id, id: message.id }) !== undefined) return false
+  const copy = {
+    channelId: message.channel,
+    body: message.body,
+    data: (message.operation ?? {}) as MessageData,
+  }
+  if (coreSupports(applying.directory, 'linkedCopies') && new CurrentCopy(applying, copy).isOriginalGone)
+    return false
   const isWhole = message.operation !== undefined && coreSupports(applying.directory, 'undeliveredOperations')
   applying.run(
     'INSERT INTO set_aside (personId, clientId, channelId, body, priority, at, node, reason, format, operation) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
@@ -99,19 +115,77 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
 
 /** The sender has decided: it is posted again, or discarded. */
 const settle: Handler<{ ids: string[] }> = (applying, { ids }, actor) => {
-  let settled = 0
-  for (const id of ids) {
-    const { changes } = applying.run(
-      'DELETE FROM set_aside WHERE personId = ? AND clientId = ?',
-      actor.id,
-      id,
+  return ids.filter((clientId) => remove(applying, { personId: actor.id, clientId })).length
+}
+
+type UndeliveredKey = Row<'set_aside', 'personId' | 'clientId'>
+
+/** Its ID is kept, so that no node returns it again. @returns false if it is gone already */
+function remove(applying: Applying, { personId, clientId }: UndeliveredKey): boolean {
+  const sql = 'DELETE FROM set_aside WHERE personId = ? AND clientId = ?'
+  if (applying.run(sql, personId, clientId).changes === 0) return false
+  applying.run('INSERT INTO settled_message (personId, clientId) VALUES (?, ?)', personId, clientId)
+  applying.changed('set_aside', `${personId} ${clientId}`)
+  return true
+}
+
+/**
+ * Removes the undelivered copies of the messages in a range of keys: the same message, which its client has stored after all, and the
+ * escalations of its sender's alarm. An undelivered edit outlasts another edit, so that its author can choose between them.
+ */
+export function dropUndeliveredCopies(
+  applying: Applying,
+  [from, to]: readonly [number, number],
+  change: 'corrected' | 'ended',
+): void {
+  const channel = applying.directory.channelsByNo.get(channelNoOf(from))?.id
+  const has = (sender: string, clientId: string) =>
+    `EXISTS (SELECT 1 FROM person p CROSS JOIN message m ON m.sender = p.no
+      WHERE p.id = ${sender} AND m.clientId = ${clientId} AND +m.key >= @from AND +m.key < @to)`
+  const escalated = (id: string) => has("s.operation ->> '$.escalates.from'", id)
+  const sql = `SELECT personId, clientId FROM set_aside s
+    WHERE s.channelId = @channel AND (${has('s.personId', 's.clientId')} OR @hasEnded AND s.operation ->> 't' = 'edit' AND (
+      s.operation ->> 'seq' BETWEEN @firstSeq AND @lastSeq OR ${has("s.operation ->> '$.queued.from'", "s.operation ->> '$.queued.id'")}))
+    OR s.operation ->> '$.escalates.channel' = @channel
+      AND (${escalated("s.operation ->> '$.escalates.id'")} OR ${escalated("s.operation ->> '$.escalates.revision'")})
+    ORDER BY personId, clientId`
+  const range = { from, to, firstSeq: seqOf(from), lastSeq: seqOf(to - 1) }
+  for (const row of applying.all<UndeliveredKey>(sql, {
+    ...range,
+    channel,
+    hasEnded: Number(change === 'ended'),
+  }))
+    remove(applying, row)
+}
+
+const dayMs = 86_400_000
+
+/** The undelivered messages that are older than their channel's retention period, as many as 1 command removes. */
+export function expiredUndelivered(directory: Directory, rows: RowReader): UndeliveredKey[] {
+  const certain = certainTime(directory)
+  if (certain === null || !coreSupports(directory, 'linkedCopies')) return []
+  return rows
+    .all<Row<'set_aside', 'personId' | 'clientId' | 'channelId' | 'at'>>(
+      'SELECT personId, clientId, channelId, at FROM set_aside ORDER BY personId, clientId',
     )
-    if (changes === 0) continue
-    settled += 1
-    applying.run('INSERT INTO settled_message (personId, clientId) VALUES (?, ?)', actor.id, id)
-    applying.changed('set_aside', `${actor.id} ${id}`)
-  }
-  return settled
+    .filter(({ channelId, at }) => {
+      // An unknown channel is a direct conversation that was started at a site.
+      const channel = directory.channels.get(channelId) ?? { kind: 'direct', retentionDays: null }
+      return at < certain - (retentionDaysOf(directory, channel) ?? Infinity) * dayMs
+    })
+    .slice(0, setAsideRows)
+}
+
+const expire: Handler<Record<string, never>> = (applying, _, actor) => {
+  const expired = expiredUndelivered(applying.directory, applying)
+  for (const row of expired) remove(applying, row)
+  if (expired.length > 0)
+    applying.audit(actor, {
+      action: 'message.undelivered-expired',
+      target: 'facility',
+      detail: { messages: expired.length },
+    })
+  return expired.length
 }
 
 const settleForProgram: Handler<{ program: string; ids: string[]; post: boolean }> = (
@@ -140,6 +214,7 @@ export function dropSetAside(applying: Applying, personId: string): void {
 
 export const setAsideHandlers = {
   'message.setAside': { apply: keep, by: 'node' },
+  'message.expireUndelivered': { apply: expire, by: 'node', feature: 'linkedCopies' },
   'message.settle': { apply: settle, by: 'person' },
   'message.settleForProgram': { apply: settleForProgram, by: 'person', feature: 'undeliveredOperations' },
 } satisfies Handlers

@@ -1,6 +1,8 @@
 /** Rebuilds the operations of entries that a rollback removes. */
+
 import type { FileView } from '@holdfast/api/contract/files'
 import { kindNumber } from '@holdfast/api/contract/operations'
+import { isRewrite } from '@holdfast/api/contract/protocol'
 import type { Row } from '@holdfast/db'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from './codec.ts'
@@ -25,7 +27,7 @@ export function rolledBackOperation(
   const channelNo = channelNoOf(key)
   const isMessage = row.kind === kindNumber('text')
   const content = isMessage ? row : rowAt(messageKey(channelNo, target ?? 0))
-  if (!content?.body) return null
+  if (!content?.body || isRewrite(clientId)) return null
   if (!isMessage && (seqOf(content.key) > shared || content.revision !== seqOf(key))) return null
   return {
     name: isMessage ? 'send' : 'edit',

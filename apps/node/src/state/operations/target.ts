@@ -6,18 +6,20 @@ import { operations } from '@holdfast/api/contract/operations'
 import { isAccessNotice } from '@holdfast/api/contract/permissions/messages'
 import type { Row } from '@holdfast/db'
 import { isAlarmResponse } from '../alarms/alarm-access.ts'
-import { admitChange, admitRewrite, type Participant } from '../conversation.ts'
+import { admit, admitChange, admitRewrite, type Participant } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from './codec.ts'
 
-export const targetSql =
-  'SELECT key, sender, clientId, kind, revision, body, files, data FROM message WHERE key = ?'
+export const targetSql = `SELECT key, sender, clientId, kind, revision, body, files, data,
+  CASE WHEN instr(data, '"escalates":') THEN (SELECT closeReason IS NOT NULL FROM alarm
+    WHERE channelNo = message.key / 4294967296 AND seq = message.key % 4294967296) END AS isClosedEscalation
+  FROM message WHERE key = ?`
 
 export type TargetRow = Row<
   'message',
   'key' | 'sender' | 'clientId' | 'kind' | 'revision' | 'body' | 'files' | 'data'
->
+> & { isClosedEscalation?: number | null }
 
 export const noSuchMessage = (seq: number): HoldfastError =>
   new HoldfastError('not-found', msg`There is no message ${seq} in this channel.`)
@@ -55,13 +57,21 @@ export function admitTarget(
   directory: Directory,
 ): TargetRow {
   const seq = operation.target ?? 0
+  const isClosedEscalation = found?.isClosedEscalation === 1 && coreSupports(directory, 'linkedCopies')
+  // An owner outside the channel must not learn which other messages exist.
+  if (operation.name === 'delete' && !isClosedEscalation) admit('change', by.channel, by.person)
   const row = liveMessage(found, seq)
-  admitAuthor(operation, { sender: row.sender, isAccessNotice: isProtectedNotice(directory, row) }, by)
+  admitAuthor(
+    operation,
+    { sender: row.sender, isAccessNotice: isProtectedNotice(directory, row), isClosedEscalation },
+    by,
+  )
   // The next shift answers alarms that precede its history; `admitAlarmOperation` checks the recipients.
   const isAnswer =
     isAlarmResponse(operation.name) &&
     by.channel.kind !== 'direct' &&
     coreSupports(directory, 'alarmLifecycle')
-  if (!isAnswer) admitRewrite(seq, by)
+  const isOwnersDeletion = isClosedEscalation && operation.name === 'delete' && by.person.role === 'owner'
+  if (!isAnswer && !isOwnersDeletion) admitRewrite(seq, by)
   return row
 }

@@ -94,6 +94,8 @@ export const settingsByKey = {
   defaultChannels: setting(ids, []),
   /** The numbers of the erased users whose names have been removed. */
   'scrubbed-people': setting(z.array(z.int()), []),
+  /** The same from 0.5.0 on, which also covers escalations and alerts. */
+  'scrubbed-copies': setting(z.array(z.int()), []),
   /** The existing users that an export's users were matched with, by the ID that the import would have assigned. */
   'import.matches': map(text),
   topology: setting(drawingSchema, { places: {}, networks: {} }),

@@ -32,6 +32,7 @@ export function conversationRefusal(
 export interface MessageFacts {
   isOwn: boolean
   isAccessNotice?: boolean
+  isClosedEscalation?: boolean
 }
 
 /** Releases before 0.5.0 stored the notices of staff access as text messages of the person who acted. */
@@ -44,6 +45,13 @@ export function messageChangeRefusal(
   channel: UserChannel,
   message: MessageFacts,
 ): Refusal | null {
+  // Its author is a program, and a direct conversation has no manager. An owner need not be able to read it.
+  const isDisposable = action === 'delete' && message.isClosedEscalation === true
+  if (
+    isDisposable &&
+    (user.role === 'owner' ? isActive(user) : conversationRefusal('send', user, channel) === null)
+  )
+    return null
   const refusal = conversationRefusal('change', user, channel)
   if (refusal !== null) return refusal
   if (message.isAccessNotice) return forbidden(msg`A notice of staff access cannot be edited or deleted.`)

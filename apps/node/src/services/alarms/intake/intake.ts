@@ -125,7 +125,7 @@ export class Intake implements Part {
     this.jobs = [
       ...this.#drops.jobs,
       new Job({ name: 'input-spool', everyMs: 1000, run: () => this.checkSpool() }),
-      new Job({ name: 'input-spool-compaction', everyMs: 600_000, run: () => spool.journal.compact() }),
+      new Job({ name: 'input-spool-compaction', everyMs: 30_000, run: () => spool.journal.compact() }),
       new Job({ name: 'input-udp-drops', everyMs: 10_000, run: () => this.#checkUdp() }),
     ]
     this.ports = new InputPorts(options, async (key, host, port) => {

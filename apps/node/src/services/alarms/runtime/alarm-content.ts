@@ -16,6 +16,8 @@ const moreNote = inEnglish(moreText)
 export interface AlarmContent {
   body: string
   data?: MessageData
+  /** Of its message; absent if it combines several. */
+  clientId?: string
 }
 
 /** Undefined: an edge node has not received the message yet. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import { bodyFields } from '@holdfast/api/contract/node-text'
 import type { Standing } from '../../../data/standing.ts'
 import type { Log } from '../../../log/log.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -10,6 +11,7 @@ import { type Alarm, type HelpRequest, helpId, revisionId } from '../../../state
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { storedRoles } from '../../../state/duty/admit.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import { Agenda } from './agenda.ts'
@@ -184,16 +186,18 @@ export class Escalator {
     const roles = storedRoles(directory, due.roles ?? []).flatMap(({ id, channel }) =>
       channel === target ? id : [],
     )
-    const { revision } = current.alarm
+    const { revision, seq } = current.alarm
+    const reason = { step, help, missing: [...plan.missing(current)] }
     const by = { personNo: sender.no, personId: sender.id, sessionId: deviceSession, edge: undefined }
     const message = {
       channel: target,
       id: clientId,
-      body: escalationText(directory, current, { step, help, missing: [...plan.missing(current)] }),
+      ...bodyFields(escalationText(directory, current, board.overlay.messagesOf(current.alarm), reason)),
       ack: { withinMs: next?.afterMs ?? current.alarm.ack.withinMs, from: 'any' } as const,
       escalates: {
         ...current.ref,
         step,
+        ...(seq > 0 && coreSupports(directory, 'linkedCopies') && { seq }),
         ...(revision !== null && { revision }),
         ...(roles.length > 0 && { roles }),
         ...(due.round > 0 && { replaces: step - policy.steps.length }),

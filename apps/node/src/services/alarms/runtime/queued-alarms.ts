@@ -93,10 +93,19 @@ export class QueuedAlarms extends AlarmOverlay {
 
   /** @param content the current one */
   textsOf(alarm: Alarm, content: AlarmContent | undefined): ReturnType<typeof alarmTexts> {
-    const { channelNo, earlier } = alarm
-    const contentAt = ([position]: Alarm['earlier'][number]) =>
-      this.#contents.get(`${channelNo} ${position}`) ?? this.#o.rows.message(channelNo, position)
-    return alarmTexts(content, isWaiting(alarm) ? earlier.map(contentAt) : [])
+    return alarmTexts(content, isWaiting(alarm) ? this.#earlier(alarm) : [])
+  }
+
+  /** The messages whose texts an open alarm shows, newest first. */
+  messagesOf(alarm: Alarm): AlarmContent[] {
+    return [this.withContent(alarm).content, ...this.#earlier(alarm).reverse()].flatMap((each) => each ?? [])
+  }
+
+  #earlier({ channelNo, earlier }: Alarm): (AlarmContent | undefined)[] {
+    return earlier.map(
+      ([position]) =>
+        this.#contents.get(`${channelNo} ${position}`) ?? this.#o.rows.message(channelNo, position),
+    )
   }
 
   /** The attachments of an unacknowledged alarm. Files that would have delayed its text follow in a reply. */
@@ -153,7 +162,7 @@ export class QueuedAlarms extends AlarmOverlay {
     const id = message && this.#rules.post(message)
     if (!message || !id) return
     this.#alarmOfMessage.set(message.id, id)
-    this.#contents.set(`${channelNo} ${position}`, { body, data: data as MessageData })
+    this.#contents.set(`${channelNo} ${position}`, { clientId, body, data: data as MessageData })
   }
 
   #attach({ channelNo, personNo: senderNo, queued, target, views }: PendingEffect, own: number): void {
@@ -172,7 +181,7 @@ export class QueuedAlarms extends AlarmOverlay {
     const key = `${channelNo} ${textSeq}`
     const before = this.#contents.get(key) ?? this.#o.rows.message(channelNo, textSeq)
     if (isStored || personNo !== alarm.senderNo || body === before?.body) return
-    this.#contents.set(key, { body, data: editedData(before?.data, data) ?? {} })
+    this.#contents.set(key, { ...before, body, data: editedData(before?.data, data) ?? {} })
     const isNote = before?.data?.ack === undefined
     this.#rules.edit?.(alarm.id, { clientId, position: this.#place(entry), textSeq, isNote, at })
   }

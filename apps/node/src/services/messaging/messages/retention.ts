@@ -4,6 +4,8 @@ import type { Proposer } from '../../../log/proposer.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { certainTime, keptFrom } from '../../../state/agreed-time.ts'
 import { retentionRows, timeAtSql } from '../../../state/apply/messages.ts'
+import { expiredUndelivered } from '../../../state/apply/set-aside.ts'
+import type { RowReader } from '../../../state/authors.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { unscrubbedPeople } from '../../../state/erased.ts'
@@ -23,6 +25,7 @@ export class Retention {
   readonly name = 'retention'
   private readonly directory: Directory
   private readonly proposer: Proposer
+  private readonly rows: RowReader
   private readonly timeAt: Database.Statement
   private readonly oldestWithFiles: Database.Statement
   private readonly untracked: UntrackedSessions
@@ -53,6 +56,7 @@ export class Retention {
   constructor(options: { directory: Directory; proposer: Proposer; db: Database.Database }) {
     this.directory = options.directory
     this.proposer = options.proposer
+    this.rows = { all: <T>(sql: string) => options.db.prepare(sql).all() as T[] }
     this.untracked = new UntrackedSessions(options)
     this.timeAt = options.db.prepare(timeAtSql).pluck()
     this.oldestWithFiles = options.db
@@ -74,6 +78,8 @@ export class Retention {
       await this.expire(id, certain)
       await this.expireFiles(id)
     }
+    while (expiredUndelivered(this.directory, this.rows).length > 0)
+      if ((await this.proposer.propose('message.expireUndelivered', systemActor, {})) === 0) break
     await this.sweepSessions(certain)
   }
 

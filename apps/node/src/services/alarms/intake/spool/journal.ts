@@ -33,6 +33,8 @@ export class Journal {
   #hasFailed = false
   #baseLength = 0
   #growth = 0
+  /** The file may still have the content of a deleted row. */
+  #hasDeleted = false
 
   constructor(file: string) {
     this.#file = file
@@ -44,6 +46,7 @@ export class Journal {
     this.#tables.set(name, { schema, rows })
     const set = (key: string, value: T | null) => {
       put(rows, key, value)
+      this.#hasDeleted ||= value === null
       // The next `flush` rewrites the whole file.
       if (this.#hasFailed) return
       this.#changes.set(`${name} ${key}`, [name, key, value])
@@ -59,6 +62,7 @@ export class Journal {
       throw error
     })
     this.#growth = text.length
+    this.#hasDeleted = text !== ''
     let damaged = 0
     for (const line of text.split('\n').slice(0, -1)) {
       const changes = lineSchema.safeParse(parseJson(line)).data
@@ -91,7 +95,8 @@ export class Journal {
   /** Removes deleted rows from the file. */
   async compact(): Promise<void> {
     await this.flush()
-    if (this.#growth === 0) return
+    if (!this.#hasDeleted) return
+    this.#hasDeleted = false
     this.#needsRewrite = true
     this.#schedule()
     await this.#latestWrite

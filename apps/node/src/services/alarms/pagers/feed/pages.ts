@@ -6,6 +6,7 @@ import { addsMention } from '@holdfast/api/contract/mentions'
 import { priorities } from '@holdfast/api/contract/names'
 import { notifies } from '@holdfast/api/contract/notifications'
 import type { ChannelPreferences } from '@holdfast/api/contract/preferences'
+import { isRewrite } from '@holdfast/api/contract/protocol'
 import type Database from 'better-sqlite3'
 import { dutyNoticeOf } from '../../../../state/built-in-programs.ts'
 import { firstReadable, mayRead } from '../../../../state/conversation.ts'
@@ -148,6 +149,8 @@ export class PageRules {
     const channel = this.#directory.channels.get(entry.channel)
     if (channel === undefined || !mayRead(channel, personNo) || entry.from === personId) return false
     if (entry.seq > 0 && (entry.seq < firstReadable(channel, personNo) || entry.at < createdAt)) return false
+    // A corrected alarm rings through its original, and escalates again.
+    if (isRewrite(entry.id)) return false
     const { repeats, stillActive, silenced } = entry.data ?? {}
     if (entry.kind === 'text' && (repeats || stillActive || (silenced && !isAlarm))) return false
     if (entry.kind === 'edit' && entry.target && entry.target < firstReadable(channel, personNo)) return false

@@ -1,0 +1,336 @@
+import { limits } from '@holdfast/api/contract/limits'
+import { bodyFields, inEnglish, joinTexts, msg, personValue } from '@holdfast/api/contract/node-text'
+import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { anna, any, ben, cara, facility, olga, rollCall } from '../../../test/alarm-machine.ts'
+import { escalationText } from '../../services/alarms/runtime/escalation-text.ts'
+import { alarmRefOf } from '../alarms/alarm-view.ts'
+import { systemActor } from '../commands.ts'
+import { idOf, rowsOf, sequenceFault } from '../machine-fixture.ts'
+import { operationOf, operationText } from '../operations/codec.ts'
+import { fitted, partsOf, quoteOf } from './text-parts.ts'
+
+const dayMs = 86_400_000
+
+/** Channel 1 escalates to channel 2. Ben is called Berg, Ida. */
+function ward(version?: string) {
+  const f = facility(version)
+  const { machine, rows } = f
+  const steps = [{ afterMs: 0, people: [], channels: [idOf('c', 2)], targets: [idOf('c', 2)] }]
+  const setSteps = (value: object[]) =>
+    f.sql(`INSERT OR REPLACE INTO setting (key, value, updatedAt)
+      VALUES ('alarms.policy.${idOf('c', 1)}', '${JSON.stringify({ senderId: idOf('p', cara), steps: value, templates: [] })}', 0)`)
+  setSteps(steps)
+  f.sql(`UPDATE channel SET name = 'ward' WHERE no = 1; UPDATE person SET displayName = 'Panel' WHERE no = ${anna};
+    UPDATE channel_member SET role = 'member' WHERE personId = '${idOf('p', ben)}'`)
+  machine.control('person.update', { id: idOf('p', ben), displayName: 'Berg, Ida' })
+  let sent = 0
+
+  /** The operation that a node would post now. */
+  function escalation(original, { help = null, missing = [], isLegacy = false } = {}) {
+    const { directory } = machine.machine
+    const [alarm, overlay] = [f.alarm(original), f.overlay()]
+    const ref = alarmRefOf(directory, alarm)
+    const texts = overlay.textsOf(alarm, overlay.withContent(alarm).content)
+    const current = { alarm, ref, ...texts, files: overlay.filesOf(alarm), acknowledged: new Set() }
+    const { body, nodeText } = bodyFields(
+      escalationText(directory, current, overlay.messagesOf(alarm), { step: 1, help, missing }),
+    )
+    const escalates = { ...ref, step: 1, seq: alarm.seq, ...(alarm.revision && { revision: alarm.revision }) }
+    const operation = operationOf(
+      { t: 'send', channel: idOf('c', 2), id: `escalation-${++sent}`, body, ack: any, escalates },
+      2,
+      cara,
+    )
+    return { ...operation, data: { ...operation.data, ...(!isLegacy && { nodeText }) } }
+  }
+  function post(operation) {
+    const [{ value }] = machine.apply([JSON.parse(operationText(operation))]).outcomes
+    // A release has stored no references.
+    if (operation.data.nodeText === undefined) f.sql('DELETE FROM reference')
+    return { channelNo: 2, seq: value.seq, ref: { id: operation.clientId } }
+  }
+  function passDays(days: number) {
+    const time = { certain: days * dayMs, now: days * dayMs }
+    const told = Object.fromEntries([...machine.machine.directory.nodes.keys()].map((id) => [id, time]))
+    f.sql(`INSERT OR REPLACE INTO setting (key, value, updatedAt) VALUES ('time', '${JSON.stringify(told)}', 0);
+      UPDATE channel SET retentionDays = 1 WHERE no = 1`)
+  }
+  return {
+    ...f,
+    ...{ escalation, post, setSteps, passDays },
+    copy: (original, options) => post(escalation(original, options)),
+    body: ({ channelNo, seq }) => rows.message(channelNo, seq)?.body,
+    edit: ({ seq }, body: string) => f.perform(anna, { t: 'edit', seq, body }),
+    remove: ({ channelNo, seq }, by = anna) => f.perform(by, { t: 'delete', channelNo, seq }),
+    expire: () => {
+      passDays(3)
+      machine.control('channel.expire', { id: idOf('c', 1), floor: 1000 }, systemActor)
+    },
+    erase: () => machine.control('person.eraseAndKeepName', { id: idOf('p', ben) }),
+    stored: () => JSON.stringify(rowsOf(machine.db, ['audit_event'])),
+    undelivered: (from: number, id: string, operation: object, channelNo = 1) =>
+      machine.control(
+        'message.setAside',
+        {
+          node: 'a',
+          messages: [
+            {
+              from: idOf('p', from),
+              channel: idOf('c', channelNo),
+              id,
+              body: `text of ${id}`,
+              priority: 0,
+              at: 1,
+              operation,
+            },
+          ],
+        },
+        systemActor,
+      ),
+    undeliveredIds: () => machine.db.prepare('SELECT clientId FROM set_aside ORDER BY 1').pluck().all(),
+  }
+}
+
+const note = 'Unacknowledged alarm from Panel in #ward (escalation step 1).'
+
+describe.each([
+  ['with ID and values', { isLegacy: false }],
+  ['of 0.4.0', { isLegacy: true }],
+])('an escalation %s', (_, format) => {
+  test.each(['remove', 'expire'] as const)('ends with its original, and so does the key: %s', (end) => {
+    const w = ward()
+    const original = w.send('secret text', { alarmKey: 'secret key' })
+    const copy = w.copy(original, format)
+    expect(w.body(copy)).toBe(`secret text\n\n${note}`)
+    w[end](original)
+    expect(w.body(copy)).toBe('')
+    expect(w.alarm(copy).closed.reason).toBe(end === 'remove' ? 'cancelled' : 'expired')
+    expect(w.stored()).not.toContain('secret')
+    expect(
+      w.machine.db.prepare('SELECT kind, target FROM message WHERE key >> 32 = 2 ORDER BY key DESC').get(),
+    ).toEqual({ kind: 2, target: copy.seq })
+    expect(w.machine.db.prepare('SELECT * FROM reference').all()).toEqual([])
+    expect(sequenceFault(w.machine.db)).toBeNull()
+  })
+
+  test('shows a correction, which needs a new acknowledgement', () => {
+    const w = ward()
+    const original = w.send('Give 50 mg')
+    const copy = w.copy(original, format)
+    w.answer(ben, copy)
+    w.edit(original, 'Give 5 mg')
+    expect(w.body(copy)).toBe(`Corrected: Give 5 mg\n\n${note}`)
+    expect(w.stored()).not.toContain('50 mg')
+    w.answer(olga, copy)
+    expect(w.alarm(original)).toMatchObject({ closed: null, taken: null })
+  })
+
+  test('gets no new text after its target was removed', () => {
+    const w = ward()
+    const original = w.send('first')
+    const copy = w.copy(original, format)
+    w.setSteps([])
+    w.edit(original, 'second')
+    expect(w.body(copy)).not.toMatch(/first|second/)
+  })
+
+  test('loses only the deleted one of several texts, and keeps ringing', () => {
+    const w = ward()
+    const [first, second] = [w.send('one'), w.send('secret'), w.send('three')]
+    const copy = w.copy(first, format)
+    expect(w.body(copy)).toBe(`three\n• secret\n• one\n\n${note}\nIt has 3 messages.`)
+    w.remove(second)
+    expect(w.body(copy)).toMatch(/^three\n• .*\n• one\n\n/)
+    expect(w.stored()).not.toContain('secret')
+    expect(w.alarm(copy).closed).toBeNull()
+  })
+
+  test('shows the previous reading while it rings, if its only text is deleted', () => {
+    const w = ward()
+    const [first, second] = ['8 °C', '9 °C'].map((text) => w.send(text, { fault: { readings: true } }))
+    const copy = w.copy(first, format)
+    expect(w.body(copy)).toMatch(/^9 °C\n\n/)
+    w.remove(second)
+    expect(w.body(copy)).toMatch(/^8 °C\n\n/)
+    expect(w.alarm(copy).closed).toBeNull()
+  })
+
+  test.each(['remove', 'expire'] as const)(
+    'from a site is not stored after the end of its original: %s',
+    (end) => {
+      const w = ward()
+      const original = w.send('secret')
+      const queued = w.escalation(original, format)
+      w[end](original)
+      const { effects } = w.machine.apply([JSON.parse(operationText(queued))])
+      expect(JSON.stringify(effects)).not.toContain('secret')
+      expect(w.stored()).not.toContain('secret')
+      expect(w.rows.open()).toEqual([])
+    },
+  )
+
+  test('loses the name of an erased person', () => {
+    const w = ward()
+    const original = w.send('Evacuate', { ack: rollCall }, ben)
+    const missing = w.copy(original, { ...format, missing: [ben] })
+    const help = w.copy(original, { ...format, help: { personNo: ben } })
+    w.erase()
+    const source = 'alarm from Erased person in #ward (escalation step 1).'
+    expect(w.body(missing)).toBe(
+      `Evacuate\n\nNo answer from 1 of 1 when this was sent: Erased person.\nUnacknowledged ${source}`,
+    )
+    expect(w.body(help)).toBe(`Erased person needs help.\n\nEvacuate\n\nAnswer to an ${source}`)
+    expect(w.stored()).not.toContain('Ida')
+  })
+})
+
+test('an escalation from a site gets the correction and the erasure that it has missed', () => {
+  const w = ward()
+  const original = w.send('Give 50 mg', { ack: rollCall })
+  const queued = w.escalation(original, { missing: [ben] })
+  w.edit(original, 'Give 5 mg')
+  w.erase()
+  expect(w.body(w.post(queued))).toMatch(/^Corrected: Give 5 mg\n\nNo answer .*: Erased person\./)
+  expect(w.stored()).not.toMatch(/50 mg|Ida/)
+})
+
+test('an escalation keeps the text of an edit that has not arrived yet', () => {
+  const [site, core] = [ward(), ward()]
+  const original = site.send('old')
+  core.send('old')
+  site.edit(original, 'new')
+  expect(core.body(core.post(site.escalation(original)))).toMatch(/^new\n/)
+})
+
+test('an escalation follows a text that an earlier alarm of a flapping fault has carried over', () => {
+  const w = ward()
+  const first = w.send('secret')
+  w.clear()
+  const second = w.send('again')
+  const copy = w.copy(second)
+  expect(w.body(copy)).toMatch(/^again\n• secret\n/)
+  w.remove(first)
+  expect(w.body(copy)).toMatch(/^again\n• This message was deleted\.\n/)
+})
+
+test('an escalation loses the name of a deleted attachment', () => {
+  const w = ward()
+  const original = w.send('Look', {}, ben)
+  const file = { id: idOf('f', 1), size: 9, digest: 'aa'.repeat(32), name: 'secret.jpg', type: 'a/b' }
+  w.machine.control('file.add', file, { id: idOf('p', ben), name: 'ben', remote: '' })
+  const reply = w.perform(ben, { t: 'send', body: 'Photo', reply: original.seq, files: [file.id] })
+  const copy = w.copy(original)
+  expect(w.body(copy)).toContain('Not included: secret.jpg. Open #ward or ask Berg, Ida.')
+  w.remove(reply, ben)
+  expect(w.body(copy)).toContain('Not included: a deleted file.')
+})
+
+test("an erasure removes a name from a node's text by ID, and from its escalation, but leaves a namesake", () => {
+  const w = ward()
+  const named = (no: number) => personValue({ id: idOf('p', no), displayName: 'Berg, Ida' })
+  const { body, nodeText } = bodyFields(joinTexts([named(ben), named(olga)], ' / '))
+  const operation = operationOf({ t: 'send', channel: idOf('c', 1), id: 'alert', body, ack: any }, 1, anna)
+  const alert = { ...w.post({ ...operation, data: { ...operation.data, nodeText } }), channelNo: 1 }
+  const copy = w.copy(alert)
+  w.erase()
+  expect(w.body(alert)).toBe('Erased person / Berg, Ida')
+  expect(w.body(copy)).toBe(`Erased person / Berg, Ida\n\n${note}`)
+  expect(w.alarm(copy).closed).toBeNull()
+})
+
+test('the names that 0.4.0 has left in escalations and alerts go after the update', () => {
+  const w = ward('0.4.0')
+  const texts = (name: string) => [
+    `Unacknowledged alarm from ${name} in #ward (escalation step 1): Fire`,
+    `Alert: An alarm from ${name} in a direct conversation is overdue.`,
+    `Warning: ${name} holds the duty role "Nurse" now, and has no pager or chat that can sound.`,
+    `Holders of the duty role "Nurse" have no pager or chat that can sound: Olga, ${name}.`,
+  ]
+  const posted = texts('Berg, Ida').map((body) => w.perform(cara, { t: 'send', body }))
+  w.erase()
+  expect(posted.map(w.body)).toEqual(texts('Berg, Ida'))
+  const namesake = w.perform(cara, { t: 'send', body: texts('Berg, Ida')[0] })
+  w.sql("UPDATE node SET version = '0.5.0'")
+  w.machine.control('person.scrubErased', {}, systemActor)
+  expect(posted.map(w.body)).toEqual(texts('Erased person'))
+  expect(w.body(namesake)).toContain('Berg, Ida')
+})
+
+test('while a core node runs 0.4.0, a deletion changes the same rows as there', () => {
+  const w = ward('0.4.0')
+  const original = w.send('text')
+  const copy = w.copy(original, { isLegacy: true })
+  w.remove(original)
+  expect([w.body(copy), w.alarm(original).alarmKey]).toEqual([`text\n\n${note}`, 'k'])
+  expect(w.remove(copy, ben).code).toBe('forbidden')
+})
+
+test('a recipient, and an owner outside the channel, may delete an escalation once it is closed', () => {
+  const w = ward()
+  w.sql(`DELETE FROM channel_member WHERE channelId = '${idOf('c', 2)}' AND personId = '${idOf('p', olga)}'`)
+  const original = w.send('text')
+  const [first, second] = [w.copy(original), w.copy(original)]
+  const other = w.perform(cara, { t: 'send', channelNo: 2, body: 'no escalation' })
+  expect([w.remove(first, ben).code, w.remove(first, olga).code]).toEqual(['forbidden', 'not-member'])
+  w.answer(ben, first)
+  expect([w.remove(other, ben).code, w.remove(other, olga).code]).toEqual(['forbidden', 'not-member'])
+  expect(w.remove({ channelNo: 2, seq: 999 }, olga).code).toBe('not-member')
+  w.remove(first, ben)
+  w.remove(second, olga)
+  expect([first, second, original].map(w.body)).toEqual(['', '', 'text'])
+})
+
+test('undelivered copies end with their original, and an undelivered edit outlasts another edit', () => {
+  const w = ward()
+  const original = w.send('text')
+  const other = w.send('other', { alarmKey: 'other' })
+  const escalates = { ...original.ref, step: 1 }
+  w.undelivered(anna, 'edit', { t: 'edit', seq: original.seq })
+  w.undelivered(anna, 'queued-edit', { t: 'edit', queued: original.ref })
+  w.undelivered(anna, 'other-edit', { t: 'edit', seq: other.seq })
+  w.undelivered(anna, 'reply', { t: 'send', reply: original.seq })
+  w.undelivered(cara, 'escalation', { t: 'send', escalates }, 2)
+  w.undelivered(anna, 'resent', { t: 'send' })
+  w.remove({ ...w.post({ ...other.operation, clientId: 'resent', data: {} }), channelNo: 1 })
+  w.edit(original, 'corrected')
+  expect(w.undeliveredIds()).toEqual(['edit', 'other-edit', 'queued-edit', 'reply'])
+  w.remove(original)
+  w.undelivered(cara, 'late-escalation', { t: 'send', escalates }, 2)
+  w.undelivered(anna, 'edit', { t: 'edit', seq: original.seq })
+  expect(w.undeliveredIds()).toEqual(['other-edit', 'reply'])
+})
+
+test("an undelivered message expires with its channel's retention", () => {
+  const w = ward()
+  w.undelivered(anna, 'expires', { t: 'send' })
+  w.undelivered(anna, 'stays', { t: 'send' }, 2)
+  const idsAfter = (days: number) => {
+    w.passDays(days)
+    w.machine.control('message.expireUndelivered', {}, systemActor)
+    return w.undeliveredIds()
+  }
+  expect(idsAfter(1)).toEqual(['expires', 'stays'])
+  expect(idsAfter(1.1)).toEqual(['stays'])
+})
+
+test('a shortened text is a valid, marked beginning that still refers to its original', () => {
+  const long = fc
+    .tuple(fc.constantFrom('a', 'ä', '語', '😀', '{0}'), fc.integer({ min: 1, max: limits.bodyBytes / 2 }))
+    .map(([unit, count]) => unit.repeat(count))
+  fc.assert(
+    fc.property(long, long, (first, second) => {
+      const whole = joinTexts([quoteOf('p a', first), msg`Corrected: ${quoteOf('p b', second)}`], '\n')
+      const text = fitted(whole)
+      const english = inEnglish(text)
+      expect(Buffer.byteLength(english)).toBeLessThanOrEqual(limits.bodyBytes)
+      expect(
+        english === inEnglish(whole) ||
+          (english.endsWith('…') && inEnglish(whole).startsWith(english.slice(0, -1))),
+      ).toBe(true)
+      expect(partsOf(nodeTextFor(english, text)).some((part) => part.quotes === 'p a')).toBe(true)
+    }),
+    { seed: 72, numRuns: 100 },
+  )
+})
